@@ -1,0 +1,127 @@
+// The `client` block.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+#include <boost/json/value.hpp>
+
+#include "agent/config/blocks/server_join.hpp"
+#include "core/base/time.hpp"
+
+namespace agent::config {
+
+using core::Duration;
+using namespace std::chrono_literals;
+
+/// What the node keeps for itself. MHz and MB; ports as "22,80,8000-8100".
+struct Reserved {
+  std::int32_t cpu = 0;
+  std::string cores;
+  std::int32_t memory = 0;
+  std::int32_t disk = 0;
+  std::string reserved_ports;
+};
+BOOST_DESCRIBE_STRUCT(Reserved, (), (cpu, cores, memory, disk, reserved_ports))
+
+struct HostVolume {
+  std::string path;
+  bool read_only = false;
+};
+BOOST_DESCRIBE_STRUCT(HostVolume, (), (path, read_only))
+
+struct HostNetwork {
+  std::string cidr;
+  std::string interface;
+  std::string reserved_ports;
+};
+BOOST_DESCRIBE_STRUCT(HostNetwork, (), (cidr, interface, reserved_ports))
+
+/// How artifacts are fetched. Sizes as parse_byte_size reads them.
+struct ArtifactConfig {
+  Duration http_read_timeout = 30min;
+  std::string http_max_size = "100GB";
+  Duration gcs_timeout = 30min;
+  Duration git_timeout = 30min;
+  Duration hg_timeout = 30min;
+  Duration s3_timeout = 30min;
+  std::int32_t decompression_file_count_limit = 4096;
+  std::string decompression_size_limit = "100GB";
+  bool disable_artifact_inspection = false;
+  bool disable_filesystem_isolation = false;
+  std::vector<std::string> filesystem_isolation_extra_paths;
+  std::string set_environment_variables;
+};
+BOOST_DESCRIBE_STRUCT(ArtifactConfig, (),
+                      (http_read_timeout, http_max_size, gcs_timeout, git_timeout, hg_timeout, s3_timeout,
+                       decompression_file_count_limit, decompression_size_limit, disable_artifact_inspection,
+                       disable_filesystem_isolation, filesystem_isolation_extra_paths, set_environment_variables))
+
+/// How a client is emptied that leaves.
+struct DrainOnShutdown {
+  Duration deadline = 1min;
+  bool force = false;  // it always is
+  bool ignore_system_jobs = false;
+};
+BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))
+
+struct ClientConfig {
+  bool enabled = false;
+  std::string state_dir;  // default <data_dir>/client
+  std::string alloc_dir;  // default <data_dir>/alloc
+  std::vector<std::string> servers;
+  ServerJoin server_join;
+  std::string node_class;
+  std::string node_pool = "default";
+  std::map<std::string, std::string> meta;
+  std::map<std::string, std::string> options;
+  std::map<std::string, std::string> chroot_env;
+  std::string network_interface;
+  std::int32_t network_speed = 0;
+  std::int32_t cpu_total_compute = 0;  // MHz; 0: as found
+  std::int32_t memory_total_mb = 0;
+  std::int32_t disk_total_mb = 0;
+  std::int32_t disk_free_mb = 0;
+  std::string reservable_cores;
+  Reserved reserved;
+  Duration max_kill_timeout = 30s;
+  std::int32_t client_min_port = 14000;
+  std::int32_t client_max_port = 14512;
+  std::int32_t min_dynamic_port = 20000;
+  std::int32_t max_dynamic_port = 32000;
+  Duration gc_interval = 1min;
+  std::int32_t gc_parallel_destroys = 2;
+  double gc_disk_usage_threshold = 80;
+  double gc_inode_usage_threshold = 70;
+  std::int32_t gc_max_allocs = 50;
+  bool no_host_uuid = true;
+  bool disable_remote_exec = false;
+  bool nomad_service_discovery = true;
+  bool bind_wildcard_default_host_network = true;
+  std::string cni_path = "/opt/cni/bin";
+  std::string cni_config_dir = "/opt/cni/config";
+  std::string bridge_network_name = "nomad";
+  std::string bridge_network_subnet = "172.26.64.0/20";
+  bool bridge_network_hairpin_mode = false;
+  std::string cgroup_parent;
+  std::map<std::string, HostVolume> host_volume;
+  std::map<std::string, HostNetwork> host_network;
+  boost::json::value template_;
+  ArtifactConfig artifact;
+  DrainOnShutdown drain_on_shutdown;
+  std::string intro_token;
+};
+BOOST_DESCRIBE_STRUCT(ClientConfig, (),
+                      (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
+                       chroot_env, network_interface, network_speed, cpu_total_compute, memory_total_mb, disk_total_mb,
+                       disk_free_mb, reservable_cores, reserved, max_kill_timeout, client_min_port, client_max_port,
+                       min_dynamic_port, max_dynamic_port, gc_interval, gc_parallel_destroys, gc_disk_usage_threshold,
+                       gc_inode_usage_threshold, gc_max_allocs, no_host_uuid, disable_remote_exec,
+                       nomad_service_discovery, bind_wildcard_default_host_network, cni_path, cni_config_dir,
+                       bridge_network_name, bridge_network_subnet, bridge_network_hairpin_mode, cgroup_parent,
+                       host_volume, host_network, template_, artifact, drain_on_shutdown, intro_token))
+
+}  // namespace agent::config
