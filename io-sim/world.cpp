@@ -436,6 +436,8 @@ void World::carry_out(NodeId id, world::Effects& effects) {
             deliver(id, world::AllocFileRead{what.token, "", 0, ""}, now_);
           } else if constexpr (std::same_as<T, world::MeasureHost>) {
             deliver(id, node.host.measure(what.token), now_);
+          } else if constexpr (std::same_as<T, world::InspectProcess>) {
+            deliver(id, world::ProcessInspected{what.token, "", false, "a simulated agent has no process"}, now_);
           } else if constexpr (std::same_as<T, world::ListAllocDir>) {
             deliver(id, world::AllocDirListed{what.token, {}, ""}, now_);
           } else if constexpr (std::same_as<T, world::ApiAnswered>) {

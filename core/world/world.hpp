@@ -14,6 +14,7 @@
 #include "core/world/network.hpp"
 #include "core/world/process.hpp"
 #include "core/world/session.hpp"
+#include "core/world/telemetry.hpp"
 #include "core/world/usage.hpp"
 #include "core/world/work.hpp"
 
@@ -26,7 +27,8 @@ using Event = base::CompiledOnce<
                  TaskExited, TaskLost, AllocFileRead, AllocDirListed, ApiRequested, ApiCancelled, Signalled, Reloaded,
                  Computed, ConnectionRefused, ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan,
                  EngineAnswered, HttpAnswered, TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved,
-                 SessionOutput, SessionEnded, HostMeasured, TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed>,
+                 SessionOutput, SessionEnded, HostMeasured, TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed,
+                 ProcessInspected, MetricsDumpRequested>,
     base::Copies::yes>;
 
 /// What to do, to be carried out in order.
@@ -37,7 +39,7 @@ using Effect = base::CompiledOnce<
                  WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall, CollectContainerLogs,
                  CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace, OpenSession, SendToSession,
                  ResizeSession, CloseSession, MeasureHost, MeasureTask, SendToEngine, OpenTlsStream, OpenTaskSocket,
-                 CloseTaskSocket>,
+                 CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection, EndInspection>,
     base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

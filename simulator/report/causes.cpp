@@ -61,7 +61,9 @@ std::string plain_words(std::uint8_t kind) {
                                           "has measured a task",
                                           "gets a message on a websocket",
                                           "speaks TLS on a connection",
-                                          "cannot open a task's socket"};
+                                          "cannot open a task's socket",
+                                          "has inspected its own process",
+                                          "is asked to print its metrics"};
   static_assert(std::size(words) == std::variant_size_v<world::Event::Variant>);
   return words[kind];
 }

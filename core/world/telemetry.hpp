@@ -1,0 +1,69 @@
+// What an agent reports about itself: metrics that it pushes to collectors, and inspections of its own process.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
+
+#include "core/base/time.hpp"
+#include "core/world/host.hpp"
+
+namespace core::world {
+
+enum class MetricsProtocol { udp, tcp, unix_datagram, console };
+BOOST_DESCRIBE_ENUM(MetricsProtocol, udp, tcp, unix_datagram, console)
+
+struct MetricsDestination {
+  MetricsProtocol protocol = MetricsProtocol::udp;
+  std::string host;  // a name or an address; the path of a Unix socket
+  std::uint16_t port = 0;
+};
+/// Effect: send metrics. There is no answer: what cannot be sent is dropped, and the shell logs why.
+struct SendMetrics {
+  MetricsDestination to;
+  std::vector<std::string> packets;  // whole lines; each fits in a datagram
+};
+/// Event: the operator wants the metrics printed (SIGUSR1).
+struct MetricsDumpRequested {};
+
+enum class Inspection { usage, command_line, host, cpu, trace, memory, threads, log_file, journal };
+BOOST_DESCRIBE_ENUM(Inspection, usage, command_line, host, cpu, trace, memory, threads, log_file, journal)
+
+/// Effect: look at the agent's own process, its host or its logs. Answered by ProcessInspected.
+struct InspectProcess {
+  HostToken token;
+  Inspection what = Inspection::usage;
+  Duration duration{};   // cpu, trace: how long to record; journal: how far to go back
+  bool as_text = false;  // memory, threads: instead of pprof's format
+  std::string unit{};    // journal: the systemd unit
+  bool follow = false;   // journal: wait for new lines
+};
+/// Event: the result, or with `more` a part of it. The next part is read only after ContinueInspection.
+struct ProcessInspected {
+  HostToken token;
+  std::string bytes{};
+  bool more = false;
+  std::string error{};
+  std::map<std::string, double> figures{};  // usage: by the names of Prometheus' process collector
+};
+struct ContinueInspection {
+  HostToken token;
+};
+/// Effect: nobody waits for it any more. An answer that is already on its way may still arrive.
+struct EndInspection {
+  HostToken token;
+};
+
+BOOST_DESCRIBE_STRUCT(MetricsDestination, (), (protocol, host, port))
+BOOST_DESCRIBE_STRUCT(SendMetrics, (), (to, packets))
+BOOST_DESCRIBE_STRUCT(MetricsDumpRequested, (), ())
+BOOST_DESCRIBE_STRUCT(InspectProcess, (), (token, what, duration, as_text, unit, follow))
+BOOST_DESCRIBE_STRUCT(ProcessInspected, (), (token, bytes, more, error, figures))
+BOOST_DESCRIBE_STRUCT(ContinueInspection, (), (token))
+BOOST_DESCRIBE_STRUCT(EndInspection, (), (token))
+
+}  // namespace core::world
