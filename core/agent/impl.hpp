@@ -93,6 +93,7 @@ class Agent::Impl {
   void carry_out(Now now, ApiRequest& request, api::Outcome& outcome, world::Effects& effects);
   void write(Now now, ApiRequest& request, api::Write& what, world::Effects& effects);
   void verify_leader(Now now, ApiRequest& request, world::Effects& effects);
+  void collect_allocs(Now now, const Caller& caller, const api::CollectAllocs& what, world::Effects& effects);
   void tell_tasks(Now now, const Caller& caller, const api::TellTasks& what, world::Effects& effects);
 
   // requests.cpp

@@ -78,6 +78,8 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
           effects.push_back(std::move(what.list));
         } else if constexpr (std::same_as<T, api::TellTasks>) {
           tell_tasks(now, caller, what, effects);
+        } else if constexpr (std::same_as<T, api::CollectAllocs>) {
+          collect_allocs(now, caller, what, effects);
         } else if constexpr (std::same_as<T, api::RenewNodeIdentity>) {
           feed_client(now, client::IdentityRenewalWanted{}, effects);
           answer(caller, {200, {{"Content-Type", "application/json"}}, "{}"}, effects);
@@ -201,6 +203,18 @@ void Agent::Impl::verify_leader(Now now, ApiRequest& request, world::Effects& ef
       // Another may lead by now, or this server in a moment.
       [this, read](Now at, const server::Refused&, world::Effects& out) { to_leader(at, *read, out); });
   feed_server(now, server::ReadRequested{tag}, effects);
+}
+
+void Agent::Impl::collect_allocs(Now now, const Caller& caller, const api::CollectAllocs& what,
+                                 world::Effects& effects) {
+  const bool names_one = !what.alloc_id.empty();
+  if (!client_ || (names_one && client_->alloc(what.alloc_id) == nullptr))
+    return answer(caller, api::failure(404, fmt::format("Unknown allocation \"{}\"", what.alloc_id)), effects);
+  if (names_one && !client_->can_collect(what.alloc_id))
+    return answer(caller, api::failure(500, "No such allocation on client, or allocation not eligible for GC"),
+                  effects);
+  feed_client(now, client::CollectionRequested{what.alloc_id}, effects);
+  answer(caller, {}, effects);
 }
 
 void Agent::Impl::tell_tasks(Now now, const Caller& caller, const api::TellTasks& what, world::Effects& effects) {

@@ -244,6 +244,10 @@ struct TellTasks {
   std::string signal;    // empty: start again
   bool in_turn = false;  // even those that have ended, in the order of their group
 };
+/// Removes the directories of allocations that have ended on this client.
+struct CollectAllocs {
+  std::string alloc_id;  // empty: all
+};
 /// This client is to get another identity for its node.
 struct RenewNodeIdentity {};
 /// Lets an operator talk to a command inside of a task on this client, over the websocket that the request becomes.
@@ -373,7 +377,7 @@ using Outcome = base::CompiledOnce<
     std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
                  MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
                  TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity,
-                 ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata>>;
+                 ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CollectAllocs>>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.

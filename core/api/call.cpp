@@ -311,23 +311,23 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order) {
   if (!per_page)
     return std::unexpected(failure(400, fmt::format("Could not parse per_page value \"{}\"", per_page.error())));
   Page out;
-  out.order_ = call.query.get("prefix").empty() ? order : Order::by_key;
+  out.order_ = order == Order::by_creation && !call.query.get("prefix").empty() ? Order::by_key : order;
   out.per_page_ = *per_page;
   out.next_token_ = call.query.get("next_token");
-  out.reverse_ = call.query.flag("reverse");
+  out.reverse_ = call.query.flag("reverse") != (order == Order::newest_first);
   out.filter_ = std::move(*filter);
   return out;
 }
 
 bool Page::comes_before(const Entry& a, const Entry& b) const {
   const bool ascending =
-      order_ == Order::by_creation ? std::tie(a.create_index, a.key) < std::tie(b.create_index, b.key) : a.key < b.key;
+      order_ != Order::by_key ? std::tie(a.create_index, a.key) < std::tie(b.create_index, b.key) : a.key < b.key;
   const bool equal = a.key == b.key && (order_ == Order::by_key || a.create_index == b.create_index);
   return !equal && ascending != reverse_;
 }
 
 std::string Page::token_of(const Entry& entry) const {
-  return order_ == Order::by_creation ? fmt::format("{}.{}", entry.create_index, entry.key) : entry.key;
+  return order_ != Order::by_key ? fmt::format("{}.{}", entry.create_index, entry.key) : entry.key;
 }
 
 // Where the token says that the next page begins. Pages go on where a row of that place would stand, so a row that has
@@ -338,11 +338,13 @@ Page::Entry Page::next_entry() const {
   const char* const end = next_token_.data() + next_token_.size();
   const auto [stopped, error] = std::from_chars(next_token_.data(), end, out.create_index);
   if (error == std::errc{} && stopped != end && *stopped == '.') out.key.assign(stopped + 1, end);
+  // An index alone begins with the first row that has it.
+  if (error == std::errc{} && stopped == end) out.key = reverse_ ? "\xff" : "";
   return out;
 }
 
 Answer Page::answer(const Call& call) {
-  if (order_ == Order::by_creation || reverse_)
+  if (order_ != Order::by_key || reverse_)
     std::ranges::sort(entries_, [this](const Entry& a, const Entry& b) { return comes_before(a, b); });
   auto at = entries_.begin();
   if (!next_token_.empty())

@@ -136,8 +136,9 @@ model::Evaluation new_eval(Call& call, const model::Job& job, model::EvalTrigger
 /// One page of a list. Give it every row in the order of keys, then ask for what is shown.
 class Page {
  public:
-  /// `by_creation` is oldest first, but by id where the list is one of ids with a prefix.
-  enum class Order { by_key, by_creation };
+  /// `by_creation` is oldest first, but by id where the list is one of ids with a prefix. `newest_first` goes by
+  /// the index that is given to add(), from the highest down.
+  enum class Order { by_key, by_creation, newest_first };
   struct Entry {
     std::string key;
     std::uint64_t create_index = 0;

@@ -44,6 +44,12 @@ bool may_talk(const Call& call, const std::string& task) {
   return !is_on_host || call.may("alloc-node-exec", alloc->namespace_);
 }
 
+/// Garbage is collected by GET, too, which the router lets every page send.
+std::optional<Answer> collection_refused(const Call& call) {
+  if (call.request.forwarded) return std::nullopt;
+  return refused_as_cross_site_write(call.request, call.view.allowed_origin());
+}
+
 }  // namespace
 
 Outcome client_checks(Call& call) {
@@ -76,6 +82,33 @@ Outcome client_signal(Call& call) {
   if (!signal->starts_with("SIG")) signal->insert(0, "SIG");
   if (auto there = other_client(call)) return std::move(*there);
   return TellTasks{.alloc_id = call.id, .task = *task, .signal = *signal};
+}
+
+// Task schedules belong to Nomad's enterprise edition. This is what its open edition answers.
+Outcome client_pause(Call& call) {
+  if (call.request.method != "GET") {
+    const auto body = body_object(call.request, true);
+    if (!body) return body.error();
+    const auto state = text_member(*body, "ScheduleState");
+    if (!state) return state.error();
+    if (*state != "pause" && *state != "run" && *state != "scheduled")
+      return failure(400, "Not a valid task schedule state");
+  }
+  if (auto there = other_client(call)) return std::move(*there);
+  return failure(500, "Enterprise only");
+}
+
+Outcome client_collect(Call& call) {
+  if (auto refused = collection_refused(call)) return std::move(*refused);
+  if (auto there = other_node(call, call.query.get("node_id"))) return std::move(*there);
+  return CollectAllocs{};
+}
+
+Outcome client_collect_alloc(Call& call) {
+  if (auto refused = collection_refused(call)) return std::move(*refused);
+  if (!is_uuid(call.id)) return failure(404, fmt::format("Unknown allocation \"{}\"", call.id));
+  if (auto there = other_client(call)) return std::move(*there);
+  return CollectAllocs{call.id};
 }
 
 Outcome talk_to(Call& call, TalkToTask what) {

@@ -42,6 +42,10 @@ bool is_cross_site(const Request& request, std::string_view allowed_origin) {
 
 std::optional<Answer> refused_as_cross_site(const Request& request, std::string_view allowed_origin) {
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS") return std::nullopt;
+  return refused_as_cross_site_write(request, allowed_origin);
+}
+
+std::optional<Answer> refused_as_cross_site_write(const Request& request, std::string_view allowed_origin) {
   if (!header_of(request, "x-nomad-token").empty() || !header_of(request, "authorization").empty()) return std::nullopt;
   if (!is_cross_site(request, allowed_origin)) return std::nullopt;
   const std::string_view origin = header_of(request, "origin");

@@ -15,5 +15,7 @@ bool is_cross_site(const Request& request, std::string_view allowed_origin);
 /// The answer to a page of another site that would change something; nothing: the request may go on. Who shows a token
 /// knows it: no browser adds one by itself.
 std::optional<Answer> refused_as_cross_site(const Request& request, std::string_view allowed_origin);
+/// The same for a request that changes something whatever its method is.
+std::optional<Answer> refused_as_cross_site_write(const Request& request, std::string_view allowed_origin);
 
 }  // namespace core::api

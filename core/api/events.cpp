@@ -13,6 +13,7 @@
 #include "core/api/acl_shapes.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
+#include "core/api/variable_shape.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 
@@ -44,10 +45,11 @@ Told about(const model::Deployment& deployment) {
 
 Told about(const model::AclPolicy& policy) { return {"ACLPolicy", policy.name, "", {}}; }
 Told about(const model::AclToken& token) { return {"ACLToken", token.accessor_id, "", {}}; }
-Told about(const model::AclRole& role) { return {"ACLRole", role.id, "", {}}; }
+Told about(const model::AclRole& role) { return {"ACLRole", role.id, "", {role.name}}; }
 Told about(const model::AuthMethod& method) { return {"ACLAuthMethod", method.name, "", {}}; }
-Told about(const model::BindingRule& rule) { return {"ACLBindingRule", rule.id, "", {}}; }
+Told about(const model::BindingRule& rule) { return {"ACLBindingRule", rule.id, "", {rule.auth_method}}; }
 Told about(const model::NodePool& pool) { return {"NodePool", pool.name, "", {}}; }
+Told about(const model::Variable& variable) { return {"Variable", variable.path, variable.namespace_, {}}; }
 Told about(const server::OfferedService& service) {
   return {"Service", service.instance.id, service.alloc->namespace_, {service.alloc->job_id, service.instance.name}};
 }
@@ -76,10 +78,32 @@ json::value shown(const model::Allocation& alloc) {
   return out;
 }
 
+template <class Row>
+json::object event_payload(const Row& row, std::string_view topic, bool deleted) {
+  json::object out{{topic == "ACLAuthMethod" ? "AuthMethod" : topic, shown(row)}};
+  if (deleted && topic == "Job") out["Deleted"] = true;
+  return out;
+}
+json::object event_payload(const model::Allocation& alloc, std::string_view topic, bool) {
+  json::object out{{topic, shown(alloc)}};
+  if (alloc.client_description == "allocation exceeded max_run_duration") {
+    out["Timeout"] = true;
+    out["TimeoutReason"] = alloc.client_description;
+  }
+  return out;
+}
+// Never the items, and not the lock, whose ID lets its holder write.
+json::object event_payload(const model::Variable& variable, std::string_view, bool deleted) {
+  json::object metadata = variable_stub(variable);
+  metadata.erase("Lock");
+  return {{"Metadata", std::move(metadata)}, {"Deleted", deleted}};
+}
+
 bool may_see(const Told& told, const acl::Rights& rights) {
   if (rights.is_management()) return true;
   if (told.topic == "Node") return rights.on_nodes().may("read");
   if (told.topic == "NodePool") return rights.in_node_pool(told.key).may("read");
+  if (told.topic == "Variable") return rights.on_variable(told.namespace_, told.key, std::nullopt).may("list");
   if (told.topic.starts_with("ACL")) return false;
   return !told.namespace_.empty() && rights.in_namespace(told.namespace_).may("read-job");
 }
@@ -104,6 +128,8 @@ bool may_follow(const FollowEvents& wanted) {
     const std::string& topic = one.first;
     if (topic == "Node") return rights.on_nodes().may("read");
     if (topic == "NodePool") return rights.in_node_pool("*").may("read");
+    if (topic == "Variable") return true;  // as in the list of variables, each path is checked
+    if (topic == "Operator") return rights.as_operator().may("read");
     if (topic.starts_with("ACL")) return false;
     return rights.in_namespace(wanted.namespace_).may("read-job");
   });
@@ -116,8 +142,6 @@ std::string line_of(const server::Changes& changes, const FollowEvents& wanted) 
         [&](const auto& row) {
           const Told told = about(*row);
           if (!is_wanted(told, wanted)) return;
-          json::object payload{{told.topic == "ACLAuthMethod" ? "AuthMethod" : told.topic, shown(*row)}};
-          if (change.deleted && told.topic == "Job") payload["Deleted"] = true;
           json::array related;
           for (const std::string& key : told.related) related.emplace_back(key);
           events.push_back(json::object{{"Topic", told.topic},
@@ -126,7 +150,7 @@ std::string line_of(const server::Changes& changes, const FollowEvents& wanted) 
                                         {"Namespace", told.namespace_},
                                         {"FilterKeys", related.empty() ? json::value() : json::value(related)},
                                         {"Index", changes.index},
-                                        {"Payload", std::move(payload)}});
+                                        {"Payload", event_payload(*row, told.topic, change.deleted)}});
         },
         change.row);
   if (events.empty()) return {};

@@ -83,23 +83,14 @@ Answer dispatched(const std::string& job_id, std::uint64_t create_index, const s
                  index, pretty);
 }
 
-}  // namespace
-
-Outcome job_dispatch(Call& call) {
+Outcome dispatch_order(Call& call, const Order& order) {
   if (auto refused = refused_by_operators(call)) return std::move(*refused);
-  const auto body = body_object(call.request);
-  if (!body) return body.error();
-  const auto named = text_member(*body, "JobID");
-  if (!named) return named.error();
-  if (!named->empty() && *named != call.id) return failure(400, "Job ID does not match");
-  const auto order = order_in(*body, call.view.job_limits().max_priority);
-  if (!order) return order.error();
   const auto parent = call.state().job(call.namespace_(), call.id);
   if (parent == nullptr) return failure(500, "parameterized job not found");
   if (!parent->is_parameterized())
     return failure(500, fmt::format("Specified job \"{}\" is not a parameterized job", call.id));
   if (parent->stop) return failure(500, fmt::format("Specified job \"{}\" is stopped", call.id));
-  if (std::string why = mistake_in(*parent->parameterized_job, *order); !why.empty()) return failure(500, why);
+  if (std::string why = mistake_in(*parent->parameterized_job, order); !why.empty()) return failure(500, why);
 
   const bool pretty = call.query.pretty();
   const std::string token = call.query.get("idempotency_token");
@@ -115,7 +106,7 @@ Outcome job_dispatch(Call& call) {
   }
 
   model::Job job = *parent;
-  job.id = fmt::format("{}{}{}{}-{}", before, order->id_prefix, order->id_prefix.empty() ? "" : "-",
+  job.id = fmt::format("{}{}{}{}-{}", before, order.id_prefix, order.id_prefix.empty() ? "" : "-",
                        call.now.wall.unix_ns / second, call.rng.uuid().substr(0, 8));
   job.parent_id = parent->id;
   job.name = job.id;
@@ -125,9 +116,9 @@ Outcome job_dispatch(Call& call) {
   job.status = model::JobStatus::pending;
   job.status_description.clear();
   job.dispatch_idempotency_token = token;
-  if (order->priority != 0) job.priority = order->priority;
-  for (const auto& [key, value] : order->meta) job.meta.insert_or_assign(key, value);
-  job.payload.data = base::snappy_block(order->payload);
+  if (order.priority != 0) job.priority = order.priority;
+  for (const auto& [key, value] : order.meta) job.meta.insert_or_assign(key, value);
+  job.payload.data = base::snappy_block(order.payload);
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   const std::string id = job.id;
@@ -138,6 +129,21 @@ Outcome job_dispatch(Call& call) {
                  return dispatched(id, index, eval_id, index, pretty);
                }};
 }
+
+}  // namespace
+
+Outcome job_dispatch(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto named = text_member(*body, "JobID");
+  if (!named) return named.error();
+  if (!named->empty() && *named != call.id) return failure(400, "Job ID does not match");
+  const auto order = order_in(*body, call.view.job_limits().max_priority);
+  if (!order) return order.error();
+  return dispatch_order(call, *order);
+}
+
+Outcome job_dispatch_payload(Call& call) { return dispatch_order(call, {call.request.body, {}, {}, 0}); }
 
 Outcome job_periodic_force(Call& call) {
   const auto job = call.state().job(call.namespace_(), call.id);

@@ -22,6 +22,9 @@ Outcome jobs_parse(Call& call);
 Outcome job_validate(Call& call);
 Outcome job_plan(Call& call);
 
+// job_statuses.cpp
+Outcome job_statuses(Call& call);
+
 // job_source.cpp
 Outcome job_submission(Call& call);
 
@@ -49,6 +52,7 @@ Outcome scaling_policy(Call& call);
 
 // jobs_launch.cpp
 Outcome job_dispatch(Call& call);
+Outcome job_dispatch_payload(Call& call);
 Outcome job_periodic_force(Call& call);
 
 // nodes.cpp
@@ -102,6 +106,9 @@ Outcome fs_stream(Call& call);
 Outcome client_checks(Call& call);
 Outcome client_restart(Call& call);
 Outcome client_signal(Call& call);
+Outcome client_pause(Call& call);
+Outcome client_collect(Call& call);
+Outcome client_collect_alloc(Call& call);
 Outcome client_exec(Call& call);
 /// Lets the caller talk to a command in a task of the allocation `call.id`.
 Outcome talk_to(Call& call, TalkToTask what);
@@ -222,6 +229,13 @@ Outcome node_identity_renew(Call& call);
 // identities.cpp
 Outcome task_identities(Call& call);
 Outcome client_introduction(Call& call);
+
+// upgrade_check.cpp
+Outcome vault_upgrade_check(Call& call);
+
+// ui.cpp
+Outcome ui_redirect(Call& call);
+Outcome ui_page(Call& call);
 
 // search.cpp
 Outcome search(Call& call);

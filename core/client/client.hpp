@@ -121,6 +121,11 @@ struct TasksTold {
   bool in_turn = false;  // even those that have ended, in the order of their group
 };
 
+/// An operator wants the directories of ended allocations removed now. See Client::can_collect.
+struct CollectionRequested {
+  std::string alloc_id;  // empty: all
+};
+
 /// An operator wants the node's identity renewed, by the next heartbeat.
 struct IdentityRenewalWanted {};
 
@@ -135,14 +140,14 @@ struct MetadataKept {
 };
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
-using Event = base::CompiledOnce<
-    std::variant<Replied, ServersSet, TasksTold, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
-                 ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
-                 world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
-                 world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan,
-                 world::EngineAnswered, world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade,
-                 world::NetworkNamespaceRemoved, world::OpenSession, world::SendToSession, world::ResizeSession,
-                 world::CloseSession, world::MeasureTask, world::HostMeasured, world::TaskSocketFailed>>;
+using Event = base::CompiledOnce<std::variant<
+    Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
+    ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
+    world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
+    world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
+    world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
+    world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
+    world::HostMeasured, world::TaskSocketFailed>>;
 
 /// Of the MeasureHost that the client asks for itself. The agent counts its own from 1 on.
 inline constexpr world::HostToken own_measurement{0};
@@ -204,6 +209,8 @@ class Client {
   const Metadata& metadata() const;
   /// The allocation as this client knows it, or null.
   const model::Allocation* alloc(std::string_view id) const;
+  /// Whether the allocation has ended, still has its directory, and no replacement may need its data.
+  bool can_collect(const std::string& alloc_id) const;
   /// What the checks of the allocation's services have come to, by their ids.
   std::vector<CheckResult> check_results(const std::string& alloc_id) const;
   /// Every allocation it holds, by id.

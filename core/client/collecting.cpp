@@ -16,13 +16,16 @@ double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
 }
 
+bool is_collectable(const AllocRunner& runner) {
+  return !runner.lost_folder() && runner.has_folder() && runner.may_lose_folder();
+}
+
 }  // namespace
 
 std::vector<AllocRunner*> Client::Impl::ended_with_folders() const {
   std::vector<AllocRunner*> out;
   for (const auto& [id, runner] : allocs_)
-    if (!runner->lost_folder() && runner->has_folder() && runner->may_lose_folder() && !unreported_.contains(id))
-      out.push_back(runner.get());
+    if (is_collectable(*runner) && !unreported_.contains(id)) out.push_back(runner.get());
   std::ranges::stable_sort(out, {}, &AllocRunner::ended_at);
   return out;
 }
@@ -32,6 +35,17 @@ void Client::Impl::remove_folder(AllocRunner& of, const std::string& reason, Eff
       {{"alloc_id", of.alloc().id}, {"reason", reason}});
   of.lose_folder();
   effects.world.push_back(world::RemoveAllocDir{of.alloc().id});
+}
+
+bool Client::can_collect(const std::string& alloc_id) const {
+  const auto found = impl_->allocs_.find(alloc_id);
+  return found != impl_->allocs_.end() && is_collectable(*found->second);
+}
+
+void Client::Impl::on(Now, const CollectionRequested& event, Effects& effects) {
+  for (const auto& [id, runner] : allocs_)
+    if ((event.alloc_id.empty() || event.alloc_id == id) && is_collectable(*runner))
+      remove_folder(*runner, "forced collection", effects);
 }
 
 // Counted with those that run, as Nomad counts them.

@@ -171,6 +171,7 @@ class Client::Impl {
 
   // collecting.cpp
   void on(Now now, const world::HostMeasured& event, Effects& effects);
+  void on(Now now, const CollectionRequested& event, Effects& effects);
   void collect_folders(Now now, Effects& effects);
   std::vector<AllocRunner*> ended_with_folders() const;
   void remove_folder(AllocRunner& of, const std::string& reason, Effects& effects);

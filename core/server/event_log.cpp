@@ -27,7 +27,12 @@ struct TypeOf {
   std::string_view operator()(const state::ApplyPlanResult&) const { return "PlanResult"; }
   std::string_view operator()(const state::UpdateAllocsFromClient&) const { return "AllocationUpdated"; }
   std::string_view operator()(const state::UpdateDesiredTransition&) const { return "AllocationUpdateDesiredStatus"; }
-  std::string_view operator()(const state::UpdateDeployment&) const { return "DeploymentStatusUpdate"; }
+  std::string_view operator()(const state::UpdateDeployment& update) const {
+    return update.healthy.empty() && update.unhealthy.empty() ? "DeploymentStatusUpdate" : "DeploymentAllocHealth";
+  }
+  std::string_view operator()(const state::ChangeVariable& variable) const {
+    return variable.change == model::VariableChange::reseal ? "" : "VariableUpdated";
+  }
   std::string_view operator()(const state::PromoteDeployment&) const { return "DeploymentPromotion"; }
   std::string_view operator()(const state::PutNodePool&) const { return "NodePoolUpserted"; }
   std::string_view operator()(const state::DeleteNodePool&) const { return "NodePoolDeleted"; }
@@ -85,6 +90,11 @@ void EventLog::before(const state::Command& command, const state::State& state) 
     if (auto before = state.job(job->namespace_, job->job_id)) deleted_.push_back({std::move(before), true});
   } else if (const auto* pool = std::get_if<state::DeleteNodePool>(&command)) {
     if (auto before = state.node_pool(pool->name)) deleted_.push_back({std::move(before), true});
+  } else if (const auto* change = std::get_if<state::ChangeVariable>(&command)) {
+    const bool removes =
+        change->change == model::VariableChange::remove || change->change == model::VariableChange::remove_cas;
+    auto before = state.row<state::Variables>(state::pair_key(change->variable.namespace_, change->variable.path));
+    if (removes && before != nullptr) deleted_.push_back({std::move(before), true});
   } else if (const auto* rows = std::get_if<state::DeleteRows>(&command)) {
     for (const state::SnapshotEntry& entry : rows->rows)
       if (const auto [table, key] = state::row_of(entry.record); !key.empty())
@@ -133,6 +143,8 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
       add(state.node(key));
     } else if (touched.table == state::Table::node_pools) {
       if (changes.rows.empty()) add(state.node_pool(key));  // one that is deleted is there already
+    } else if (touched.table == state::Table::variables) {
+      add(state.row<state::Variables>(key));
     } else if (touched.table == state::Table::jobs) {
       if (const auto end = key.find('\0'); end != std::string::npos)
         add(state.job(std::string_view(key).substr(0, end), std::string_view(key).substr(end + 1)));

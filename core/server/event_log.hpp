@@ -26,7 +26,8 @@ struct Change {
   std::variant<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,
                state::Ref<model::Allocation>, state::Ref<model::Deployment>, state::Ref<OfferedService>,
                state::Ref<model::NodePool>, state::Ref<model::AclPolicy>, state::Ref<model::AclToken>,
-               state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>>
+               state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>,
+               state::Ref<model::Variable>>
       row;
   bool deleted = false;     // it is as it was before
   std::string_view type{};  // where it is another than that of the command
