@@ -98,7 +98,7 @@ json::value latest_deployment_status(const state::State& state, const model::Job
 
 json::value job_status_json(const state::State& state, const model::Job& job) {
   std::int64_t count = 0;
-  for (const model::TaskGroup& group : job.task_groups) count += group.count;
+  for (const model::TaskGroup& group : job.task_groups) count += group.count.value_or(0);
   return json::object{{"ID", job.id},
                       {"Namespace", job.namespace_},
                       {"Name", job.name},
