@@ -114,8 +114,7 @@ json::value node_json(const model::Node& node) {
   out["Resources"] =
       legacy_resources(all.cpu.cpu_shares, all.memory.memory_mb, all.disk.disk_mb, networks_json(all.networks));
   out["Reserved"] = legacy_resources(reserved.cpu.cpu_shares, reserved.memory.memory_mb, reserved.disk.disk_mb, {});
-  out["CSIControllerPlugins"] = nullptr;
-  out["CSINodePlugins"] = nullptr;
+
   out["HostNetworks"] = nullptr;
   return value;
 }

@@ -11,6 +11,7 @@
 #include <boost/describe/enum.hpp>
 
 #include "core/model/allocation.hpp"
+#include "core/model/volume.hpp"
 #include "core/world/host.hpp"
 
 namespace core::client {
@@ -62,5 +63,23 @@ struct StoredMetadata {
   std::vector<std::string> removed;  // keys of the configuration
 };
 BOOST_DESCRIBE_STRUCT(StoredMetadata, (), (values, removed))
+
+/// A CSI volume that may be staged or published for an allocation. Secrets are not kept.
+struct StoredMount {
+  std::string alloc_id;
+  std::string namespace_;
+  std::string volume_id;
+  std::string remote_id;
+  std::string plugin_id;
+  std::string usage;  // "rw-file-system-single-node-writer": mounts with the same usage share a staging path
+};
+BOOST_DESCRIBE_STRUCT(StoredMount, (), (alloc_id, namespace_, volume_id, remote_id, plugin_id, usage))
+
+/// File "volumes".
+struct StoredVolumes {
+  std::vector<model::DynamicHostVolume> host_volumes;
+  std::vector<StoredMount> mounts;
+};
+BOOST_DESCRIBE_STRUCT(StoredVolumes, (), (host_volumes, mounts))
 
 }  // namespace core::client

@@ -10,6 +10,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
+#include "core/model/csi_info.hpp"
 #include "core/model/resources.hpp"
 
 namespace core::model {
@@ -95,8 +96,9 @@ struct HostVolume {
   std::string name;
   std::string path;
   bool read_only = false;
+  std::string id{};  // of a dynamic host volume; empty: it comes from the client's configuration
 };
-BOOST_DESCRIBE_STRUCT(HostVolume, (), (name, path, read_only))
+BOOST_DESCRIBE_STRUCT(HostVolume, (), (name, path, read_only, id))
 
 struct NodeEvent {
   std::string message;
@@ -175,6 +177,9 @@ struct Node {
   std::uint64_t report_life = 0;  // of the newest report of its allocations that was applied
   std::uint64_t report_number = 0;
   std::optional<DrainMetadata> last_drain;
+  std::map<std::string, CsiInfo> csi_controller_plugins;  // by plugin ID
+  std::map<std::string, CsiInfo> csi_node_plugins;
+  bool gc_volumes_on_node_gc = false;  // its dynamic host volumes are removed from the state with it
 
   /// May the scheduler place work here?
   bool ready() const {
@@ -186,7 +191,8 @@ BOOST_DESCRIBE_STRUCT(Node, (),
                        reserved_resources, links, meta, node_class, node_pool, computed_class, drain_strategy,
                        scheduling_eligibility, status, status_description, status_updated_at, events, drivers,
                        host_volumes, last_missed_heartbeat_index, last_alloc_update_index, create_index, modify_index,
-                       report_life, report_number, last_drain))
+                       report_life, report_number, last_drain, csi_controller_plugins, csi_node_plugins,
+                       gc_volumes_on_node_gc))
 
 }  // namespace core::model
 

@@ -3,6 +3,7 @@
 #include "core/model/node.hpp"
 #include "core/model/plan.hpp"
 #include "core/model/scheduler_config.hpp"
+#include "core/model/volume.hpp"
 
 // The tables of all other objects.
 namespace core::describe {
@@ -20,4 +21,9 @@ template const Type& type_of<model::Deployment>();
 template const Type& type_of<model::SchedulerConfig>();
 template const Type& type_of<model::Plan>();
 template const Type& type_of<model::PlanResult>();
+template const Type& type_of<model::CsiInfo>();
+template const Type& type_of<model::DynamicHostVolume>();
+template const Type& type_of<model::HostVolumeClaim>();
+template const Type& type_of<model::CsiClaim>();
+template const Type& type_of<model::CsiVolume>();
 }  // namespace core::describe

@@ -15,6 +15,7 @@
 
 #include "core/state/command.hpp"
 #include "core/state/state.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::state {
 
@@ -50,11 +51,27 @@ class Apply {
   Error on(const BootstrapAcl& command);
   template <class Of>
   void put_row(typename Of::Value value);
+  template <class Of>
+  void erase_row(const std::string& key);
 
   // variables.cpp
   Error on(const ChangeVariable& command);
   Error check_variable(const ChangeVariable& command, const model::Variable* before) const;
   Error check_is_unused(const std::string& key_id) const;
+
+  // volumes.cpp
+  Error on(const PutHostVolume& command);
+  Error on(const DeleteHostVolume& command);
+  Error on(const DeleteHostVolumeClaim& command);
+  Error on(const PutCsiVolume& command);
+  Error on(const DeleteCsiVolume& command);
+  Error on(const ChangeCsiClaim& command);
+  Error check_is_unused(const model::DynamicHostVolume& volume) const;
+  void erase_host_volume(const model::DynamicHostVolume& volume);
+  void settle_host_volumes(const model::Node& node, bool is_removed);
+  void claim_sticky_volumes(const model::Allocation& alloc);
+  /// Erases the claims under a key prefix for which `is_meant` holds, and returns how many they were.
+  std::size_t erase_claims(std::string_view prefix, const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
 
   // jobs.cpp
   Error on(const RegisterJob& command);
@@ -157,5 +174,23 @@ class Apply {
   };
   std::map<std::string, ChangedDeployment> deployments_;
 };
+
+template <class Of>
+void Apply::put_row(typename Of::Value value) {
+  const std::string key = Of::key(value);
+  const auto* const before = tables_.rows<Of>().find(key);
+  value.create_index = before != nullptr ? before->value->create_index : index_;
+  value.modify_index = index_;
+  tables_.put<Of>(std::make_shared<const typename Of::Value>(std::move(value)));
+  touch(watch::row<Of>(key));
+  touch_table(Of::id);
+}
+
+template <class Of>
+void Apply::erase_row(const std::string& key) {
+  tables_.erase<Of>(key);
+  touch(watch::row<Of>(key));
+  touch_table(Of::id);
+}
 
 }  // namespace core::state

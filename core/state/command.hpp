@@ -25,6 +25,7 @@
 #include "core/model/scheduler_config.hpp"
 #include "core/model/variable.hpp"
 #include "core/state/record.hpp"
+#include "core/state/volume_commands.hpp"
 
 namespace core::state {
 
@@ -269,7 +270,8 @@ using Command = base::CompiledOnce<
                  UpdateEvals, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient, UpdateDesiredTransition,
                  SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment,
                  SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool,
-                 PutRows, DeleteRows, BootstrapAcl, ChangeVariable>,
+                 PutRows, DeleteRows, BootstrapAcl, ChangeVariable, PutHostVolume, DeleteHostVolume,
+                 DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume, ChangeCsiClaim>,
     base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.

@@ -43,6 +43,7 @@ Apply::Error Apply::on(const DeleteEvals& command) {
   for (const auto& id : command.node_ids) {
     const auto* row = tables_.rows<Nodes>().find(id);
     if (row == nullptr || row->value->status != model::NodeStatus::down) continue;
+    settle_host_volumes(*row->value, true);
     tables_.erase<Nodes>(id);
     touch_table(Table::nodes);
     touch(watch::node(id));

@@ -35,6 +35,7 @@ void set_status(model::Node& node, model::NodeStatus status, std::uint64_t index
 void Apply::put_node(model::Node node) {
   node.modify_index = index_;
   touch(watch::node(node.id));
+  settle_host_volumes(node, false);
   tables_.put<Nodes>(std::make_shared<const model::Node>(std::move(node)));
   touch_table(Table::nodes);
 }
@@ -84,6 +85,7 @@ Apply::Error Apply::on(const DeregisterNodes& command) {
   if (auto error = check_evals(command.evals); !error.empty()) return error;
 
   for (const auto& id : command.node_ids) {
+    if (const auto* row = tables_.rows<Nodes>().find(id)) settle_host_volumes(*row->value, true);
     tables_.erase<Nodes>(id);
     touch(watch::node(id));
   }

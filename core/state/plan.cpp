@@ -103,6 +103,7 @@ void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job) {
   alloc.client_status = model::ClientStatus::pending;
   link_previous_alloc(alloc);
   count_placed(alloc);
+  claim_sticky_volumes(alloc);
   put_alloc(std::move(alloc));
 }
 

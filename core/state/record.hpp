@@ -23,6 +23,7 @@
 #include "core/model/node_pool.hpp"
 #include "core/model/scheduler_config.hpp"
 #include "core/model/variable.hpp"
+#include "core/model/volume.hpp"
 
 namespace core::state {
 
@@ -117,6 +118,15 @@ struct RootKeyRecord {
 struct JobSourceRecord {
   std::shared_ptr<const model::JobSource> source;
 };
+struct HostVolumeRecord {
+  std::shared_ptr<const model::DynamicHostVolume> volume;
+};
+struct HostVolumeClaimRecord {
+  std::shared_ptr<const model::HostVolumeClaim> claim;
+};
+struct CsiVolumeRecord {
+  std::shared_ptr<const model::CsiVolume> volume;
+};
 BOOST_DESCRIBE_STRUCT(SnapshotHead, (), (index, table_indexes, cluster_id, ahead))
 BOOST_DESCRIBE_STRUCT(NodeRecord, (), (node))
 BOOST_DESCRIBE_STRUCT(JobRecord, (), (job))
@@ -143,13 +153,16 @@ BOOST_DESCRIBE_STRUCT(BindingRuleRecord, (), (rule))
 BOOST_DESCRIBE_STRUCT(VariableRecord, (), (variable))
 BOOST_DESCRIBE_STRUCT(RootKeyRecord, (), (key))
 BOOST_DESCRIBE_STRUCT(JobSourceRecord, (), (source))
+BOOST_DESCRIBE_STRUCT(HostVolumeRecord, (), (volume))
+BOOST_DESCRIBE_STRUCT(HostVolumeClaimRecord, (), (claim))
+BOOST_DESCRIBE_STRUCT(CsiVolumeRecord, (), (volume))
 
 using Record =
     std::variant<SnapshotHead, NodeRecord, JobRecord, JobVersionRecord, JobSummaryRecord, EvalRecord, DeploymentRecord,
                  EmbeddedJob, AllocRecord, AutopilotRecord, RestorePartRecord, SnapshotLevel, PeriodicLaunchRecord,
                  SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord, NamespaceRecord, AclPolicyRecord,
                  AclRoleRecord, AclTokenRecord, OneTimeTokenRecord, AuthMethodRecord, BindingRuleRecord, VariableRecord,
-                 RootKeyRecord, JobSourceRecord>;
+                 RootKeyRecord, JobSourceRecord, HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord>;
 
 /// A record as it is encoded.
 struct SnapshotEntry {

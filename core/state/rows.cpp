@@ -33,17 +33,6 @@ bool for_whole_row(const Record& record, Use&& use) {
 
 }  // namespace
 
-template <class Of>
-void Apply::put_row(typename Of::Value value) {
-  const std::string key = Of::key(value);
-  const auto* const before = tables_.rows<Of>().find(key);
-  value.create_index = before != nullptr ? before->value->create_index : index_;
-  value.modify_index = index_;
-  tables_.put<Of>(std::make_shared<const typename Of::Value>(std::move(value)));
-  touch(watch::row<Of>(key));
-  touch_table(Of::id);
-}
-
 Apply::Error Apply::on(const PutRows& command) {
   for (const SnapshotEntry& entry : command.rows) {
     Error error;
@@ -68,10 +57,7 @@ Apply::Error Apply::on(const DeleteRows& command) {
   for (const SnapshotEntry& entry : command.rows)
     for_whole_row(entry.record, [&]<class Of>(Of, const typename Of::Value& value) {
       const std::string key = Of::key(value);
-      if (!tables_.rows<Of>().contains(key)) return;
-      tables_.erase<Of>(key);
-      touch(watch::row<Of>(key));
-      touch_table(Of::id);
+      if (tables_.rows<Of>().contains(key)) erase_row<Of>(key);
     });
   return {};
 }

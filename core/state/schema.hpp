@@ -46,13 +46,16 @@ enum class Table {
   acl_bootstrap,  // has no rows: when the first token was made
   variables,
   root_keys,
-  job_sources
+  job_sources,
+  host_volumes,
+  host_volume_claims,
+  csi_volumes
 };
 BOOST_DESCRIBE_ENUM(Table, nodes, jobs, job_versions, job_summaries, evals, allocs, deployments, cluster_meta,
                     autopilot, services, periodic_launches, scheduler_config, scaling_events, node_pools, namespaces,
                     acl_policies, acl_roles, acl_tokens, one_time_tokens, auth_methods, binding_rules, acl_bootstrap,
-                    variables, root_keys, job_sources)
-inline constexpr std::size_t table_count = 25;
+                    variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes)
+inline constexpr std::size_t table_count = 28;
 
 /// Two parts as one key that sorts by the first part first. Ids hold no NUL (apply.hpp refuses them).
 std::string pair_key(std::string_view first, std::string_view second);
@@ -192,10 +195,32 @@ struct JobSources {
   }
 };
 
+struct HostVolumes {
+  static constexpr Table id = Table::host_volumes;
+  using Value = model::DynamicHostVolume;
+  using Record = HostVolumeRecord;
+  static std::string key(const Value& volume) { return pair_key(volume.namespace_, volume.id); }
+};
+struct HostVolumeClaims {
+  static constexpr Table id = Table::host_volume_claims;
+  using Value = model::HostVolumeClaim;
+  using Record = HostVolumeClaimRecord;
+  static std::string key(const Value& claim) {
+    return pair_key(job_key(claim.namespace_, claim.job_id), pair_key(claim.task_group_name, claim.volume_id));
+  }
+};
+struct CsiVolumes {
+  static constexpr Table id = Table::csi_volumes;
+  using Value = model::CsiVolume;
+  using Record = CsiVolumeRecord;
+  static std::string key(const Value& volume) { return pair_key(volume.namespace_, volume.id); }
+};
+
 /// In the order in which snapshots have them.
-using PlainTables = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches,
-                               SchedulerConfigs, ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens,
-                               OneTimeTokens, AuthMethods, BindingRules, Variables, RootKeys, JobSources>;
+using PlainTables =
+    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
+               ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
+               BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes>;
 
 /// Those whose rows are written and deleted as they are, by PutRows and DeleteRows.
 using WholeTables =

@@ -86,6 +86,8 @@ class State {
   std::map<std::string, Ref<model::Namespace>, std::less<>> namespaces() const;
   /// Null: there is none with this secret.
   Ref<model::AclToken> token_by_secret(std::string_view secret_id) const;
+  /// The dynamic host volume of this name on a node, in whatever namespace. Null: there is none.
+  Ref<model::DynamicHostVolume> host_volume_on(std::string_view node_id, std::string_view name) const;
 
   /// Visitors return false to stop. Order: by id (jobs: by namespace, then id; versions: newest first).
   template <class T>

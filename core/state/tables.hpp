@@ -90,6 +90,8 @@ class Tables {
   const Index<model::Deployment>& deployments_by_job() const { return deployments_by_job_; }
   /// By their secret IDs.
   const Index<model::AclToken>& tokens_by_secret() const { return tokens_by_secret_; }
+  /// Keys: pair_key(node ID, name).
+  const Index<model::DynamicHostVolume>& host_volumes_by_node() const { return host_volumes_by_node_; }
   JobUse job_use(std::string_view job_key) const;
 
   template <class Of>
@@ -123,6 +125,8 @@ class Tables {
   void unindex(const model::Deployment& deployment);
   void index(const Ref<model::AclToken>& token) { tokens_by_secret_.insert_or_assign(token->secret_id, token); }
   void unindex(const model::AclToken& token) { tokens_by_secret_.erase(token.secret_id); }
+  void index(const Ref<model::DynamicHostVolume>& volume);
+  void unindex(const model::DynamicHostVolume& volume);
   void index(const Ref<model::Allocation>& alloc);
   void index_rows(const Ref<model::Allocation>& alloc);
   void unindex(const model::Allocation& alloc);
@@ -153,6 +157,7 @@ class Tables {
   Index<model::Evaluation> evals_by_job_;
   Index<model::Deployment> deployments_by_job_;
   Index<model::AclToken> tokens_by_secret_;
+  Index<model::DynamicHostVolume> host_volumes_by_node_;
   PersistentMap<std::string, JobUse> job_use_;
 
   std::array<std::uint64_t, table_count> indexes_{};

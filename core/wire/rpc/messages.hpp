@@ -20,6 +20,7 @@
 #include "core/model/acl.hpp"
 #include "core/model/allocation.hpp"
 #include "core/model/node.hpp"
+#include "core/model/volume.hpp"
 #include "core/raft/message.hpp"
 
 namespace core::wire::rpc {
@@ -108,6 +109,18 @@ struct AllocsUpdate {
 struct Done {
   std::uint64_t index = 0;
 };
+/// A client asks for a claim on a CSI volume, again and again until the volume is attached to its node. Answered by
+/// CsiClaimGranted, or by a Failure that says what it waits for.
+struct CsiClaimWanted {
+  std::string node_id;
+  std::string secret_id;
+  std::string alloc_id;
+  std::string volume_id;
+};
+struct CsiClaimGranted {
+  std::shared_ptr<const model::CsiVolume> volume;  // with this claim alone
+};
+
 /// Who holds this secret? Answered by TokenFound, or by a failure for whoever showed it.
 struct TokenWanted {
   std::string secret_id;
@@ -170,7 +183,7 @@ struct Failure {
 using Body = base::CompiledOnce<
     std::variant<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs, AllocsWanted,
                  Allocs, AllocsUpdate, Done, ApiForward, ApiReply, Cancel, RaftPeersWanted, RaftPeers, RaftCarried,
-                 Failure, ApiMore, TokenWanted, TokenFound, NewConnectionWanted>,
+                 Failure, ApiMore, TokenWanted, TokenFound, NewConnectionWanted, CsiClaimWanted, CsiClaimGranted>,
     base::Copies::yes>;
 
 struct Envelope {
@@ -190,6 +203,8 @@ BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
 BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number))
 BOOST_DESCRIBE_STRUCT(Done, (), (index))
+BOOST_DESCRIBE_STRUCT(CsiClaimWanted, (), (node_id, secret_id, alloc_id, volume_id))
+BOOST_DESCRIBE_STRUCT(CsiClaimGranted, (), (volume))
 BOOST_DESCRIBE_STRUCT(TokenWanted, (), (secret_id))
 BOOST_DESCRIBE_STRUCT(TokenFound, (), (token, policies))
 BOOST_DESCRIBE_STRUCT(ApiForward, (), (method, target, headers, body, node_id, hops))

@@ -1,0 +1,43 @@
+// CSI plugins are a view of nodes and jobs: nothing is stored, so nothing can go stale or needs collecting.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include "core/state/state.hpp"
+
+namespace core::state {
+
+struct CsiPlugin {
+  /// The controllers, or the node plugins.
+  struct Instances {
+    std::map<std::string, Ref<model::CsiInfo>> by_node;  // on nodes that are not down
+    std::int64_t healthy = 0;
+    std::int64_t expected = 0;  // by the jobs that run the plugin
+  };
+
+  std::string id;
+  std::string provider;
+  std::string version;
+  bool controller_required = false;
+  Instances controllers;
+  Instances nodes;
+  std::uint64_t create_index = 0;
+  std::uint64_t modify_index = 0;
+  std::int64_t create_time = 0;  // Unix nanoseconds
+  std::int64_t modify_time = 0;
+
+  /// The node whose controller gets the calls, and what that can do. Empty: no controller is healthy.
+  std::string controller_node;
+  model::CsiControllerInfo controller;
+
+  /// Whether its volumes can be attached now.
+  bool is_schedulable() const { return nodes.healthy > 0 && (!controller_required || controllers.healthy > 0); }
+};
+
+/// All plugins by ID. Walks all nodes and jobs.
+std::map<std::string, CsiPlugin> csi_plugins(const State& state);
+std::optional<CsiPlugin> csi_plugin(const State& state, const std::string& id);
+
+}  // namespace core::state

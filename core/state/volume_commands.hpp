@@ -1,0 +1,57 @@
+// The commands of the log (command.hpp) that change volumes and claims.
+#pragma once
+
+#include <string>
+#include "core/model/volume.hpp"
+
+namespace core::state {
+
+/// A dynamic host volume, new (`create_index` 0) or changed. Refused when its node has another of that name, and when
+/// it is to be `changing` while allocations use it.
+struct PutHostVolume {
+  model::DynamicHostVolume volume;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(PutHostVolume, (), (volume, time))
+
+/// Removes the volume and the claims on it. Refused while allocations use it.
+struct DeleteHostVolume {
+  std::string namespace_;
+  std::string id;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(DeleteHostVolume, (), (namespace_, id, time))
+
+struct DeleteHostVolumeClaim {
+  std::string namespace_;
+  std::string id;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(DeleteHostVolumeClaim, (), (namespace_, id, time))
+
+/// A CSI volume, new or changed. Its stored claims stay as they are.
+struct PutCsiVolume {
+  model::CsiVolume volume;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(PutCsiVolume, (), (volume, time))
+
+/// Refused while the volume has claims; with `force`, only while an allocation that claims it is not terminal.
+struct DeleteCsiVolume {
+  std::string namespace_;
+  std::string id;
+  bool force = false;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(DeleteCsiVolume, (), (namespace_, id, force, time))
+
+/// Takes a claim, unless it conflicts with another, or moves a claim on to a later state.
+struct ChangeCsiClaim {
+  std::string namespace_;
+  std::string volume_id;
+  model::CsiClaim claim;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(ChangeCsiClaim, (), (namespace_, volume_id, claim, time))
+
+}  // namespace core::state
