@@ -117,7 +117,7 @@ include(precompiled.cmake)
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   foreach(folder agent core/acl core/agent core/api core/artifact core/client core/consul core/cron core/drivers core/hcl core/jobspec
-      core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop io-real/migrate io-real/net/http)
+      core/template core/vault io-real/discover io-real/engine io-real/fetch io-real/host io-real/loop io-real/migrate io-real/net/http)
     nomad_targets_of(${folder} targets)
     foreach(target IN LISTS targets)
       target_compile_options(${target} PRIVATE -O1)

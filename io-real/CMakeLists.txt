@@ -2,7 +2,7 @@
 add_subdirectory(thread)
 add_subdirectory(net)
 if(NOMAD_PROGRAMS)
-  foreach(part disk host fetch engine migrate loop)
+  foreach(part disk host fetch engine migrate discover loop)
     add_subdirectory(${part})
   endforeach()
 endif()

@@ -385,6 +385,10 @@ void World::carry_out(NodeId id, world::Effects& effects) {
                     meant ? world::NameResolved{what.token, {*meant}, ""}
                           : world::NameResolved{what.token, {}, "lookup " + what.name + ": no such host"},
                     now_);
+          } else if constexpr (std::same_as<T, world::DiscoverServers>) {
+            deliver(id, world::NameResolved{what.token, {}, "simulated machines are in no cloud"}, now_);
+          } else if constexpr (std::same_as<T, world::ReloadConfig>) {
+            deliver(id, world::ReloadEnded{what.token, ""}, now_);  // its settings change by reload() alone
           } else if constexpr (std::same_as<T, world::DiskBatch>) {
             write_disk(id, std::move(what));
           } else if constexpr (std::same_as<T, world::ReadDirectory>) {

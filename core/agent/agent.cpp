@@ -163,18 +163,9 @@ void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& eff
         } else if constexpr (std::same_as<T, world::ConnectionRefused>) {
           connection_refused(now, what, effects);
         } else if constexpr (std::same_as<T, world::Reloaded>) {
-          config_.log_level = what.log_level;
-          certificate_.change(what.certificate_ends);
-          if (client_) client_->set_api_tls(what.api_tls);
-          std::vector<Transport::Output> out;
-          transport_.set_tls(now, what.rpc_tls, out, effects);
-          for (auto& output : out) transport_outputs_.push_back(std::move(output));
-          if (server_)
-            feed_server(now,
-                        server::SettingsChanged{what.raft_snapshot_threshold, what.raft_snapshot_interval,
-                                                what.raft_trailing_logs},
-                        effects);
-          log(effects, world::LogLevel::info, "agent", "configuration reloaded");
+          reloaded(now, what, effects);
+        } else if constexpr (std::same_as<T, world::ReloadEnded>) {
+          came(now, what.token, what, effects);
         } else {
           network_event(now, event, effects);
         }
@@ -465,38 +456,10 @@ void Agent::Impl::asked(Now now, const Transport::Asked& asked, world::Effects& 
     transport_.reply(asked.connection, asked.call, wire::rpc::Failure{"Server only endpoint"}, false, effects);
 }
 
-void Agent::Impl::signalled(Now now, world::Signal signal, world::Effects& effects) {
-  if (signal == world::Signal::hangup) return;
-  const bool leave = signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate;
-  if (going_ != Going::no) return shut_down(1, "forced by a second signal", effects);
-  if (!leave) {
-    // Tasks outlive the agent, except in dev mode, where the client ends them first.
-    if (client_ && config_.dev) {
-      going_ = Going::shutting_down;
-      return feed_client(now, client::ShutdownRequested{}, effects);
-    }
-    return shut_down(1, "signal", effects);
-  }
-  going_ = Going::leaving;
-  log(effects, world::LogLevel::info, "agent", "requesting shutdown");
-  if (client_)
-    feed_client(now, client::LeaveRequested{}, effects);
-  else if (server_)
-    feed_server(now, server::LeaveRequested{}, effects);
-}
-
 void Agent::Impl::read_reset_index(ApiRequest& request, world::Effects& effects) {
   const world::DiskToken token{++last_disk_token_};
   want_reset_index_.emplace(token, std::move(request));
   effects.push_back(world::ReadDirectory{outward(token, agent_part), "server"});
-}
-
-void Agent::Impl::shut_down(std::int32_t code, std::string reason, world::Effects& effects) {
-  if (exiting_ || say_farewell(code, reason, effects)) return;
-  exiting_ = true;
-  log(effects, world::LogLevel::info, "agent", "shutdown complete");
-  end_streams(effects);
-  effects.push_back(world::Exited{code, std::move(reason)});
 }
 
 Instant Agent::Impl::deadline() const {

@@ -63,7 +63,6 @@ class Agent::Impl {
   Instant own_deadline() const;
   void start(Now now, world::Effects& effects);
   void network_event(Now now, const world::Event& event, world::Effects& effects);
-  void signalled(Now now, world::Signal signal, world::Effects& effects);
   void feed_server(Now now, const server::Event& event, world::Effects& effects);
   void feed_client(Now now, const client::Event& event, world::Effects& effects);
   void drain(Now now, world::Effects& effects);
@@ -72,10 +71,16 @@ class Agent::Impl {
   void take(Now now, Transport::Output& output, world::Effects& effects);
   void forget_node_of(ConnectionId connection);
   void asked(Now now, const Transport::Asked& asked, world::Effects& effects);
-  void shut_down(std::int32_t code, std::string reason, world::Effects& effects);
   void log(world::Effects& effects, world::LogLevel level, std::string module, std::string message,
            std::vector<world::LogField> fields = {});
   void filter_logs(std::size_t from, world::Effects& effects);
+
+  // lifecycle.cpp
+  void request_reload(const Caller& caller, world::Effects& effects);
+  void reloaded(Now now, const world::Reloaded& what, world::Effects& effects);
+  void replace_settings(Now now, const world::ReloadedSettings& settings, world::Effects& effects);
+  void signalled(Now now, world::Signal signal, world::Effects& effects);
+  void shut_down(std::int32_t code, std::string reason, world::Effects& effects);
 
   // refusals.cpp
   bool refused_for_its_region(Now now, const Transport::Asked& asked, world::Effects& effects);
@@ -189,6 +194,7 @@ class Agent::Impl {
             std::function<void(Now, int, const std::string&, world::Effects&)> done, world::Effects& effects);
   void name_resolved(Now now, const world::NameResolved& resolved, world::Effects& effects);
   void retry_join(Now now, world::Effects& effects);
+  void rejoin(Now now, world::Effects& effects);
   void find_servers(Now now, world::Effects& effects);
   void find_servers_again(Now now);
   void resolve_ready(Now now, std::uint64_t id, world::Effects& effects);
@@ -289,7 +295,7 @@ class Agent::Impl {
     std::variant<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>, Then<server::SnapshotSaved>,
                  Then<server::KeysDone>, Then<server::Joined>, Then<const world::AllocFileRead>,
                  Then<const world::AllocDirListed>, Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
-                 Then<const client::MetadataKept>>
+                 Then<const client::MetadataKept>, Then<const world::ReloadEnded>>
         then;
     Then<const server::Refused> refused{};  // empty: the caller is told the error
   };
@@ -393,6 +399,7 @@ class Agent::Impl {
   Instant find_servers_at_ = Instant::never();
   std::optional<Instant> sought_servers_;  // when their names were looked up last
   std::uint32_t join_attempts_ = 0;
+  bool has_joined_ = false;  // `retry_join` has succeeded once
 
   std::optional<consul::Consul> consul_;
   consul::Discovery discovery_;

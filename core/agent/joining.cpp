@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/impl.hpp"
+#include "core/base/discovery_query.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::agent {
@@ -37,6 +38,9 @@ std::string_view port_hint(const std::vector<std::string>& servers) {
              : "";
 }
 
+// What a name means may change; an address is what it is.
+bool is_name(const std::string& server) { return !Address::parse(server, default_rpc_port); }
+
 }  // namespace
 
 void Agent::Impl::resolve(Now now, const std::vector<std::string>& names, std::uint16_t default_port,
@@ -50,7 +54,10 @@ void Agent::Impl::resolve(Now now, const std::vector<std::string>& names, std::u
       resolving.found.push_back(*address);
       continue;
     }
-    const auto parts = host_port(name, default_port);
+    // A query runs a program or uses this machine's credentials. So it has to be one of the configuration's: not what a
+    // request or Consul has made up.
+    const bool is_query = base::is_discovery_query(name) && std::ranges::count(config_.retry_join, name) > 0;
+    const auto parts = is_query ? HostPort{name, default_port} : host_port(name, default_port);
     if (!parts) {
       resolving.error += fmt::format("{}\"{}\" is not host[:port]", resolving.error.empty() ? "" : "; ", name);
       continue;
@@ -58,7 +65,10 @@ void Agent::Impl::resolve(Now now, const std::vector<std::string>& names, std::u
     const world::ResolveToken token{++last_name_};
     names_.emplace(token, std::pair{id, parts->port});
     ++resolving.open;
-    effects.push_back(world::ResolveName{token, parts->host});
+    if (is_query)
+      effects.push_back(world::DiscoverServers{token, name});
+    else
+      effects.push_back(world::ResolveName{token, parts->host});
   }
   if (resolving.open == 0) resolve_ready(now, id, effects);
 }
@@ -70,7 +80,7 @@ void Agent::Impl::name_resolved(Now now, const world::NameResolved& resolved, wo
   names_.erase(name);
   Resolving& resolving = resolving_.at(id);
   for (Address address : resolved.addresses) {
-    address.port = port;
+    if (address.port == 0) address.port = port;
     resolving.found.push_back(address);
   }
   if (!resolved.error.empty()) resolving.error += (resolving.error.empty() ? "" : "; ") + resolved.error;
@@ -152,21 +162,34 @@ void Agent::Impl::find_servers(Now now, world::Effects& effects) {
 }
 
 void Agent::Impl::find_servers_again(Now now) {
-  const auto is_name = [](const std::string& server) { return !Address::parse(server, default_rpc_port); };
   if (server_ ||
       (std::ranges::none_of(config_.client_servers, is_name) && std::ranges::none_of(config_.retry_join, is_name)))
     return;
   find_servers_at_ = std::max(now.instant, sought_servers_.value_or(now.instant) + seek_servers_interval);
 }
 
+// A join that has succeeded may have reached this server alone, because the name did not list the others yet; or they
+// have all moved since. So the names are looked up again for as long as there is no leader.
+void Agent::Impl::rejoin(Now now, world::Effects& effects) {
+  const auto look_again = [this](Now at, int, const std::string&, world::Effects&) {
+    retry_join_at_ = at.instant + config_.retry_interval;
+  };
+  if (server_->leader_address() || going_ != Going::no) return look_again(now, 0, "", effects);
+  join(now, config_.retry_join, look_again, effects);
+}
+
 void Agent::Impl::retry_join(Now now, world::Effects& effects) {
   retry_join_at_ = Instant::never();
   if (config_.retry_join.empty()) return;
+  if (has_joined_) return rejoin(now, effects);
   const bool of_server = server_.has_value();
   const auto done = [this, of_server](Now at, int count, const std::string& error, world::Effects& out) {
     if (count > 0) {
       log(out, world::LogLevel::info, "agent.joiner", "retry join completed",
           {{"initial_servers", std::to_string(count)}, {"agent_mode", of_server ? "server" : "client"}});
+      has_joined_ = true;
+      if (of_server && std::ranges::any_of(config_.retry_join, is_name))
+        retry_join_at_ = at.instant + config_.retry_interval;
       return;
     }
     ++join_attempts_;
@@ -176,7 +199,7 @@ void Agent::Impl::retry_join(Now now, world::Effects& effects) {
     }
     log(out, world::LogLevel::warn, "agent.joiner", "join failed",
         {{"error", of_server ? error + std::string(port_hint(config_.retry_join)) : error},
-         {"retry", std::to_string(config_.retry_interval / 1s) + "s"}});
+         {"retry", describe::duration_text(config_.retry_interval)}});
     retry_join_at_ = at.instant + config_.retry_interval;
   };
   if (of_server) return join(now, config_.retry_join, done, effects);

@@ -122,6 +122,8 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
                        out);
               });
           feed_client(now, client::MetadataChanged{token, std::move(what.values)}, effects);
+        } else if constexpr (std::same_as<T, api::ReloadAgent>) {
+          request_reload(caller, effects);
         } else if constexpr (std::same_as<T, api::ForceLeave>) {
           feed_server(now, server::ForceLeaveRequested{what.node, what.prune}, effects);
           answer(caller, {}, effects);

@@ -140,6 +140,7 @@ class AgentView final : public api::View {
     std::vector<api::Member> out;
     if (server_ == nullptr || server_->gossip() == nullptr) return out;
     for (const gossip::Member& member : server_->gossip()->members()) {
+      if (server_->gossip()->is_being_pruned(member.name())) continue;
       const gossip::ProtocolVersions& versions = member.versions();
       out.push_back({member.name(), member.address().ip_text(), member.address().port, member.tags(),
                      gossip::to_string(member.status), versions.protocol_min, versions.protocol_max,

@@ -100,6 +100,8 @@ Outcome agent_force_leave(Call& call) {
   return ForceLeave{node, call.query.flag("prune")};
 }
 
+Outcome agent_reload(Call&) { return ReloadAgent{}; }
+
 Outcome agent_keyring(Call& call) {
   if (!call.view.is_server()) return failure(501, "Invalid method");
   GossipKeys wanted;

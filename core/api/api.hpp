@@ -250,6 +250,8 @@ struct CollectAllocs {
 };
 /// This client is to get another identity for its node.
 struct RenewNodeIdentity {};
+/// This agent is to read its configuration again.
+struct ReloadAgent {};
 /// Lets an operator talk to a command inside of a task on this client, over the websocket that the request becomes.
 struct TalkToTask {
   std::string alloc_id;
@@ -373,11 +375,12 @@ struct PlanJob {
       answer;
 };
 
-using Outcome = base::CompiledOnce<
-    std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
-                 MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
-                 TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity,
-                 ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CollectAllocs>>;
+using Outcome =
+    base::CompiledOnce<std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles,
+                                    FollowLog, MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys,
+                                    RemovePeer, TransferLeadership, TellTasks, SaveSnapshot, RestoreArchive, PlanJob,
+                                    TalkToTask, SetSchedulers, Measure, AskIdentity, ReadResetIndex, FetchDocument,
+                                    RenewNodeIdentity, UseServers, ChangeMetadata, CollectAllocs, ReloadAgent>>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.

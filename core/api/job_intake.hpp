@@ -8,8 +8,6 @@
 
 namespace core::api {
 
-inline constexpr std::int64_t max_group_count = 50'000;
-
 /// Operators have the region take no jobs: what to answer then.
 std::optional<Answer> refused_by_operators(const Call& call);
 

@@ -88,7 +88,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, const json::object&
   auto job = job_in(call, body, needed);
   if (!job) return std::unexpected(std::move(job.error()));
   if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
-  Verdict verdict = judge_job(*job, call.view.job_limits().max_priority);
+  Verdict verdict = judge_job(*job, call.view.job_limits());
   if (!verdict.errors.empty()) return std::unexpected(failure(500, errors_text(verdict.errors)));
   if (const std::string why = jobspec::refusal_by_vault(*job, call.view.vaults(), verdict.warnings); !why.empty())
     return std::unexpected(failure(500, why));
@@ -264,7 +264,7 @@ Outcome job_validate(Call& call) {
   if (!body) return body.error();
   auto job = job_in(call, *body, "read-job");
   if (!job) return std::move(job.error());
-  Verdict verdict = judge_job(*job, call.view.job_limits().max_priority);
+  Verdict verdict = judge_job(*job, call.view.job_limits());
   if (std::string why = refusal_of(*job); !why.empty()) verdict.errors.push_back(std::move(why));
   json::value errors = nullptr;
   if (!verdict.errors.empty()) {

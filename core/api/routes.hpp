@@ -131,6 +131,7 @@ Outcome agent_members(Call& call);
 Outcome agent_join(Call& call);
 Outcome agent_keyring(Call& call);
 Outcome agent_force_leave(Call& call);
+Outcome agent_reload(Call& call);
 Outcome agent_servers(Call& call);
 Outcome agent_use_servers(Call& call);
 Outcome agent_health(Call& call);

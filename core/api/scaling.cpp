@@ -111,8 +111,8 @@ std::expected<ScalingOrder, Answer> order_in(const Call& call) {
   if (const auto* given = member(*body, "Count"); given == nullptr || given->is_null()) return out;
   if (*count < 0) return std::unexpected(failure(400, "scaling action count can't be negative"));
   if (*error) return std::unexpected(failure(400, "scaling action should not contain count if error is true"));
-  if (*count > max_group_count)
-    return std::unexpected(failure(400, fmt::format("group count must be at most {}", max_group_count)));
+  if (const std::int64_t most = call.view.job_limits().max_count; *count > most)
+    return std::unexpected(failure(400, fmt::format("group count must be at most {}", most)));
   out.event.count = *count;
   return out;
 }
@@ -123,6 +123,10 @@ std::optional<Answer> why_not(const Call& call, const model::Job& job, const mod
   const std::int64_t count = *order.event.count;
   if (job.type == "system" && count > 1)
     return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
+  std::int64_t total = count - group.count;
+  for (const model::TaskGroup& each : job.task_groups) total += each.count;
+  if (const std::int64_t most = call.view.job_limits().max_count; total > most && count > group.count)
+    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, most));
   if (group.scaling && group.scaling->min && count < *group.scaling->min)
     return failure(
         400, fmt::format("group count was less than scaling policy minimum: {} < {}", count, *group.scaling->min));

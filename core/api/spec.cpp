@@ -17,8 +17,9 @@ void complete_job(model::Job& job) {
   jobspec::add_implied_constraints(job);
 }
 
-Verdict judge_job(const model::Job& job, std::int32_t max_priority) {
-  jobspec::Validation found = jobspec::validate(job, {.max_priority = max_priority});
+Verdict judge_job(const model::Job& job, const server::JobLimits& limits) {
+  jobspec::Validation found =
+      jobspec::validate(job, {.max_count = limits.max_count, .max_priority = limits.max_priority});
   return {std::move(found.errors), std::move(found.warnings)};
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/base/rng.hpp"
 #include "core/model/plan.hpp"
+#include "core/server/job_limits.hpp"
 
 namespace core::api {
 
@@ -24,7 +25,7 @@ struct Verdict {
   std::vector<std::string> errors;
   std::vector<std::string> warnings;
 };
-Verdict judge_job(const model::Job& job, std::int32_t max_priority);
+Verdict judge_job(const model::Job& job, const server::JobLimits& limits);
 /// Why this version does not take the job; "" when it does.
 std::string refusal_of(const model::Job& job);
 /// Why a registered job may not become `after`; "" when it may.

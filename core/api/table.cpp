@@ -146,6 +146,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/agent/keyring/:id", By::agent, agent("write"), agent_keyring},
     {Method::put, "/v1/agent/keyring/:id", By::agent, agent("write"), agent_keyring},
     {Method::put, "/v1/agent/force-leave", By::agent, agent("write"), agent_force_leave},
+    {Method::put, "/v1/agent/reload", By::agent, agent("write"), agent_reload},
     {Method::get, "/v1/agent/servers", By::agent, agent("read"), agent_servers},
     {Method::put, "/v1/agent/servers", By::agent, agent("write"), agent_use_servers},
     {Method::get, "/v1/agent/health", By::agent, Nothing{}, agent_health},

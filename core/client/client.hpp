@@ -37,6 +37,18 @@ struct BridgeSettings {
 };
 BOOST_DESCRIBE_STRUCT(BridgeSettings, (), (name, subnet, hairpin_mode))
 
+/// What the operator allows the templates of tasks.
+struct TemplateSettings {
+  std::optional<std::vector<std::string>> denied_functions;  // nothing: templates::default_denylist
+  bool reads_host_files = false;
+  Duration min_wait = 5s;  // without a further change, before what has changed is rendered
+  Duration max_wait = 4min;
+  Duration least_wait{};  // these two bound what a job asks for; zero: no bound
+  Duration most_wait{};
+};
+BOOST_DESCRIBE_STRUCT(TemplateSettings, (),
+                      (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait))
+
 struct Config {
   std::string region = "global";
   std::string datacenter = "dc1";
@@ -86,6 +98,11 @@ struct Config {
   std::map<std::string, vault::Config> vaults;     // by the name that jobs call their cluster
   std::string introduction;                        // the token that servers may ask of a node they do not know
   world::FetchLimits artifacts{.time = 30min, .bytes = 100'000'000'000, .files = 4096, .retries = 3};
+  TemplateSettings templates;
+  std::vector<std::uint16_t> reservable_cores;  // empty: as fingerprinted
+  std::vector<std::uint16_t> reserved_cores;    // that no task gets for itself
+  std::string preferred_address_family;         // "ipv4", "ipv6"; empty: in the host's order
+  bool default_ineligible = false;              // nothing is placed on a new node until an operator allows it
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -95,7 +112,8 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        network_speed, disk_free_mb, min_dynamic_port, max_dynamic_port, reserved_ports, host_networks,
                        in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, cni_path,
                        cni_config_dir, bridge, bind_wildcard_default_host_network, remote_exec, service_discovery,
-                       consul, vaults, introduction, artifacts))
+                       consul, vaults, introduction, artifacts, templates, reservable_cores, reserved_cores,
+                       preferred_address_family, default_ineligible))
 
 struct CheckResult;
 
@@ -199,6 +217,8 @@ class Client {
   Instant deadline() const;
   /// The agent's own API has other certificates by now.
   void set_api_tls(world::ClientTls tls);
+  /// The configuration has other metadata by now. What operators have set by the API still counts more.
+  void set_configured_metadata(Now now, std::map<std::string, std::string> meta);
 
   Status status() const;
   const model::Node& node() const;

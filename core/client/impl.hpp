@@ -112,6 +112,7 @@ class Client::Impl {
   void plugins_judged(Now now, const world::HostFingerprinted& host, Effects& effects);
 
   // metadata.cpp
+  void publish_metadata(Now now);
   void keep_metadata(Now now, Effects& effects);
   void metadata_kept(Now now, const std::string& error, Effects& effects);
 

@@ -42,6 +42,21 @@ StoredMetadata Metadata::stored() const {
   return out;
 }
 
+void Client::set_configured_metadata(Now now, std::map<std::string, std::string> meta) {
+  if (meta == impl_->config_.meta) return;
+  impl_->config_.meta = std::move(meta);
+  if (impl_->node_.id.empty()) return;  // the node is yet to be made of the configuration
+  impl_->metadata_ = Metadata(configured_metadata(impl_->config_), impl_->metadata_.stored());
+  impl_->publish_metadata(now);
+}
+
+void Client::Impl::publish_metadata(Now now) {
+  const model::Node before = node_;
+  node_.meta = metadata_.merged();
+  node_.computed_class = computed_class(node_);
+  tell_of_node(now, before);
+}
+
 void Client::Impl::on(Now now, const MetadataChanged& event, Effects& effects) {
   if (stage_ != Stage::up) {
     effects.metadata_kept = MetadataKept{event.token, "the client has not started yet"};
@@ -64,11 +79,8 @@ void Client::Impl::metadata_kept(Now now, const std::string& error, Effects& eff
   metadata_changes_.pop_front();
   effects.metadata_kept = MetadataKept{done.token, error};
   if (error.empty()) {
-    const model::Node before = node_;
     metadata_.change(done.values);
-    node_.meta = metadata_.merged();
-    node_.computed_class = computed_class(node_);
-    tell_of_node(now, before);
+    publish_metadata(now);
   }
   if (!metadata_changes_.empty()) keep_metadata(now, effects);
 }

@@ -32,6 +32,24 @@ void add_attributes(model::Node& node, const Config& config) {
     node.attributes["cpu.totalcompute"] = std::to_string(config.cpu_total_compute_mhz);
 }
 
+// Reserved cores take the place of reserved MHz, as in Nomad.
+void set_cores(model::Node& node, const Config& config, const world::HostFingerprinted& host) {
+  model::NodeCpu& cpu = node.node_resources.cpu;
+  cpu.reservable_cpu_cores = host.usable_cores;
+  const auto is_in = [](const std::vector<std::uint16_t>& cores, std::uint16_t core) {
+    return std::ranges::find(cores, core) != cores.end();
+  };
+  if (!config.reservable_cores.empty())
+    std::erase_if(cpu.reservable_cpu_cores, [&](std::uint16_t core) { return !is_in(config.reservable_cores, core); });
+  if (!host.usable_cores.empty())
+    node.attributes["cpu.reservablecores"] = std::to_string(cpu.reservable_cpu_cores.size());
+  model::NodeReservedCpu& kept = node.reserved_resources.cpu;
+  for (const std::uint16_t core : host.usable_cores)
+    if (is_in(config.reserved_cores, core)) kept.reserved_cpu_cores.push_back(core);
+  if (!kept.reserved_cpu_cores.empty() && cpu.total_cpu_cores > 0)
+    kept.cpu_shares = cpu.cpu_shares / cpu.total_cpu_cores * std::ssize(kept.reserved_cpu_cores);
+}
+
 // A group can have a network of its own where some driver makes it.
 void set_group_networks(model::Node& node) {
   if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI plugins make it (cni_host.cpp)
@@ -82,6 +100,8 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
   node.reserved_resources.memory.memory_mb = config.reserved_memory_mb;
   node.reserved_resources.disk.disk_mb = config.reserved_disk_mb;
   node.reserved_resources.networks.reserved_host_ports = config.reserved_ports;
+  if (config.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
+  set_cores(node, config, host);
   set_networks(node, config, host);
   for (const auto& [name, volume] : config.host_volumes) node.host_volumes[name] = volume;
   node.computed_class = computed_class(node);

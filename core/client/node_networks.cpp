@@ -1,7 +1,8 @@
 #include "core/client/node_networks.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "core/base/subnet.hpp"
 
 namespace core::client {
 namespace {
@@ -17,27 +18,6 @@ std::vector<std::string> ips_of(const world::NetworkInterface& interface) {
   for (const std::string& address : interface.addresses) ips.push_back(address.substr(0, address.find('/')));
   if (!std::all_of(ips.begin(), ips.end(), is_link_local)) std::erase_if(ips, is_link_local);
   return ips;
-}
-
-bool holds_prefix(std::string_view cidr, const Address& ip) {
-  const auto slash = cidr.find('/');
-  if (slash == std::string_view::npos) return false;
-  const auto network = Address::parse(cidr.substr(0, slash).find(':') == std::string_view::npos
-                                          ? std::string(cidr.substr(0, slash))
-                                          : '[' + std::string(cidr.substr(0, slash)) + ']',
-                                      0);
-  std::size_t bits = 0;
-  const std::string_view length = cidr.substr(slash + 1);
-  const auto read = std::from_chars(length.data(), length.data() + length.size(), bits);
-  if (!network || read.ec != std::errc{} || read.ptr != length.data() + length.size()) return false;
-  if (network->ip.size() != ip.ip.size() || bits > ip.ip.size() * 8) return false;
-  for (std::size_t i = 0; i < bits; ++i) {
-    const auto bit = [i](const std::string& bytes) {
-      return static_cast<unsigned char>(bytes[i / 8]) >> (7 - i % 8) & 1;
-    };
-    if (bit(network->ip) != bit(ip.ip)) return false;
-  }
-  return true;
 }
 
 std::optional<Address> address_of(const std::string& ip) {
@@ -57,7 +37,9 @@ class Networks {
                                .mac_address = interface.mac_address,
                                .speed = mbits,
                                .addresses = {}};
-    const std::vector<std::string> ips = ips_of(interface);
+    std::vector<std::string> ips = ips_of(interface);
+    if (const std::string& family = config_.preferred_address_family; !family.empty())
+      std::ranges::stable_partition(ips, [&](const std::string& ip) { return ip.contains(':') == (family == "ipv6"); });
     for (const std::string& ip : ips) {
       if (is_default) {
         add_address(network, ip, std::string(default_alias), "");
@@ -106,7 +88,7 @@ bool is_in_cidrs(std::string_view cidrs, const Address& ip) {
     std::string_view one = cidrs.substr(0, comma);
     while (one.starts_with(' ')) one.remove_prefix(1);
     while (one.ends_with(' ')) one.remove_suffix(1);
-    if (holds_prefix(one, ip)) return true;
+    if (const auto subnet = base::Subnet::parse(one); subnet && subnet->contains(ip)) return true;
     cidrs.remove_prefix(std::min(comma + 1, cidrs.size()));
   }
   return false;

@@ -139,6 +139,8 @@ Instant Gossip::deadline() const {
 
 const MemberTable& Gossip::members() const { return parts_->pool.serf().members(); }
 
+bool Gossip::is_being_pruned(const std::string& name) const { return parts_->pool.serf().is_being_pruned(name); }
+
 const Member& Gossip::self() const { return members().at(parts_->pool.config().name); }
 
 bool Gossip::tags_fit(const std::map<std::string, std::string>& tags) {

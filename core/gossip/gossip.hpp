@@ -37,6 +37,8 @@ class Gossip {
 
   /// All members that are not forgotten, ourselves included, by name.
   const MemberTable& members() const;
+  /// An operator has pruned this member. It is kept only until it is gone, or objects.
+  bool is_being_pruned(const std::string& name) const;
   /// Ourselves. Only after the first call.
   const Member& self() const;
   /// `agent-info`'s section "serf", under Serf's names.

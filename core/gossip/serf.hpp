@@ -69,6 +69,7 @@ class Serf {
   std::vector<std::string> take_forgotten() { return std::exchange(forgotten_, {}); }
 
   const MemberTable& members() const { return members_; }
+  bool is_being_pruned(const std::string& name) const { return prunes_.contains(name); }
   std::size_t count(MemberStatus status) const { return counts_[static_cast<std::size_t>(status)]; }
   LamportTime member_time() const { return clock_.time(); }
   LamportTime event_time() const { return events_.time(); }

@@ -52,6 +52,8 @@ class Body {
 
   /// Adds an attribute; false when one of the name is there already.
   bool add(Attribute attribute);
+  /// Adds an attribute whose name is there already. `find` gives the first.
+  void add_repeat(Attribute attribute) { attributes_.push_back(std::move(attribute)); }
   void add(Block block) { blocks_.push_back(std::move(block)); }
   void set_end(const Range& end) { end_ = end; }
 

@@ -20,6 +20,8 @@ enum class Dialect {
 
 struct ParseOptions {
   Dialect dialect = Dialect::hcl2;
+  /// A name may be set twice in a body of native syntax. Body::attributes has both, for the reader to choose.
+  bool keeps_repeats = false;
 };
 
 /// A parsed file: the text, and the body that points into it. Keep it as long as anything made of it.

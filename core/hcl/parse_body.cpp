@@ -140,6 +140,10 @@ bool Parser::attribute(Body& body, const Token& name, std::string text) {
   if (!value) return false;
   const Range range = join(name.range, value->range);
   if (body.add({text, value, range, name.range})) return true;
+  if (options_.keeps_repeats) {
+    body.add_repeat({text, value, range, name.range});
+    return true;
+  }
   report(name.range, "Attribute redefined",
          fmt::format("The argument \"{}\" was already set at {}. Each argument may be set only once.", text,
                      body.find(text)->name_range.describe()));

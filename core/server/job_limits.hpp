@@ -11,7 +11,8 @@ struct JobLimits {
   std::int32_t default_priority = 50;
   std::int32_t max_priority = 100;
   std::uint64_t max_source_bytes = 1'000'000;  // of the text that a job was written as, with its variables
+  std::int64_t max_count = 50'000;             // of all its groups together
 };
-BOOST_DESCRIBE_STRUCT(JobLimits, (), (default_priority, max_priority, max_source_bytes))
+BOOST_DESCRIBE_STRUCT(JobLimits, (), (default_priority, max_priority, max_source_bytes, max_count))
 
 }  // namespace core::server

@@ -395,8 +395,9 @@ class Evaluator {
       return fail(fmt::format("error calling {}: function is disabled", name));
     }
     if (name == "and" || name == "or") return call_logic(name, arguments, dot, piped);
-    const auto found = functions().find(name);
-    if (found == functions().end()) return fail(quote(name) + " is not a defined function");
+    const Functions& known = functions(context_.request);
+    const auto found = known.find(name);
+    if (found == known.end()) return fail(quote(name) + " is not a defined function");
     return call(name, found->second, whole, arguments, dot, piped, nullptr);
   }
 

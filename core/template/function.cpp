@@ -77,6 +77,8 @@ const Functions& functions() {
   return all;
 }
 
-bool is_function(std::string_view name) { return name == "and" || name == "or" || functions().contains(name); }
+const Functions& functions(const Request& request) {
+  return request.functions != nullptr ? *request.functions : functions();
+}
 
 }  // namespace core::templates

@@ -58,11 +58,10 @@ struct Function {
   Result (*call)(Arguments arguments, Context& context) = nullptr;
 };
 
-using Functions = std::map<std::string, Function, std::less<>>;
-
 /// All functions but `and`, `or`, `call` and `executeTemplate`, which need the evaluator.
 const Functions& functions();
-bool is_function(std::string_view name);
+/// Those that this request may call.
+const Functions& functions(const Request& request);
 
 // One for each file of functions/.
 void add_go_functions(Functions& out);

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <expected>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -22,7 +23,7 @@ struct TemplateText {
   std::string_view text;
   std::string_view name;  // in messages
   std::string_view left_delimiter, right_delimiter;
-  bool (*has_function)(std::string_view name);
+  std::function<bool(std::string_view name)> has_function;
 };
 
 /// All templates that the text defines, itself under `name`.

@@ -15,6 +15,9 @@ std::span<const std::string> default_denylist() {
 }
 
 std::expected<std::variant<Rendered, Missing>, Error> render(const Request& request) {
+  const auto is_function = [&](std::string_view name) {
+    return name == "and" || name == "or" || functions(request).contains(name);
+  };
   const auto definitions =
       parse({request.text, request.name, request.left_delimiter, request.right_delimiter, is_function});
   if (!definitions)

@@ -45,6 +45,9 @@ enum class MissingKey {
 /// The functions that Nomad's clients refuse unless their `function_denylist` says otherwise.
 std::span<const std::string> default_denylist();
 
+struct Function;
+using Functions = std::map<std::string, Function, std::less<>>;
+
 struct Request {
   std::string_view text;
   /// How messages call the template. consul-template gives it no name.
@@ -65,6 +68,8 @@ struct Request {
   /// The dot; nil in task templates.
   Value data = {};
   Limits limits = {};
+  /// What can be called in place of consul-template's functions (function.hpp).
+  const Functions* functions = nullptr;
 };
 
 struct Rendered {

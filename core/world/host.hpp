@@ -60,6 +60,7 @@ struct HostFingerprinted {
   std::map<std::string, ProbeResult> probes;       // by name
   std::map<std::string, std::string> files;        // of the folders asked for, by path; small ones only
   std::vector<std::string> network_namespaces;     // allocations that have one
+  std::vector<std::uint16_t> usable_cores{};       // the numbers of the cores that the agent may run on
 };
 
 struct TaskKey {
@@ -222,7 +223,7 @@ BOOST_DESCRIBE_STRUCT(FingerprintHost, (), (token, probes, folders))
 BOOST_DESCRIBE_STRUCT(NetworkInterface, (), (device, mac_address, speed_mbits, addresses))
 BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                       (token, hostname, attributes, cpu_mhz, cpu_cores, memory_mb, disk_mb, interfaces,
-                       default_interface, is_root, environment, probes, files, network_namespaces))
+                       default_interface, is_root, environment, probes, files, network_namespaces, usable_cores))
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (), (pid, start_ticks, boot_id, container))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))

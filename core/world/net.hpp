@@ -90,12 +90,17 @@ struct SendStream {
 struct CloseStream {
   StreamId stream;
 };
-/// Effect: look a host name up. `name` has no port.
+/// Effect: look a host name up. `name` has no port. One of the form "_service._tcp.domain" stands for its SRV records.
 struct ResolveName {
   ResolveToken token;
   std::string name;
 };
-/// Event: its addresses (port 0), or why there are none.
+/// Effect: ask a program or a cloud where the servers are: "exec=...", "provider=aws ...". Answered by NameResolved.
+struct DiscoverServers {
+  ResolveToken token;
+  std::string query;
+};
+/// Event: the addresses (port 0 where the source names none), or why there are none.
 struct NameResolved {
   ResolveToken token;
   std::vector<Address> addresses;
@@ -115,6 +120,7 @@ BOOST_DESCRIBE_STRUCT(StreamClosed, (), (stream, reason))
 BOOST_DESCRIBE_STRUCT(SendStream, (), (stream, bytes))
 BOOST_DESCRIBE_STRUCT(CloseStream, (), (stream))
 BOOST_DESCRIBE_STRUCT(ResolveName, (), (token, name))
+BOOST_DESCRIBE_STRUCT(DiscoverServers, (), (token, query))
 BOOST_DESCRIBE_STRUCT(NameResolved, (), (token, addresses, error))
 
 }  // namespace core::world

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -66,7 +67,14 @@ struct Signalled {
 };
 enum class LogLevel { trace, debug, info, warn, error, off };
 BOOST_DESCRIBE_ENUM(LogLevel, trace, debug, info, warn, error, off)
-/// Event: the configuration was read again after SIGHUP. Of a server; zero leaves a setting as it is.
+/// Settings that a reload replaces, also with nothing.
+struct ReloadedSettings {
+  std::uint32_t scheduler_count = 0;
+  std::vector<std::string> enabled_schedulers;
+  std::map<std::string, std::string> client_meta;
+  std::string shown;  // the configuration in force, as JSON for /v1/agent/self
+};
+/// Event: the configuration was read again. Of a server; zero leaves a setting as it is.
 struct Reloaded {
   LogLevel log_level = LogLevel::info;
   std::uint64_t raft_snapshot_threshold = 0;
@@ -75,6 +83,15 @@ struct Reloaded {
   RpcTls rpc_tls{};
   ClientTls api_tls{};          // how this agent's own HTTP API is called from beside it
   WallTime certificate_ends{};  // of the one that this agent shows; not set: it has none
+  std::optional<ReloadedSettings> settings{};
+};
+/// Effect: read the configuration again, as for SIGHUP. Answered by ReloadEnded, after Reloaded if it succeeded.
+struct ReloadConfig {
+  HostToken token;
+};
+struct ReloadEnded {
+  HostToken token;
+  std::string error;
 };
 
 struct LogField {
@@ -119,7 +136,10 @@ BOOST_DESCRIBE_STRUCT(ApiStreamed, (), (request, bytes, more))
 BOOST_DESCRIBE_STRUCT(Signalled, (), (signal))
 BOOST_DESCRIBE_STRUCT(Reloaded, (),
                       (log_level, raft_snapshot_threshold, raft_snapshot_interval, raft_trailing_logs, rpc_tls, api_tls,
-                       certificate_ends))
+                       certificate_ends, settings))
+BOOST_DESCRIBE_STRUCT(ReloadedSettings, (), (scheduler_count, enabled_schedulers, client_meta, shown))
+BOOST_DESCRIBE_STRUCT(ReloadConfig, (), (token))
+BOOST_DESCRIBE_STRUCT(ReloadEnded, (), (token, error))
 BOOST_DESCRIBE_STRUCT(LogField, (), (key, value))
 BOOST_DESCRIBE_STRUCT(Logged, (), (level, module, message, fields))
 BOOST_DESCRIBE_STRUCT(Exited, (), (code, reason))

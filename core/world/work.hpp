@@ -70,6 +70,7 @@ struct ReadTaskFile {
   TaskKey key;
   std::string path;
   std::uint64_t limit = 0;
+  bool on_host = false;  // `path` is any absolute path of the host: only where the operator has allowed that
 };
 struct TaskFileRead {
   WorkToken token;
@@ -129,7 +130,7 @@ BOOST_DESCRIBE_STRUCT(FetchArtifact, (),
 BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable))
 BOOST_DESCRIBE_STRUCT(WriteTaskFile, (), (token, key, path, bytes, mode, uid, gid, owner))
 BOOST_DESCRIBE_STRUCT(TaskFileWritten, (), (token, error))
-BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit))
+BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit, on_host))
 BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error))
 BOOST_DESCRIBE_STRUCT(RunProgram, (), (token, argv, env, input, inside, timeout, output_limit))
 BOOST_DESCRIBE_STRUCT(ProgramRan, (), (token, exit_code, output, errors, error))

@@ -28,7 +28,7 @@ using Event = base::CompiledOnce<
                  Computed, ConnectionRefused, ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan,
                  EngineAnswered, HttpAnswered, TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved,
                  SessionOutput, SessionEnded, HostMeasured, TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed,
-                 ProcessInspected, MetricsDumpRequested>,
+                 ProcessInspected, MetricsDumpRequested, ReloadEnded>,
     base::Copies::yes>;
 
 /// What to do, to be carried out in order.
@@ -39,7 +39,8 @@ using Effect = base::CompiledOnce<
                  WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall, CollectContainerLogs,
                  CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace, OpenSession, SendToSession,
                  ResizeSession, CloseSession, MeasureHost, MeasureTask, SendToEngine, OpenTlsStream, OpenTaskSocket,
-                 CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection, EndInspection>,
+                 CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection, EndInspection, ReloadConfig,
+                 DiscoverServers>,
     base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

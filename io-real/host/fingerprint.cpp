@@ -1,6 +1,7 @@
 #include "io-real/host/fingerprint.hpp"
 
 #include <linux/landlock.h>
+#include <sched.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
@@ -59,6 +60,10 @@ void add_cpu(HostFingerprinted& host) {
   if (cpu.mhz > 0) host.attributes["cpu.frequency"] = std::to_string(cpu.mhz);
   host.attributes["cpu.numcores"] = std::to_string(cpu.cores);
   host.attributes["cpu.totalcompute"] = std::to_string(host.cpu_mhz);
+  cpu_set_t usable;
+  if (::sched_getaffinity(0, sizeof usable, &usable) != 0) return;
+  for (std::uint16_t core = 0; core < CPU_SETSIZE; ++core)
+    if (CPU_ISSET(core, &usable)) host.usable_cores.push_back(core);
 }
 
 // In a container /proc/meminfo can be its own (lxcfs), whereas the kernel tells of the whole machine.
@@ -129,8 +134,7 @@ void add_kernel_features(HostFingerprinted& host) {
 
 void add_network(HostFingerprinted& host, const std::string& wanted) {
   host.interfaces = find_interfaces();
-  host.default_interface =
-      wanted.empty() ? parse_default_route(read_small_file("/proc/net/route").value_or("")) : wanted;
+  host.default_interface = wanted.empty() ? find_default_interface() : wanted;
   for (const auto& interface : host.interfaces)
     if (interface.device == host.default_interface)
       if (const auto address = main_address(interface); !address.empty())

@@ -38,6 +38,10 @@ std::uint64_t parse_total_memory(std::string_view meminfo);
 
 /// The device of the default route with the smallest metric, of /proc/net/route; "" when there is none.
 std::string parse_default_route(std::string_view routes);
+/// The same from /proc/net/ipv6_route.
+std::string parse_default_ipv6_route(std::string_view routes);
+/// The interface of this host's default route: of IPv4, or else of IPv6. Empty when there is none.
+std::string find_default_interface();
 
 /// All interfaces that are up, in the order of their names.
 std::vector<core::world::NetworkInterface> find_interfaces();

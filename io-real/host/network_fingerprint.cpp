@@ -2,6 +2,7 @@
 #include <ifaddrs.h>
 #include <linux/if_packet.h>
 #include <net/if.h>
+#include <net/route.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -84,6 +85,25 @@ std::string parse_default_route(std::string_view routes) {
     best_metric = metric;
   }
   return best;
+}
+
+std::string parse_default_ipv6_route(std::string_view routes) {
+  std::istringstream fields{std::string(routes)};
+  std::string best, destination, length, unused, device;
+  unsigned long best_metric = std::numeric_limits<unsigned long>::max(), metric = 0, flags = 0;
+  while (fields >> std::hex >> destination >> length >> unused >> unused >> unused >> metric >> unused >> unused >>
+         flags >> device) {
+    // The kernel always lists a default route on `lo` that rejects everything.
+    if (length != "00" || (flags & (RTF_UP | RTF_REJECT)) != RTF_UP || metric >= best_metric) continue;
+    best = device;
+    best_metric = metric;
+  }
+  return best;
+}
+
+std::string find_default_interface() {
+  std::string found = parse_default_route(read_small_file("/proc/net/route").value_or(""));
+  return found.empty() ? parse_default_ipv6_route(read_small_file("/proc/net/ipv6_route").value_or("")) : found;
 }
 
 std::vector<NetworkInterface> find_interfaces() {

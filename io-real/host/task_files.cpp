@@ -88,7 +88,9 @@ core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const co
 core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::world::ReadTaskFile& read) {
   core::world::TaskFileRead answer{.token = read.token, .bytes = "", .error = ""};
   const Fd root = open_alloc(alloc_dir, read.key.alloc_id);
-  const Fd file = root ? open_beneath(root, read.path) : Fd();
+  const Fd file = read.on_host ? Fd(::open(read.path.c_str(), O_PATH | O_CLOEXEC))
+                  : root       ? open_beneath(root, read.path)
+                               : Fd();
   struct stat status{};
   if (!file || ::fstat(file.get(), &status) != 0)
     answer.error = why("open", read.path, errno);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "core/base/time.hpp"
 #include "core/world/process.hpp"
@@ -15,5 +16,8 @@ std::string text_line(core::WallTime at, const core::world::Logged& logged);
 /// {"@level":"info","@message":"...","@module":"nomad.raft","@timestamp":"2026-11-22T21:00:00.000000Z","term":"2"}
 /// with the keys sorted, as Go does.
 std::string json_line(core::WallTime at, const core::world::Logged& logged);
+
+/// What a line for the operator says, without the "==> " before it.
+inline std::string_view without_arrow(std::string_view line) { return line.substr(line.starts_with("==> ") ? 4 : 0); }
 
 }  // namespace io_real::loop

@@ -3,6 +3,7 @@
 #include "io-real/loop/log_sink.hpp"
 
 #include <poll.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -18,6 +19,7 @@
 #include <spdlog/details/thread_pool.h>
 #include <spdlog/sinks/base_sink.h>
 
+#include "io-real/clock/clock.hpp"
 #include "io-real/loop/log_line.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
@@ -30,7 +32,7 @@ namespace {
 constexpr std::size_t queued_lines = 8192;
 // How long they may take to get out at the end.
 constexpr std::chrono::seconds last_lines_time{2};
-// Marks a line that is not the log's, but goes out between its lines. Those of the log are all of one level here.
+// Marks a line that is not the log's, but goes out between its lines.
 constexpr auto raw = spdlog::level::critical;
 // How `nomad agent` indents its log under its banner; JSON lines are not.
 constexpr std::string_view indent = "    ";
@@ -81,6 +83,27 @@ class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
   std::unique_ptr<LogFile> file_;
 };
 
+class SyslogSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  SyslogSink(int facility, bool json) : json_(json) { ::openlog("nomad", LOG_PID, facility); }
+
+ private:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    if (message.level == raw) return;
+    std::string_view line(message.payload.data(), message.payload.size());
+    // Syslog has a time and a level of its own.
+    if (!json_) line.remove_prefix(std::min(line.find_first_not_of(' ', line.find(']') + 1), line.size()));
+    constexpr int priorities[] = {LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING,
+                                  LOG_ERR};  // of TRACE to ERROR, as Nomad
+    ::syslog(priorities[message.level], "%.*s", static_cast<int>(line.size()), line.data());
+  }
+  void flush_() override {}
+
+  bool json_;
+};
+
+static_assert(static_cast<int>(world::LogLevel::error) == spdlog::level::err, "both count from TRACE on");
+
 }  // namespace
 
 struct LogSink::Impl {
@@ -125,6 +148,7 @@ std::expected<std::unique_ptr<LogSink>, std::string> LogSink::open(LogConfig con
     if (!file) return std::unexpected(file.error());
     sinks.push_back(std::make_shared<FileSink>(std::move(*file)));
   }
+  if (config.syslog_facility) sinks.push_back(std::make_shared<SyslogSink>(*config.syslog_facility, config.json));
   auto impl = std::make_unique<Impl>(std::move(sinks));
   impl->level = config.level;
   impl->json = config.json;
@@ -137,10 +161,15 @@ void LogSink::write(core::WallTime at, const world::Logged& logged) {
   const auto line = impl_->json ? json_line(at, logged) : text_line(at, logged);
   const spdlog::log_clock::time_point when{
       std::chrono::duration_cast<spdlog::log_clock::duration>(std::chrono::nanoseconds(at.unix_ns))};
-  impl_->logger->log(when, spdlog::source_loc{}, spdlog::level::info, line);
+  impl_->logger->log(when, spdlog::source_loc{}, static_cast<spdlog::level::level_enum>(logged.level), line);
 }
 
-void LogSink::say(std::string_view line) { impl_->logger->log(raw, spdlog::string_view_t(line.data(), line.size())); }
+void LogSink::say(std::string_view line) {
+  const std::string text =
+      impl_->json ? json_line(clock::wall_now(), {world::LogLevel::info, "agent", std::string(without_arrow(line)), {}})
+                  : std::string(line);
+  impl_->logger->log(raw, spdlog::string_view_t(text));
+}
 
 void LogSink::set_level(world::LogLevel level) { impl_->level = level; }
 

@@ -1,4 +1,4 @@
-// Where log lines go: the standard output and the log file, written beside the agent's thread.
+// Where log lines go: the standard output, the log file and syslog, written beside the agent's thread.
 #pragma once
 
 #include <expected>
@@ -18,6 +18,7 @@ struct LogConfig {
   bool json = false;
   bool to_stdout = true;
   std::optional<LogFileConfig> file;
+  std::optional<int> syslog_facility;  // LOG_LOCAL0 and its like; nothing: no syslog
 };
 
 class LogSink {
@@ -29,7 +30,7 @@ class LogSink {
 
   /// From any thread, as the next two. None of them waits for whoever reads the lines.
   void write(core::WallTime at, const core::world::Logged& logged);
-  /// A line as it stands, to the standard output only, whatever the level.
+  /// A line as it stands, or as the message of a JSON line, to the standard output only, whatever the level.
   void say(std::string_view line);
   void set_level(core::world::LogLevel level);
 

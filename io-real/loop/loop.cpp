@@ -16,8 +16,10 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "io-real/clock/clock.hpp"
+#include "io-real/discover/discover.hpp"
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
+#include "io-real/loop/log_line.hpp"
 #include "io-real/loop/workers.hpp"
 #include "io-real/net/datagrams.hpp"
 #include "io-real/net/intake.hpp"
@@ -57,6 +59,7 @@ struct Loop::Impl {
   void timer_fired();
   void wait_for_signal();
   void signalled(int number);
+  std::string reload();
   void begin_end();
 
   void on(world::SendDatagram& effect) {
@@ -67,6 +70,10 @@ struct Loop::Impl {
   void on(world::SendStream& effect) { streams->carry_out(std::move(effect)); }
   void on(world::CloseStream& effect) { streams->carry_out(effect); }
   void on(world::ResolveName& effect) { resolver->carry_out(std::move(effect)); }
+  void on(world::DiscoverServers& effect) {
+    resolver->look_up_with(effect.token, [query = std::move(effect.query)] { return discover::servers(query); });
+  }
+  void on(world::ReloadConfig& effect) { post(world::ReloadEnded{effect.token, reload()}); }
   void on(world::DiskBatch& effect) { disk->carry_out(std::move(effect)); }
   void on(world::ReadDirectory& effect) { disk->carry_out(std::move(effect)); }
   void on(world::ApiAnswered& effect) { http->carry_out(std::move(effect)); }
@@ -303,13 +310,20 @@ void Loop::Impl::signalled(int number) {
                       : number == SIGTERM ? world::Signal::terminate
                                           : world::Signal::hangup;
   post(world::Signalled{signal});
-  if (signal != world::Signal::hangup || !config.reload) return;
-  if (auto reread = config.reload()) {
-    read_again.push_back(std::move(reread->tls));
-    post(reread->event);
-  } else {  // after what is said of the signal itself
-    asio::post(context, [this, why = reread.error()] { log->say(why); });
+  if (signal == world::Signal::hangup) reload();
+}
+
+// Gives why the configuration is not fit for use; empty: it is.
+std::string Loop::Impl::reload() {
+  if (!config.reload) return "";
+  auto reread = config.reload();
+  if (!reread) {
+    asio::post(context, [this, why = reread.error()] { log->say(why); });  // after what is said of a signal itself
+    return std::string(without_arrow(reread.error()));
   }
+  read_again.push_back(std::move(reread->tls));
+  post(reread->event);
+  return "";
 }
 
 void Loop::Impl::begin_end() {

@@ -41,9 +41,9 @@ struct LoopConfig {
   std::map<std::string, std::string> http_headers;  // of all answers
   net::AgentTls tls;
   unsigned workers = 0;  // threads for Compute; 0: one a core
-  /// Reads the configuration again after SIGHUP. What it gives is posted, behind Signalled, and changes the log's level
-  /// and what new connections speak when its turn comes. The error, when it is not fit for use, is a line for the
-  /// operator.
+  /// Reads the configuration again, for SIGHUP and ReloadConfig. What it gives is posted, behind Signalled, and changes
+  /// the log's level and what new connections speak when its turn comes. The error, when it is not fit for use, is a
+  /// line for the operator.
   std::function<std::expected<Reread, std::string>()> reload;
 };
 

@@ -2,83 +2,21 @@
 // that does not answer would hold up both the other names and the end of the process.
 #include "io-real/net/resolver.hpp"
 
-#include <netdb.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-
-#include <algorithm>
-#include <cerrno>
 #include <deque>
 #include <mutex>
 #include <string>
-#include <string_view>
 #include <thread>
 #include <utility>
 
-#include "io-real/net/go_error.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace io_real::net {
 namespace world = core::world;
 
-namespace {
-
-template <class SocketAddress, class Ip>
-core::Address address_from(const sockaddr* raw, Ip SocketAddress::* ip) {
-  const auto& typed = *reinterpret_cast<const SocketAddress*>(raw);
-  const std::string_view bytes(reinterpret_cast<const char*>(&(typed.*ip)), sizeof(Ip));
-  return core::Address::from_bytes(bytes, 0).value_or(core::Address{});
-}
-
-std::string lookup_error(const std::string& name, int code, int system_error) {
-  std::string why;
-  switch (code) {
-    case EAI_NONAME:
-#ifdef EAI_NODATA
-    case EAI_NODATA:
-#endif
-      why = "no such host";
-      break;
-    case EAI_AGAIN:
-      why = "server misbehaving";
-      break;
-    case EAI_SYSTEM:
-      why = go_error(system_error);
-      break;
-    default:
-      why = ::gai_strerror(code);
-  }
-  return "lookup " + name + ": " + why;
-}
-
-world::NameResolved look_up(const world::ResolveName& asked) {
-  world::NameResolved answer{.token = asked.token, .addresses = {}, .error = {}};
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int code = ::getaddrinfo(asked.name.c_str(), nullptr, &hints, &found);
-  if (code != 0) {
-    answer.error = lookup_error(asked.name, code, errno);
-    return answer;
-  }
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(found, &::freeaddrinfo);
-  for (const addrinfo* each = found; each; each = each->ai_next) {
-    core::Address address;
-    if (each->ai_family == AF_INET) address = address_from(each->ai_addr, &sockaddr_in::sin_addr);
-    if (each->ai_family == AF_INET6) address = address_from(each->ai_addr, &sockaddr_in6::sin6_addr);
-    if (address.is_set() && std::ranges::find(answer.addresses, address) == answer.addresses.end())
-      answer.addresses.push_back(std::move(address));
-  }
-  if (answer.addresses.empty()) answer.error = lookup_error(asked.name, EAI_NONAME, 0);
-  return answer;
-}
-
-}  // namespace
-
 /// Shared with the lookup threads, which may outlive the Resolver.
 struct Resolver::State {
   std::mutex mutex;
-  std::deque<world::ResolveName> waiting;
+  std::deque<std::pair<world::ResolveToken, std::function<Addresses()>>> waiting;
   std::size_t threads = 0;
   bool closed = false;
   Report report;
@@ -93,10 +31,14 @@ Resolver::~Resolver() {
 }
 
 void Resolver::carry_out(world::ResolveName name) {
+  look_up_with(name.token, [host = std::move(name.name)] { return look_up(host); });
+}
+
+void Resolver::look_up_with(world::ResolveToken token, std::function<Addresses()> lookup) {
   std::unique_lock lock(state_->mutex);
   if (state_->waiting.size() == max_waiting_lookups)
-    return state_->report(world::NameResolved{name.token, {}, "lookup " + name.name + ": too many lookups at once"});
-  state_->waiting.push_back(std::move(name));
+    return state_->report(world::NameResolved{token, {}, "too many lookups at once"});
+  state_->waiting.emplace_back(token, std::move(lookup));
   if (state_->threads == max_lookup_threads) return;
   ++state_->threads;
   lock.unlock();
@@ -107,7 +49,9 @@ void Resolver::carry_out(world::ResolveName name) {
       const auto asked = std::move(state->waiting.front());
       state->waiting.pop_front();
       held.unlock();
-      auto answer = look_up(asked);
+      const Addresses found = asked.second();
+      auto answer =
+          found ? world::NameResolved{asked.first, *found, ""} : world::NameResolved{asked.first, {}, found.error()};
       held.lock();
       if (!state->closed) state->report(std::move(answer));
     }

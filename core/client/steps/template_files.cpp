@@ -14,10 +14,19 @@ constexpr std::uint64_t largest_file = 16 * 1024 * 1024;
 
 }  // namespace
 
+std::optional<std::string> readable_path(const StepTurn& turn, std::string_view written, bool is_source) {
+  if (turn.config.templates.reads_host_files && written.starts_with('/'))
+    return TaskEnv(turn.place).interpolate(written);
+  return path_in_alloc(turn.place, written, is_source);
+}
+
 void TemplateFiles::read(StepTurn& turn, const std::string& path, File& file) {
   file.reading = turn.work.next(turn.key());
-  turn.out.emplace_back(
-      world::ReadTaskFile{.token = *file.reading, .key = turn.key(), .path = path, .limit = largest_file});
+  turn.out.emplace_back(world::ReadTaskFile{.token = *file.reading,
+                                            .key = turn.key(),
+                                            .path = path,
+                                            .limit = largest_file,
+                                            .on_host = path.starts_with('/')});
 }
 
 std::optional<std::optional<std::string>> TemplateFiles::find(StepTurn& turn, const std::string& path) {
@@ -71,7 +80,7 @@ std::expected<std::optional<templates::Value>, std::string> TemplateSource::find
     return find_in_consul(*turn_.consul, wanted, turn_.key(), turn_.place.node);
   if (wanted.kind == Kind::vault) return vault_.find(turn_, wanted);
   if (wanted.kind != Kind::file) return Source::find(wanted);
-  const auto path = path_in_alloc(turn_.place, wanted.subject, false);
+  const auto path = readable_path(turn_, wanted.subject, false);
   if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
   const auto text = files_.find(turn_, *path);
   if (!text || !*text) return std::nullopt;

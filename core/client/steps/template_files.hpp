@@ -11,6 +11,10 @@
 
 namespace core::client {
 
+/// Where a template reads what it calls `written`: relative to the allocation's folder, or an absolute path of the host
+/// where the operator has switched the sandbox off. Nothing: it may not.
+std::optional<std::string> readable_path(const StepTurn& turn, std::string_view written, bool is_source);
+
 class TemplateFiles {
  public:
   /// The file's text; an inner nothing where there is no such file. Nothing while it is not known: it is being read.

@@ -19,8 +19,6 @@ namespace core::client {
 namespace {
 
 constexpr std::uint32_t default_mode = 0644;
-constexpr Duration default_quiet = 5s;  // without a further change, before what has changed is rendered
-constexpr Duration default_longest_wait = 4min;
 constexpr Duration missing_told_after = 3s;
 constexpr std::size_t most_missing_named = 3;
 
@@ -173,7 +171,7 @@ class Templates final : public Step {
     }
     std::string text = spec.embedded_tmpl;
     if (!spec.source_path.empty()) {
-      const auto path = path_in_alloc(turn.place, spec.source_path, true);
+      const auto path = readable_path(turn, spec.source_path, true);
       if (!path) return std::unexpected("template source path escapes alloc directory");
       const auto read = files_.find(turn, *path);
       if (!read) return {};
@@ -184,6 +182,7 @@ class Templates final : public Step {
       text = **read;
     }
     const TemplateSource source(files_, vault_, turn);
+    const auto& denied = turn.config.templates.denied_functions;
     const auto outcome = templates::render(
         {.text = text,
          .left_delimiter = spec.left_delim,
@@ -191,6 +190,7 @@ class Templates final : public Step {
          .environment = &environment_,
          .now = turn.now.wall,
          .missing_key = spec.err_missing_key ? templates::MissingKey::error : templates::MissingKey::zero,
+         .denied = denied ? std::span<const std::string>(*denied) : templates::default_denylist(),
          .name_space = turn.place.alloc.namespace_,
          .source = &source});
     if (!outcome) return std::unexpected(told(spec, outcome.error()));
@@ -286,13 +286,18 @@ class Templates final : public Step {
 
   // Several changes that come together are rendered once.
   void render_later(StepTurn& turn) {
+    const TemplateSettings& settings = turn.config.templates;
+    const auto bounded = [&](Duration asked) {
+      asked = std::max(asked, settings.least_wait);
+      return settings.most_wait > Duration{} ? std::min(asked, settings.most_wait) : asked;
+    };
     Duration quiet{};
     Duration longest{};
     for (const One& one : all_) {
       if (!one.follows) continue;
       const model::WaitConfig wait = one.spec(turn).wait.value_or(model::WaitConfig{});
-      quiet = std::max(quiet, wait.min.value_or(default_quiet));
-      longest = std::max(longest, wait.max.value_or(default_longest_wait));
+      quiet = std::max(quiet, wait.min ? bounded(*wait.min) : settings.min_wait);
+      longest = std::max(longest, wait.max ? bounded(*wait.max) : settings.max_wait);
     }
     if (last_render_at_ == Instant::never()) last_render_at_ = turn.now.instant + longest;
     render_at_ = std::min(turn.now.instant + quiet, last_render_at_);
