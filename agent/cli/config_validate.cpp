@@ -13,7 +13,7 @@ int config_validate(Call& call) {
   const auto setup = config::load_agent({.config_paths = call.args});
   if (!setup) return call.fail("Error loading configuration:\n" + setup.error().text());
   for (const std::string& warning : setup->warnings) call.warn(warning);
-  const config::Problems problems = config::validate(setup->config);
+  const config::Problems problems = config::with_places(config::validate(setup->config), setup->places);
   for (const std::string& warning : problems.warnings) call.warn(warning);
   if (!setup->config.tls.http || !setup->config.tls.rpc)
     call.warn("WARNING: mTLS is not configured - Nomad is not secure without mTLS!");

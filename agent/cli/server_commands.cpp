@@ -3,6 +3,7 @@
 
 #include "agent/cli/commands.hpp"
 #include "agent/cli/server_format.hpp"
+#include "agent/config/version.hpp"
 
 namespace agent::cli {
 namespace {
@@ -182,7 +183,8 @@ int monitor_logs(Call& call) {
 
 int version(Call& call) {
   if (!call.parse()) return call.exit();
-  call.output(fmt::format("Nomad v{}", NOMAD_COMPATIBLE_VERSION));
+  call.output(fmt::format("Nomad v{}", config::api_version));
+  call.output(fmt::format("Revision {}", config::own_revision));
   call.output("A Nomad agent in C++; not made by HashiCorp");
   return 0;
 }

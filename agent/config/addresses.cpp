@@ -10,18 +10,12 @@ namespace {
 using core::Address;
 using Resolved = std::expected<Address, std::string>;
 
-std::expected<void, std::string> no_template(std::string_view key, std::string_view text) {
-  if (!text.contains("{{")) return {};
-  return std::unexpected(fmt::format("{}: go-sockaddr templates are not supported by this version: {}", key, text));
-}
-
 // An IP without brackets is one however many colons it has.
 std::string bracketed(const std::string& text) {
   return !text.starts_with('[') && std::ranges::count(text, ':') > 1 ? "[" + text + "]" : text;
 }
 
 Resolved bind_address(std::string_view key, const std::string& text, std::int32_t port) {
-  if (auto plain = no_template(key, text); !plain) return std::unexpected(plain.error());
   const auto parsed = Address::parse(bracketed(text), static_cast<std::uint16_t>(port));
   if (!parsed) return std::unexpected(fmt::format("{}: not an IP address: {}", key, text));
   return *parsed;
@@ -30,16 +24,11 @@ Resolved bind_address(std::string_view key, const std::string& text, std::int32_
 bool is_loopback_or_unspecified(const Address& address) { return address.is_loopback() || address.is_unspecified(); }
 
 Resolved advertise_address(std::string_view key, const std::string& given, const Address& bound, std::int32_t port,
-                           bool dev, std::span<const InterfaceAddress> host) {
-  if (!given.empty()) {
-    if (auto plain = no_template(key, given); !plain) return std::unexpected(plain.error());
-    const auto parsed = Address::parse(bracketed(given), static_cast<std::uint16_t>(port));
-    if (!parsed) return std::unexpected(fmt::format("{}: not an IP address: {}", key, given));
-    return *parsed;
-  }
+                           const AgentConfig& config, std::span<const InterfaceAddress> host) {
+  if (!given.empty()) return bind_address(key, given, port);
   if (!is_loopback_or_unspecified(bound)) return bound;
   if (bound.is_loopback()) {
-    if (dev) return bound;
+    if (config.dev_mode) return bound;
     return std::unexpected("Defaulting advertise to localhost is unsafe, please set advertise manually");
   }
   for (const InterfaceAddress& candidate : host) {
@@ -47,6 +36,12 @@ Resolved advertise_address(std::string_view key, const std::string& given, const
     Address found = candidate.address;
     found.port = static_cast<std::uint16_t>(port);
     return found;
+  }
+  // A server on a public address is a choice that its operator has to make. Nobody has to reach a client.
+  for (const bool wants_private : {true, false}) {
+    const Interfaces found = routable_interfaces({host.begin(), host.end()}, wants_private);
+    if (!found.empty() && (wants_private || !config.server.enabled))
+      return Address{found.front().address.ip, static_cast<std::uint16_t>(port)};
   }
   return std::unexpected(
       fmt::format("{}: no private address was found on this host, please set advertise manually", key));
@@ -112,7 +107,7 @@ std::expected<Addresses, std::string> resolve_addresses(const AgentConfig& confi
       // Only servers speak RPC and Serf to others; a client has nothing to advertise there.
       if (!config.server.enabled) continue;
     }
-    auto told = advertise_address(service.name, service.advertise, bound, service.port, config.dev_mode, host);
+    auto told = advertise_address(service.name, service.advertise, bound, service.port, config, host);
     if (!told) return std::unexpected(told.error());
     *service.advertise_to = *told;
   }

@@ -7,15 +7,10 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "agent/config/sockaddr/interfaces.hpp"
 #include "core/base/address.hpp"
 
 namespace agent::config {
-
-/// One address of an interface of the host; its port is 0.
-struct InterfaceAddress {
-  std::string interface;
-  core::Address address;
-};
 
 struct Addresses {
   std::vector<core::Address> bind_http;  // one at least
@@ -27,7 +22,7 @@ struct Addresses {
 };
 
 /// Pure: the host's addresses are an argument. An unspecified bind address advertises the first private one of them.
-/// Names in `advertise` are not looked up: they are refused.
+/// Templates and names have been replaced before (host_values.hpp).
 std::expected<Addresses, std::string> resolve_addresses(const AgentConfig& config,
                                                         std::span<const InterfaceAddress> host);
 

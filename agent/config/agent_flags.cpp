@@ -7,6 +7,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "agent/config/idle_settings.hpp"
 #include "core/describe/text.hpp"
 
 namespace agent::config {
@@ -41,13 +42,13 @@ struct FlagKey {
 constexpr FlagKey keys[] = {
     {"bind", "BindAddr", Form::text, "addr", "The address the agent binds all of its listeners to."},
     {"data-dir", "DataDir", Form::text, "path", "The directory for the agent's state; an absolute path."},
-    {"plugin-dir", "PluginDir", Form::text, "path", "The directory plugins are found in."},
+    {"plugin-dir", "PluginDir", Form::text, "path", "Has no effect: no external drivers are loaded."},
     {"dc", "Datacenter", Form::text, "datacenter", "The datacenter of the agent. Default \"dc1\"."},
     {"region", "Region", Form::text, "region", "The region of the agent. Default \"global\"."},
     {"node", "Name", Form::text, "name", "The name of the agent. Default: the host's name."},
     {"log-level", "LogLevel", Form::text, "level", "TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
     {"log-json", "LogJson", Form::boolean, "", "Write log lines as JSON."},
-    {"log-include-location", "LogIncludeLocation", Form::boolean, "", "Add file and line to log lines."},
+    {"log-include-location", "LogIncludeLocation", Form::boolean, "", "Has no effect: log lines name their module."},
     {"server", "Server.Enabled", Form::boolean, "", "Run as a server."},
     {"client", "Client.Enabled", Form::boolean, "", "Run as a client."},
     {"bootstrap-expect", "Server.BootstrapExpect", Form::integer, "number",
@@ -64,6 +65,11 @@ constexpr FlagKey keys[] = {
      "Time between tries of -retry-join. Default 30s."},
     {"state-dir", "Client.StateDir", Form::text, "path", "Where the client keeps its state."},
     {"alloc-dir", "Client.AllocDir", Form::text, "path", "Where allocations have their directories."},
+    {"alloc-mounts-dir", "Client.AllocMountsDir", Form::text, "path", "Has no effect: no external drivers are loaded."},
+    {"host-volumes-dir", "Client.HostVolumesDir", Form::text, "path", "Where dynamic host volumes are created."},
+    {"host-volume-plugin-dir", "Client.HostVolumePluginDir", Form::text, "path", "Where their plugins are."},
+    {"preferred-address-family", "Client.PreferredAddressFamily", Form::text, "family",
+     "ipv4 or ipv6, for tasks' ports."},
     {"node-class", "Client.NodeClass", Form::text, "class", "The class of the node, for constraints."},
     {"node-pool", "Client.NodePool", Form::text, "pool", "The pool the node belongs to. Default \"default\"."},
     {"servers", "Client.Servers", Form::comma_list, "addresses", "Servers to register with, separated by commas."},
@@ -100,6 +106,14 @@ constexpr FlagKey keys[] = {
      "The name of servers' gossip check."},
     {"consul-client-http-check-name", "Consul.ClientHttpCheckName", Form::text, "name",
      "The name of clients' HTTP check."},
+    {"consul-server-failures-before-warning", "Consul.ServerFailuresBeforeWarning", Form::integer, "number",
+     "Failures in a row before a server's check is a warning."},
+    {"consul-server-failures-before-critical", "Consul.ServerFailuresBeforeCritical", Form::integer, "number",
+     "Failures in a row before a server's check is critical."},
+    {"consul-client-failures-before-warning", "Consul.ClientFailuresBeforeWarning", Form::integer, "number",
+     "Failures in a row before a client's check is a warning."},
+    {"consul-client-failures-before-critical", "Consul.ClientFailuresBeforeCritical", Form::integer, "number",
+     "Failures in a row before a client's check is critical."},
     {"vault-enabled", "Vaults.Enabled", Form::boolean, "", "Use Vault."},
     {"vault-address", "Vaults.Addr", Form::text, "addr", "The URL of the Vault servers."},
     {"vault-namespace", "Vaults.Namespace", Form::text, "name", "The namespace there."},
@@ -159,6 +173,19 @@ Result take(const FlagKey& key, Fragment& fragment, std::string_view value) {
   return {};
 }
 
+// What a flag sets has no place in a file, and is warned of like a key if it has no effect.
+void note_flags(const core::describe::Type& type, const Fragment& given, const std::string& path, FileNotes& notes) {
+  for (const core::describe::Field& field : type.fields) {
+    const json::value* const value = given.if_contains(field.json_name);
+    if (value == nullptr) continue;
+    const std::string key = path + std::string(field.name);
+    notes.places.erase(key);
+    if (value->is_object()) note_flags(field.type(), value->get_object(), key + '.', notes);
+    if (const IdleSetting idle = find_idle_setting(key); !idle.why.empty())
+      notes.warnings.push_back("WARNING: the flag for " + key + " has no effect: " + std::string(idle.why));
+  }
+}
+
 VaultConfig dev_vault() {
   VaultConfig out;
   out.enabled = true;
@@ -176,6 +203,9 @@ Flags agent_flags(AgentFlags& into) {
             "A configuration file, or a directory of .hcl and .json files; may be repeated. Later ones count more.",
             "path");
   flags.add("dev", into.dev, "A server and client in one for development: on loopback, nothing is kept.");
+  flags.add("dev-connect", into.dev_connect,
+            "As -dev, but on all addresses, so that tasks in bridge networks reach the host.");
+  flags.add("dev-consul", into.dev_consul, "As -dev, which uses the Consul of this machine if there is one.");
   flags.add("dev-vault", into.dev_vault, "As -dev, beside a Vault at http://localhost:8200, where tasks log in.");
   flags.add("record", into.record.file, "Journal everything that happens to the agent, for `nomad-sim replay`.",
             "file");
@@ -224,11 +254,24 @@ std::expected<AgentSetup, ConfigError> load_agent(const AgentFlags& flags) {
   if (const char* const name_space = std::getenv("VAULT_NAMESPACE"); name_space != nullptr)
     merge(whole, {{"Vaults", {{"Namespace", name_space}}}});
   merge(whole, flags.fragment);
-  AgentConfig base = flags.dev || flags.dev_vault ? dev_config() : AgentConfig{};
+  AgentConfig base =
+      flags.dev || flags.dev_vault || flags.dev_connect || flags.dev_consul ? dev_config() : AgentConfig{};
+  if (flags.dev_connect) {
+    base.bind_addr = "0.0.0.0";
+    base.client.network_interface.clear();
+  }
   if (flags.dev_vault) base.vault.push_back(dev_vault());
   auto config = apply(base, whole);
   if (!config) return std::unexpected(ConfigError{{config.error()}});
-  return AgentSetup{std::move(*config), std::move(loaded->files), std::move(loaded->warnings), flags.record};
+  // -retry-join is about whichever half the agent has.
+  if (const auto* const server = flags.fragment.if_contains("Server"); server != nullptr && !config->server.enabled) {
+    if (const auto* const join = server->as_object().if_contains("ServerJoin"))
+      config = apply(*config, Fragment{{"Client", Fragment{{"ServerJoin", *join}}}});
+    if (!config) return std::unexpected(ConfigError{{config.error()}});
+  }
+  note_flags(core::describe::type_of<AgentConfig>(), flags.fragment, "", *loaded);
+  return AgentSetup{std::move(*config), std::move(loaded->files), std::move(loaded->warnings), flags.record,
+                    std::move(loaded->places)};
 }
 
 }  // namespace agent::config

@@ -25,6 +25,8 @@ struct AgentFlags {
   std::vector<std::string> config_paths;
   bool dev = false;
   bool dev_vault = false;
+  bool dev_connect = false;
+  bool dev_consul = false;
   Recording record;
   bool bounds_record = false;  // -record-size or -record-minutes is given
   Fragment fragment;           // what the other flags say
@@ -45,6 +47,7 @@ struct AgentSetup {
   std::vector<std::string> files;
   std::vector<std::string> warnings;
   Recording record;
+  std::map<std::string, std::string> places;  // of the keys that files have set, unless a flag counts more
 };
 std::expected<AgentSetup, ConfigError> load_agent(const AgentFlags& flags);
 

@@ -17,4 +17,7 @@ std::vector<std::string> changes_for_restart(const AgentConfig& running, const A
 /// The latter.
 std::span<const std::string_view> reloadable_settings();
 
+/// What is in force after a reload: these settings as they were read, and the others as they were.
+AgentConfig after_reload(AgentConfig running, const AgentConfig& read);
+
 }  // namespace agent::config

@@ -1,7 +1,6 @@
 // What an agent is configured with (agent-config.md §3-7). Every value's default is its member's.
 //
-// Fields have the names the files use; blocks of features this version does not have are known keys, and
-// unsupported.hpp refuses what would switch one on.
+// Fields have the names the files use. Keys of features that this version does not have: idle_settings.hpp.
 #pragma once
 
 #include <array>

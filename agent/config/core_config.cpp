@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <limits>
 #include <map>
 
 #include <boost/json/object.hpp>
@@ -9,7 +10,10 @@
 
 #include "agent/config/byte_size.hpp"
 #include "agent/config/tls.hpp"
+#include "agent/config/value_forms.hpp"
 #include "agent/config/vault.hpp"
+#include "agent/config/version.hpp"
+#include "core/base/discovery_query.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
 
@@ -26,6 +30,10 @@ bool is_secret(std::string name) {
 }
 
 void hide_secrets(boost::json::value& value) {
+  if (value.is_string() && core::base::is_discovery_query(value.get_string())) {  // its arguments may be credentials
+    const auto query = core::base::DiscoveryQuery::parse(value.get_string());
+    value = query ? "provider=" + query->provider + " <redacted>" : "<redacted>";
+  }
   if (auto* const array = value.if_array())
     for (boost::json::value& one : *array) hide_secrets(one);
   auto* const object = value.if_object();
@@ -44,7 +52,8 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   out.region = config.region;
   out.datacenter = config.datacenter;
   out.node_name = config.name;
-  out.version = NOMAD_COMPATIBLE_VERSION;
+  out.version = api_version;
+  out.revision = own_revision;
   out.bootstrap_expect = static_cast<std::uint32_t>(config.server.bootstrap_expect);
   out.dev = config.dev_mode;
   out.rpc_advertise = addresses.advertise_rpc;
@@ -72,6 +81,8 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   out.introduction = {introduction.enforcement, introduction.default_identity_ttl, introduction.max_identity_ttl};
   out.jobs = {config.server.job_default_priority, config.server.job_max_priority,
               parse_byte_size(config.server.job_max_source_size).value_or(1'000'000)};
+  if (const auto most = config.server.job_max_count)
+    out.jobs.max_count = *most > 0 ? *most : std::numeric_limits<std::int32_t>::max();
   out.heartbeats = {config.server.min_heartbeat_ttl, config.server.heartbeat_grace,
                     config.server.failover_heartbeat_ttl, config.server.max_heartbeats_per_second};
   out.gossip_key = core::describe::from_base64(config.server.encrypt).value_or("");
@@ -100,6 +111,15 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   return out;
 }
 
+core::client::TemplateSettings template_settings(const TemplateConfig& config) {
+  return {.denied_functions = config.function_denylist ? config.function_denylist : config.function_blacklist,
+          .reads_host_files = config.disable_file_sandbox,
+          .min_wait = config.wait.min,
+          .max_wait = config.wait.max,
+          .least_wait = config.wait_bounds.min,
+          .most_wait = config.wait_bounds.max};
+}
+
 core::client::Config client_config(const AgentConfig& config, const Addresses& addresses,
                                    const std::string& alloc_dir) {
   core::client::Config out;
@@ -112,7 +132,8 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.http_address = addresses.advertise_http.text();
   out.tls_enabled = config.tls.http;
   out.api_tls = own_client(config.tls);
-  out.version = NOMAD_COMPATIBLE_VERSION;
+  out.version = api_version;
+  out.revision = own_revision;
   out.meta = config.client.meta;
   out.alloc_dir = alloc_dir;
   if (config.data_dir.empty()) out.state_dir.clear();
@@ -150,6 +171,12 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   for (const auto& [name, volume] : config.client.host_volume)
     out.host_volumes[name] = {.name = name, .path = volume.path, .read_only = volume.read_only};
   out.vaults = vaults_of_client(config);
+  out.artifacts = fetch_limits(config.client.artifact);
+  out.templates = template_settings(config.client.template_);
+  out.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.reservable_cores);
+  out.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.reserved_cores);
+  out.preferred_address_family = config.client.preferred_address_family;
+  out.default_ineligible = config.client.default_ineligible;
   return out;
 }
 
@@ -178,7 +205,7 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   out.node_name = config.name;
   out.region = config.region;
   out.datacenter = config.datacenter;
-  out.version = NOMAD_COMPATIBLE_VERSION;
+  out.version = api_version;
   out.dev = config.dev_mode;
   out.acl = {config.acl.enabled, config.acl.token_ttl, config.acl.token_min_expiration_ttl,
              config.acl.token_max_expiration_ttl, config.server.authoritative_region};
@@ -207,6 +234,9 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   out.publish_node_metrics = config.telemetry.publish_node_metrics;
   out.publish_allocation_metrics = config.telemetry.publish_allocation_metrics;
   out.start_join.insert(out.start_join.end(), join->start_join.begin(), join->start_join.end());
+  // Queries are warned of there. Taken for host names, their secrets would go to name servers and into the log.
+  std::erase_if(out.start_join, core::base::is_discovery_query);
+  std::erase_if(out.client_servers, core::base::is_discovery_query);
   if (!join->retry_join.empty()) {
     out.retry_join.insert(out.retry_join.end(), join->retry_join.begin(), join->retry_join.end());
     out.retry_interval = join->retry_interval;
@@ -223,7 +253,9 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
           .raft_trailing_logs = server.trailing_logs,
           .rpc_tls = rpc_tls(config.tls),
           .api_tls = own_client(config.tls),
-          .certificate_ends = certificate_end(config.tls)};
+          .certificate_ends = certificate_end(config.tls),
+          .settings = core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled,
+                                                    config.client.meta, ""}};
 }
 
 boost::json::value shown_config(const AgentConfig& config, const Addresses& addresses) {
@@ -233,7 +265,8 @@ boost::json::value shown_config(const AgentConfig& config, const Addresses& addr
   shown.as_object()["AdvertiseAddrs"] = {{"HTTP", addresses.advertise_http.text()},
                                          {"RPC", addresses.advertise_rpc.text()},
                                          {"Serf", addresses.advertise_serf.text()}};
-  shown.as_object()["Version"] = {{"Version", NOMAD_COMPATIBLE_VERSION}, {"Revision", ""}};
+  shown.as_object()["Version"] = {
+      {"Version", api_version}, {"Revision", own_revision}, {"VersionPrerelease", ""}, {"VersionMetadata", ""}};
   return shown;
 }
 

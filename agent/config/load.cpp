@@ -25,14 +25,21 @@ constexpr KeyRule key_rules[] = {
     {"AgentConfig", "dev_mode", "", {}},
 };
 
-// What `plugin "NAME" { config { } }` may hold is its driver's to say. Of plugins that are none of ours validate()
-// tells.
+// What `plugin "NAME" { config { } }` may hold is its driver's to say. A block for somebody else's plugin does no harm,
+// and one for a driver whose name is misspelt does nothing.
 void check_plugins(const core::hcl::Body& file, core::jobspec::BodyReader& reader,
-                   const core::jobspec::Context& context) {
+                   const core::jobspec::Context& context, FileNotes& notes) {
   core::hcl::Diagnostics told;  // blocks in a wrong form are reported where they are read
   for (const core::hcl::Block& plugin : core::hcl::find_blocks(file, "plugin", 1, told)) {
     const core::drivers::Row* const driver = core::drivers::find_row(plugin.label());
-    if (driver == nullptr) continue;
+    if (driver == nullptr) {
+      std::vector<std::string> drivers;
+      for (const auto& row : core::drivers::rows()) drivers.emplace_back(row.name);
+      notes.warnings.push_back(
+          warning_at(plugin.header, fmt::format("plugin \"{}\" has no effect: there is no such driver{}",
+                                                plugin.label(), did_you_mean(plugin.label(), drivers))));
+      continue;
+    }
     const core::describe::Type* const types[] = {&driver->plugin_config()};
     for (const core::hcl::Block& config : core::hcl::find_blocks(*plugin.body, "config", 0, told))
       reader.read(*config.body, types, context);
@@ -100,15 +107,22 @@ std::expected<std::vector<std::string>, std::string> files_of(const std::string&
 std::string ConfigError::text() const { return fmt::format("{}", fmt::join(errors, "\n")); }
 
 std::expected<Fragment, ConfigError> parse_config(std::string name, std::string text) {
-  auto parsed = core::hcl::parse_any(std::move(name), std::move(text), {core::hcl::Dialect::hcl1});
+  FileNotes unread;
+  return parse_config(std::move(name), std::move(text), unread);
+}
+
+std::expected<Fragment, ConfigError> parse_config(std::string name, std::string text, FileNotes& notes) {
+  auto parsed = core::hcl::parse_any(std::move(name), std::move(text),
+                                     {.dialect = core::hcl::Dialect::hcl1, .keeps_repeats = true});
   core::hcl::Diagnostics out = std::move(parsed.diagnostics);
   Fragment fragment;
   if (!core::hcl::has_errors(out)) {
     const auto context = std::make_shared<const core::hcl::EvalContext>();
     core::jobspec::BodyReader reader(
         {.rules = key_rules, .forms = {}, .merge_repeated = true, .plain_unknown_keys = true}, out);
-    fragment = reader.read_as<AgentConfig>(*parsed.file.body, context);
-    check_plugins(*parsed.file.body, reader, context);
+    const auto body = sift(*parsed.file.body, notes);
+    fragment = reader.read_as<AgentConfig>(*body, context);
+    check_plugins(*body, reader, context, notes);
   }
   if (core::hcl::has_errors(out)) return std::unexpected(to_error(out));
   return fragment;
@@ -130,7 +144,7 @@ std::expected<Loaded, ConfigError> load_paths(std::span<const std::string> paths
     for (const std::string& file : files) {
       auto text = read_text(file);
       if (!text) return std::unexpected(ConfigError{{"Error loading configuration from " + text.error()}});
-      auto fragment = parse_config(file, std::move(*text));
+      auto fragment = parse_config(file, std::move(*text), loaded);
       if (!fragment) return std::unexpected(fragment.error());
       merge(loaded.fragment, *fragment);
       loaded.files.push_back(file);

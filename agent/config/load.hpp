@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/config/merge.hpp"
+#include "agent/config/sift.hpp"
 
 namespace agent::config {
 
@@ -20,11 +21,12 @@ struct ConfigError {
 /// What a text says: HCL, or JSON when it begins with '{'. `name` is the file's name for errors. Unknown keys and wrong
 /// types are refused.
 std::expected<Fragment, ConfigError> parse_config(std::string name, std::string text);
+/// The same, and adds to `notes` what has no effect and where each key stands.
+std::expected<Fragment, ConfigError> parse_config(std::string name, std::string text, FileNotes& notes);
 
-struct Loaded {
+struct Loaded : FileNotes {
   Fragment fragment;
-  std::vector<std::string> files;     // in the order they were read
-  std::vector<std::string> warnings;  // "No configuration loaded from <path>"
+  std::vector<std::string> files;  // in the order they were read
 };
 
 /// Reads files, and the .hcl and .json files of directories in the order of their names, and merges them in order.

@@ -1,7 +1,6 @@
 // What each setting does, in a sentence for operators: the manual's tables are made of it (tests/docs).
 //
-// Every described key of AgentConfig is in one of the two tables, or refused when it is set (unsupported.hpp); a test
-// holds them to it. Who builds what a setting is for moves it from `idle_settings` to `settings`.
+// Every described key of AgentConfig is here or in idle_settings.hpp; a test holds them to it.
 #pragma once
 
 #include <span>
@@ -16,9 +15,5 @@ struct Setting {
   std::string_view words;
 };
 std::span<const Setting> settings();
-
-/// Keys that are read and checked and have no effect, so that Nomad's files are taken as they are. Of a block: all in
-/// it.
-std::span<const std::string_view> idle_settings();
 
 }  // namespace agent::config

@@ -5,16 +5,16 @@
 #include <limits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "agent/config/byte_size.hpp"
+#include "agent/config/host_values.hpp"
 #include "agent/config/tls.hpp"
-#include "agent/config/unsupported.hpp"
+#include "agent/config/value_forms.hpp"
 #include "agent/config/vault.hpp"
-#include "core/base/address.hpp"
+#include "core/base/discovery_query.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
-#include "core/drivers/driver.hpp"
-#include "core/hcl/body.hpp"
 
 namespace agent::config {
 namespace {
@@ -36,6 +36,8 @@ void check_names(const AgentConfig& config, Texts& out) {
   if (std::ranges::find(levels, level) == levels.end())
     out.push_back(fmt::format("Invalid log level: {}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR OFF]",
                               config.log_level));
+  if (config.enable_syslog && !parse_syslog_facility(config.syslog_facility))
+    out.push_back("syslog_facility: there is no facility " + config.syslog_facility);
 }
 
 void check_directories(const AgentConfig& config, Texts& out) {
@@ -61,27 +63,11 @@ void check_port(const char* key, std::int32_t port, Texts& out) {
     out.push_back(fmt::format("Invalid port for {}: {} is not between 0 and {}", key, port, highest_port));
 }
 
-void check_address(const char* key, const std::string& text, Texts& out) {
-  if (text.empty()) return;
-  if (text.contains("{{"))
-    out.push_back(fmt::format("{}: go-sockaddr templates are not supported by this version: {}", key, text));
-  else if (!core::Address::parse(text.starts_with('[') || std::ranges::count(text, ':') < 2 ? text : "[" + text + "]",
-                                 std::uint16_t{0}))
-    out.push_back(fmt::format("{}: not an IP address: {}", key, text));
-}
-
 void check_network(const AgentConfig& config, Texts& out) {
   check_port("ports.http", config.ports.http, out);
   check_port("ports.rpc", config.ports.rpc, out);
   check_port("ports.serf", config.ports.serf, out);
-  check_address("bind_addr", config.bind_addr, out);
-  check_address("addresses.rpc", config.addresses.rpc, out);
-  check_address("addresses.serf", config.addresses.serf, out);
-  for (std::string_view rest = config.addresses.http; !rest.empty();) {
-    const auto end = std::min(rest.find(' '), rest.size());
-    check_address("addresses.http", std::string(rest.substr(0, end)), out);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-  }
+  for (std::string& text : check_host_values(config)) out.push_back(std::move(text));
   const auto& limits = config.limits;
   const std::int32_t rpc = limits.rpc_max_conns_per_client.value_or(100);
   if (limits.http_max_conns_per_client.value_or(100) < 0)
@@ -95,7 +81,7 @@ void check_network(const AgentConfig& config, Texts& out) {
 
 void check_join(const ServerConfig& server, Texts& out) {
   const ServerJoin& join = server.server_join;
-  if (!join.start_join.empty() || !join.retry_join.empty()) {
+  if (!join.retry_join.empty()) {
     const std::pair<const char*, bool> old_keys[] = {
         {"retry_join", !server.retry_join.empty()},
         {"start_join", !server.start_join.empty()},
@@ -107,13 +93,25 @@ void check_join(const ServerConfig& server, Texts& out) {
         out.push_back(
             fmt::format("server_join and {} cannot both be defined; prefer setting the server_join block", name));
   }
-  const ServerJoin both = server_join(server);
-  if (!both.start_join.empty() && !both.retry_join.empty())
+  if (!join.start_join.empty() && !join.retry_join.empty())
     out.emplace_back("retry_join and start_join cannot both be defined");
-  for (const auto* addresses : {&both.start_join, &both.retry_join})
-    for (const std::string& address : *addresses)
-      if (address.contains("provider="))
-        out.push_back(fmt::format("cloud discovery is not supported by this version: {}", address));
+}
+
+// Warnings, since the other entries may do.
+void check_discovery(const char* key, const Texts& entries, bool takes_queries, Texts& warnings) {
+  for (const std::string& entry : entries) {
+    if (!core::base::is_discovery_query(entry)) continue;
+    const auto query = core::base::DiscoveryQuery::parse(entry);
+    std::string why;
+    if (!takes_queries)
+      why = "provider= and exec= work in retry_join only";
+    else if (!query)
+      why = query.error();
+    else if (std::ranges::count(core::base::discovery_providers, query->provider) == 0)
+      why = fmt::format("provider \"{}\" is not one of {}", query->provider,
+                        fmt::join(core::base::discovery_providers, ", "));
+    if (!why.empty()) warnings.push_back(fmt::format("WARNING: {} has an entry without effect: {}", key, why));
+  }
 }
 
 // Zero is a mistake here, as in Nomad, where it is the default of other settings.
@@ -170,6 +168,7 @@ void check_server(const AgentConfig& config, Problems& out) {
        server.job_max_priority < 100 || server.job_max_priority > 32766},
       {"job_default_priority must be between 1 and job_max_priority",
        server.job_default_priority < 1 || server.job_default_priority > server.job_max_priority},
+      {"job_max_count cannot be negative", server.job_max_count.value_or(0) < 0},
       {"job_tracked_versions must be at least 1", server.job_tracked_versions < 1},
       {"job_max_source_size is not a valid size", !parse_byte_size(server.job_max_source_size)},
   };
@@ -232,23 +231,19 @@ void check_client(const ClientConfig& client, Texts& out) {
   const Reserved& reserved = client.reserved;
   if (reserved.cpu < 0 || reserved.memory < 0 || reserved.disk < 0)
     out.emplace_back("client.reserved values cannot be negative");
-  if (!reserved.cores.empty()) out.emplace_back("client.reserved.cores is not supported by this version");
+  if (!parse_cores(reserved.cores)) out.push_back("client.reserved.cores: not a list such as 0-3,8: " + reserved.cores);
+  if (!parse_cores(client.reservable_cores))
+    out.push_back("client.reservable_cores: not a list such as 0-3,8: " + client.reservable_cores);
+  if (const std::string& family = client.preferred_address_family;
+      !family.empty() && family != "ipv4" && family != "ipv6")
+    out.push_back("client.preferred_address_family must be ipv4 or ipv6, got " + family);
+  for (const TemplateWait& wait : {client.template_.wait, client.template_.wait_bounds})
+    if (wait.min < Duration{} || (wait.max != Duration{} && wait.max < wait.min))
+      out.emplace_back("client.template: the min of a wait must be between 0 and its max");
   if (client.cpu_total_compute < 0 || client.memory_total_mb < 0)
     out.emplace_back("cpu_total_compute and memory_total_mb cannot be negative");
   if (client.max_kill_timeout < Duration{}) out.emplace_back("max_kill_timeout cannot be negative");
   if (client.gc_parallel_destroys < 1) out.emplace_back("gc_parallel_destroys must be at least 1");
-}
-
-// A block for a plugin of somebody else's does no harm, and one for a driver whose name is misspelt does nothing.
-void check_plugin_names(const AgentConfig& config, Texts& warnings) {
-  std::vector<std::string> drivers;
-  for (const auto& row : core::drivers::rows()) drivers.emplace_back(row.name);
-  for (const auto& [name, plugin] : config.plugin) {
-    if (std::ranges::find(drivers, name) != drivers.end()) continue;
-    const std::string near = core::hcl::suggest(name, drivers);
-    warnings.push_back(fmt::format("WARNING: plugin \"{}\" has no effect: there is no such driver{}", name,
-                                   near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
-  }
 }
 
 }  // namespace
@@ -263,10 +258,28 @@ Problems validate(const AgentConfig& config) {
   check_vaults(config, out.errors);
   check_server(config, out);
   check_client(config.client, out.errors);
-  check_plugin_names(config, out.warnings);
+  check_discovery("server.server_join.retry_join", config.server.server_join.retry_join, true, out.warnings);
+  check_discovery("server.retry_join", config.server.retry_join, true, out.warnings);
+  check_discovery("server.server_join.start_join", server_join(config.server).start_join, false, out.warnings);
+  check_discovery("client.server_join.retry_join", config.client.server_join.retry_join, true, out.warnings);
+  check_discovery("client.servers", config.client.servers, false, out.warnings);
   for (std::string& text : check_tls(config.tls)) out.errors.push_back(std::move(text));
-  for (std::string& text : unsupported(config)) out.errors.push_back(std::move(text));
   return out;
+}
+
+Problems with_places(Problems problems, const std::map<std::string, std::string>& places) {
+  const auto add_place = [&](std::string& text, std::size_t at) {
+    const std::string key = text.substr(at, text.find_first_of(": ", at) - at);
+    for (const char* const block : {"", "server.", "client."}) {
+      const auto found = places.find(block + key);
+      if (found == places.end()) continue;
+      text.insert(at, found->second + ": ");
+      return;
+    }
+  };
+  for (std::string& text : problems.errors) add_place(text, 0);
+  for (std::string& text : problems.warnings) add_place(text, text.find(' ') + 1);  // after "WARNING:"
+  return problems;
 }
 
 }  // namespace agent::config

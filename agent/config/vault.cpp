@@ -35,8 +35,6 @@ void check_vaults(const AgentConfig& config, std::vector<std::string>& out) {
     if (!is_url(vault.address))
       out.push_back(
           fmt::format("vault.address: \"{}\" is no URL such as https://vault.example.com:8200", vault.address));
-    if (!vault.default_identity.extra_claims.empty())
-      out.emplace_back("vault.default_identity.extra_claims is not supported by this version");
   }
 }
 

@@ -1,7 +1,5 @@
 #include "agent/daemon/daemon.hpp"
 
-#include <ifaddrs.h>
-#include <netinet/in.h>
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -15,7 +13,6 @@
 #include <expected>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -27,13 +24,13 @@
 #include "agent/config/addresses.hpp"
 #include "agent/config/agent_flags.hpp"
 #include "agent/config/byte_size.hpp"
-#include "agent/config/changes.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
-#include "agent/config/load.hpp"
 #include "agent/config/tls.hpp"
-#include "agent/config/validate.hpp"
+#include "agent/config/value_forms.hpp"
+#include "agent/daemon/banner.hpp"
 #include "agent/daemon/calls_thread.hpp"
+#include "agent/daemon/host_config.hpp"
 #include "agent/daemon/host_thread.hpp"
 #include "agent/daemon/recorder.hpp"
 #include "core/agent/agent.hpp"
@@ -56,11 +53,6 @@ using io_real::loop::Loop;
 int fail(const std::string& text) {
   std::fprintf(stderr, "==> %s\n", text.c_str());
   return 1;
-}
-
-std::string host_name() {
-  char name[256] = {};
-  return gethostname(name, sizeof name - 1) == 0 ? name : "localhost";
 }
 
 struct Chance {
@@ -88,23 +80,6 @@ std::uint64_t raise_open_files() {
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
   const rlim_t before = std::exchange(limit.rlim_cur, limit.rlim_max);
   return setrlimit(RLIMIT_NOFILE, &limit) == 0 ? before : 0;
-}
-
-std::vector<config::InterfaceAddress> host_addresses() {
-  std::vector<config::InterfaceAddress> out;
-  ifaddrs* all = nullptr;
-  if (getifaddrs(&all) != 0) return out;
-  for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next) {
-    if (one->ifa_addr == nullptr) continue;
-    std::string_view bytes;
-    if (one->ifa_addr->sa_family == AF_INET)
-      bytes = {reinterpret_cast<const char*>(&reinterpret_cast<const sockaddr_in*>(one->ifa_addr)->sin_addr), 4};
-    else if (one->ifa_addr->sa_family == AF_INET6)
-      bytes = {reinterpret_cast<const char*>(&reinterpret_cast<const sockaddr_in6*>(one->ifa_addr)->sin6_addr), 16};
-    if (const auto address = Address::from_bytes(bytes, 0)) out.push_back({one->ifa_name, *address});
-  }
-  freeifaddrs(all);
-  return out;
 }
 
 // The folders of one agent's life; those of a -dev agent go with it.
@@ -157,7 +132,7 @@ std::string prepare_folders(const AgentConfig& config, Folders& folders) {
 }
 
 io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::Addresses& addresses,
-                                      const Folders& folders, core::world::LogLevel level) {
+                                      const Folders& folders) {
   io_real::loop::LoopConfig out;
   if (config.server.enabled) {
     out.rpc = addresses.bind_rpc;
@@ -165,7 +140,8 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
   }
   out.http = addresses.bind_http;
   out.data_dir = folders.data;
-  out.log.level = level;
+  out.log.level = *config::log_level(config.log_level);
+  if (config.enable_syslog) out.log.syslog_facility = config::parse_syslog_facility(config.syslog_facility);
   out.log.json = config.log_json;
   if (!config.log_file.empty()) {
     io_real::loop::LogFileConfig file;
@@ -187,32 +163,9 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
   return out;
 }
 
-void print_banner(const AgentConfig& config, const config::Addresses& addresses) {
-  const bool server = config.server.enabled;
-  const auto list = [&](const Address& http, const Address& rpc, const Address& serf) {
-    return server ? fmt::format("HTTP: {}; RPC: {}; Serf: {}", http.text(), rpc.text(), serf.text())
-                  : fmt::format("HTTP: {}", http.text());
-  };
-  std::map<std::string, std::string> rows{
-      {"Advertise Addrs", list(addresses.advertise_http, addresses.advertise_rpc, addresses.advertise_serf)},
-      {"Bind Addrs", list(addresses.bind_http.front(), addresses.bind_rpc, addresses.bind_serf)},
-      {"Client", config.client.enabled ? "true" : "false"},
-      {"Log Level", config.log_level},
-      {"Region", fmt::format("{} (DC: {})", config.region, config.datacenter)},
-      {"Server", server ? "true" : "false"},
-      {"Version", NOMAD_COMPATIBLE_VERSION}};
-  fmt::print("==> Nomad agent configuration:\n\n");
-  for (const auto& [key, value] : rows) fmt::print("{:>18}: {}\n", key, value);
-  fmt::print("\n==> Nomad agent started! Log data will stream in below:\n\n");
-  std::fflush(stdout);
-}
-
 // What is known before anything is opened.
-struct Plan {
+struct Plan : HostConfig {
   config::AgentFlags flags;
-  config::AgentSetup setup;
-  core::world::LogLevel level = core::world::LogLevel::info;
-  config::Addresses addresses;
   Chance chance;
 };
 
@@ -230,24 +183,13 @@ std::expected<Plan, int> make_plan(std::span<const std::string> arguments) {
     std::fprintf(stderr, "%s\n", flags.error().message.c_str());
     return std::unexpected(1);
   }
-  auto setup = config::load_agent(*flags);
-  if (!setup) return std::unexpected(fail("Error loading configuration:\n" + setup.error().text()));
-  AgentConfig& config = setup->config;
-  const config::Problems problems = config::validate(config);
-  for (const std::string& warning : setup->warnings) fmt::print("==> {}\n", warning);
-  for (const std::string& warning : problems.warnings) fmt::print("==> {}\n", warning);
-  if (!problems.ok()) {
-    for (const std::string& error : problems.errors) fail(error);
-    return std::unexpected(1);
-  }
-  if (config.name.empty()) config.name = host_name();
-  const auto level = config::log_level(config.log_level);
-  if (!level) return std::unexpected(fail("Invalid log level: " + config.log_level));
-  auto addresses = config::resolve_addresses(config, host_addresses());
-  if (!addresses) return std::unexpected(fail(addresses.error()));
+  HostConfig read = read_host_config(*flags);
+  for (const std::string& warning : read.problems.warnings) announce(read.setup.config, warning);
+  for (const std::string& error : read.problems.errors) fail(error);
+  if (!read.problems.ok()) return std::unexpected(1);
   const auto chance = chance_from_system();
   if (!chance) return std::unexpected(fail(chance.error()));
-  return Plan{std::move(*flags), std::move(*setup), *level, std::move(*addresses), *chance};
+  return Plan{std::move(read), std::move(*flags), *chance};
 }
 
 std::expected<Host::Config, std::string> prepare_host(const AgentConfig& config, const Folders& folders) {
@@ -284,44 +226,17 @@ io_real::fetch::Fetcher::Config fetcher_config(const config::ArtifactConfig& con
           .filesystem_isolation_extra_paths = config.filesystem_isolation_extra_paths};
 }
 
-// Whoever changes a setting and sends SIGHUP believes that it holds from then on.
-void tell_unused_changes(const AgentConfig& running, AgentConfig read, Loop& loop) {
-  if (read.name.empty()) read.name = running.name;
-  const std::vector<std::string> changes = config::changes_for_restart(running, read);
-  if (changes.empty()) return;
-  loop.log({core::world::LogLevel::warn,
-            "agent",
-            "settings have been changed that are taken up only after a restart",
-            {{"settings", fmt::format("{}", fmt::join(changes, ", "))}}});
-}
-
-std::expected<io_real::loop::Reread, std::string> reload(const config::AgentFlags& flags, const AgentConfig& running,
-                                                         Loop& loop) {
-  auto again = config::load_agent(flags);
-  if (!again) return std::unexpected("==> Failed to reload configuration: " + again.error().text());
-  if (const config::Problems problems = config::validate(again->config); !problems.ok())
-    return std::unexpected(fmt::format("==> Failed to reload configuration: {}", fmt::join(problems.errors, "\n")));
-  const auto level = config::log_level(again->config.log_level);
-  if (!level) return std::unexpected("==> Failed to reload configuration: invalid log level");
-  auto tls = config::read_tls(again->config.tls);
-  if (!tls) return std::unexpected("==> Failed to reload configuration: " + tls.error());
-  tell_unused_changes(running, again->config, loop);
-  return io_real::loop::Reread{config::reloaded(again->config, *level), std::move(*tls)};
-}
-
 std::expected<std::unique_ptr<Loop>, std::string> open_loop(const Plan& plan, const Folders& folders) {
-  fmt::print("==> {}\n", plan.setup.files.empty()
-                             ? "No configuration files loaded"
-                             : "Loaded configuration from " + fmt::format("{}", fmt::join(plan.setup.files, ", ")));
-  fmt::print("==> Starting Nomad agent...\n");
-  io_real::loop::LoopConfig settings = loop_config(plan.setup.config, plan.addresses, folders, plan.level);
+  announce(plan.setup.config, plan.setup.files.empty() ? "No configuration files loaded"
+                                                       : "Loaded configuration from " +
+                                                             fmt::format("{}", fmt::join(plan.setup.files, ", ")));
+  announce(plan.setup.config, "Starting Nomad agent...");
+  io_real::loop::LoopConfig settings = loop_config(plan.setup.config, plan.addresses, folders);
   auto tls = config::read_tls(plan.setup.config.tls);
   if (!tls) return std::unexpected(std::move(tls.error()));
   settings.tls = std::move(*tls);
   const auto opened = std::make_shared<Loop*>(nullptr);  // signals come once it runs
-  settings.reload = [flags = plan.flags, running = plan.setup.config, opened] {
-    return reload(flags, running, **opened);
-  };
+  settings.reload = [&plan, opened] { return reread_config(plan.flags, plan, **opened); };
   auto loop = Loop::open(std::move(settings));
   if (loop) *opened = loop->get();
   return loop;

@@ -3,11 +3,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include <boost/describe/class.hpp>
-#include <boost/json/value.hpp>
 
 #include "agent/config/blocks/server_join.hpp"
 #include "core/base/time.hpp"
@@ -68,6 +68,23 @@ struct DrainOnShutdown {
 };
 BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))
 
+/// Zero: not given.
+struct TemplateWait {
+  Duration min{};
+  Duration max{};
+};
+BOOST_DESCRIBE_STRUCT(TemplateWait, (), (min, max))
+
+struct TemplateConfig {
+  std::optional<std::vector<std::string>> function_denylist;  // an empty list allows all
+  std::optional<std::vector<std::string>> function_blacklist;
+  bool disable_file_sandbox = false;
+  TemplateWait wait{5s, 4min};
+  TemplateWait wait_bounds;
+};
+BOOST_DESCRIBE_STRUCT(TemplateConfig, (),
+                      (function_denylist, function_blacklist, disable_file_sandbox, wait, wait_bounds))
+
 struct ClientConfig {
   bool enabled = false;
   std::string state_dir;  // default <data_dir>/client
@@ -109,10 +126,15 @@ struct ClientConfig {
   std::string cgroup_parent;
   std::map<std::string, HostVolume> host_volume;
   std::map<std::string, HostNetwork> host_network;
-  boost::json::value template_;
+  TemplateConfig template_;
   ArtifactConfig artifact;
   DrainOnShutdown drain_on_shutdown;
   std::string intro_token;
+  std::string preferred_address_family;
+  bool default_ineligible = false;
+  std::string alloc_mounts_dir;
+  std::string host_volumes_dir;
+  std::string host_volume_plugin_dir;
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -122,6 +144,8 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                        gc_inode_usage_threshold, gc_max_allocs, no_host_uuid, disable_remote_exec,
                        nomad_service_discovery, bind_wildcard_default_host_network, cni_path, cni_config_dir,
                        bridge_network_name, bridge_network_subnet, bridge_network_hairpin_mode, cgroup_parent,
-                       host_volume, host_network, template_, artifact, drain_on_shutdown, intro_token))
+                       host_volume, host_network, template_, artifact, drain_on_shutdown, intro_token,
+                       preferred_address_family, default_ineligible, alloc_mounts_dir, host_volumes_dir,
+                       host_volume_plugin_dir))
 
 }  // namespace agent::config

@@ -87,6 +87,7 @@ struct ServerConfig {
   std::int32_t event_buffer_size = 100;
   std::int32_t job_default_priority = 50;
   std::int32_t job_max_priority = 100;
+  std::optional<std::int32_t> job_max_count;  // default 50,000; 0: any number
   std::string job_max_source_size = "1M";
   std::int32_t job_tracked_versions = 6;
   double deploy_query_rate_limit = 100;
@@ -110,8 +111,8 @@ BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                        oidc_issuer, heartbeat_grace, min_heartbeat_ttl, failover_heartbeat_ttl,
                        max_heartbeats_per_second, start_join, retry_join, retry_max, retry_interval, rejoin_after_leave,
                        server_join, enable_event_broker, event_buffer_size, job_default_priority, job_max_priority,
-                       job_max_source_size, job_tracked_versions, deploy_query_rate_limit, non_voting_server,
-                       redundancy_zone, upgrade_version, license_path, raft_boltdb, default_scheduler_config,
-                       plan_rejection_tracker, client_introduction, search))
+                       job_max_count, job_max_source_size, job_tracked_versions, deploy_query_rate_limit,
+                       non_voting_server, redundancy_zone, upgrade_version, license_path, raft_boltdb,
+                       default_scheduler_config, plan_rejection_tracker, client_introduction, search))
 
 }  // namespace agent::config

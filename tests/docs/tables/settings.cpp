@@ -13,8 +13,9 @@
 #include "agent/config/agent_flags.hpp"
 #include "agent/config/changes.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/idle_settings.hpp"
 #include "agent/config/settings.hpp"
-#include "agent/config/unsupported.hpp"
+#include "core/template/text.hpp"
 #include "tests/docs/tables/described.hpp"
 #include "tests/docs/tables/tables.hpp"
 
@@ -27,30 +28,15 @@ bool contains(std::span<const std::string_view> list, std::string_view key) {
   return std::ranges::find(list, key) != list.end();
 }
 
-// A block's name stands for all in it.
-bool covers(std::span<const std::string_view> list, std::string_view key) {
-  return std::ranges::any_of(
-      list, [&](std::string_view one) { return key == one || (key.starts_with(one) && key[one.size()] == '.'); });
-}
-
-// Refused by their values, not by name (validate.cpp).
-constexpr std::string_view refused_by_value[] = {"client.reserved.cores", "client.server_join.start_join",
-                                                 "vault.default_identity.extra_claims"};
-
 // Every key is listed exactly once.
 void check_complete(const std::vector<Leaf>& all) {
   for (const Leaf& leaf : all) {
     if (leaf.key == "dev_mode") continue;  // no key: the flag
     const bool acted_upon =
         std::ranges::find(config::settings(), leaf.key, &config::Setting::key) != config::settings().end();
-    const bool refused = covers(config::refused_settings(), leaf.key) || contains(refused_by_value, leaf.key);
-    // Of a block without effect single keys may be refused.
-    const bool idle =
-        contains(config::idle_settings(), leaf.key) || (!refused && covers(config::idle_settings(), leaf.key));
-    const int times = int{acted_upon} + int{refused} + int{idle};
+    const int times = int{acted_upon} + int{!config::find_idle_setting(leaf.key).why.empty()};
     if (times == 1) continue;
-    fmt::print(stderr, "{} is in {} of the tables of agent/config/settings.cpp and what is refused, wanted 1\n",
-               leaf.key, times);
+    fmt::print(stderr, "{} is in {} of agent/config/settings.cpp and idle_settings.cpp, wanted 1\n", leaf.key, times);
     std::exit(1);
   }
 }
@@ -88,25 +74,12 @@ std::string settings_table() {
 }
 
 std::string idle_settings_table() {
-  const auto listed = [](std::span<const std::string_view> keys) {
-    std::map<std::string, std::vector<std::string>> by_block;
-    for (const std::string_view key : keys) {
-      const auto dot = key.rfind('.');
-      by_block[dot == std::string_view::npos ? "" : std::string(key.substr(0, dot))].push_back(
-          fmt::format("`{}`", key.substr(dot == std::string_view::npos ? 0 : dot + 1)));
-    }
-    return by_block;
-  };
-  const auto idle = listed(config::idle_settings());
-  auto refused = listed(config::refused_settings());
-  refused["client.reserved"].emplace_back("`cores`");
-  refused["client.server_join"].emplace_back("`start_join`");
-  std::map<std::string, std::pair<std::string, std::string>> rows;
-  for (const auto& [block, keys] : idle) rows[block].first = fmt::format("{}", fmt::join(keys, ", "));
-  for (const auto& [block, keys] : refused) rows[block].second = fmt::format("{}", fmt::join(keys, ", "));
-  std::string out = "| block | read, without effect | refused when it is set |\n| --- | --- | --- |\n";
-  for (const auto& [block, both] : rows)
-    out += fmt::format("| {} | {} | {} |\n", block.empty() ? "" : "`" + block + "`", both.first, both.second);
+  std::string out = "| keys | without effect, because |\n| --- | --- |\n";
+  for (const config::IdleSettings& idle : config::idle_settings()) {
+    std::vector<std::string> keys = core::templates::split(idle.keys, " ");
+    for (std::string& key : keys) key.resize(std::min(key.find('='), key.size()));
+    out += fmt::format("| `{}` | {} |\n", fmt::join(keys, "`, `"), idle.why);
+  }
   return out;
 }
 

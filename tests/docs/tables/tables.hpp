@@ -6,7 +6,7 @@
 namespace tests::docs {
 
 std::string settings_table();       // of the agent's configuration, a table for each block
-std::string idle_settings_table();  // what is read and has no effect, and what is refused
+std::string idle_settings_table();  // what is read and has no effect
 std::string driver_settings_table();
 std::string driver_tasks_table();  // what a task's `config` may hold
 std::string commands_table();

@@ -1,0 +1,21 @@
+// Settings whose value depends on the host: address templates, and host names where the agent needs an address.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "agent/config/sockaddr/interfaces.hpp"
+#include "agent/config/validate.hpp"
+#include "io-real/net/lookup.hpp"
+
+namespace agent::config {
+
+using LookUp = std::function<io_real::net::Addresses(const std::string& name)>;
+
+/// Replaces them with what they mean on this host.
+Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const LookUp& look_up);
+
+/// What is wrong with them on any host.
+std::vector<std::string> check_host_values(AgentConfig config);
+
+}  // namespace agent::config

@@ -1,0 +1,84 @@
+#include "agent/config/idle_settings.hpp"
+
+#include <algorithm>
+
+#include "core/template/text.hpp"
+
+namespace agent::config {
+namespace {
+
+constexpr IdleSettings idle_rows[] = {
+    {"it belongs to Nomad Enterprise",
+     "audit sentinel reporting server.license_path server.non_production server.non_voting_server=false "
+     "server.redundancy_zone server.upgrade_version autopilot.enable_redundancy_zones=false "
+     "autopilot.disable_upgrade_migration autopilot.enable_custom_upgrades=false"},
+    {"it is for Windows", "eventlog client.client_min_port client.client_max_port"},
+    {"Nomad 2.0 does not use it either",
+     "server.protocol_version server.log_file client.log_file client.stats vault.token vault.task_token_ttl "
+     "vault.allow_unauthenticated consul.allow_unauthenticated"},
+    {"the agent never checks for updates", "disable_update_check=true disable_anonymous_signature=true"},
+    {"there is no web UI", "ui"},
+    {"log lines name their module, not their source file", "log_include_location=false"},
+    {"no external drivers, device plugins or secret plugins are loaded",
+     "plugin_dir plugin.args client.common_plugin_dir client.alloc_mounts_dir client.users"},
+    {"no key management service is used: the keys that protect variables are on the servers' disks", "keyring"},
+    {"the Raft log has a format of its own", "server.raft_boltdb server.raft_logstore"},
+    {"RPC has a protocol of its own", "rpc"},
+    {"a server keeps its data in `server` under the top-level `data_dir`", "server.data_dir"},
+    {"the servers have no such limit",
+     "server.deploy_query_rate_limit server.plan_apply_pipeline server.start_timeout"},
+    {"the event stream is always on, and keeps 100 changes",
+     "server.enable_event_broker=true server.event_buffer_size=100"},
+    {"six versions of a job are kept, and those with a tag", "server.job_tracked_versions=6"},
+    {"fuzzy search is always on, with Nomad's default limits", "server.search"},
+    {"`acl.token_ttl` counts for a token's policies and roles, too", "acl.policy_ttl acl.role_ttl"},
+    {"a node's ID is always random", "client.no_host_uuid=true"},
+    {"the client asks neither dmidecode nor a cloud about its machine",
+     "client.cpu_disable_dmidecode=true client.fingerprint"},
+    {"only a node's resources limit its allocations", "client.node_max_allocs=0"},
+    {"the number of folders that are removed at once cannot be set", "client.gc_parallel_destroys"},
+    {"a client that leaves stops all its allocations at once",
+     "client.drain_on_shutdown.force=true client.drain_on_shutdown.ignore_system_jobs=false"},
+    {"the bridge has IPv4 only", "client.bridge_network_subnet_ipv6"},
+    {"artifacts come by HTTP and git only",
+     "client.artifact.gcs_timeout client.artifact.hg_timeout client.artifact.s3_timeout"},
+    {"artifacts are always checked for links that lead out of the allocation",
+     "client.artifact.disable_artifact_inspection=false"},
+    {"the timing of templates' queries and retries cannot be set",
+     "client.template.max_stale client.template.block_query_wait client.template.consul_retry "
+     "client.template.vault_retry client.template.nomad_retry client.template.vault_default_lease_duration"},
+    {"the proxies of Consul Connect are not started", "consul.grpc_address consul.grpc_ca_file consul.share_ssl"},
+    {"services and templates use the agent's Consul token",
+     "consul.service_identity consul.task_identity consul.service_auth_method consul.task_auth_method "
+     "client.template.use_client_consul_token=true"},
+    {"identities get extra claims from their namespace only", "vault.default_identity.extra_claims"},
+    {"there are no dynamic host volumes",
+     "client.host_volumes_dir client.host_volume_plugin_dir client.gc_volumes_on_node_gc"},
+    {"there are no CSI volumes",
+     "server.csi_volume_claim_gc_interval server.csi_volume_claim_gc_threshold server.csi_plugin_gc_threshold"},
+    {"metrics are not sent to Circonus", "telemetry.circonus_*"},
+    {"there are no profiles", "enable_debug"},
+    {"metrics are served by the HTTP API only, unfiltered",
+     "telemetry.collection_interval telemetry.disable_* telemetry.use_node_name telemetry.prometheus_metrics=true "
+     "telemetry.filter_default telemetry.prefix_filter telemetry.datadog_* telemetry.stats* telemetry.in_memory_* "
+     "telemetry.*_in_metrics"},
+};
+
+}  // namespace
+
+std::span<const IdleSettings> idle_settings() { return idle_rows; }
+
+IdleSetting find_idle_setting(std::string_view key) {
+  for (const IdleSettings& row : idle_rows) {
+    for (std::string_view rest = row.keys; !rest.empty();) {
+      const std::string_view entry = rest.substr(0, rest.find(' '));
+      const std::string_view pattern = entry.substr(0, entry.find('='));
+      if (core::templates::matches_pattern(key, pattern))
+        return {row.why, entry.substr(std::min(pattern.size() + 1, entry.size()))};
+      rest.remove_prefix(std::min(entry.size() + 1, rest.size()));
+    }
+  }
+  return {};
+}
+
+}  // namespace agent::config

@@ -1,0 +1,174 @@
+#include "agent/config/sift.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "agent/config/config.hpp"
+#include "agent/config/idle_settings.hpp"
+#include "core/template/text.hpp"
+#include "core/template/unicode.hpp"
+
+namespace agent::config {
+namespace {
+
+namespace hcl = core::hcl;
+using core::describe::Field;
+using core::describe::Kind;
+using core::describe::Type;
+
+// Nomad passes over unknown keys in these blocks, and in those within them.
+constexpr std::string_view lenient_blocks[] = {"consul.",
+                                               "vault.",
+                                               "limits.",
+                                               "client.artifact.",
+                                               "client.drain_on_shutdown.",
+                                               "client.host_network.",
+                                               "client.host_volume.",
+                                               "client.template.",
+                                               "server.default_scheduler_config."};
+
+std::string place_of(const hcl::Range& range) {
+  return fmt::format("{}:{}:{}", range.source->name(), range.start.line, range.start.column);
+}
+
+std::string_view unquoted(const hcl::Expression& value) {
+  return core::templates::trim_any(value.range.text(), "\"", true, true);
+}
+
+// The struct that a block of this field holds; null where its keys are free, or it is no block.
+const Type* struct_of(const Field& field) {
+  const Type* type = &field.type();
+  while (type->kind == Kind::optional || type->kind == Kind::list || type->kind == Kind::map) type = &type->element();
+  return type->kind == Kind::structure ? type : nullptr;
+}
+
+class Sifter {
+ public:
+  explicit Sifter(FileNotes& notes) : notes_(notes) {}
+
+  /// `type` is null where keys are free: `meta`, a plugin's `config`. `path` is "" or "server.".
+  std::shared_ptr<const hcl::Body> sift(const hcl::Body& body, const Type* type, const std::string& path) {
+    std::vector<hcl::Attribute> attributes;
+    std::vector<hcl::Block> blocks;
+    for (hcl::Attribute attribute : body.attributes()) {
+      if (type != nullptr && !admit(*type, path, attribute.name, attribute.name_range, unquoted(*attribute.value)))
+        continue;
+      if (!add_as_blocks(attribute, field_of(type, attribute.name), blocks))
+        add_attribute(std::move(attribute), path, attributes);
+    }
+    for (hcl::Block block : body.blocks())
+      if (type == nullptr || admit(*type, path, block.type, block.type_range, "")) blocks.push_back(std::move(block));
+    std::ranges::stable_sort(blocks, {}, [](const hcl::Block& block) { return block.type_range.start.byte; });
+
+    auto out = std::make_shared<hcl::Body>();
+    out->set_end(body.end());
+    for (hcl::Attribute& attribute : attributes) out->add(std::move(attribute));
+    for (hcl::Block& block : blocks) {
+      if (path.empty() && is_further_consul(block)) continue;
+      const Field* const field = field_of(type, block.type);
+      block.body = sift(*block.body, field != nullptr ? struct_of(*field) : nullptr, path + block.type + '.');
+      out->add(std::move(block));
+    }
+    return out;
+  }
+
+  void tell_warnings() {
+    std::ranges::sort(warnings_);
+    for (auto& [byte, text] : warnings_) notes_.warnings.push_back(std::move(text));
+  }
+
+ private:
+  static const Field* field_of(const Type* type, const std::string& name) {
+    if (type == nullptr) return nullptr;
+    const Field* const plain = type->field(name);
+    return plain != nullptr ? plain : type->field(name + '_');
+  }
+
+  void warn(const hcl::Range& range, const std::string& text) {
+    warnings_.emplace_back(range.start.byte, warning_at(range, text));
+  }
+
+  // Whether the reader is to see this key, whose name becomes lower case.
+  bool admit(const Type& type, const std::string& path, std::string& name, const hcl::Range& range,
+             std::string_view value) {
+    name = core::templates::lower(name);
+    const std::string key = path + name;
+    const Field* const field = field_of(&type, name);
+    notes_.places[key] = place_of(range);
+    if (const IdleSetting idle = find_idle_setting(key); !idle.why.empty()) {
+      if (value.empty() || value != idle.true_value) warn(range, fmt::format("{} has no effect: {}", key, idle.why));
+      return field != nullptr && field->type().kind != Kind::json;
+    }
+    if (field != nullptr ||
+        std::ranges::none_of(lenient_blocks, [&](std::string_view block) { return path.starts_with(block); }))
+      return true;
+    std::vector<std::string> known;
+    for (const Field& one : type.fields) known.emplace_back(core::templates::trim_any(one.name, "_", false, true));
+    warn(range, fmt::format("{} has no effect: there is no such key{}", key, did_you_mean(name, known)));
+    return false;
+  }
+
+  // `meta = { ... }`, and all blocks of JSON. False: it stands for none.
+  static bool add_as_blocks(const hcl::Attribute& attribute, const Field* field, std::vector<hcl::Block>& blocks) {
+    if (field == nullptr) return false;
+    const bool is_map = field->type().kind == Kind::map;
+    if (!is_map && struct_of(*field) == nullptr) return false;
+    if (attribute.value->range.text() == "null") return true;
+    hcl::Body alone;
+    alone.add(attribute);
+    hcl::Diagnostics mistakes;
+    const auto found =
+        hcl::find_blocks(alone, attribute.name, is_map && struct_of(*field) != nullptr ? 1 : 0, mistakes);
+    if (mistakes.empty()) blocks.insert(blocks.end(), found.begin(), found.end());
+    return mistakes.empty();
+  }
+
+  void add_attribute(hcl::Attribute attribute, const std::string& path, std::vector<hcl::Attribute>& all) {
+    const auto earlier = std::ranges::find(all, attribute.name, &hcl::Attribute::name);
+    if (earlier == all.end()) return all.push_back(std::move(attribute));
+    const auto* const first = std::get_if<hcl::TupleCons>(&earlier->value->node);
+    const auto* const second = std::get_if<hcl::TupleCons>(&attribute.value->node);
+    if (first != nullptr && second != nullptr) {  // two lists make one
+      hcl::TupleCons both = *first;
+      both.items.insert(both.items.end(), second->items.begin(), second->items.end());
+      attribute.value = hcl::make_expression(attribute.value->range, std::move(both));
+    } else {
+      warn(earlier->name_range, fmt::format("{}{} has no effect: it is set again in line {}", path, attribute.name,
+                                            attribute.name_range.start.line));
+    }
+    *earlier = std::move(attribute);
+  }
+
+  bool is_further_consul(const hcl::Block& block) {
+    const hcl::Attribute* const name = block.type == "consul" ? block.body->find("name") : nullptr;
+    if (name == nullptr || unquoted(*name->value).empty() || unquoted(*name->value) == "default") return false;
+    warn(block.type_range, fmt::format("consul \"{}\" has no effect: the agent uses the Consul named \"default\" only",
+                                       unquoted(*name->value)));
+    return true;
+  }
+
+  FileNotes& notes_;
+  std::vector<std::pair<std::size_t, std::string>> warnings_;  // by their place in the file
+};
+
+}  // namespace
+
+std::string warning_at(const hcl::Range& range, const std::string& text) {
+  return fmt::format("WARNING: {}: {}", place_of(range), text);
+}
+
+std::string did_you_mean(std::string_view name, const std::vector<std::string>& known) {
+  const std::string near = hcl::suggest(name, known);
+  return near.empty() ? "" : "; did you mean \"" + near + "\"?";
+}
+
+std::shared_ptr<const hcl::Body> sift(const hcl::Body& file, FileNotes& notes) {
+  Sifter sifter(notes);
+  auto body = sifter.sift(file, &core::describe::type_of<AgentConfig>(), "");
+  sifter.tell_warnings();
+  return body;
+}
+
+}  // namespace agent::config

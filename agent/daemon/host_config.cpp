@@ -1,0 +1,129 @@
+#include "agent/daemon/host_config.hpp"
+
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/json/serialize.hpp>
+
+#include "agent/config/changes.hpp"
+#include "agent/config/core_config.hpp"
+#include "agent/config/host_values.hpp"
+#include "agent/config/tls.hpp"
+#include "io-real/host/fingerprint.hpp"
+
+namespace agent::daemon {
+namespace {
+
+std::string host_name() {
+  char name[256] = {};
+  return gethostname(name, sizeof name - 1) == 0 ? name : "localhost";
+}
+
+std::string_view ip_bytes(const sockaddr* address) {
+  if (address != nullptr && address->sa_family == AF_INET)
+    return {reinterpret_cast<const char*>(&reinterpret_cast<const sockaddr_in*>(address)->sin_addr), 4};
+  if (address != nullptr && address->sa_family == AF_INET6)
+    return {reinterpret_cast<const char*>(&reinterpret_cast<const sockaddr_in6*>(address)->sin6_addr), 16};
+  return {};
+}
+
+std::string flag_names(unsigned flags) {
+  constexpr std::pair<unsigned, const char*> names[] = {{IFF_UP, "up"},
+                                                        {IFF_BROADCAST, "broadcast"},
+                                                        {IFF_LOOPBACK, "loopback"},
+                                                        {IFF_POINTOPOINT, "pointtopoint"},
+                                                        {IFF_MULTICAST, "multicast"},
+                                                        {IFF_RUNNING, "running"}};
+  std::string out;
+  for (const auto& [flag, name] : names)
+    if ((flags & flag) != 0) out.append(out.empty() ? "" : "|").append(name);
+  return out;
+}
+
+// IPv4 first, each family in the order of the interfaces.
+config::Interfaces host_interfaces() {
+  config::Interfaces out;
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return out;
+  const std::string default_interface = io_real::host::find_default_interface();
+  for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next) {
+    const auto address = core::Address::from_bytes(ip_bytes(one->ifa_addr), 0);
+    if (!address) continue;
+    std::size_t prefix = 0;
+    for (const char byte : ip_bytes(one->ifa_netmask)) prefix += std::popcount(static_cast<unsigned char>(byte));
+    const std::string label = one->ifa_name;  // "eth0:1" for a further address
+    const std::string name = label.substr(0, label.find(':'));
+    out.push_back({name, *address, std::min(prefix, address->ip.size() * 8), flag_names(one->ifa_flags),
+                   name == default_interface});
+  }
+  freeifaddrs(all);
+  return out;
+}
+
+HostConfig read_and_check(const config::AgentFlags& flags) {
+  HostConfig out;
+  auto setup = config::load_agent(flags);
+  if (!setup) {
+    out.problems.errors = {"Error loading configuration:\n" + setup.error().text()};
+    return out;
+  }
+  out.setup = std::move(*setup);
+  out.as_written = out.setup.config;
+  out.problems = config::with_places(config::validate(out.as_written), out.setup.places);
+  out.problems.warnings.insert(out.problems.warnings.begin(), out.setup.warnings.begin(), out.setup.warnings.end());
+  return out;
+}
+
+}  // namespace
+
+HostConfig read_host_config(const config::AgentFlags& flags) {
+  HostConfig out = read_and_check(flags);
+  if (!out.problems.ok()) return out;
+  config::AgentConfig& settings = out.setup.config;
+  if (settings.name.empty()) settings.name = host_name();
+  const config::Interfaces host = host_interfaces();
+  config::Problems more = config::fill_in_host_values(settings, host, io_real::net::look_up);
+  if (auto addresses = config::resolve_addresses(settings, host))
+    out.addresses = std::move(*addresses);
+  else if (more.ok())
+    more.errors.push_back(addresses.error());
+  if (settings.enable_syslog && access("/dev/log", W_OK) != 0)
+    more.warnings.emplace_back("WARNING: enable_syslog has no effect until a syslog daemon listens at /dev/log");
+  more = config::with_places(std::move(more), out.setup.places);
+  out.problems.errors = std::move(more.errors);
+  out.problems.warnings.insert(out.problems.warnings.end(), more.warnings.begin(), more.warnings.end());
+  return out;
+}
+
+std::expected<io_real::loop::Reread, std::string> reread_config(const config::AgentFlags& flags,
+                                                                const HostConfig& running, io_real::loop::Loop& loop) {
+  const auto failed = [](const auto& why) {
+    return std::unexpected(fmt::format("==> Failed to reload configuration: {}", why));
+  };
+  const HostConfig read = read_and_check(flags);
+  if (!read.problems.ok()) return failed(fmt::join(read.problems.errors, "\n"));
+  auto tls = config::read_tls(read.as_written.tls);
+  if (!tls) return failed(tls.error());
+  // Whoever changes a setting and sends SIGHUP believes that it holds from then on.
+  for (const std::string& warning : read.problems.warnings)
+    if (std::ranges::count(running.problems.warnings, warning) == 0) loop.say("==> " + warning);
+  if (const auto changes = config::changes_for_restart(running.as_written, read.as_written); !changes.empty())
+    loop.log({core::world::LogLevel::warn,
+              "agent",
+              "settings have been changed that are taken up only after a restart",
+              {{"settings", fmt::format("{}", fmt::join(changes, ", "))}}});
+  const config::AgentConfig in_force = config::after_reload(running.setup.config, read.as_written);
+  core::world::Reloaded event = config::reloaded(in_force, *config::log_level(in_force.log_level));
+  event.settings->shown = boost::json::serialize(config::shown_config(in_force, running.addresses));
+  return io_real::loop::Reread{std::move(event), std::move(*tls)};
+}
+
+}  // namespace agent::daemon
