@@ -49,6 +49,8 @@ std::optional<json::value> duration(const hcl::Value& value, ValueStyle style, s
     const auto ns = value.as_int();
     return ns ? std::optional<json::value>(*ns) : std::nullopt;
   }
+  // Generated files write "" for what is not set.
+  if (style == ValueStyle::agent && value.is_string() && value.as_string().empty()) return json::value(0);
   const auto text = value.is_string() ? describe::parse_duration(value.as_string()) : std::nullopt;
   if (!text) return std::nullopt;
   return json::value(text->count());

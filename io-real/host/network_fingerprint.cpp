@@ -101,9 +101,10 @@ std::string parse_default_ipv6_route(std::string_view routes) {
   return best;
 }
 
+// By way of /proc/self: the servers' unit hides /proc/net.
 std::string find_default_interface() {
-  std::string found = parse_default_route(read_small_file("/proc/net/route").value_or(""));
-  return found.empty() ? parse_default_ipv6_route(read_small_file("/proc/net/ipv6_route").value_or("")) : found;
+  std::string found = parse_default_route(read_small_file("/proc/self/net/route").value_or(""));
+  return found.empty() ? parse_default_ipv6_route(read_small_file("/proc/self/net/ipv6_route").value_or("")) : found;
 }
 
 std::vector<NetworkInterface> find_interfaces() {

@@ -12,7 +12,6 @@
 #include "agent/config/changes.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/load.hpp"
-#include "agent/config/unsupported.hpp"
 #include "agent/config/validate.hpp"
 
 namespace {
@@ -161,14 +160,6 @@ TEST(AgentConfig, NamesThePlaceOfWhatIsWrongInADriversBlock) {
       "");
 }
 
-TEST(AgentConfig, WarnsOfPluginsThatThereAreNot) {
-  const char* base = "data_dir = \"/d\" server { enabled = true }";
-  const Problems problems = validate(config_of({base, "plugin \"raw_exce\" { config { enabled = true } }"}));
-  EXPECT_TRUE(problems.ok());
-  EXPECT_EQ(problems.warnings, std::vector<std::string>{"WARNING: plugin \"raw_exce\" has no effect: there is no such "
-                                                        "driver; did you mean \"raw_exec\"?"});
-}
-
 TEST(AgentConfig, ValuesAreTakenAsNomadTakesThem) {
   EXPECT_TRUE(config_of({"\"server\" {\n  \"enabled\" = 1\n}"}).server.enabled);
   EXPECT_TRUE(config_of({"server { enabled = \"1\" }"}).server.enabled);
@@ -184,22 +175,10 @@ TEST(AgentConfig, NamesWhatAReloadDoesNotTakeUp) {
   const char* base = "data_dir = \"/d\" client { enabled = true meta { a = \"1\" } }";
   const AgentConfig running = config_of({base});
   EXPECT_TRUE(changes_for_restart(running, running).empty());
-  const AgentConfig read = config_of({base, R"(log_level = "DEBUG" client { meta { a = "2" } template { x = 1 } }
+  const AgentConfig read = config_of({base, R"(log_level = "DEBUG" client { meta { a = "2" } node_class = "x" }
       server { raft_trailing_logs = 5 heartbeat_grace = "30s" } plugin "raw_exec" { config { enabled = true } })"});
   EXPECT_EQ(changes_for_restart(running, read),
-            (std::vector<std::string>{"server.heartbeat_grace", "client.meta", "client.template", "plugin"}));
-}
-
-TEST(AgentConfig, RefusesWhatItCannotDo) {
-  const char* base = "data_dir = \"/d\" server { enabled = true }";
-  const auto unsupported_of = [&](const char* text) { return problems_of({base, text}); };
-  EXPECT_EQ(unsupported_of("server { license_path = \"x\" }"),
-            std::vector<std::string>{"server.license_path is not supported by this version"});
-  EXPECT_EQ(unsupported_of("client { enabled = true reserved { cores = \"0-1\" } }").size(), 1U);
-  EXPECT_TRUE(
-      unsupported_of("acl { enabled = false } tls { http = false } vault { enabled = false } ui { enabled = true }"
-                     "consul { auto_advertise = false } audit { enabled = false } telemetry { statsd_address = \"\" }")
-          .empty());
+            (std::vector<std::string>{"server.heartbeat_grace", "client.node_class", "plugin"}));
 }
 
 TEST(AgentConfig, TlsNeedsWhatItIsMadeOf) {
@@ -226,7 +205,6 @@ TEST(AgentConfig, HowArtifactsAreFetched) {
   EXPECT_EQ(problems("http_max_size = \"many\"").size(), 1U);
   EXPECT_EQ(problems("decompression_file_count_limit = -1").size(), 1U);
   EXPECT_EQ(problems("filesystem_isolation_extra_paths = [\"/srv/git\"]").size(), 1U);
-  EXPECT_EQ(problems("disable_artifact_inspection = true").size(), 1U);
 
   const core::world::FetchLimits limits = fetch_limits(ArtifactConfig{});
   EXPECT_EQ(limits.time, 30min);
@@ -268,8 +246,8 @@ TEST(AgentConfig, ValidatesWithNomadsWords) {
        "server.raft_snapshot_interval must be at least 5ms, got 4ms"},
       {"server { enabled = true raft_snapshot_interval = \"0s\" } data_dir = \"/d\"",
        "server.raft_snapshot_interval must be at least 5ms, got 0s"},
-      {"server { enabled = true } data_dir = \"/d\" bind_addr = \"{{ GetPrivateIP }}\"",
-       "bind_addr: go-sockaddr templates are not supported by this version: {{ GetPrivateIP }}"},
+      {"server { enabled = true } data_dir = \"/d\" bind_addr = \"10.0.1\"",
+       "bind_addr: not an IP address or a host name: 10.0.1"},
   };
   for (const auto& [text, message] : cases) EXPECT_EQ(problems_of({text}), std::vector<std::string>{message}) << text;
   EXPECT_TRUE(validate(dev_config()).ok()) << validate(dev_config()).errors.at(0);
@@ -398,10 +376,10 @@ TEST(Addresses, AdvertiseAsNomadDoes) {
   EXPECT_EQ(resolve_addresses(config, host).error(),
             "Defaulting advertise to localhost is unsafe, please set advertise manually");
   EXPECT_EQ(resolve_addresses(dev_config(), {})->advertise_rpc.text(), "127.0.0.1:4647");
-  config.advertise.rpc = "{{ GetPublicIP }}";
-  config.advertise.http = "1.2.3.4";
-  EXPECT_EQ(resolve_addresses(config, host).error(),
-            "advertise.rpc: go-sockaddr templates are not supported by this version: {{ GetPublicIP }}");
+
+  config = {};
+  config.client.enabled = true;
+  EXPECT_EQ(resolve_addresses(config, std::span(host).first(2))->advertise_http.text(), "8.8.4.4:4646");
 }
 
 RC_GTEST_PROP(AgentConfigFiles, NoMutationIsFatal, ()) {

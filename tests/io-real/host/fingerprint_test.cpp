@@ -104,6 +104,11 @@ TEST(Fingerprint, TakesTheDefaultRouteOfTheSmallestMetric) {
             "eth0");
   EXPECT_EQ(parse_default_route(headings), "");
   EXPECT_EQ(parse_default_route(""), "");
+
+  const std::string any = std::string(32, '0') + " 00 " + std::string(32, '0') + " 00 " + std::string(32, '0');
+  const std::string rejects = any + " ffffffff 00000001 00000000 00200200       lo\n";
+  EXPECT_EQ(parse_default_ipv6_route(rejects), "");
+  EXPECT_EQ(parse_default_ipv6_route(any + " 00000400 00000001 00000000 00000003     eth1\n" + rejects), "eth1");
 }
 
 TEST(Fingerprint, PrefersIPv4AndAvoidsLinkLocalAddresses) {

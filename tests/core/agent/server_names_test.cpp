@@ -1,0 +1,37 @@
+// How servers that know each other by a name come together.
+#include "tests/core/agent/servers.hpp"
+
+namespace core::agent {
+namespace {
+
+using ServerNames = Servers;
+
+TEST_F(ServerNames, AreLookedUpAgainUntilThereIsALeader) {
+  start(0);
+  for (const char* const ip : {"10.0.0.1", "10.0.0.2", "10.0.0.3"}) {
+    world().set_name("servers.test", ip);  // as a balancer's name: each server finds itself at first
+    start_server(3, "servers.test");
+    run(300ms);
+  }
+  EXPECT_FALSE(leader());
+  ASSERT_TRUE(wait_for([&] { return leader().has_value(); }));
+
+  run(10s);
+  const NodeId stranger = start_server(1, "");
+  world().set_name("servers.test", "10.0.0.4");
+  run(2min);
+  EXPECT_EQ(server(stranger).gossip()->members().size(), 1U) << "a cluster that works joins nobody";
+}
+
+TEST_F(ServerNames, APrunedServerIsNotListedAnyMore) {
+  start(3);
+  const NodeId gone = follower();
+  const std::string name = "server-" + std::to_string(gone + 1);
+  world().kill(gone);
+  ASSERT_TRUE(answer(*leader(), "GET", "/v1/agent/members").body.contains(name));
+  EXPECT_EQ(answer(*leader(), "PUT", "/v1/agent/force-leave?prune=true&node=" + name).status, 200);
+  EXPECT_FALSE(answer(*leader(), "GET", "/v1/agent/members").body.contains(name));
+}
+
+}  // namespace
+}  // namespace core::agent

@@ -1,0 +1,16 @@
+# warns keyring keyring
+data_dir = "/srv/nomad"
+
+server {
+  enabled          = true
+  bootstrap_expect = 1
+}
+
+keyring "aead" {
+  active = false
+}
+
+keyring "awskms" {
+  active     = true
+  kms_key_id = "alias/nomad"
+}

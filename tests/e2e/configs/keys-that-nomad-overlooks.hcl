@@ -1,0 +1,18 @@
+# warns consul.enabled vault.tls_ca_file client.host_volume.readonly
+data_dir = "/srv/nomad"
+
+client {
+  enabled = true
+  host_volume "logs" {
+    path     = "/var/log"
+    readonly = true
+  }
+}
+
+consul {
+  enabled = true
+}
+
+vault {
+  tls_ca_file = "/etc/ca.pem"
+}

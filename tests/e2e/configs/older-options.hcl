@@ -1,0 +1,17 @@
+# shows Client/Options/docker.privileged.enabled = "true"
+# warns client.stats
+data_dir = "/srv/nomad"
+
+client {
+  enabled = true
+  options {
+    "driver.raw_exec.enable"    = 1
+    docker.privileged.enabled   = "true"
+  }
+  options = {
+    "docker.volumes.enabled" = true,
+  }
+  stats {
+    collection_interval = "5s"
+  }
+}
