@@ -18,16 +18,21 @@ using core::describe::Field;
 using core::describe::Kind;
 using core::describe::Type;
 
-// Nomad passes over unknown keys in these blocks, and in those within them.
+// Nomad passes over unknown keys in these blocks, and in those within them. A text does for a list of one there.
 constexpr std::string_view lenient_blocks[] = {"consul.",
                                                "vault.",
                                                "limits.",
+                                               "plugin.",
                                                "client.artifact.",
                                                "client.drain_on_shutdown.",
                                                "client.host_network.",
                                                "client.host_volume.",
                                                "client.template.",
                                                "server.default_scheduler_config."};
+
+bool is_lenient(const std::string& path) {
+  return std::ranges::any_of(lenient_blocks, [&](std::string_view block) { return path.starts_with(block); });
+}
 
 std::string place_of(const hcl::Range& range) {
   return fmt::format("{}:{}:{}", range.source->name(), range.start.line, range.start.column);
@@ -55,8 +60,11 @@ class Sifter {
     for (hcl::Attribute attribute : body.attributes()) {
       if (type != nullptr && !admit(*type, path, attribute.name, attribute.name_range, unquoted(*attribute.value)))
         continue;
-      if (!add_as_blocks(attribute, field_of(type, attribute.name), blocks))
-        add_attribute(std::move(attribute), path, attributes);
+      const Field* const field = field_of(type, attribute.name);
+      const bool is_text = hcl::constant_string(*attribute.value) != nullptr;
+      if (is_text && field != nullptr && field->type().kind == Kind::list && is_lenient(path))
+        attribute.value = hcl::make_expression(attribute.value->range, hcl::TupleCons{{attribute.value}});
+      if (!add_as_blocks(attribute, field, blocks)) add_attribute(std::move(attribute), path, attributes);
     }
     for (hcl::Block block : body.blocks())
       if (type == nullptr || admit(*type, path, block.type, block.type_range, "")) blocks.push_back(std::move(block));
@@ -101,9 +109,7 @@ class Sifter {
       if (value.empty() || value != idle.true_value) warn(range, fmt::format("{} has no effect: {}", key, idle.why));
       return field != nullptr && field->type().kind != Kind::json;
     }
-    if (field != nullptr ||
-        std::ranges::none_of(lenient_blocks, [&](std::string_view block) { return path.starts_with(block); }))
-      return true;
+    if (field != nullptr || !is_lenient(path)) return true;
     std::vector<std::string> known;
     for (const Field& one : type.fields) known.emplace_back(core::templates::trim_any(one.name, "_", false, true));
     warn(range, fmt::format("{} has no effect: there is no such key{}", key, did_you_mean(name, known)));

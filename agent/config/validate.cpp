@@ -183,8 +183,7 @@ void check_server(const AgentConfig& config, Problems& out) {
 }
 
 bool is_meta_key(std::string_view key) {
-  return !key.empty() && key.find_first_of(std::string_view(" \"${}[]\0", 8)) == std::string_view::npos &&
-         key.front() != '.' && key.back() != '.' && !key.contains("..");
+  return !key.empty() && !key.contains('\0') && key.front() != '.' && key.back() != '.' && !key.contains("..");
 }
 
 void check_artifact(const ArtifactConfig& artifact, Texts& out) {

@@ -35,6 +35,10 @@ std::optional<json::value> boolean(const hcl::Value& value, ValueStyle style, st
     const double number = value.as_double();
     return number == 0 || number == 1 ? std::optional<json::value>(number == 1) : std::nullopt;
   }
+  if (style == ValueStyle::agent && value.is_string()) {  // as Python and Ansible write them
+    const std::string& text = value.as_string();
+    if (text == "True" || text == "TRUE" || text == "False" || text == "FALSE") return json::value(text[0] == 'T');
+  }
   const auto read = hcl::to_bool(value);
   return read ? std::optional<json::value>(*read) : std::nullopt;
 }

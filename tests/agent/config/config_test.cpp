@@ -144,7 +144,6 @@ TEST(AgentConfig, NamesThePlaceOfWhatIsWrong) {
 }
 
 TEST(AgentConfig, NamesThePlaceOfWhatIsWrongInADriversBlock) {
-  EXPECT_EQ(error_of("plugin \"raw_exec\" {\n  whatever = false\n}"), "a.hcl:2:3: unexpected keys whatever");
   EXPECT_EQ(error_of("plugin \"raw_exec\" {\n  config {\n    enabld = true\n  }\n}"),
             "a.hcl:3:5: unexpected keys enabld: did you mean \"enabled\"?");
   EXPECT_EQ(error_of("plugin \"raw_exec\" {\n  config {\n    enabled = \"maybe\"\n  }\n}").substr(0, 14),

@@ -1,4 +1,5 @@
-# warns consul.enabled vault.tls_ca_file client.host_volume.readonly
+# shows Consul/Tags = ["alone"]
+# warns plugin.allow_privileged consul.enabled vault.tls_ca_file client.host_volume.readonly
 data_dir = "/srv/nomad"
 
 client {
@@ -10,9 +11,14 @@ client {
 }
 
 consul {
+  tags    = "alone"
   enabled = true
 }
 
 vault {
   tls_ca_file = "/etc/ca.pem"
+}
+
+plugin "docker" {
+  allow_privileged = true
 }

@@ -1,5 +1,6 @@
 # shows Client/Options/docker.privileged.enabled = "true"
 # warns client.stats
+# unlike Nomad, which takes a key twice in some blocks only
 data_dir = "/srv/nomad"
 
 client {
