@@ -10,6 +10,7 @@
 #include "io-real/fetch/fetch.hpp"
 #include "io-real/host/supervise.hpp"
 #include "io-real/migrate/migrate.hpp"
+#include "io-real/volumes/volumes.hpp"
 
 int main(int argc, char** argv) {
   // A task's supervisor is this program under another name: it must stay small, so it goes first.
@@ -21,6 +22,8 @@ int main(int argc, char** argv) {
     return io_real::engine::collect_main(argc, argv);
   if (argc > 1 && std::strcmp(argv[1], core::world::migrate_argument) == 0)
     return io_real::migrate::migrate_main(argc, argv);
+  if (argc > 1 && std::strcmp(argv[1], core::world::volume_argument) == 0)
+    return io_real::volumes::volumes_main(argc, argv);
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   if (!arguments.empty() && arguments[0] == "agent") return agent::daemon::run(std::span(arguments).subspan(1));
   agent::cli::Streams streams = agent::cli::real_streams();

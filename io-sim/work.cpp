@@ -1,4 +1,5 @@
 // Work for tasks on a simulated host: artifacts, files, programs. They take time, and fail as the run's script says.
+#include "io-sim/volumes.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -44,7 +45,10 @@ void World::read_task_file(NodeId id, const world::ReadTaskFile& read) {
 void World::run_program(NodeId id, const world::RunProgram& program) {
   if (program.env.contains("CNI_COMMAND")) return run_cni_plugin(id, program);
   Node& node = *nodes_[id];
-  deliver(id, world::ProgramRan{.token = program.token}, now_ + timings_.task_start.draw(node.chance.host) + node.lag);
+  // Every client asks this when it starts. There are none, and no choice is spent on saying so.
+  if (volume_operation(program) == "plugins") return deliver(id, world::ProgramRan{.token = program.token}, now_);
+  deliver(id, world::ProgramRan{.token = program.token, .output = volume_output(program)},
+          now_ + timings_.task_start.draw(node.chance.host) + node.lag);
 }
 
 }  // namespace io_sim

@@ -120,6 +120,18 @@ core::client::TemplateSettings template_settings(const TemplateConfig& config) {
           .most_wait = config.wait_bounds.max};
 }
 
+// Without a data directory, as with -dev, the folders are beside that of allocations.
+core::client::VolumeSettings volume_settings(const AgentConfig& config, const std::string& alloc_dir) {
+  const std::string base = config.data_dir.empty() ? alloc_dir.substr(0, alloc_dir.rfind('/')) : config.data_dir;
+  const auto folder = [&](const std::string& set, const char* usual) { return set.empty() ? base + usual : set; };
+  // Programs are never run from a folder that the operator has not chosen.
+  const bool has_plugins = !config.data_dir.empty() || !config.client.host_volume_plugin_dir.empty();
+  return {.host_volumes_dir = folder(config.client.host_volumes_dir, "/host_volumes"),
+          .plugin_dir = has_plugins ? folder(config.client.host_volume_plugin_dir, "/host_volume_plugins") : "",
+          .csi_dir = folder(config.client.state_dir, "/client") + "/csi",
+          .gc_on_node_gc = config.client.gc_volumes_on_node_gc};
+}
+
 core::client::Config client_config(const AgentConfig& config, const Addresses& addresses,
                                    const std::string& alloc_dir) {
   core::client::Config out;
@@ -170,6 +182,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   if (!config.client.cgroup_parent.empty()) out.cgroup_parent = config.client.cgroup_parent;
   for (const auto& [name, volume] : config.client.host_volume)
     out.host_volumes[name] = {.name = name, .path = volume.path, .read_only = volume.read_only};
+  out.volumes = volume_settings(config, alloc_dir);
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
   out.templates = template_settings(config.client.template_);

@@ -52,9 +52,7 @@ constexpr IdleSettings idle_rows[] = {
      "consul.service_identity consul.task_identity consul.service_auth_method consul.task_auth_method "
      "client.template.use_client_consul_token=true"},
     {"identities get extra claims from their namespace only", "vault.default_identity.extra_claims"},
-    {"there are no dynamic host volumes",
-     "client.host_volumes_dir client.host_volume_plugin_dir client.gc_volumes_on_node_gc"},
-    {"there are no CSI volumes",
+    {"CSI claims are released at once, and plugins are not stored",
      "server.csi_volume_claim_gc_interval server.csi_volume_claim_gc_threshold server.csi_plugin_gc_threshold"},
     {"metrics are not sent to Circonus", "telemetry.circonus_*"},
     {"there are no profiles", "enable_debug"},

@@ -170,6 +170,9 @@ constexpr Setting rows[] = {
      "The host's ports that lead into networks of allocations are open on all its addresses, as long as there are no "
      "`host_network` blocks."},
     {"client.cgroup_parent", "The control group in which those of the tasks are made."},
+    {"client.host_volumes_dir", "Where dynamic host volumes are created. Default: `host_volumes` in `data_dir`."},
+    {"client.host_volume_plugin_dir", "Where host volume plugins are. Default: `host_volume_plugins` in `data_dir`."},
+    {"client.gc_volumes_on_node_gc", "The servers forget the node's dynamic host volumes when they forget the node."},
     {"client.host_volume.path", "The folder that the volume of this name is, as an absolute path. It must be there."},
     {"client.host_volume.read_only", "Tasks can only read it."},
     {"client.host_network.cidr", "Which addresses belong to the network of this name: `10.0.0.0/8`."},

@@ -46,6 +46,8 @@ void check_directories(const AgentConfig& config, Texts& out) {
       {"plugin-dir", config.plugin_dir},
       {"alloc-dir", config.client.alloc_dir},
       {"state-dir", config.client.state_dir},
+      {"host-volumes-dir", config.client.host_volumes_dir},
+      {"host-volume-plugin-dir", config.client.host_volume_plugin_dir},
       {"server data-dir", config.server.data_dir},
   };
   for (const auto& [name, path] : directories)

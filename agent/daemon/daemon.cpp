@@ -36,6 +36,7 @@
 #include "core/agent/agent.hpp"
 #include "core/api/archive_route.hpp"
 #include "core/base/check.hpp"
+#include "io-real/host/mounts.hpp"
 #include "io-real/host/secrets_folder.hpp"
 #include "io-real/host/supervisors.hpp"
 #include "io-real/host/task_record.hpp"
@@ -93,7 +94,8 @@ struct Folders {
     std::error_code ignored;
     if (temporary.empty()) return;
     io_real::host::unmount_all_secrets(alloc);
-    fs::remove_all(temporary, ignored);
+    // A volume that is still mounted there would lose its data.
+    if (!io_real::host::has_mounts_below(temporary)) fs::remove_all(temporary, ignored);
   }
 };
 

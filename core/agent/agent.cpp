@@ -269,6 +269,7 @@ void Agent::Impl::feed_client(Now now, const client::Event& event, world::Effect
         },
         news);
   if (all.metadata_kept) came(now, all.metadata_kept->token, std::as_const(*all.metadata_kept), effects);
+  for (const client::VolumeAnswered& done : all.volume_answers) came(now, done.token, done, effects);
   client_left_ = client_left_ || all.left;
   if (!all.broken.empty()) client_broken_ = std::move(all.broken);
   if (all.no_server_answers) find_servers_again(now);
@@ -330,6 +331,8 @@ void Agent::Impl::take(Now now, server::Output& output, world::Effects& effects)
                                          .headers = std::move(what.request.headers),
                                          .body = std::move(what.request.body)},
                              .asked = now.instant};
+          request.node_id = std::move(what.request.node_id);
+          if (!request.node_id.empty()) return route(now, std::move(request), false, effects);
           to_region(now, request, what.region, effects);
         } else if constexpr (std::same_as<T, server::Tell>) {
           transport_.tell(now, what.to, std::move(what.body), next_stream_, effects);

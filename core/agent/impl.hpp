@@ -125,6 +125,11 @@ class Agent::Impl {
   void note_answered(world::RequestId request, world::Effects& effects);
   std::optional<Address> some_server(std::size_t attempt) const;
 
+  // volume_calls.cpp
+  void call_node(Now now, ApiRequest& request, api::CallNode& what, world::Effects& effects);
+  void node_answered(wire::rpc::CallId call, const wire::rpc::Body& reply, world::Effects& effects);
+  void serve_volume_call(Now now, ApiRequest& request, world::Effects& effects);
+
   // regions.cpp
   void to_region(Now now, ApiRequest& request, const std::string& region, world::Effects& effects);
   void ask_region_server(Now now, ApiRequest request, std::vector<Address> tried, const std::string& why,
@@ -267,6 +272,8 @@ class Agent::Impl {
     std::size_t attempt = 0;
   };
   std::map<wire::rpc::CallId, std::variant<OfServer, OfClient, OfRequest, OfIdentity>> calls_;
+  std::map<wire::rpc::CallId, ApiRequest> node_calls_;  // requests that wait for a volume call
+  wire::rpc::CallId last_node_call_;
   KnownIdentities identities_;
   std::map<world::DiskToken, ApiRequest> want_reset_index_;
   struct Fetching {
@@ -295,7 +302,7 @@ class Agent::Impl {
     std::variant<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>, Then<server::SnapshotSaved>,
                  Then<server::KeysDone>, Then<server::Joined>, Then<const world::AllocFileRead>,
                  Then<const world::AllocDirListed>, Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
-                 Then<const client::MetadataKept>, Then<const world::ReloadEnded>>
+                 Then<const client::MetadataKept>, Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>>
         then;
     Then<const server::Refused> refused{};  // empty: the caller is told the error
   };

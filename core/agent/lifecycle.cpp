@@ -29,6 +29,7 @@ void Agent::Impl::reloaded(Now now, const world::Reloaded& what, world::Effects&
         server::SettingsChanged{what.raft_snapshot_threshold, what.raft_snapshot_interval, what.raft_trailing_logs},
         effects);
   if (what.settings) replace_settings(now, *what.settings, effects);
+  if (client_) feed_client(now, client::VolumePluginsChanged{}, effects);
   log(effects, world::LogLevel::info, "agent", "configuration reloaded");
 }
 

@@ -56,6 +56,8 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
           verify_leader(now, request, effects);
         } else if constexpr (std::same_as<T, api::ToNode>) {
           to_node(now, request, what.node_id, effects);
+        } else if constexpr (std::same_as<T, api::CallNode>) {
+          call_node(now, request, what, effects);
         } else if constexpr (std::same_as<T, api::ToRegion>) {
           to_region(now, request, what.region, effects);
         } else if constexpr (std::same_as<T, api::AskIdentity>) {
@@ -177,8 +179,14 @@ void Agent::Impl::write(Now now, ApiRequest& request, api::Write& what, world::E
   const auto written = std::make_shared<ApiRequest>(std::move(request));
   const server::Tag tag = ask_server<server::Committed>(
       written->caller,
-      [this, written, reply = std::move(what.answer), may_repeat, always = what.then_again](
-          Now at, server::Committed& done, world::Effects& out) {
+      [this, written, reply = std::move(what.answer), may_repeat, always = what.then_again,
+       next = std::move(what.next)](Now at, server::Committed& done, world::Effects& out) {
+        if (next != nullptr) {
+          written->request.next = next;
+          written->request.step_result = {};
+          if (!done.applied.error.empty()) written->request.step_result = std::unexpected(done.applied.error);
+          return route(at, std::move(*written), false, out);
+        }
         if (may_repeat && (always || !done.applied.error.empty())) return route(at, std::move(*written), false, out);
         answer(written->caller, reply(done.index, done.applied, server_->state()), out);
       },

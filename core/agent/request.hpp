@@ -18,8 +18,9 @@ struct Caller {
   wire::rpc::CallId call;
   bool of_client = false;
   bool of_server = false;
+  bool of_request = false;  // another request, which calls a node
   /// It wants the whole answer at once.
-  bool is_part_of_this_agent() const { return of_client || of_server; }
+  bool is_part_of_this_agent() const { return of_client || of_server || of_request; }
   friend auto operator<=>(const Caller&, const Caller&) = default;
 };
 

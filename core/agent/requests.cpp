@@ -7,9 +7,20 @@
 #include "core/agent/impl.hpp"
 #include "core/api/query.hpp"
 #include "core/describe/text.hpp"
+#include "core/wire/rpc/volume_call.hpp"
 
 namespace core::agent {
 namespace {
+
+bool is_volume_call(const ApiRequest& request) {
+  return !request.node_id.empty() && request.request.target == wire::rpc::volume_call_target;
+}
+
+// A client gives a plugin two minutes, and one request may make several calls.
+Duration time_for_plugins(const ApiRequest& request) {
+  if (is_volume_call(request)) return 3min;
+  return api::waits(request.request) == api::Waits::for_a_plugin ? 10min : Duration{};
+}
 
 std::string text_of(const wire::rpc::Body& failed) {
   const auto* const failure = std::get_if<wire::rpc::Failure>(&failed);
@@ -23,6 +34,7 @@ void Agent::Impl::route(Now now, ApiRequest request, bool timed_out, world::Effe
     const std::string node_id = request.node_id;
     return to_node(now, request, node_id, effects);
   }
+  if (is_volume_call(request)) return serve_volume_call(now, request, effects);
   const auto view = view_of(
       config_, server_ ? &*server_ : nullptr, client_ ? &*client_ : nullptr, [this] { return metrics(); }, identities_,
       now, now.instant - began_);
@@ -50,6 +62,7 @@ void Agent::Impl::note_answered(world::RequestId request, world::Effects& effect
 void Agent::Impl::answer(const Caller& caller, const api::Answer& answer, world::Effects& effects, bool more) {
   if (caller.is_part_of_this_agent()) {
     wire::rpc::ApiReply reply{answer.status, answer.headers, {answer.body}, more};
+    if (caller.of_request) return node_answered(caller.call, std::move(reply), effects);
     if (caller.of_client) return client_answers_.push_back({caller.call, std::move(reply)});
     return server_answers_.push_back({caller.call, std::move(reply)});
   }
@@ -135,7 +148,8 @@ void Agent::Impl::forward(Now now, const ApiRequest& request, const Address& to,
                                                             : Duration{};
   // Whoever hands it on to another region has to find a server there.
   const Duration more = request.region.empty() ? Duration{} : region_patience;
-  const auto call = transport_.call(now, to, handed_on(request), wait + more, next_stream_, effects);
+  const auto call =
+      transport_.call(now, to, handed_on(request), wait + more + time_for_plugins(request), next_stream_, effects);
   OfRequest of{.request = request};
   if (as_leader) of.leader = to;
   calls_.emplace(call, std::move(of));
@@ -234,7 +248,8 @@ void Agent::Impl::to_node(Now now, ApiRequest& request, const std::string& node_
   if (const auto found = node_connections_.find(node_id);
       found != node_connections_.end() && transport_.is_open(found->second.back())) {
     if (too_large_to_forward(request, effects)) return;
-    const auto call = transport_.call_back(now, found->second.back(), handed_on(request), Duration{}, effects);
+    const auto call =
+        transport_.call_back(now, found->second.back(), handed_on(request), time_for_plugins(request), effects);
     calls_.emplace(call, OfRequest{.request = request, .attempt = max_hops});
     return;
   }

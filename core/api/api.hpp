@@ -172,6 +172,9 @@ class View {
   }
 };
 
+/// What a request of several steps does next (call.hpp).
+struct NextStep;
+
 struct Request {
   std::string method;
   std::string target;                          // "/v1/jobs?prefix=w"
@@ -184,6 +187,9 @@ struct Request {
   std::map<std::string, world::HttpAnswered> fetched;  // by URL (FetchDocument)
   bool trusted = false;  // came from this client's servers, which have asked whether the caller may
   bool by_task = false;  // came in at a task's socket: whoever asks has to show a token that is somebody's
+  /// Takes the place of the route's handler, with what the step before has come to: a node's answer, or an error.
+  std::shared_ptr<const NextStep> next{};
+  std::expected<std::string, std::string> step_result{};
 };
 
 struct Answer {
@@ -200,6 +206,14 @@ struct Write {
   bool again_when_refused = false;
   /// It is only the first step: once it is applied, the request is routed anew.
   bool then_again = false;
+  /// In place of `answer`: the request goes on with this, whether the state took the command or refused it.
+  std::shared_ptr<const NextStep> next{};
+};
+/// Sends a volume call (core/wire/rpc/volume_call.hpp) to a node. The request goes on with its answer.
+struct CallNode {
+  std::string node_id;
+  std::string body;
+  std::shared_ptr<const NextStep> next;
 };
 /// Nothing new yet: ask again when one of these rows changes (a key that ends in '*' stands for all that start
 /// so), or at `until` with `timed_out`.
@@ -375,12 +389,11 @@ struct PlanJob {
       answer;
 };
 
-using Outcome =
-    base::CompiledOnce<std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles,
-                                    FollowLog, MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys,
-                                    RemovePeer, TransferLeadership, TellTasks, SaveSnapshot, RestoreArchive, PlanJob,
-                                    TalkToTask, SetSchedulers, Measure, AskIdentity, ReadResetIndex, FetchDocument,
-                                    RenewNodeIdentity, UseServers, ChangeMetadata, CollectAllocs, ReloadAgent>>;
+using Outcome = base::CompiledOnce<std::variant<
+    Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog, MonitorLogs,
+    FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership, TellTasks, SaveSnapshot,
+    RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity, ReadResetIndex, FetchDocument,
+    RenewNodeIdentity, UseServers, ChangeMetadata, CallNode, CollectAllocs, ReloadAgent>>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.
@@ -391,6 +404,7 @@ enum class Waits {
   no,
   for_a_change,    // of what it reads
   for_the_state,   // to be saved or replaced: as long as that takes
+  for_a_plugin,    // of volumes, on some node
   for_its_reader,  // who is to take one part before another is sent
 };
 Waits waits(const Request& request);

@@ -50,6 +50,10 @@ struct Call {
   bool is_listed(std::string_view namespace_) const;
 };
 
+struct NextStep {
+  std::function<Outcome(Call&, const std::expected<std::string, std::string>& result)> run;
+};
+
 boost::json::value hash_json(std::uint64_t hash);
 /// JSON text; with four blanks a level when `pretty`, as Nomad indents. It is valid UTF-8, whatever names of files or
 /// words of programs the value holds.

@@ -14,6 +14,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/variable_shape.hpp"
+#include "core/api/volumes/shapes.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 
@@ -50,6 +51,14 @@ Told about(const model::AuthMethod& method) { return {"ACLAuthMethod", method.na
 Told about(const model::BindingRule& rule) { return {"ACLBindingRule", rule.id, "", {rule.auth_method}}; }
 Told about(const model::NodePool& pool) { return {"NodePool", pool.name, "", {}}; }
 Told about(const model::Variable& variable) { return {"Variable", variable.path, variable.namespace_, {}}; }
+Told about(const model::DynamicHostVolume& volume) {
+  return {"HostVolume", volume.id, volume.namespace_, {volume.id, volume.name, volume.plugin_id}};
+}
+Told about(const server::VolumeOfPlugin& row) {
+  const model::CsiVolume& volume = *row.volume;
+  return {"CSIVolume", volume.id, volume.namespace_, {volume.id, volume.name, volume.plugin_id}};
+}
+Told about(const state::CsiPlugin& plugin) { return {"CSIPlugin", plugin.id, "", {plugin.id}}; }
 Told about(const server::OfferedService& service) {
   return {"Service", service.instance.id, service.alloc->namespace_, {service.alloc->job_id, service.instance.name}};
 }
@@ -99,13 +108,31 @@ json::object event_payload(const model::Variable& variable, std::string_view, bo
   return {{"Metadata", std::move(metadata)}, {"Deleted", deleted}};
 }
 
+json::object event_payload(const model::DynamicHostVolume& volume, std::string_view, bool) {
+  return {{"Volume", volumes::volume_json(volume)}};
+}
+json::object event_payload(const server::VolumeOfPlugin& row, std::string_view, bool) {
+  return {{"Volume", volumes::volume_json(*row.volume, row.plugin)}};
+}
+json::object event_payload(const state::CsiPlugin& plugin, std::string_view, bool) {
+  return {{"Plugin", volumes::plugin_json(plugin)}};
+}
+
+/// What a topic asks for in a namespace.
+acl::NamespaceCapability capability_for(std::string_view topic) {
+  if (topic == "HostVolume") return "host-volume-read";
+  if (topic == "CSIVolume") return "csi-read-volume";
+  return "read-job";
+}
+
 bool may_see(const Told& told, const acl::Rights& rights) {
   if (rights.is_management()) return true;
   if (told.topic == "Node") return rights.on_nodes().may("read");
   if (told.topic == "NodePool") return rights.in_node_pool(told.key).may("read");
   if (told.topic == "Variable") return rights.on_variable(told.namespace_, told.key, std::nullopt).may("list");
+  if (told.topic == "CSIPlugin") return rights.in_namespace("*").may("read-job");
   if (told.topic.starts_with("ACL")) return false;
-  return !told.namespace_.empty() && rights.in_namespace(told.namespace_).may("read-job");
+  return !told.namespace_.empty() && rights.in_namespace(told.namespace_).may(capability_for(told.topic));
 }
 
 bool is_wanted(const Told& told, const FollowEvents& wanted) {
@@ -131,7 +158,7 @@ bool may_follow(const FollowEvents& wanted) {
     if (topic == "Variable") return true;  // as in the list of variables, each path is checked
     if (topic == "Operator") return rights.as_operator().may("read");
     if (topic.starts_with("ACL")) return false;
-    return rights.in_namespace(wanted.namespace_).may("read-job");
+    return rights.in_namespace(wanted.namespace_).may(capability_for(topic));
   });
 }
 

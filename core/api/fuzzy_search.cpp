@@ -14,6 +14,7 @@
 
 #include "core/api/routes.hpp"
 #include "core/api/variable_access.hpp"
+#include "core/api/volumes/search.hpp"
 
 namespace core::api {
 namespace {
@@ -167,6 +168,20 @@ void look_at_deployments(Call& call, const std::string& text, FuzzySearch& searc
   search.take_ids("deployment", ids_with<&state::State::deployments>(call, text));
 }
 
+void look_at_host_volumes(Call& call, const std::string&, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_host_volumes(call))
+    search.consider("host_volumes", one.name, {one.namespace_, one.id});
+}
+
+void look_at_csi_volumes(Call& call, const std::string& text, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_csi_volumes(call))
+    if (one.id.starts_with(text)) search.take_ids("volumes", {one.id});
+}
+
+void look_at_plugins(Call& call, const std::string&, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_plugins(call)) search.consider("plugins", one.id, {});
+}
+
 struct SearchedKind {
   std::string_view name;
   Table table;
@@ -175,14 +190,18 @@ struct SearchedKind {
 constexpr std::array kinds{SearchedKind{"allocs", Table::allocs, look_at_allocs},
                            SearchedKind{"deployment", Table::deployments, look_at_deployments},
                            SearchedKind{"evals", Table::evals, look_at_evals},
+                           SearchedKind{"host_volumes", Table::host_volumes, look_at_host_volumes},
                            SearchedKind{"jobs", Table::jobs, look_at_jobs},
                            SearchedKind{"namespaces", Table::namespaces, look_at_namespaces},
                            SearchedKind{"node_pools", Table::node_pools, look_at_node_pools},
                            SearchedKind{"nodes", Table::nodes, look_at_nodes},
-                           SearchedKind{"vars", Table::variables, look_at_variables}};
+                           SearchedKind{"plugins", Table::nodes, look_at_plugins},
+                           SearchedKind{"vars", Table::variables, look_at_variables},
+                           SearchedKind{"volumes", Table::csi_volumes, look_at_csi_volumes}};
 
 // What the caller sees nothing of is left out; where it is all that he asks for, he is told.
 bool may_look_at(const Call& call, const SearchedKind& kind) {
+  if (const auto may = volumes::may_search(call, kind.name)) return *may;
   if (kind.table == Table::nodes) return call.identity.rights->on_nodes().may("read");
   if (kind.table == Table::namespaces || kind.table == Table::node_pools || kind.table == Table::variables) return true;
   return call.namespace_() == "*" || call.may("read-job", call.namespace_());
@@ -214,8 +233,8 @@ Outcome fuzzy_search(Call& call) {
     kind.look(call, *text, search);
   }
   if (!is_known)
-    return failure(400, fmt::format("context must be one of [all allocs deployment evals jobs namespaces node_pools "
-                                    "nodes vars]; got \"{}\"",
+    return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs "
+                                    "namespaces node_pools nodes plugins vars volumes]; got \"{}\"",
                                     *wanted));
   return may ? search.answer() : permission_denied();
 }

@@ -12,6 +12,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/spec.hpp"
+#include "core/api/volumes/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/model/consul_wish.hpp"
 #include "core/server/launches.hpp"
@@ -87,6 +88,8 @@ std::expected<Intake, Outcome> checked_job(const Call& call, const json::object&
                                            acl::NamespaceCapability needed) {
   auto job = job_in(call, body, needed);
   if (!job) return std::unexpected(std::move(job.error()));
+  if (needed.name() == "register-job" && !volumes::may_use_volumes(call, *job))
+    return std::unexpected(permission_denied());
   if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
   Verdict verdict = judge_job(*job, call.view.job_limits());
   if (!verdict.errors.empty()) return std::unexpected(failure(500, errors_text(verdict.errors)));

@@ -75,6 +75,10 @@ std::string uses_of(const Call& call, const std::string& name) {
   found = false;
   call.state().rows<state::Variables>(state::pair_key(name, ""), [&](const auto&) { return !(found = true); });
   if (found) add("variables associated with it");
+  found = false;
+  call.state().rows<state::CsiVolumes>(state::pair_key(name, ""), [&](const auto&) { return !(found = true); });
+  call.state().rows<state::HostVolumes>(state::pair_key(name, ""), [&](const auto&) { return !(found = true); });
+  if (found) add("volumes associated with it");
   return errors.empty() ? "" : errors_text(errors);
 }
 

@@ -190,6 +190,9 @@ Outcome route(const View& view, const Request& request, Now now, Instant first_a
   const bool is_about_acls = query->path().starts_with("/v1/acl/") && !query->path().starts_with("/v1/acl/identity/");
   if (is_about_acls && !view.acl().enabled && !request.forwarded) return failure(400, "ACL support disabled");
   Call call{view, request, *query, std::move(found->id), now, first_asked, timed_out, rng};
+  if (request.next != nullptr)
+    return view.is_leader() ? request.next->run(call, request.step_result)
+                            : failure(500, "leadership lost before the operation was complete");
   if (auto refused = read_blocking(call)) return *refused;
   if (auto there = elsewhere(call, found->route->by)) return std::move(*there);
   if (auto no = refused(call, found->route->needs)) return std::move(*no);

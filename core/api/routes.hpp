@@ -140,9 +140,6 @@ Outcome status_leader(Call& call);
 Outcome status_peers(Call& call);
 Outcome regions(Call& call);
 
-// volumes.cpp
-Outcome volumes_list(Call& call);
-
 // schedulers.cpp
 Outcome schedulers_list(Call& call);
 Outcome schedulers_configuration(Call& call);

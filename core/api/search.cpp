@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/routes.hpp"
+#include "core/api/volumes/search.hpp"
 
 namespace core::api {
 namespace {
@@ -47,14 +48,23 @@ void each_node_pool(const Call& call, const std::string& prefix, const std::func
     if (name.starts_with(prefix) && call.identity.rights->in_node_pool(name).may("read") && !visit(name)) return;
 }
 
+template <auto each>
+void each_found(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
+  for (const volumes::Found& one : each(call))
+    if (one.id.starts_with(prefix) && !visit(one.id)) return;
+}
+
 constexpr std::array contexts{
     Context{"allocs", Table::allocs, each_row<&state::State::allocs>},
     Context{"deployment", Table::deployments, each_row<&state::State::deployments>},
     Context{"evals", Table::evals, each_row<&state::State::evals>},
+    Context{"host_volumes", Table::host_volumes, each_found<volumes::find_host_volumes>},
     Context{"jobs", Table::jobs, each_job},
     Context{"namespaces", Table::namespaces, each_namespace},
     Context{"node_pools", Table::node_pools, each_node_pool},
     Context{"nodes", Table::nodes, each_row<&state::State::nodes>},
+    Context{"plugins", Table::nodes, each_found<volumes::find_plugins>},
+    Context{"volumes", Table::csi_volumes, each_found<volumes::find_csi_volumes>},
 };
 
 }  // namespace
@@ -71,16 +81,17 @@ Outcome search(Call& call) {
   call.shows = acl::NamespaceCapability("read-job");
   const acl::Rights& rights = *call.identity.rights;
   const auto is_allowed = [&](const Context& context) {
+    if (const auto may = volumes::may_search(call, context.name)) return *may;
     if (context.table == Table::nodes) return rights.on_nodes().may("read");
     if (context.table == Table::node_pools) return rights.in_node_pool("*").may("read");
     if (context.table == Table::namespaces) return rights.in_namespace("*").may_anything();
     return call.may("read-job", call.namespace_());
   };
   if (std::none_of(contexts.begin(), contexts.end(), is_wanted))
-    return failure(400,
-                   fmt::format("context must be one of [all allocs deployment evals jobs namespaces node_pools nodes]; "
-                               "got \"{}\"",
-                               *wanted));
+    return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs namespaces "
+                                    "node_pools nodes plugins volumes]; "
+                                    "got \"{}\"",
+                                    *wanted));
   if (std::none_of(contexts.begin(), contexts.end(),
                    [&](const Context& context) { return is_wanted(context) && is_allowed(context); }))
     return permission_denied();

@@ -7,6 +7,7 @@
 #include "core/api/catalogue.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/volumes/routes.hpp"
 
 namespace core::api {
 namespace {
@@ -77,8 +78,6 @@ constexpr Route table[] = {
     {Method::put, "/v1/allocation/:uuid/identities", By::leader, Nothing{}, task_identities},  // its client alone
     {Method::get, "/v1/allocation/:uuid", By::follower, in_namespace("read-job", Of::the_allocation), allocation_read,
      Waits::for_a_change},
-    {Method::get, "/v1/volumes", By::follower, in_namespace("csi-list-volume"), volumes_list},
-    {Method::get, "/v1/plugins", By::follower, AnyToken{}, volumes_list},
     {Method::get, "/v1/services", By::follower, in_namespace_or_task("read-job"), services_list, Waits::for_a_change},
     {Method::get, "/v1/service/:id", By::follower, in_namespace_or_task("read-job"), service_read, Waits::for_a_change},
     {Method::del, "/v1/service/:id", By::leader, in_namespace("delete-service-registration"), service_delete},
@@ -248,8 +247,6 @@ constexpr std::array not_here{
     MissingRoute{"/v1/quota", "", of_enterprise},
     MissingRoute{"/v1/recommendation", "", of_enterprise},
     MissingRoute{"/v1/sentinel/", "", of_enterprise},
-    MissingRoute{"/v1/volume", "", "volumes"},
-    MissingRoute{"/v1/plugin", "", "CSI plugins"},
 };
 
 std::string_view name_of(Method method) {
@@ -258,11 +255,18 @@ std::string_view name_of(Method method) {
 
 }  // namespace
 
-std::span<const Route> routes() { return table; }
+std::span<const Route> routes() {
+  static const std::vector<Route> all = [] {
+    std::vector<Route> rows(std::begin(table), std::end(table));
+    rows.insert(rows.end(), volumes::routes().begin(), volumes::routes().end());
+    return rows;
+  }();
+  return all;
+}
 
 std::vector<KnownRoute> known_routes() {
   std::vector<KnownRoute> out;
-  for (const Route& one : table) {
+  for (const Route& one : routes()) {
     std::string path(one.path);
     if (const auto uuid = path.find(":uuid"); uuid != std::string::npos) path.replace(uuid, 5, ":id");
     if (out.empty() || out.back().path != path) out.push_back({path, {}});

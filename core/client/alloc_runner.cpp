@@ -6,6 +6,7 @@
 
 #include "core/client/lifecycle.hpp"
 #include "core/client/services.hpp"
+#include "core/client/volumes/volumes.hpp"
 
 namespace core::client {
 namespace {
@@ -303,7 +304,9 @@ void AllocRunner::settle(Turn& turn) {
 }
 
 bool AllocRunner::kill_what_must_end(Turn& turn) {
-  if ((alloc_.server_terminal() || destroying_) && !killing_ && delay_of_group_is_over(turn)) killing_ = true;
+  if ((alloc_.server_terminal() || destroying_) && !killing_ && delay_of_group_is_over(turn) &&
+      !turn.volumes.needs_plugin_of(*group_, alloc_.id))
+    killing_ = true;
   if (!killing_ && has_run_too_long(turn)) killing_ = overdue_ = true;
   if (killing_) return kill_stage(turn);
   std::optional<model::TaskEvent> why;

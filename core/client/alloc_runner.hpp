@@ -36,6 +36,7 @@ struct Turn {
   consul::Questions* consul;  // null: there is no Consul
   const std::map<std::string, std::string>& host_env;
   CniHost& cni;
+  Volumes& volumes;
 };
 
 class AllocRunner {
@@ -53,6 +54,8 @@ class AllocRunner {
   void task_event(Turn& turn, const std::string& task, const TaskRunner::Event& event);
   /// The host has done a piece of work for a task.
   void work_done(Turn& turn, const std::string& task, const WorkAnswer& answer);
+  /// Volumes of the node have changed, perhaps its own. False: that is nothing to this allocation.
+  bool volumes_changed(Turn& turn, bool are_its_own);
   void network_held(Turn& turn, const drivers::NetworkHeld& held);
   /// An operator's word to a task, or to all that run: a signal, or without one to start again.
   void told(Turn& turn, const std::string& task, const std::string& signal);

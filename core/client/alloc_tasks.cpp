@@ -134,7 +134,8 @@ void AllocRunner::with_steps(Turn& turn, const std::string& name, Task& task, Do
                  .consul = turn.consul,
                  .rng = turn.rng,
                  .out = turn.out,
-                 .news = news};
+                 .news = news,
+                 .volumes = turn.volumes};
   what(steps);
   for (StepNews& one : news)
     std::visit(
@@ -146,7 +147,7 @@ void AllocRunner::with_steps(Turn& turn, const std::string& name, Task& task, Do
           } else if constexpr (std::same_as<T, StepNoted>) {
             feed(turn, name, task, TaskRunner::Noted{std::move(said.event)});
           } else if constexpr (std::same_as<T, RestartWanted>) {
-            feed(turn, name, task, TaskRunner::RestartRequested{std::move(said.event)});
+            feed(turn, name, task, TaskRunner::RestartRequested{std::move(said.event), said.by_policy});
           } else if constexpr (std::same_as<T, FailWanted>) {
             feed(turn, name, task, TaskRunner::FailRequested{std::move(said.event)});
           } else if constexpr (std::same_as<T, RunWanted>) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/client/impl.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/wire/rpc/framing.hpp"
 
 namespace core::client {
@@ -155,6 +156,7 @@ std::vector<std::string> Client::Impl::ones_before(const model::Allocation& allo
 // give a port to one allocation at a time, so whoever has it here is about to hear that it shall stop.
 void Client::Impl::hold_back(Now now, AllocRunner& runner, Effects& effects) {
   const model::Allocation& alloc = runner.alloc();
+  const model::VolumeUses volumes = model::volume_uses(alloc, "host");
   const std::vector<std::string> before = ones_before(alloc);
   bool held = false;
   for (const auto& [id, other] : allocs_) {
@@ -162,6 +164,9 @@ void Client::Impl::hold_back(Now now, AllocRunner& runner, Effects& effects) {
     const bool in_its_way = std::ranges::find(before, id) != before.end() ||
                             (!other->is_held_back() && share_a_port(alloc, other->alloc()));
     held = held || (in_its_way && !other->ended());
+    // The servers count a writer as gone once they have stopped it.
+    if (!volumes.empty() && !other->is_held_back() && !other->ended())
+      held = held || model::writers_conflict(node_, volumes, model::volume_uses(other->alloc(), "host"));
   }
   if (!held && before.empty() && !runner.is_held_back()) return;
   Turn turn = this->turn(now, effects);

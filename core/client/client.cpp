@@ -49,6 +49,7 @@ void Client::Impl::handle(Now now, const Event& event, Effects& effects) {
 void Client::Impl::on(Now now, const Replied& event, Effects& effects) {
   for (std::size_t i = 0; i < matters; ++i)
     if (calls_[i] && calls_[i]->id == event.call) return answered(now, static_cast<Matter>(i), event.body, effects);
+  if (VolumeTurn turn = volume_turn(now, effects); volumes_.mounts.claim_answered(turn, event)) return;
   catalogue_answered(now, event, effects);
 }
 
@@ -122,6 +123,7 @@ void Client::Impl::on(Now now, const world::Woken&, Effects& effects) {
   wake_consul(now, effects);
   wake_vaults(now, effects);
   hear_drivers(now, effects);
+  settle_volumes(now, effects);
   go_on_leaving(now, effects);
 }
 
@@ -139,6 +141,7 @@ void Client::Impl::on(Now now, const world::DiskBatchDone& event, Effects& effec
       effects.broken = event.error;
     return;
   }
+  if (volumes_.write == event.token) return volumes_saved(now, event.error, effects);
   if (!metadata_changes_.empty() && event.token == metadata_write_) return metadata_kept(now, event.error, effects);
   Turn turn = this->turn(now, effects);
   for (auto& [id, runner] : allocs_)
@@ -189,6 +192,8 @@ void Client::Impl::work_done(Now now, world::WorkToken token, const WorkAnswer& 
   if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && ran_for_consul(now, *ran, effects))
     return;
   const auto owner = work_.take(token);
+  if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && ran_for_volumes(now, *ran, effects))
+    return;
   if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && !owner)
     drivers_.handle(now, *ran, effects.world);
   const auto found = owner ? allocs_.find(owner->alloc_id) : allocs_.end();
@@ -260,7 +265,7 @@ Instant Client::Impl::deadline() const {
       {start_again_at_, register_at_, heartbeat_at_, watch_at_, report_at_, leave_at_, leave_limit_, measure_disk_at_});
   earliest = std::min({earliest, drivers_.deadline(), consul_deadline(), vaults_deadline()});
   if (can_call()) earliest = std::min(earliest, catalogue_.deadline());
-  earliest = std::min(earliest, checks_.deadline());
+  earliest = std::min({earliest, checks_.deadline(), volumes_.mounts.deadline(), volumes_.write_again_at});
   for (const auto& [id, health] : healths_) earliest = std::min(earliest, health.deadline());
   for (const auto& call : calls_)
     if (call) earliest = std::min(earliest, call->until);

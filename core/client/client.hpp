@@ -4,6 +4,7 @@
 // It never speaks to a socket: what it wants said is a Call to one server; the answer comes back as Replied.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,6 +14,7 @@
 
 #include "core/base/compiled_once.hpp"
 #include "core/base/rng.hpp"
+#include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
 #include "core/model/node.hpp"
 #include "core/vault/config.hpp"
@@ -88,6 +90,7 @@ struct Config {
   std::map<std::string, std::string> chroot_env;      // empty: the drivers' own
   std::string cgroup_parent = "nomad.slice";          // as tasks are told, whatever hierarchies the host has
   std::map<std::string, model::HostVolume> host_volumes;
+  VolumeSettings volumes;
   std::string cni_path = "/opt/cni/bin";  // folders of plugins, with colons
   std::string cni_config_dir = "/opt/cni/config";
   BridgeSettings bridge;
@@ -110,7 +113,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        gc_max_allocs, gc_interval, gc_disk_usage_threshold, gc_inode_usage_threshold, reserved_cpu_mhz,
                        reserved_memory_mb, reserved_disk_mb, cpu_total_compute_mhz, memory_total_mb, network_interface,
                        network_speed, disk_free_mb, min_dynamic_port, max_dynamic_port, reserved_ports, host_networks,
-                       in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, cni_path,
+                       in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, volumes, cni_path,
                        cni_config_dir, bridge, bind_wildcard_default_host_network, remote_exec, service_discovery,
                        consul, vaults, introduction, artifacts, templates, reservable_cores, reserved_cores,
                        preferred_address_family, default_ineligible))
@@ -157,6 +160,18 @@ struct MetadataKept {
   std::string error;  // of the disk: nothing was changed
 };
 
+/// A call of the leader about a volume (core/wire/rpc/volume_call.hpp). VolumeAnswered follows.
+struct VolumeCalled {
+  world::HostToken token;
+  std::string body;
+};
+struct VolumeAnswered {
+  world::HostToken token;
+  std::expected<std::string, std::string> result;
+};
+/// The operator may have installed or removed host volume plugins.
+struct VolumePluginsChanged {};
+
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 using Event = base::CompiledOnce<std::variant<
     Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
@@ -165,7 +180,7 @@ using Event = base::CompiledOnce<std::variant<
     world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
     world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
     world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
-    world::HostMeasured, world::TaskSocketFailed>>;
+    world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged>>;
 
 /// Of the MeasureHost that the client asks for itself. The agent counts its own from 1 on.
 inline constexpr world::HostToken own_measurement{0};
@@ -191,6 +206,7 @@ struct Effects {
   /// All servers that it knows failed it, one after the other: their addresses may have changed.
   bool no_server_answers = false;
   std::optional<MetadataKept> metadata_kept{};
+  std::vector<VolumeAnswered> volume_answers{};
 };
 
 /// What the API and reports read.

@@ -19,6 +19,7 @@
 #include "core/client/metadata.hpp"
 #include "core/client/server_list.hpp"
 #include "core/client/store.hpp"
+#include "core/client/volumes/volumes.hpp"
 #include "core/vault/presence.hpp"
 
 namespace core::client {
@@ -100,9 +101,9 @@ class Client::Impl {
   void tell_of_changes(Now now, const model::Node& before);
   void log(Effects& effects, world::LogLevel level, std::string message, std::vector<world::LogField> fields = {});
   Turn turn(Now now, Effects& effects) {
-    return {now,       effects.world, rng_,  config_,    node_,
-            store_,    drivers_,      work_, catalogue_, consul_ ? &consul_->consul.questions() : nullptr,
-            host_env_, cni_};
+    return {now,       effects.world, rng_,    config_,    node_,
+            store_,    drivers_,      work_,   catalogue_, consul_ ? &consul_->consul.questions() : nullptr,
+            host_env_, cni_,          volumes_};
   }
 
   // startup.cpp: ids, what was kept, the host
@@ -200,6 +201,20 @@ class Client::Impl {
   bool ran_for_consul(Now now, const world::ProgramRan& answer, Effects& effects);
   Instant consul_deadline() const;
 
+  // volumes/volumes.cpp
+  VolumeTurn volume_turn(Now now, Effects& effects) {
+    return {now, config_.volumes, node_, work_, volumes_.records, effects};
+  }
+  void on(Now now, const VolumeCalled& event, Effects& effects);
+  void on(Now now, const VolumePluginsChanged&, Effects& effects);
+  void restore_volumes(Now now, const StoredVolumes& stored, Effects& effects);
+  void describe_volumes();
+  /// False: the program was not run for volumes.
+  bool ran_for_volumes(Now now, const world::ProgramRan& ran, Effects& effects);
+  void settle_volumes(Now now, Effects& effects);
+  void advance_volumes(Now now, Effects& effects);
+  void volumes_saved(Now now, const std::string& error, Effects& effects);
+
   // vault.cpp
   void wake_vaults(Now now, Effects& effects);
   /// False: it was none of the questions whether Vault is there.
@@ -224,6 +239,7 @@ class Client::Impl {
   Store store_;
   DriverSet drivers_;
   CniHost cni_;
+  Volumes volumes_;
   std::map<std::string, AllocNetwork> strays_;  // networks of allocations that nobody knows any more
   WorkNumbers work_;
   Catalogue catalogue_;

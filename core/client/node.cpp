@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/client/node_networks.hpp"
+#include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 
 namespace core::client {
@@ -151,6 +152,10 @@ void add_attributes(model::Node& node, const std::map<std::string, std::string>&
 }
 
 bool differs_for_servers(const model::Node& before, const model::Node& after) {
+  if (!describe::equal(before.host_volumes, after.host_volumes) ||
+      !describe::equal(before.csi_controller_plugins, after.csi_controller_plugins) ||
+      !describe::equal(before.csi_node_plugins, after.csi_node_plugins))
+    return true;
   if (before.attributes != after.attributes || before.meta != after.meta ||
       before.drivers.size() != after.drivers.size())
     return true;

@@ -91,6 +91,7 @@ void Client::Impl::come_up(Now now, Effects& effects) {
   for (const auto& [name, vault] : config_.vaults) vaults_.push_back({vault::Presence(name), {}});
   const auto loaded = std::move(loaded_);
   restore_identity(now, std::move(loaded->identity));
+  restore_volumes(now, loaded->volumes, effects);
   Turn turn = this->turn(now, effects);
   for (auto& [id, stored] : loaded->allocs) {
     stored.alloc.task_states.clear();  // as they were when the servers last said something

@@ -14,14 +14,16 @@ constexpr std::size_t max_id_length = 64;
 constexpr std::string_view alloc_prefix = "alloc-";
 constexpr std::string_view tasks_prefix = "tasks-";
 constexpr const char* metadata_file = "node-meta";
+constexpr const char* volumes_file = "volumes";
 constexpr std::string_view unfinished = ".new";
 
-void load_metadata(Store::Loaded& into, const world::FileContents& file) {
-  auto value = wire::protobuf::decode<StoredMetadata>(file.bytes);
+template <class T>
+void load_file(T& into, const world::FileContents& file, std::vector<std::string>& refused) {
+  auto value = wire::protobuf::decode<T>(file.bytes);
   if (value)
-    into.metadata = std::move(*value);
+    into = std::move(*value);
   else
-    into.refused.push_back(fmt::format("{}: {}", file.name, value.error().text()));
+    refused.push_back(fmt::format("{}: {}", file.name, value.error().text()));
 }
 
 template <class T>
@@ -58,7 +60,9 @@ Store::Loaded Store::load(const world::DirectoryRead& read) const {
     else if (file.name == "identity")
       out.identity = file.bytes;
     else if (file.name == metadata_file)
-      load_metadata(out, file);
+      load_file(out.metadata, file, out.refused);
+    else if (file.name == volumes_file)
+      load_file(out.volumes, file, out.refused);
     else if (file.name.starts_with(alloc_prefix))
       load_into(out.allocs, alloc_prefix, file, out.refused);
     else if (file.name.starts_with(tasks_prefix))
@@ -117,6 +121,12 @@ world::DiskToken Store::put_identity(const std::string& identity, world::Effects
 world::DiskToken Store::put_metadata(const StoredMetadata& metadata, world::Effects& effects) {
   std::vector<world::DiskOp> ops;
   replace(ops, metadata_file, wire::protobuf::encode(metadata));
+  return send(std::move(ops), effects);
+}
+
+world::DiskToken Store::put_volumes(const StoredVolumes& volumes, world::Effects& effects) {
+  std::vector<world::DiskOp> ops;
+  replace(ops, volumes_file, wire::protobuf::encode(volumes));
   return send(std::move(ops), effects);
 }
 

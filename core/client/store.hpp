@@ -27,6 +27,7 @@ class Store {
     std::map<std::string, StoredAlloc> allocs;
     std::map<std::string, StoredTasks> tasks;
     StoredMetadata metadata;
+    StoredVolumes volumes;
     std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
   };
 
@@ -44,6 +45,7 @@ class Store {
   world::DiskToken put_ids(const std::string& node_id, const std::string& secret_id, world::Effects& effects);
   world::DiskToken put_identity(const std::string& identity, world::Effects& effects);
   world::DiskToken put_metadata(const StoredMetadata& metadata, world::Effects& effects);
+  world::DiskToken put_volumes(const StoredVolumes& volumes, world::Effects& effects);
   /// `alloc` may be null: the one on the disk stays.
   world::DiskToken put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks,
                        world::Effects& effects);

@@ -120,6 +120,12 @@ std::string multi_warning(std::span<const std::string> warnings) {
 std::string Validation::error_text() const { return multi_error(errors); }
 std::string Validation::warning_text() const { return multi_warning(warnings); }
 
+std::vector<std::string> validate_constraints(const std::vector<model::Constraint>& constraints) {
+  checks::Errors out;
+  checks::constraints(constraints, false, out);
+  return out;
+}
+
 std::string refused_change(const model::Job& before, const model::Job& after) {
   if (before.type != after.type)
     return fmt::format("cannot update job from type \"{}\" to \"{}\"", before.type, after.type);

@@ -31,6 +31,9 @@ struct ValidateLimits {
 /// Checks a job that has been canonicalized.
 Validation validate(const model::Job& job, const ValidateLimits& limits = {});
 
+/// Checks constraints that stand outside of a job.
+std::vector<std::string> validate_constraints(const std::vector<model::Constraint>& constraints);
+
 /// Why a registered job may not become `after`, or "": a job keeps its type, and stays periodic or parameterized.
 std::string refused_change(const model::Job& before, const model::Job& after);
 

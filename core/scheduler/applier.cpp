@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/describe/compare.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
 
 namespace core::scheduler {
@@ -12,6 +13,7 @@ namespace {
 
 /// One node's part of a plan.
 struct Part {
+  const model::Job* job = nullptr;  // of the placements that name none
   std::vector<const model::AllocStop*> stops;
   std::vector<const model::Allocation*> placements;
 };
@@ -34,6 +36,26 @@ std::string check_updates(const state::State& state, const Part& part) {
   return {};
 }
 
+/// New allocations still have their host volumes: another plan may have taken one, or an operator begun to delete it.
+std::string check_volumes(const state::State& state, const model::Node& node, const Part& part,
+                          const std::vector<const model::Allocation*>& proposed) {
+  if (state.table_index(state::Table::host_volumes) == 0) return {};
+  for (const model::Allocation* placement : part.placements) {
+    const model::VolumeUses uses = model::volume_uses(*placement, "host", part.job);
+    if (uses.empty() || state.alloc(placement->id) != nullptr) continue;
+    for (const auto& [name, request] : uses) {
+      const auto offered = node.host_volumes.find(name);
+      if (offered != node.host_volumes.end() && offered->second.id.empty()) continue;
+      const auto volume = state.host_volume_on(node.id, name);
+      if (volume == nullptr || volume->state != model::HostVolumeState::ready) return "host volume is not ready";
+    }
+    for (const model::Allocation* other : proposed)
+      if (other != placement && model::writers_conflict(node, uses, model::volume_uses(*other, "host", part.job)))
+        return "conflicting claims for host volume with single-writer";
+  }
+  return {};
+}
+
 /// Everything that would live on the node fits it.
 std::string check_fit(const state::State& state, const model::Node& node, const Part& part) {
   std::set<std::string_view> replaced;
@@ -44,6 +66,7 @@ std::string check_fit(const state::State& state, const model::Node& node, const 
     if (!alloc->terminal() && !replaced.contains(alloc->id)) proposed.push_back(alloc.get());
     return true;
   });
+  if (std::string why = check_volumes(state, node, part, proposed); !why.empty()) return why;
   return fits(node, proposed).value_or("");
 }
 
@@ -87,6 +110,7 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   std::map<std::string_view, Part> parts;
   for (const model::AllocStop& stop : plan.stops) parts[stop.node_id].stops.push_back(&stop);
   for (const model::Allocation& placement : plan.placements) parts[placement.node_id].placements.push_back(&placement);
+  for (auto& [node_id, part] : parts) part.job = plan.job.get();
 
   model::PlanResult result;
   std::set<std::string_view> refused;

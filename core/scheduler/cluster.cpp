@@ -19,7 +19,7 @@ bool wants_pool(const model::Job& job, std::string_view pool) {
 
 Cluster::Cluster(const state::State& snapshot, std::string_view namespace_, std::string_view job_id,
                  const model::Job& job)
-    : snapshot_(&snapshot), class_ids_{{"", 0}} {
+    : snapshot_(&snapshot), class_ids_{{"", 0}}, volumes_(snapshot, namespace_, job_id) {
   slots_.reserve(snapshot.node_count());
   snapshot.nodes("", [&](const state::Ref<model::Node>& node) {
     add_node(*node, job);

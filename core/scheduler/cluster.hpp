@@ -18,6 +18,7 @@
 #include "core/model/node.hpp"
 #include "core/scheduler/capacity.hpp"
 #include "core/scheduler/holdings.hpp"
+#include "core/scheduler/volumes.hpp"
 #include "core/state/state.hpp"
 
 namespace core::scheduler {
@@ -83,6 +84,13 @@ class Cluster {
   /// Ports and cores held on a node.
   Holdings& holdings(SlotIndex index);
 
+  VolumePlan& volumes() { return volumes_; }
+  /// Names the allocation that is to be placed next, for refuses_volumes().
+  void look_for_volumes(const model::TaskGroup& group, std::string_view alloc_name) {
+    volumes_.begin(group, alloc_name, stopped_);
+  }
+  std::string refuses_volumes(SlotIndex index) { return volumes_.refuses(node(index), stopped_); }
+
  private:
   struct Datacenter {
     bool wanted = false;  // by the job
@@ -110,6 +118,7 @@ class Cluster {
   std::set<std::string, std::less<>> stopped_;
   std::map<SlotIndex, std::vector<model::AllocatedResources>> placed_;
   std::map<SlotIndex, Holdings> holdings_;
+  VolumePlan volumes_;
 };
 
 /// May the job use nodes of this datacenter? Patterns may hold `*`.

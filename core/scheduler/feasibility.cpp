@@ -71,14 +71,8 @@ GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) {
 
 void GroupRules::ask_for_volumes(const model::TaskGroup& group) {
   for (const auto& [name, volume] : group.volumes) {
-    // The servers keep no CSI volumes, so a request for one names one that is not there.
-    if (volume.type == "csi") {
-      nowhere_ = fmt::format("missing CSI volume(s) {}", volume.source);
-      continue;
-    }
-    // Volumes that a node's configuration offers are neither sticky nor numbered for several instances.
-    if (volume.sticky || (volume.per_alloc && group.count.value_or(1) > 1)) nowhere_ = missing_volumes;
-    host_volumes_.push_back({volume.per_alloc ? volume.source + "[0]" : volume.source, !volume.read_only});
+    // The rest depends on the allocation and on the plan (volumes.hpp).
+    if (volume.type != "csi" && !volume.per_alloc) host_volumes_.push_back({volume.source, !volume.read_only});
   }
 }
 

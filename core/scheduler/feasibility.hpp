@@ -46,7 +46,7 @@ class GroupRules {
   bool escaped() const { return escaped_; }
 
  private:
-  /// A volume of a node's own configuration that the group mounts.
+  /// A host volume that the group mounts.
   struct HostVolume {
     std::string name;
     bool writes = false;

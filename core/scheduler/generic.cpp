@@ -87,6 +87,7 @@ class Generic {
     const std::vector<SlotIndex> penalised = failed_on(pass_.cluster(), missing);
     const SlotIndex preferred = disk_slot(pass_.cluster(), missing);
     Selector& selector = pass_.selector_of(missing.older);
+    pass_.cluster().look_for_volumes(*missing.group, missing.name);
     const auto choice = selector.select(*missing.group, {.penalised = penalised, .preferred = preferred});
     if (choice) {
       pass_.place(selector, *choice, missing);

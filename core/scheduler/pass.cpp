@@ -110,6 +110,7 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
     if (missing.rescheduled) alloc.reschedule_tracker = next_tracker(*missing.previous, now_);
   }
   selector.place(choice, alloc.id, *missing.group);
+  cluster_.volumes().place(alloc.node_id, *missing.group, alloc.name);
 }
 
 bool Pass::place_on_full_node(Selector& selector, const Missing& missing, SlotIndex only) {
@@ -149,6 +150,7 @@ void Pass::keep(const InPlace& in_place) {
   }
   if (const SlotIndex slot = cluster_.find(alloc.node_id); slot != no_slot)
     selector_.place({slot, alloc.allocated_resources}, alloc.id, *in_place.group);
+  cluster_.volumes().place(alloc.node_id, *in_place.group, alloc.name);
 }
 
 void Pass::lose_sight_of(const model::Allocation& alloc) {

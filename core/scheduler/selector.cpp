@@ -193,6 +193,12 @@ std::optional<Selector::Ranked> Selector::rank(Group& group, SlotIndex slot, con
     count(filtered_, reason(why), slot);
     return std::nullopt;
   }
+  if (!group.group->volumes.empty()) {
+    if (const std::string why = cluster_->refuses_volumes(slot); !why.empty()) {
+      count(filtered_, reason(why), slot);
+      return std::nullopt;
+    }
+  }
   if (!distinct_.empty()) {
     if (const std::string why = distinct_.refuses(*group.group, slot, group.collisions[slot]); !why.empty()) {
       count(filtered_, reason(why), slot);

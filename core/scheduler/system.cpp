@@ -121,7 +121,8 @@ class System {
   /// As many as may change now are replaced; the others wait for those to be healthy.
   void settle(const model::TaskGroup& group, Changes& changes) {
     for (SlotIndex slot = 0; slot < pass_.cluster().size(); ++slot)
-      if (!there_.contains({group.name, slot}) && pass_.selector().feasible(group, slot))
+      if (!there_.contains({group.name, slot}) && pass_.selector().feasible(group, slot) &&
+          pass_.cluster().volumes().has_plugins(group, pass_.cluster().node(slot)))
         changes.missing.push_back(slot);
     Rollout::Part part = rollout_.part_of(group);
     const bool changed = !changes.replaced.empty() || !changes.in_place.empty();
@@ -161,6 +162,7 @@ class System {
   bool place(const model::TaskGroup& group, SlotIndex slot, const Allocation* previous, bool canary) {
     Missing missing{&group, model::alloc_name(job_.id, group.name, 0), previous, false, {}};
     missing.canary = canary;
+    pass_.cluster().look_for_volumes(group, missing.name);
     if (const auto choice = pass_.selector().select_on(group, slot)) {
       pass_.place(*choice, missing);
       return true;

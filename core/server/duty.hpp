@@ -79,7 +79,7 @@ class Leader {
   virtual std::vector<std::string> server_addresses() const = 0;
   virtual void propose(Now now, state::Command command, Proposal proposal, Effects& effects) = 0;
   /// Asks the HTTP API of another region. `then` hears the whole answer (ApiReply) or why there is none (Failure),
-  /// unless leadership has ended meanwhile.
+  /// unless leadership has ended meanwhile. A request with a `node_id` goes to that node of this region instead.
   using RegionAnswer = std::function<void(Now, const wire::rpc::Body&, Effects&)>;
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
   /// Names a computation, whose end comes as world::Computed.

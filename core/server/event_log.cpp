@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "core/describe/compare.hpp"
 #include "core/state/rows.hpp"
 
 namespace core::server {
@@ -36,6 +37,13 @@ struct TypeOf {
   std::string_view operator()(const state::PromoteDeployment&) const { return "DeploymentPromotion"; }
   std::string_view operator()(const state::PutNodePool&) const { return "NodePoolUpserted"; }
   std::string_view operator()(const state::DeleteNodePool&) const { return "NodePoolDeleted"; }
+  std::string_view operator()(const state::PutHostVolume& put) const {
+    return put.volume.changing ? "" : "HostVolumeRegistered";
+  }
+  std::string_view operator()(const state::DeleteHostVolume&) const { return "HostVolumeDeleted"; }
+  std::string_view operator()(const state::PutCsiVolume&) const { return "CSIVolumeRegistered"; }
+  std::string_view operator()(const state::DeleteCsiVolume&) const { return "CSIVolumeDeregistered"; }
+  std::string_view operator()(const state::ChangeCsiClaim&) const { return "CSIVolumeClaim"; }
   // Their rows say what they are, each for itself.
   std::string_view operator()(const state::PutRows&) const { return "RowsPut"; }
   std::string_view operator()(const state::DeleteRows&) const { return "RowsDeleted"; }
@@ -45,6 +53,16 @@ struct TypeOf {
     return {};  // no event
   }
 };
+
+void add_volume(std::vector<Change>& to, const state::State& state, const state::Touched& row, bool deleted) {
+  if (row.table == state::Table::host_volumes)
+    if (auto volume = state.row<state::HostVolumes>(row.key)) to.push_back({std::move(volume), deleted});
+  if (row.table == state::Table::csi_volumes)
+    if (const auto volume = state.row<state::CsiVolumes>(row.key))
+      to.push_back(
+          {std::make_shared<const VolumeOfPlugin>(VolumeOfPlugin{volume, state::csi_plugins(state)[volume->plugin_id]}),
+           deleted});
+}
 
 /// The event types of the ACL tables.
 template <class Table>
@@ -73,6 +91,7 @@ void for_acl_row(const state::State& state, state::Table table, const std::strin
 void EventLog::before(const state::Command& command, const state::State& state) {
   deleted_.clear();
   offering_.clear();
+  before_volumes(command, state);
   const auto remember = [&](const std::string& id) {
     if (auto alloc = state.alloc(id); alloc != nullptr && alloc->serves() && !alloc->services.empty())
       offering_.emplace(id, std::move(alloc));
@@ -101,6 +120,31 @@ void EventLog::before(const state::Command& command, const state::State& state) 
         for_acl_row(state, table, key, true,
                     [&](auto row, std::string_view type) { deleted_.push_back({std::move(row), true, type}); });
   }
+}
+
+void EventLog::before_volumes(const state::Command& command, const state::State& state) {
+  if (const auto* gone = std::get_if<state::DeleteHostVolume>(&command))
+    add_volume(deleted_, state, {state::Table::host_volumes, state::pair_key(gone->namespace_, gone->id)}, true);
+  if (const auto* gone = std::get_if<state::DeleteCsiVolume>(&command))
+    add_volume(deleted_, state, {state::Table::csi_volumes, state::pair_key(gone->namespace_, gone->id)}, true);
+
+  plugins_.clear();
+  const auto* const registered = std::get_if<state::RegisterNode>(&command);
+  if (registered == nullptr) return;
+  const auto known = state.node(registered->node.id);
+  for (const auto plugins : {&model::Node::csi_controller_plugins, &model::Node::csi_node_plugins}) {
+    if (known != nullptr && describe::equal((*known).*plugins, registered->node.*plugins)) continue;
+    for (const auto& [id, info] : registered->node.*plugins) plugins_.insert(id);
+    if (known != nullptr)
+      for (const auto& [id, info] : (*known).*plugins) plugins_.insert(id);
+  }
+}
+
+void EventLog::add_volumes(Changes& changes, const state::Applied& result, const state::State& state) const {
+  for (const state::Touched& touched : result.touched) add_volume(changes.rows, state, touched, false);
+  for (const std::string& id : plugins_)
+    changes.rows.push_back(
+        {std::make_shared<const state::CsiPlugin>(state::csi_plugin(state, id).value_or(state::CsiPlugin{.id = id}))});
 }
 
 void EventLog::add_services(Changes& changes, const std::string& alloc_id, const state::State& state) const {
@@ -159,6 +203,7 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
       add(state.deployment(key));
     }
   }
+  add_volumes(changes, result, state);
   if (changes.rows.empty()) return;
   changes_.push_back(std::move(changes));
   if (changes_.size() > most_kept) changes_.pop_front();

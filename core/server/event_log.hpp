@@ -4,12 +4,14 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
 #include "core/state/command.hpp"
+#include "core/state/csi_plugins.hpp"
 #include "core/state/state.hpp"
 
 namespace core::server {
@@ -21,13 +23,19 @@ struct OfferedService {
   std::string datacenter;
 };
 
+struct VolumeOfPlugin {
+  state::Ref<model::CsiVolume> volume;
+  state::CsiPlugin plugin;
+};
+
 /// A row as a command has left it.
 struct Change {
   std::variant<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,
                state::Ref<model::Allocation>, state::Ref<model::Deployment>, state::Ref<OfferedService>,
                state::Ref<model::NodePool>, state::Ref<model::AclPolicy>, state::Ref<model::AclToken>,
                state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>,
-               state::Ref<model::Variable>>
+               state::Ref<model::Variable>, state::Ref<model::DynamicHostVolume>, state::Ref<VolumeOfPlugin>,
+               state::Ref<state::CsiPlugin>>
       row;
   bool deleted = false;     // it is as it was before
   std::string_view type{};  // where it is another than that of the command
@@ -50,10 +58,13 @@ class EventLog {
   const std::deque<Changes>& changes() const { return changes_; }
 
  private:
+  void before_volumes(const state::Command& command, const state::State& state);
+  void add_volumes(Changes& changes, const state::Applied& result, const state::State& state) const;
   void add_services(Changes& changes, const std::string& alloc_id, const state::State& state) const;
 
   std::deque<Changes> changes_;
   std::vector<Change> deleted_;
+  std::set<std::string> plugins_;                                  // CSI plugins that the command changes
   std::map<std::string, state::Ref<model::Allocation>> offering_;  // before the command
 };
 

@@ -9,6 +9,7 @@
 
 #include "core/raft/event.hpp"
 #include "core/server/collection.hpp"
+#include "core/server/csi_claims.hpp"
 #include "core/server/deployments.hpp"
 #include "core/server/drains.hpp"
 #include "core/server/duty.hpp"
@@ -27,7 +28,7 @@ class Leadership {
  public:
   // A row each, in the order in which they are told of things.
   using Duties = std::tuple<Restoring, Nodes, PeerSet, Drains, Deployments, Launches, Collection, Keyring,
-                            VariableLocks, Replication, Scheduling>;
+                            VariableLocks, Replication, CsiClaims, Scheduling>;
 
   explicit Leadership(Server::Impl& server);
   Leadership(const Leadership&) = delete;

@@ -102,6 +102,10 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
           lead(now, effects, [&](Leadership& leadership) {
             leadership.get<Nodes>().serve(now, {asked.connection, asked.call}, body, effects);
           });
+        } else if constexpr (std::same_as<T, wire::rpc::CsiClaimWanted>) {
+          lead(now, effects, [&](Leadership& leadership) {
+            leadership.get<CsiClaims>().serve(now, {asked.connection, asked.call}, body, effects);
+          });
         } else if constexpr (std::same_as<T, wire::rpc::RaftPeersWanted>) {
           wire::rpc::RaftPeers peers;
           for (const raft::Server& server : consensus_->raft()->configuration().servers)

@@ -1,4 +1,5 @@
 #include "io-real/host/mounts.hpp"
+#include "io-real/host/files.hpp"
 
 #include <algorithm>
 
@@ -47,6 +48,14 @@ std::string unescape_mount_path(std::string_view path) {
     path.remove_prefix(escaped ? 4 : 1);
   }
   return text;
+}
+
+bool has_mounts_below(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  const std::string below = std::filesystem::canonical(folder, ignored).string() + "/";
+  const std::string text = read_small_file("/proc/self/mountinfo", 64 << 20).value_or("");
+  return std::ranges::any_of(parse_mountinfo(text),
+                             [&](const Mount& mount) { return unescape_mount_path(mount.point).starts_with(below); });
 }
 
 }  // namespace io_real::host

@@ -1,6 +1,7 @@
 // What is mounted where, as proc(5) tells it.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,5 +24,8 @@ std::vector<Mount> parse_mountinfo(std::string_view text);
 
 /// A path of it as it is: spaces and the like are written as "\\040".
 std::string unescape_mount_path(std::string_view path);
+
+/// Whether anything is mounted below the folder now.
+bool has_mounts_below(const std::filesystem::path& folder);
 
 }  // namespace io_real::host

@@ -67,6 +67,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       health_(cluster.servers()),
       task_starts_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
+      single_writer_(cluster, coverage_),
       task_checks_(cluster, coverage_, may_turn_unhealthy(scenario)),
       hand_overs_(cluster.servers()),
       disks_(cluster.servers()),
@@ -163,6 +164,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   if (!cluster_.is_server(node)) {
     auto wrong = task_starts_.saw(node, at, event, effects);
     if (!wrong) wrong = task_volumes_.saw(node, at, event, effects);
+    if (!wrong) wrong = single_writer_.saw(node, at, effects);
     if (!wrong) wrong = task_checks_.saw(node, at, effects);
     if (wrong && !violation_) violation_ = std::move(wrong);
     return;

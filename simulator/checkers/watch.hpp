@@ -14,6 +14,7 @@
 #include "simulator/checkers/health.hpp"
 #include "simulator/checkers/history.hpp"
 #include "simulator/checkers/rate.hpp"
+#include "simulator/checkers/single_writer.hpp"
 #include "simulator/checkers/task_checks.hpp"
 #include "simulator/checkers/task_starts.hpp"
 #include "simulator/checkers/task_volumes.hpp"
@@ -83,6 +84,7 @@ class Watch final : public io_sim::Watcher {
   DurableLogs disk_logs_;
   TaskStarts task_starts_;
   TaskVolumes task_volumes_;
+  SingleWriter single_writer_;
   TaskChecks task_checks_;
   std::vector<Checkers> of_regions_;  // each is a peer set of its own
   Checkers of_all_;                   // of who is together with whom, and of the one pool of gossip

@@ -108,6 +108,8 @@ inline constexpr std::string_view points[] = {
     "a template was written",
     "a task got a port of an allocation that had ended",
     "a task started with a host volume",
+    "a host volume went to another writer",
+    "a CSI volume went to another writer",
     "a task started in a network of its own",
     "an allocation took over the data of the one before it",
     "a task started after its prestart tasks",

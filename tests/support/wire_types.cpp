@@ -19,8 +19,10 @@
 #include "core/model/variable.hpp"
 #include "core/state/command.hpp"
 #include "core/state/record.hpp"
+#include "core/wire/csi/messages.hpp"
 #include "core/wire/protobuf/recording.hpp"
 #include "core/wire/rpc/messages.hpp"
+#include "core/wire/rpc/volume_call.hpp"
 #include "core/world/world.hpp"
 
 namespace tests {
@@ -150,6 +152,27 @@ void add_rpc(std::vector<ValueType>& out) {
       AllocsUpdate, Done, TokenWanted, TokenFound, ApiForward, ApiReply, ApiMore, Cancel, RaftPeersWanted, RaftPeers,
       RaftCarried, NewConnectionWanted, Failure, Envelope>(out);
 }
+void add_volumes(std::vector<ValueType>& out) {
+  using namespace core::model;
+  using namespace core::state;
+  using namespace core::client;
+  using namespace core::wire::rpc;
+  add<CsiTopology, CsiNodeInfo, CsiControllerInfo, CsiInfo, VolumeCapability, DynamicHostVolume, HostVolumeClaim,
+      CsiClaim, CsiTopologyRequest, CsiVolume, PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume,
+      DeleteCsiVolume, ChangeCsiClaim, HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord, CsiClaimWanted,
+      CsiClaimGranted, VolumeCall, StoredMount, StoredVolumes>(out);
+}
+
+void add_csi(std::vector<ValueType>& out) {
+  using namespace core::wire::csi;
+  add<Empty, BoolValue, Timestamp, Feature, Capability, Capabilities, PluginInfo, ProbeResponse, NodeInfo, AccessMode,
+      Access, CapacityRange, SourceId, ContentSource, Volume, CreateVolumeRequest, CreateVolumeResponse, DeleteRequest,
+      ControllerPublishRequest, ControllerPublishResponse, ControllerUnpublishRequest, ValidateRequest,
+      ValidateResponse, ListRequest, VolumeCondition, VolumeStatus, ListedVolume, ListVolumesResponse,
+      CreateSnapshotRequest, VolumeSnapshot, SnapshotResponse, ListSnapshotsResponse, ControllerExpandRequest,
+      ControllerExpandResponse, NodeStageRequest, NodePublishRequest, NodeUnmountRequest, NodeExpandRequest>(out);
+}
+
 void add_recording(std::vector<ValueType>& out) {
   add<core::wire::RecordingHeader, core::wire::RecordedEvent, core::wire::Observed, core::wire::Checkpoint>(out);
 }
@@ -184,6 +207,8 @@ std::vector<ValueType> wire_types() {
   add_world_process(out);
   add_raft(out);
   add_rpc(out);
+  add_volumes(out);
+  add_csi(out);
   add_recording(out);
   return out;
 }

@@ -29,10 +29,14 @@ namespace core::client {
 
 /// The servers have said something new of the services that the task asked for.
 struct ServicesHeard {};
+/// A volume that the task waits for may be there now.
+struct VolumesChanged {};
+
+struct Volumes;
 /// An answer of the host to a piece of work, or of the servers.
 using WorkAnswer =
     std::variant<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, ServicesHeard,
-                 world::NetworkNamespaceMade, world::NetworkNamespaceRemoved, world::HttpAnswered>;
+                 world::NetworkNamespaceMade, world::NetworkNamespaceRemoved, world::HttpAnswered, VolumesChanged>;
 
 /// Whose a piece of work is.
 class WorkNumbers {
@@ -68,6 +72,7 @@ struct StepNoted {
 /// What the task was started with has changed.
 struct RestartWanted {
   model::TaskEvent event;
+  bool by_policy = false;  // it counts as a failure
 };
 struct SignalWanted {
   std::string signal;
@@ -102,6 +107,7 @@ struct StepTurn {
   Rng& rng;
   world::Effects& out;
   std::vector<StepNews>& news;
+  Volumes& volumes;
 
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }
 };

@@ -2,6 +2,7 @@
 
 #include "core/client/steps/api_socket.hpp"
 #include "core/client/steps/artifacts.hpp"
+#include "core/client/steps/csi_plugin.hpp"
 #include "core/client/steps/identities.hpp"
 #include "core/client/steps/name_files.hpp"
 #include "core/client/steps/payload.hpp"
@@ -20,6 +21,9 @@ std::span<const StepRow> step_rows() {
                 return !group.volumes.empty() || !task.volume_mounts.empty();
               },
               &make_volumes_step},
+      StepRow{"csi_plugin",
+              [](const model::TaskGroup&, const model::Task& task) { return task.csi_plugin_config.has_value(); },
+              &make_csi_plugin_step},
       StepRow{"names", &wants_name_files, &make_name_files_step},
       StepRow{"identities", &wants_identities, &make_identities_step},
       // Before those who read secrets: they find its token in Prepared, and hear of each answer after it.

@@ -1,4 +1,4 @@
-// The host's volumes that a task mounts.
+// The host volumes and CSI volumes that a task mounts. It waits until all volumes of its group are there.
 #pragma once
 
 #include <memory>

@@ -1,0 +1,239 @@
+#include "core/client/volumes/csi_mounts.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include "core/wire/csi/csi.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration first_mount_backoff = 50ms;
+constexpr Duration longest_claim_wait = 5s;
+constexpr Duration longest_unmount_wait = 1min;
+constexpr Duration claim_patience = 30s;
+constexpr std::int32_t quiet_failures = 5;  // about three seconds' worth; the next one is told, and fails a mount
+
+std::string staging_path(const std::string& root, const StoredMount& mount) {
+  return fmt::format("{}/staging/{}/{}/{}", root, path_segment(mount.namespace_), path_segment(mount.volume_id),
+                     mount.usage);
+}
+
+// The plugin makes the target itself, in this folder.
+std::string target_folder(const std::string& root, const StoredMount& mount) {
+  return fmt::format("{}/per-alloc/{}-{}", root, mount.alloc_id, path_segment(mount.volume_id));
+}
+
+std::string target_path(const std::string& root, const StoredMount& mount) {
+  return target_folder(root, mount) + "/" + mount.usage;
+}
+
+std::string staged_at(const RunningPlugin& plugin, const StoredMount& mount) {
+  return plugin.info.node_info->requires_node_stage_volume ? staging_path(plugin.mount_root, mount) : "";
+}
+
+// What the job says about mounting takes the place of what the volume says.
+wire::csi::Access access_for(const model::CsiVolume& volume, const model::VolumeRequest& request) {
+  auto options = volume.mount_options.value_or(model::VolumeMountOptions{});
+  if (const auto& own = request.mount_options) {
+    if (!own->fs_type.empty()) options.fs_type = own->fs_type;
+    if (!own->mount_flags.empty()) options.mount_flags = own->mount_flags;
+  }
+  return wire::csi::access_of({request.attachment_mode, request.access_mode}, options);
+}
+
+}  // namespace
+
+void CsiMounts::restore(const std::vector<StoredMount>& stored) {
+  for (const StoredMount& one : stored) mounts_[{one.alloc_id, one.volume_id}].stored = one;
+}
+
+CsiMounts::Status CsiMounts::want(const VolumeSettings& settings, const model::Allocation& alloc,
+                                  const std::string& volume_id, const model::VolumeRequest& request) {
+  Mount& mount = mounts_[{alloc.id, volume_id}];
+  // A restored mount is made again, too: the machine may have been rebooted, and the claim given to another.
+  if (mount.phase == Phase::restored) {
+    mount.stored.alloc_id = alloc.id;
+    mount.stored.namespace_ = alloc.namespace_;
+    mount.stored.volume_id = volume_id;
+    mount.stored.usage = path_segment(
+        fmt::format("{}-{}-{}", request.read_only ? "ro" : "rw", request.attachment_mode, request.access_mode));
+    mount.request = request;
+    enter(mount, Phase::claim);
+  }
+  if (mount.phase != Phase::mounted) return {"", mount.problem, mount.phase > Phase::mounted};
+  return {target_path(csi_mount_root(settings.csi_dir, mount.stored.plugin_id), mount.stored), "", false};
+}
+
+void CsiMounts::enter(Mount& mount, Phase phase) {
+  mount.phase = phase;
+  mount.failures = 0;
+  mount.problem.clear();
+  mount.call.reset();
+  mount.retry_at.reset();
+  changed_.insert(mount.stored.alloc_id);
+}
+
+void CsiMounts::note_failure(VolumeTurn& turn, Mount& mount, const std::string& why) {
+  mount.failures = std::min(mount.failures + 1, 20);
+  mount.retry_at =
+      turn.now.instant + std::min(first_mount_backoff * (1 << mount.failures),
+                                  mount.phase < Phase::mounted ? longest_claim_wait : longest_unmount_wait);
+  if (mount.failures <= quiet_failures || why == mount.problem) return;
+  mount.problem = why;
+  changed_.insert(mount.stored.alloc_id);
+  turn.warn(mount.phase < Phase::mounted ? "could not mount CSI volume" : "could not unmount CSI volume",
+            {{"alloc_id", mount.stored.alloc_id}, {"volume_id", mount.stored.volume_id}, {"error", why}});
+}
+
+void CsiMounts::release(const std::function<bool(const std::string&)>& has_ended) {
+  for (auto& [key, mount] : mounts_)
+    if (mount.phase < Phase::unpublish && !mount.work && has_ended(key.first))
+      enter(mount, mount.stored.plugin_id.empty() ? Phase::gone : Phase::unpublish);
+}
+
+void CsiMounts::advance(VolumeTurn& turn, const CsiPlugins& plugins, const AskForClaim& ask) {
+  if (std::erase_if(mounts_, [](const auto& entry) { return entry.second.phase == Phase::gone; }) > 0)
+    ++turn.records.changed;
+  for (auto& [key, mount] : mounts_) {
+    if (mount.retry_at && *mount.retry_at <= turn.now.instant) mount.retry_at.reset();
+    const bool rests = mount.phase == Phase::restored || mount.phase == Phase::mounted || mount.phase == Phase::failed;
+    if (rests || mount.work || mount.retry_at || mount.record > turn.records.saved) continue;
+    if (mount.phase == Phase::claim) {
+      mount.call = ask(mount.stored);
+      mount.retry_at = turn.now.instant + claim_patience;
+    } else if (!any_other(mount, [](const Mount& other) { return other.work.has_value(); })) {
+      start_work(turn, mount, plugins.find(mount.stored.plugin_id, CsiPlugins::Service::node));
+    }
+  }
+}
+
+bool CsiMounts::any_other(const Mount& mount, const std::function<bool(const Mount&)>& is) const {
+  return std::ranges::any_of(mounts_, [&](const auto& entry) {
+    const Mount& other = entry.second;
+    return &other != &mount && other.stored.volume_id == mount.stored.volume_id &&
+           other.stored.namespace_ == mount.stored.namespace_ && other.stored.plugin_id == mount.stored.plugin_id &&
+           is(other);
+  });
+}
+
+void CsiMounts::start_work(VolumeTurn& turn, Mount& mount, const RunningPlugin* plugin) {
+  if (plugin == nullptr)
+    return note_failure(turn, mount, fmt::format("CSI plugin {} is not running on this node", mount.stored.plugin_id));
+  const bool stages = plugin->info.node_info->requires_node_stage_volume;
+  const bool is_shared = any_other(mount, [&](const Mount& other) {
+    return other.stored.usage == mount.stored.usage && other.phase <= Phase::unstage;
+  });
+  if (mount.phase == Phase::stage && !stages) enter(mount, Phase::publish);
+  if (mount.phase == Phase::unstage && (!stages || is_shared)) enter(mount, Phase::remove_folders);
+  if (mount.phase != Phase::make_folders && mount.phase != Phase::remove_folders) {
+    mount.work = turn.run(program_of(turn, mount, *plugin));
+    return;
+  }
+  const std::string root = csi_mount_root(turn.settings.csi_dir, mount.stored.plugin_id);
+  std::vector<std::string> arguments{"folders", turn.settings.csi_dir, target_folder(root, mount.stored)};
+  if (mount.phase == Phase::remove_folders) arguments = {"prune", root, target_path(root, mount.stored)};
+  if (mount.phase == Phase::make_folders || !is_shared) arguments.push_back(staging_path(root, mount.stored));
+  mount.work = turn.run(volume_helper(turn.next_token(), std::move(arguments)));
+}
+
+world::RunProgram CsiMounts::program_of(VolumeTurn& turn, const Mount& mount, const RunningPlugin& plugin) {
+  const auto call = [&](std::string_view method, const auto& request) {
+    return csi_call(turn.next_token(), plugin.socket, method, wire::protobuf::encode(request));
+  };
+  const std::string& id = mount.stored.remote_id;
+  const std::string staging = staged_at(plugin, mount.stored);
+  const std::string target = target_path(plugin.mount_root, mount.stored);
+  if (mount.phase == Phase::unpublish)
+    return call("Node/NodeUnpublishVolume", wire::csi::NodeUnmountRequest{id, target});
+  if (mount.phase == Phase::unstage) return call("Node/NodeUnstageVolume", wire::csi::NodeUnmountRequest{id, staging});
+
+  const model::CsiVolume& volume = *mount.volume;
+  const auto& context = volume.claims.at(mount.stored.alloc_id).publish_context;
+  const wire::csi::Access access = access_for(volume, mount.request);
+  if (mount.phase == Phase::stage)
+    return call("Node/NodeStageVolume",
+                wire::csi::NodeStageRequest{id, context, staging, access, volume.secrets, volume.context});
+  return call("Node/NodePublishVolume",
+              wire::csi::NodePublishRequest{id, context, staging, target, access, mount.request.read_only,
+                                            volume.secrets, volume.context});
+}
+
+bool CsiMounts::claim_answered(VolumeTurn& turn, const Replied& reply) {
+  const auto found = std::ranges::find_if(mounts_, [&](const auto& entry) { return entry.second.call == reply.call; });
+  if (found == mounts_.end()) return false;
+  Mount& mount = found->second;
+  const auto* const granted = std::get_if<wire::rpc::CsiClaimGranted>(&reply.body);
+  if (granted == nullptr || granted->volume == nullptr || !granted->volume->claims.contains(mount.stored.alloc_id)) {
+    const auto* const failure = std::get_if<wire::rpc::Failure>(&reply.body);
+    note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected answer");
+    return true;
+  }
+  mount.volume = granted->volume;
+  mount.stored.remote_id = mount.volume->remote_id();
+  mount.stored.plugin_id = mount.volume->plugin_id;
+  mount.record = ++turn.records.changed;
+  enter(mount, Phase::make_folders);
+  return true;
+}
+
+bool CsiMounts::ran(VolumeTurn& turn, const world::ProgramRan& ran) {
+  const auto found = std::ranges::find_if(mounts_, [&](const auto& entry) { return entry.second.work == ran.token; });
+  if (found == mounts_.end()) return false;
+  Mount& mount = found->second;
+  mount.work.reset();
+  const wire::rpc::VolumeResult result = helper_result(ran);
+  const bool is_mounting = mount.phase < Phase::mounted;
+  if (is_mounting ? result.has_value() : wire::csi::is_undone(result)) {
+    enter(mount, static_cast<Phase>(std::to_underlying(mount.phase) + 1));
+    return true;
+  }
+  note_failure(turn, mount, result.error());
+  if (is_mounting && mount.failures > quiet_failures) mount.phase = Phase::failed;
+  return true;
+}
+
+Instant CsiMounts::deadline() const {
+  Instant earliest = Instant::never();
+  for (const auto& [key, mount] : mounts_) earliest = std::min(earliest, mount.retry_at.value_or(Instant::never()));
+  return earliest;
+}
+
+std::string CsiMounts::still_mounted(const std::string& alloc_id) const {
+  for (const auto& [key, mount] : mounts_)
+    if (key.first == alloc_id && mount.phase < Phase::remove_folders)
+      return fmt::format("volume {} is still mounted{}{}", key.second, mount.problem.empty() ? "" : ": ",
+                         mount.problem);
+  return {};
+}
+
+std::vector<std::string> CsiMounts::users_of(const std::string& plugin_id) const {
+  std::vector<std::string> out;
+  for (const auto& [key, mount] : mounts_)
+    if (mount.stored.plugin_id == plugin_id && mount.problem.empty()) out.push_back(key.first);
+  return out;
+}
+
+std::optional<std::string> CsiMounts::expand_request(const std::string& alloc_id, const model::CsiVolume& volume,
+                                                     const RunningPlugin& plugin) const {
+  const auto found = mounts_.find({alloc_id, volume.id});
+  const auto claim = volume.claims.find(alloc_id);
+  if (found == mounts_.end() || claim == volume.claims.end()) return std::nullopt;
+  const Mount& mount = found->second;
+  if (mount.phase != Phase::mounted && mount.phase != Phase::restored) return std::nullopt;
+  return wire::protobuf::encode(
+      wire::csi::NodeExpandRequest{.volume_id = mount.stored.remote_id,
+                                   .volume_path = target_path(plugin.mount_root, mount.stored),
+                                   .capacity_range = {volume.requested_capacity_min, volume.requested_capacity_max},
+                                   .staging_target_path = staged_at(plugin, mount.stored),
+                                   .volume_capability = wire::csi::access_of(claim->second.mode, volume.mount_options),
+                                   .secrets = volume.secrets});
+}
+
+std::vector<StoredMount> CsiMounts::stored() const {
+  std::vector<StoredMount> out;
+  for (const auto& [key, mount] : mounts_)
+    if (!mount.stored.plugin_id.empty()) out.push_back(mount.stored);
+  return out;
+}
+
+}  // namespace core::client

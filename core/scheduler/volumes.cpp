@@ -1,0 +1,134 @@
+#include "core/scheduler/volumes.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+
+namespace core::scheduler {
+namespace {
+
+bool offers(const model::DynamicHostVolume& volume, const model::VolumeRequest& request) {
+  const std::string_view usual = request.read_only ? "single-node-reader-only" : "single-node-writer";
+  const std::string_view access = request.access_mode.empty() ? usual : request.access_mode;
+  const std::string_view attachment =
+      request.attachment_mode.empty() ? std::string_view("file-system") : request.attachment_mode;
+  return std::ranges::any_of(volume.requested_capabilities, [&](const model::VolumeCapability& one) {
+    return one.access_mode == access && one.attachment_mode == attachment;
+  });
+}
+
+bool is_in_reach(const model::CsiVolume& volume, const model::CsiNodeInfo& node) {
+  return volume.topologies.empty() || std::ranges::any_of(volume.topologies, [&](const model::CsiTopology& one) {
+           return node.accessible_topology && std::ranges::includes(node.accessible_topology->segments, one.segments);
+         });
+}
+
+}  // namespace
+
+void VolumePlan::begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped) {
+  if (group.volumes.empty()) return;
+  wanted_ = {job_namespace_, group.name, model::volume_uses(group, alloc_name, "host"),
+             model::volume_uses(group, alloc_name, "csi")};
+  vacant_claims_.clear();
+  const std::string of_group =
+      state::pair_key(state::job_key(job_namespace_, job_id_), state::pair_key(group.name, ""));
+  snapshot_->rows<state::HostVolumeClaims>(of_group, [&](const auto& claim) {
+    const auto volume = snapshot_->row<state::HostVolumes>(state::pair_key(job_namespace_, claim->volume_id));
+    if (volume != nullptr &&
+        std::ranges::count(users_on(volume->node_id, stopped), wanted_.own_group, &User::own_group) == 0)
+      vacant_claims_[claim->volume_name].insert(volume->id);
+    return true;
+  });
+}
+
+void VolumePlan::place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name) {
+  if (group.volumes.empty()) return;
+  placed_[node_id].push_back({job_namespace_, group.name, model::volume_uses(group, alloc_name, "host"),
+                              model::volume_uses(group, alloc_name, "csi")});
+}
+
+// Allocations of other jobs count even where the plan would evict them: nobody is preempted for a volume.
+std::vector<VolumePlan::User> VolumePlan::users_on(const std::string& node_id, const Stopped& stopped) const {
+  std::vector<User> out;
+  if (const auto placed = placed_.find(node_id); placed != placed_.end()) out = placed->second;
+  snapshot_->allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal() || (is_own(*alloc) && stopped.contains(alloc->id))) return true;
+    out.push_back({alloc->namespace_, is_own(*alloc) ? std::string_view(alloc->task_group) : std::string_view(),
+                   model::volume_uses(*alloc, "host"), model::volume_uses(*alloc, "csi")});
+    return true;
+  });
+  return out;
+}
+
+std::string VolumePlan::refuses(const model::Node& node, const Stopped& stopped) {
+  constexpr const char* incompatible = "missing compatible host volumes";
+  for (const auto& [name, request] : wanted_.host)
+    if (!has_host_volume(node, name, *request)) return incompatible;
+  std::vector<User> users = users_on(node.id, stopped);
+  for (const User& user : users)
+    if (model::writers_conflict(node, wanted_.host, user.host)) return incompatible;
+
+  users.push_back(wanted_);
+  for (const auto& [id, request] : wanted_.csi) {
+    const auto volume = snapshot_->row<state::CsiVolumes>(state::pair_key(job_namespace_, id));
+    if (volume == nullptr) return "missing CSI volume(s) " + id;
+    if (std::string why = refuses_attachment(node, *volume, users); !why.empty()) return why;
+    if (std::string why = refuses_claim(*volume, *request); !why.empty()) return why;
+  }
+  return {};
+}
+
+bool VolumePlan::has_host_volume(const model::Node& node, const std::string& name,
+                                 const model::VolumeRequest& request) const {
+  const auto offered = node.host_volumes.find(name);
+  if (offered == node.host_volumes.end()) return false;
+  if (offered->second.id.empty()) return !request.sticky && (request.read_only || !offered->second.read_only);
+  const auto volume = snapshot_->row<state::HostVolumes>(state::pair_key(job_namespace_, offered->second.id));
+  if (volume == nullptr || volume->state != model::HostVolumeState::ready || !offers(*volume, request)) return false;
+  const auto vacant = vacant_claims_.find(name);
+  return !request.sticky || vacant == vacant_claims_.end() || vacant->second.contains(volume->id);
+}
+
+std::string VolumePlan::refuses_attachment(const model::Node& node, const model::CsiVolume& volume,
+                                           const std::vector<User>& users) const {
+  const auto plugin = node.csi_node_plugins.find(volume.plugin_id);
+  if (plugin == node.csi_node_plugins.end() || !plugin->second.node_info)
+    return fmt::format("CSI plugin {} is missing from client {}", volume.plugin_id, node.id);
+  if (!plugin->second.healthy) return fmt::format("CSI plugin {} is unhealthy on client {}", volume.plugin_id, node.id);
+
+  std::set<std::string> attached;
+  for (const User& user : users)
+    for (const auto& [id, request] : user.csi) {
+      std::string key = state::pair_key(user.namespace_, id);
+      const auto other = snapshot_->row<state::CsiVolumes>(key);
+      if (other != nullptr && other->plugin_id == volume.plugin_id) attached.insert(std::move(key));
+    }
+  if (std::ssize(attached) > plugin->second.node_info->max_volumes)
+    return fmt::format("CSI plugin {} has the maximum number of volumes on client {}", volume.plugin_id, node.id);
+  return is_in_reach(volume, *plugin->second.node_info) ? "" : "did not meet topology requirement";
+}
+
+// The job's own claims are not in the way: a replacement is placed at once, and waits on its node for the claim.
+std::string VolumePlan::refuses_claim(const model::CsiVolume& volume, const model::VolumeRequest& request) {
+  if (!plugins_) plugins_ = state::csi_plugins(*snapshot_);
+  const bool is_schedulable = (*plugins_)[volume.plugin_id].is_schedulable();
+  const model::CsiClaim wanted = model::claim_for(request);
+  const bool is_taken = std::ranges::any_of(volume.claims, [&](const auto& entry) {
+    const auto holder = snapshot_->alloc(entry.first);
+    return (holder == nullptr || !is_own(*holder)) && model::claims_conflict(volume, wanted, entry.second);
+  });
+  if (request.read_only && (!is_schedulable || is_taken))
+    return fmt::format("CSI volume {} is unschedulable or has exhausted its available reader claims", volume.id);
+  if (!request.read_only && (!is_schedulable || !model::is_writable(volume)))
+    return fmt::format("CSI volume {} is unschedulable or is read-only", volume.id);
+  return is_taken ? fmt::format("CSI volume {} has exhausted its available writer claims", volume.id) : "";
+}
+
+bool VolumePlan::has_plugins(const model::TaskGroup& group, const model::Node& node) const {
+  return std::ranges::all_of(model::volume_uses(group, "", "csi"), [&](const auto& use) {
+    const auto volume = snapshot_->row<state::CsiVolumes>(state::pair_key(job_namespace_, use.first));
+    return volume == nullptr || node.csi_node_plugins.contains(volume->plugin_id);
+  });
+}
+
+}  // namespace core::scheduler

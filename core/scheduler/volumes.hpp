@@ -1,0 +1,59 @@
+// Whether a node can give an allocation its volumes. Unlike feasibility.hpp, the answer depends on the name of the
+// allocation (`per_alloc`) and on what the plan has placed and stopped so far.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+#include "core/model/volume_use.hpp"
+#include "core/state/csi_plugins.hpp"
+
+namespace core::scheduler {
+
+class VolumePlan {
+ public:
+  using Stopped = std::set<std::string, std::less<>>;  // IDs of the allocations that the plan stops
+
+  VolumePlan(const state::State& snapshot, std::string_view namespace_, std::string_view job_id)
+      : snapshot_(&snapshot), job_namespace_(namespace_), job_id_(job_id) {}
+
+  /// Names the allocation that refuses() is asked about from now on.
+  void begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped);
+  /// Why the node will not do; empty when it will.
+  std::string refuses(const model::Node& node, const Stopped& stopped);
+  /// The plan puts an allocation on the node, or keeps one there. `group` must outlive this.
+  void place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name);
+  /// Whether the node runs the plugins of the group's CSI volumes: system jobs leave out nodes that do not.
+  bool has_plugins(const model::TaskGroup& group, const model::Node& node) const;
+
+ private:
+  /// An allocation that is on a node, or will be.
+  struct User {
+    std::string_view namespace_;
+    std::string_view own_group;  // empty: it is of another job
+    model::VolumeUses host;
+    model::VolumeUses csi;
+  };
+  std::vector<User> users_on(const std::string& node_id, const Stopped& stopped) const;
+  bool is_own(const model::Allocation& alloc) const {
+    return alloc.namespace_ == job_namespace_ && alloc.job_id == job_id_;
+  }
+  bool has_host_volume(const model::Node& node, const std::string& name, const model::VolumeRequest& request) const;
+  std::string refuses_claim(const model::CsiVolume& volume, const model::VolumeRequest& request);
+  std::string refuses_attachment(const model::Node& node, const model::CsiVolume& volume,
+                                 const std::vector<User>& users) const;
+
+  const state::State* snapshot_;
+  std::string job_namespace_;
+  std::string job_id_;
+  User wanted_;
+  // By volume name: the IDs of the sticky volumes that the group has claimed, and that none of its allocations uses.
+  std::map<std::string, std::set<std::string>> vacant_claims_;
+  std::map<std::string, std::vector<User>> placed_;                 // by node ID
+  std::optional<std::map<std::string, state::CsiPlugin>> plugins_;  // read when first needed
+};
+
+}  // namespace core::scheduler

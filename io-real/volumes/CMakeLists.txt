@@ -1,0 +1,6 @@
+# Folders of volumes and calls of CSI plugins, each in a short process of its own: only that process loads libcurl.
+add_library(io_real_volumes STATIC)
+target_sources(io_real_volumes
+  PRIVATE grpc.cpp volumes.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES grpc.hpp volumes.hpp)
+target_link_libraries(io_real_volumes PUBLIC core_world PRIVATE io_real_fetch fmt::fmt)

@@ -1,0 +1,38 @@
+// WRITER: a task starts with a single-writer volume only when no task of another allocation runs with that volume
+// writable. Of a node that the servers took for down nothing is asked: only the storage provider can fence it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include "core/world/world.hpp"
+#include "simulator/checkers/checker.hpp"
+#include "simulator/coverage/coverage.hpp"
+
+namespace simulator::checkers {
+
+class SingleWriter {
+ public:
+  SingleWriter(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
+  std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects);
+
+ private:
+  struct Writer {
+    NodeId host;
+    std::string node_id;
+    std::uint64_t placed_at = 0;  // index
+    bool is_alone = false;        // by its access mode
+  };
+  using Writers = std::map<core::world::TaskKey, Writer>;
+
+  std::optional<std::string> started(NodeId node, const core::world::TaskKey& task);
+  bool runs(const core::world::TaskKey& task, const Writer& writer) const;
+  bool may_have_been_lost(const Writer& writer) const;
+
+  const Cluster& cluster_;
+  coverage::Coverage& coverage_;
+  std::map<std::string, Writers> writers_;  // by volume
+};
+
+}  // namespace simulator::checkers
