@@ -1,8 +1,8 @@
-# What `cmake --install` brings besides the libraries (simulator/package): the programs, their manual pages and completion, and
-# the scenarios to begin with. Everything else that the programs need is compiled into them.
+# What `cmake --install` brings besides the libraries (simulator/package): the programs, their manual pages and completion,
+# scenarios to begin with, a dashboard and alerts. Everything else that the programs need is compiled into them.
 include(GNUInstallDirs)
 install(TARGETS nomad nomad-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT nomad)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/nomad COMPONENT nomad)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios monitoring DESTINATION ${CMAKE_INSTALL_DATADIR}/nomad COMPONENT nomad)
 install(FILES completions/nomad completions/nomad-sim
   DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT nomad)
 install(FILES completions/_nomad DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions COMPONENT nomad)

@@ -9,6 +9,7 @@
 #include <boost/url/grammar/ci_string.hpp>
 
 #include "agent/config/byte_size.hpp"
+#include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
 #include "agent/config/vault.hpp"
@@ -25,7 +26,8 @@ namespace {
 bool is_secret(std::string name) {
   std::erase(name, '_');
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  constexpr std::string_view ends[] = {"token", "secret", "secretid", "secretkey", "password", "encrypt", "auth"};
+  constexpr std::string_view ends[] = {"token",    "secret",  "secretid", "secretkey",
+                                       "password", "encrypt", "auth",     "submissionurl"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
@@ -244,6 +246,8 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   }
   if (config.client.enabled) out.client = client_config(config, addresses, alloc_dir);
   out.client_servers = config.client.servers;
+  out.enable_debug = config.enable_debug;
+  out.telemetry = telemetry_config(config.telemetry);
   out.publish_node_metrics = config.telemetry.publish_node_metrics;
   out.publish_allocation_metrics = config.telemetry.publish_allocation_metrics;
   out.start_join.insert(out.start_join.end(), join->start_join.begin(), join->start_join.end());

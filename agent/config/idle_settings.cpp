@@ -55,11 +55,7 @@ constexpr IdleSettings idle_rows[] = {
     {"CSI claims are released at once, and plugins are not stored",
      "server.csi_volume_claim_gc_interval server.csi_volume_claim_gc_threshold server.csi_plugin_gc_threshold"},
     {"metrics are not sent to Circonus", "telemetry.circonus_*"},
-    {"there are no profiles", "enable_debug"},
-    {"metrics are served by the HTTP API only, unfiltered",
-     "telemetry.collection_interval telemetry.disable_* telemetry.use_node_name telemetry.prometheus_metrics=true "
-     "telemetry.filter_default telemetry.prefix_filter telemetry.datadog_* telemetry.stats* telemetry.in_memory_* "
-     "telemetry.*_in_metrics"},
+    {"there are no quotas", "telemetry.disable_quota_utilization_metrics"},
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "agent/config/byte_size.hpp"
 #include "agent/config/host_values.hpp"
+#include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
 #include "agent/config/vault.hpp"
@@ -257,6 +258,7 @@ Problems validate(const AgentConfig& config) {
   check_directories(config, out.errors);
   check_network(config, out.errors);
   check_vaults(config, out.errors);
+  for (std::string& error : telemetry_errors(config.telemetry)) out.errors.push_back(std::move(error));
   check_server(config, out);
   check_client(config.client, out.errors);
   check_discovery("server.server_join.retry_join", config.server.server_join.retry_join, true, out.warnings);

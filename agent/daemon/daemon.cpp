@@ -292,6 +292,8 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
     core_config.server->keyring.secret = {std::string(plan.chance.secret.data(), plan.chance.secret.size())};
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);
+  core_config.telemetry.process = true;
+  if (!config.telemetry.use_node_name) core_config.telemetry.host = host_name();
   core_config.shown = config::shown_config(config, plan.addresses);
   auto recorder = Recorder::open(plan.setup.record, core_config, plan.chance.seed,
                                  [&loop](std::string_view line) { loop.say(line); });

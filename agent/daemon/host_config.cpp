@@ -20,12 +20,13 @@
 #include "io-real/host/fingerprint.hpp"
 
 namespace agent::daemon {
-namespace {
 
 std::string host_name() {
   char name[256] = {};
   return gethostname(name, sizeof name - 1) == 0 ? name : "localhost";
 }
+
+namespace {
 
 std::string_view ip_bytes(const sockaddr* address) {
   if (address != nullptr && address->sa_family == AF_INET)

@@ -11,6 +11,8 @@
 
 namespace agent::daemon {
 
+std::string host_name();
+
 struct HostConfig {
   config::AgentSetup setup;
   config::AgentConfig as_written;  // before templates and names were replaced

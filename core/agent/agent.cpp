@@ -98,6 +98,7 @@ void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& eff
           streams_wake(now, effects);
           events_wake(now, effects);
           usage_wakes(now, effects);
+          if (publish_at_ <= now.instant) publish_metrics(now, effects);
           if (auto line = certificate_.wake(now)) effects.push_back(std::move(*line));
           if (retry_join_at_ <= now.instant) retry_join(now, effects);
           if (find_servers_at_ <= now.instant) find_servers(now, effects);
@@ -146,6 +147,10 @@ void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& eff
         } else if constexpr (std::same_as<T, world::AllocFileRead> || std::same_as<T, world::AllocDirListed> ||
                              std::same_as<T, world::TaskMeasured>) {
           came(now, what.token, what, effects);
+        } else if constexpr (std::same_as<T, world::ProcessInspected>) {
+          inspected(now, what, effects);
+        } else if constexpr (std::same_as<T, world::MetricsDumpRequested>) {
+          dump_metrics(now, effects);
         } else if constexpr (std::same_as<T, world::ApiRequested>) {
           note_asked(what);
           ApiRequest request{.caller = {what.request, {}, {}},
@@ -203,6 +208,7 @@ void Agent::Impl::start(Now now, world::Effects& effects) {
   if (server_) feed_server(now, world::Woken{}, effects);
   begin_joins(now, effects);
   begin_consul(now, effects);
+  begin_publishing(now);
 }
 
 void Agent::Impl::network_event(Now now, const world::Event& event, world::Effects& effects) {
@@ -409,6 +415,8 @@ void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effec
               if (held.request.caller.connection == what.connection) callers.push_back(held.request.caller);
             for (const auto& [ticket, awaited] : awaited_)
               if (awaited.caller.connection == what.connection) callers.push_back(awaited.caller);
+            for (const auto& [token, one] : inspections_)
+              if (one.caller.connection == what.connection) callers.push_back(one.caller);
             for (const auto& [id, caller] : sessions_)
               if (caller.connection == what.connection) callers.push_back(caller);
             for (const auto& [id, call] : calls_)
@@ -475,7 +483,7 @@ Instant Agent::Impl::own_deadline() const {
   if (!started_) return Instant{};
   Instant next = std::min({transport_.deadline(), retry_join_at_, find_servers_at_, give_up_at_, blocking_.deadline()});
   if (farewell_) return consul_deadline();
-  next = std::min({next, consul_deadline(), certificate_.deadline()});
+  next = std::min({next, consul_deadline(), certificate_.deadline(), publish_at_});
   if (server_) next = std::min(next, server_->deadline());
   if (client_) next = std::min(next, client_->deadline());
   for (const Held& held : held_)

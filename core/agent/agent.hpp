@@ -18,6 +18,7 @@
 #include "core/consul/registration.hpp"
 #include "core/jobspec/vault.hpp"
 #include "core/server/server.hpp"
+#include "core/telemetry/config.hpp"
 #include "core/world/machine.hpp"
 
 namespace core::agent {
@@ -61,6 +62,8 @@ struct Config {
   /// Whether the usage of a client's host, and of its tasks, is among its metrics.
   bool publish_node_metrics = false;
   bool publish_allocation_metrics = false;
+  core::telemetry::Config telemetry;
+  bool enable_debug = false;
   std::optional<ConsulSettings> consul;  // nothing: no Consul is asked
   jobspec::VaultClusters vaults;         // that the jobs of a server may use
   api::AclSettings acl;
@@ -71,7 +74,8 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                       (node_name, region, datacenter, version, dev, server, client, leave_on_interrupt,
                        leave_on_terminate, log_level, start_join, retry_join, retry_interval, retry_max,
                        rpc_handshake_timeout, rpc_tls, certificate_ends, allowed_origin, client_servers,
-                       publish_node_metrics, publish_allocation_metrics, consul, vaults, acl, shown))
+                       publish_node_metrics, publish_allocation_metrics, telemetry, enable_debug, consul, vaults, acl,
+                       shown))
 
 class Agent final : public world::Machine {
  public:

@@ -35,7 +35,8 @@ std::optional<world::Logged> CertificateEnd::wake(Now now) {
 
 void CertificateEnd::add_metrics(WallTime now, std::vector<base::Metric>& out) const {
   if (!ends_.is_set()) return;
-  out.push_back(base::Metric::gauge_of("agent.tls.cert.expiry", std::chrono::duration<double>(ends_ - now).count()));
+  out.push_back(
+      base::Metric::gauge_of("agent.tls.cert.expiration_seconds", std::chrono::duration<double>(ends_ - now).count()));
 }
 
 }  // namespace core::agent

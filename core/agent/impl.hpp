@@ -18,10 +18,12 @@
 #include "core/agent/identities.hpp"
 #include "core/agent/regions.hpp"
 #include "core/agent/request.hpp"
+#include "core/agent/request_rates.hpp"
 #include "core/agent/transport.hpp"
 #include "core/api/api.hpp"
 #include "core/consul/consul.hpp"
 #include "core/consul/discovery.hpp"
+#include "core/telemetry/publisher.hpp"
 
 namespace core::agent {
 
@@ -57,6 +59,9 @@ class Agent::Impl {
 
   void handle(Now now, const world::Event& event, world::Effects& effects);
   Instant deadline() const;
+
+  template <class What>
+  using Then = std::function<void(Now, What&, world::Effects&)>;
 
   // agent.cpp
   Duration leave_out_standstill(Now& now) const;
@@ -183,9 +188,35 @@ class Agent::Impl {
   void session_ended(const world::SessionEnded& ended, world::Effects& effects);
   void close_session(Now now, const Caller& caller, world::Effects& effects);
 
+  // telemetry.cpp
+  void begin_publishing(Now now);
+  void read_metrics(Now now, Then<const std::vector<base::Metric>> then, world::Effects& effects);
+  void publish_metrics(Now now, world::Effects& effects);
+  void dump_metrics(Now now, world::Effects& effects);
+
+  // inspections.cpp
+  struct Inspecting {
+    Caller caller{};
+    std::function<api::Answer(const std::string&)> answer{};  // empty: a log, which is streamed
+    bool plain = false;
+    bool begun = false;
+    bool is_paced = true;  // the caller tells when it has taken a part
+    bool waits = false;    // for that
+  };
+  void to_server(Now now, const ApiRequest& request, const std::string& name, world::Effects& effects);
+  void inspect(const ApiRequest& request, world::InspectProcess what, Inspecting inspecting, world::Effects& effects);
+  void inspected(Now now, const world::ProcessInspected& result, world::Effects& effects);
+  void export_part(Inspecting& one, const world::ProcessInspected& part, world::Effects& effects);
+  void export_part_taken(const Caller& caller, world::Effects& effects);
+  void end_inspection(const Caller& caller, world::Effects& effects);
+
+  // view.cpp
+  std::unique_ptr<api::View> view(Now now);
+
   // usage.cpp
   struct Measuring;
-  void begin_measuring(Now now, const Caller& caller, api::Measure what, world::Effects& effects);
+  void begin_measuring(Now now, const Caller& caller, api::Measure what, world::Effects& effects,
+                       Then<const api::Usage> then = {});
   void measure(Now now, std::uint64_t id, world::Effects& effects);
   void measured(Now now, std::uint64_t id, world::Effects& effects);
   /// Nothing: there is one reading only of something that is wanted.
@@ -295,14 +326,13 @@ class Agent::Impl {
   std::map<world::RequestId, Noted> noted_;  // of HTTP, for the line that tells of the answer; only where it is read
 
   // What was asked of the server or of the host and is not answered yet, each with what is to be done then.
-  template <class What>
-  using Then = std::function<void(Now, What&, world::Effects&)>;
   struct Awaited {
     Caller caller;  // nobody where the agent asked for itself
     std::variant<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>, Then<server::SnapshotSaved>,
                  Then<server::KeysDone>, Then<server::Joined>, Then<const world::AllocFileRead>,
                  Then<const world::AllocDirListed>, Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
-                 Then<const client::MetadataKept>, Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>>
+                 Then<const world::ProcessInspected>, Then<const client::MetadataKept>,
+                 Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>>
         then;
     Then<const server::Refused> refused{};  // empty: the caller is told the error
   };
@@ -384,12 +414,19 @@ class Agent::Impl {
   struct Measuring {
     Caller caller;
     api::Measure what;
+    Then<const api::Usage> then{};  // instead of an answer, where the agent measures for itself
+    std::map<std::string, double> process{};
     std::vector<world::TaskKey> tasks{};
     std::size_t open = 0;  // readings that are awaited
     Instant again = Instant::never();
   };
   std::map<std::uint64_t, Measuring> measurings_;
   std::uint64_t last_measuring_ = 0;
+
+  std::unique_ptr<telemetry::Publisher> publisher_;  // null without sinks
+  Instant publish_at_ = Instant::never();
+  RequestRates request_rates_;
+  std::map<world::HostToken, Inspecting> inspections_;
 
   // Joining.
   struct Resolving {
@@ -423,12 +460,7 @@ class Agent::Impl {
   Going going_ = Going::no;
 };
 
-/// A view of the agent, which has run for `age`, for the API's routes. `metrics` are those of the agent itself.
 /// As /v1/client/metadata shows it.
 boost::json::value metadata_json(const client::Metadata& metadata);
-
-std::unique_ptr<api::View> view_of(const Config& config, const server::Server* server, const client::Client* client,
-                                   std::function<std::vector<base::Metric>()> metrics, KnownIdentities& identities,
-                                   Now now, Duration age);
 
 }  // namespace core::agent

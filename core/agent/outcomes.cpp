@@ -89,6 +89,12 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
           talk_to_task(now, caller, what, effects);
         } else if constexpr (std::same_as<T, api::Measure>) {
           begin_measuring(now, caller, std::move(what), effects);
+        } else if constexpr (std::same_as<T, api::ToServer>) {
+          to_server(now, request, what.name, effects);
+        } else if constexpr (std::same_as<T, api::Inspect>) {
+          inspect(request, what.what, {.answer = std::move(what.answer)}, effects);
+        } else if constexpr (std::same_as<T, api::ExportLogs>) {
+          inspect(request, what.what, {.plain = what.plain}, effects);
         } else if constexpr (std::same_as<T, api::FollowLog>) {
           follow_log(now, request, what, effects);
         } else if constexpr (std::same_as<T, api::MonitorLogs>) {

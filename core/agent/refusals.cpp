@@ -45,6 +45,7 @@ void Agent::Impl::tell_of(Now now, Often& what, std::string module, std::string 
 
 std::vector<base::Metric> Agent::Impl::metrics() const {
   std::vector<base::Metric> out = transport_.metrics();
+  if (server_) request_rates_.add_metrics(out);
   certificate_.add_metrics(now_.wall, out);
   static constexpr const char* names[] = {"rpc", "serf", "http"};
   for (std::size_t listener = 0; listener < std::size(names); ++listener) {

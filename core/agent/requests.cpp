@@ -35,10 +35,9 @@ void Agent::Impl::route(Now now, ApiRequest request, bool timed_out, world::Effe
     return to_node(now, request, node_id, effects);
   }
   if (is_volume_call(request)) return serve_volume_call(now, request, effects);
-  const auto view = view_of(
-      config_, server_ ? &*server_ : nullptr, client_ ? &*client_ : nullptr, [this] { return metrics(); }, identities_,
-      now, now.instant - began_);
-  api::Outcome outcome = api::route(*view, request.request, now, request.asked, timed_out, rng_);
+  const auto seen = view(now);
+  api::Outcome outcome = api::route(*seen, request.request, now, request.asked, timed_out, rng_);
+  if (server_) request_rates_.count(*seen, request.request, outcome);
   carry_out(now, request, outcome, effects);
 }
 
@@ -143,9 +142,10 @@ void Agent::Impl::forward(Now now, const ApiRequest& request, const Address& to,
   // Some take their time on purpose: a blocking query is bounded by the other side; saving and restoring take what the
   // state takes, and whether the other side lives is asked meanwhile.
   const api::Waits waits = api::waits(request.request);
-  const Duration wait = waits == api::Waits::for_the_state  ? longest_archive_call
-                        : waits == api::Waits::for_a_change ? longest_blocking_query
-                                                            : Duration{};
+  const Duration wait = waits == api::Waits::for_the_state   ? longest_archive_call
+                        : waits == api::Waits::for_a_profile ? api::longest_profile
+                        : waits == api::Waits::for_a_change  ? longest_blocking_query
+                                                             : Duration{};
   // Whoever hands it on to another region has to find a server there.
   const Duration more = request.region.empty() ? Duration{} : region_patience;
   const auto call =
@@ -248,8 +248,9 @@ void Agent::Impl::to_node(Now now, ApiRequest& request, const std::string& node_
   if (const auto found = node_connections_.find(node_id);
       found != node_connections_.end() && transport_.is_open(found->second.back())) {
     if (too_large_to_forward(request, effects)) return;
-    const auto call =
-        transport_.call_back(now, found->second.back(), handed_on(request), time_for_plugins(request), effects);
+    const Duration wait =
+        api::waits(request.request) == api::Waits::for_a_profile ? api::longest_profile : time_for_plugins(request);
+    const auto call = transport_.call_back(now, found->second.back(), handed_on(request), wait, effects);
     calls_.emplace(call, OfRequest{.request = request, .attempt = max_hops});
     return;
   }
@@ -348,6 +349,7 @@ void Agent::Impl::release_held(Now now, world::Effects& effects) {
 
 void Agent::Impl::cancelled(const Caller& caller, world::Effects& effects) {
   close_session(now_, caller, effects);
+  end_inspection(caller, effects);
   std::erase_if(measurings_, [&](const auto& entry) { return entry.second.caller == caller; });
   monitors_.erase(caller);
   event_follows_.erase(caller);

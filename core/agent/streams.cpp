@@ -200,7 +200,7 @@ std::map<std::string, std::string> Agent::Impl::head_of(const Follow& follow) {
 // Whoever reads has taken a part of what was sent.
 void Agent::Impl::part_taken(const Caller& caller, world::Effects& effects) {
   const auto found = std::ranges::find(follows_, caller, [](const auto& entry) { return entry.second.caller; });
-  if (found == follows_.end()) return;
+  if (found == follows_.end()) return export_part_taken(caller, effects);
   Follow& follow = found->second;
   ++follow.ahead;
   if (std::exchange(follow.waits, false)) follow_next(found->first, effects);

@@ -18,12 +18,14 @@ constexpr Duration most_between = 2min;  // older readings tell nothing of now
 template <class Measured>
 void Agent::Impl::Counters<Measured>::add(Instant at, const Measured& what) {
   if (now && at - now->first > most_between) now = before = std::nullopt;
-  if (now && at - now->first >= least_between) before = std::exchange(now, std::nullopt);
-  now = std::pair{at, what};
+  // Readings that follow each other closely would otherwise never be far enough apart.
+  if (now && at - now->first < least_between) return;
+  before = std::exchange(now, std::pair{at, what});
 }
 
-void Agent::Impl::begin_measuring(Now now, const Caller& caller, api::Measure what, world::Effects& effects) {
-  Measuring measuring{.caller = caller, .what = std::move(what)};
+void Agent::Impl::begin_measuring(Now now, const Caller& caller, api::Measure what, world::Effects& effects,
+                                  Then<const api::Usage> then) {
+  Measuring measuring{.caller = caller, .what = std::move(what), .then = std::move(then)};
   const auto add = [&](const model::Allocation& alloc) {
     for (const auto& [name, task] : alloc.task_states)
       if ((measuring.what.task.empty() || measuring.what.task == name) && task.state == model::TaskRunState::running)
@@ -55,10 +57,22 @@ void Agent::Impl::measure(Now now, std::uint64_t id, world::Effects& effects) {
           host_counters_.add(at.instant, host);
           measured(at, id, out);
         })});
+  if (measuring.what.process) {
+    ++measuring.open;
+    effects.push_back(world::InspectProcess{ask_host<world::ProcessInspected>(
+        caller, [this, id](Now at, const world::ProcessInspected& process, world::Effects& out) {
+          if (const auto found = measurings_.find(id); found != measurings_.end())
+            found->second.process = process.figures;
+          measured(at, id, out);
+        })});
+  }
   for (const world::TaskKey& key : tasks) {
     const world::HostToken token = ask_host<world::TaskMeasured>(
         caller, [this, id, key](Now at, const world::TaskMeasured& task, world::Effects& out) {
-          if (task.error.empty()) task_counters_[key].add(at.instant, task);
+          if (task.error.empty())
+            task_counters_[key].add(at.instant, task);
+          else
+            task_counters_.erase(key);  // it has ended: nobody is to wait for its second reading
           measured(at, id, out);
         });
     feed_client(now, world::MeasureTask{token, key}, effects);
@@ -68,6 +82,7 @@ void Agent::Impl::measure(Now now, std::uint64_t id, world::Effects& effects) {
 
 std::optional<api::Usage> Agent::Impl::usage_of(const Measuring& measuring) const {
   api::Usage out;
+  out.process = measuring.process;
   if (measuring.what.host) {
     if (!host_counters_.before) return std::nullopt;
     out.host = host_counters_.readings();
@@ -91,6 +106,7 @@ void Agent::Impl::measured(Now now, std::uint64_t id, world::Effects& effects) {
     return;
   }
   const auto done = measurings_.extract(found);
+  if (done.mapped().then) return done.mapped().then(now, *usage, effects);
   answer(done.mapped().caller, done.mapped().what.answer(*usage), effects);
 }
 

@@ -1,6 +1,7 @@
 // What the API may read of the agent, gathered from its parts.
 #include <fmt/format.h>
 
+#include "core/agent/client_metrics.hpp"
 #include "core/agent/impl.hpp"
 #include "core/client/check.hpp"
 #include "core/client/metadata.hpp"
@@ -52,35 +53,23 @@ Section raft_section(const server::Server& server, Now now) {
   return out;
 }
 
-api::Metric::Kind kind_of(base::Metric::Kind kind) {
-  switch (kind) {
-    case base::Metric::Kind::gauge:
-      return api::Metric::Kind::gauge;
-    case base::Metric::Kind::counter:
-      return api::Metric::Kind::counter;
-    case base::Metric::Kind::sample:
-      break;
-  }
-  return api::Metric::Kind::sample;
-}
-
 void add(std::vector<api::Metric>& out, std::vector<base::Metric> metrics) {
-  for (base::Metric& metric : metrics)
-    out.push_back({kind_of(metric.kind), std::move(metric.name), std::move(metric.labels), metric.value.count,
-                   metric.value.sum, metric.value.least, metric.value.most, metric.value.squares});
+  std::ranges::move(metrics, std::back_inserter(out));
 }
 
 class AgentView final : public api::View {
  public:
   AgentView(const Config& config, const server::Server* server, const client::Client* client,
-            std::function<std::vector<base::Metric>()> metrics, KnownIdentities& identities, Now now, Duration age)
+            std::function<std::vector<base::Metric>()> metrics, KnownIdentities& identities, Now now, Duration age,
+            const core::telemetry::Publisher* publisher)
       : config_(config),
         server_(server),
         client_(client),
         metrics_(std::move(metrics)),
         identities_(identities),
         now_(now),
-        age_(age) {}
+        age_(age),
+        publisher_(publisher) {}
 
   bool is_server() const override { return server_ != nullptr; }
   bool is_client() const override { return client_ != nullptr; }
@@ -115,10 +104,17 @@ class AgentView final : public api::View {
 
   std::string allowed_origin() const override { return config_.allowed_origin; }
   Duration age() const override { return age_; }
+  bool debug_enabled() const override { return config_.enable_debug; }
+  bool is_eligible() const override { return client_ != nullptr && client_->status().eligible; }
+  const core::telemetry::Config& telemetry() const override { return config_.telemetry; }
+  const core::telemetry::Summary* last_interval() const override {
+    return publisher_ == nullptr || publisher_->intervals().empty() ? nullptr : &publisher_->intervals().back();
+  }
   Published published() const override { return {config_.publish_node_metrics, config_.publish_allocation_metrics}; }
   std::vector<api::Metric> metrics() const override {
     std::vector<api::Metric> out;
     add(out, metrics_());
+    if (client_ != nullptr && !client_->node().id.empty()) add(out, client_metrics(*client_, config_.telemetry));
     if (server_ == nullptr) return out;
     add(out, server_->metrics(now_));
     if (server_->gossip() != nullptr) add(out, server_->gossip()->metrics());
@@ -263,6 +259,7 @@ class AgentView final : public api::View {
   KnownIdentities& identities_;
   Now now_;
   Duration age_;
+  const core::telemetry::Publisher* publisher_;
 };
 
 }  // namespace
@@ -277,10 +274,10 @@ boost::json::value metadata_json(const client::Metadata& metadata) {
       {"Meta", std::move(merged)}, {"Dynamic", std::move(changed)}, {"Static", std::move(configured)}};
 }
 
-std::unique_ptr<api::View> view_of(const Config& config, const server::Server* server, const client::Client* client,
-                                   std::function<std::vector<base::Metric>()> metrics, KnownIdentities& identities,
-                                   Now now, Duration age) {
-  return std::make_unique<AgentView>(config, server, client, std::move(metrics), identities, now, age);
+std::unique_ptr<api::View> Agent::Impl::view(Now now) {
+  return std::make_unique<AgentView>(
+      config_, server_ ? &*server_ : nullptr, client_ ? &*client_ : nullptr, [this] { return metrics(); }, identities_,
+      now, now.instant - began_, publisher_.get());
 }
 
 }  // namespace core::agent

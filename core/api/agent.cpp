@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
 
+#include "core/api/inspection.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 
@@ -207,14 +208,7 @@ Outcome agent_monitor(Call& call) {
   const auto plain = call.query.boolean("plain", false);
   if (!plain) return failure(400, fmt::format("Unable to parse plain: \"{}\"", plain.error()));
 
-  const std::string node_id = call.query.get("node_id");
-  const std::string server_id = call.query.get("server_id");
-  if (!node_id.empty() && !server_id.empty()) return failure(400, "Cannot target node and server simultaneously");
-  if (!node_id.empty() && (call.view.node() == nullptr || call.view.node()->id != node_id)) return ToNode{node_id};
-  if (server_id == "leader" && !call.view.is_leader()) return ToLeader{};
-  const bool here = server_id.empty() || server_id == "leader" || server_id == call.view.node_name() ||
-                    server_id == call.view.node_name() + "." + call.view.region();
-  if (!here) return failure(501, "monitoring another server than the leader: not supported, ask it directly");
+  if (auto there = other_agent(call)) return std::move(*there);
   return MonitorLogs{static_cast<world::LogLevel>(found - names.begin()), *as_json, *plain};
 }
 

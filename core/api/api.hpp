@@ -25,6 +25,8 @@
 #include "core/server/job_limits.hpp"
 #include "core/server/scheduler_workers.hpp"
 #include "core/state/state.hpp"
+#include "core/telemetry/config.hpp"
+#include "core/telemetry/summary.hpp"
 #include "core/world/calls.hpp"
 #include "core/world/host.hpp"
 #include "core/world/process.hpp"
@@ -52,16 +54,7 @@ struct RaftPeer {
 };
 
 /// A metric that its part of the agent names, without the "nomad." before it.
-struct Metric {
-  enum class Kind { gauge, counter, sample } kind = Kind::gauge;
-  std::string name;  // "serf.member.flap"
-  std::map<std::string, std::string> labels;
-  std::uint64_t count = 0;  // since the agent's start: how often
-  double sum = 0;           // ... and what it came to; a gauge's value
-  double least = 0;
-  double most = 0;
-  double squares = 0;  // the sum of them
-};
+using Metric = base::Metric;
 
 /// How one of the region's servers does, as the leader last saw it.
 struct AutopilotServer {
@@ -102,6 +95,11 @@ class View {
   virtual std::vector<Metric> metrics() const { return {}; }
   /// How long the agent has run, and so counted.
   virtual Duration age() const = 0;
+  virtual const core::telemetry::Config& telemetry() const;
+  /// The metrics of the last finished interval; null where none are kept.
+  virtual const core::telemetry::Summary* last_interval() const { return nullptr; }
+  /// Whether profiles and host reports are open to everybody where ACLs are off.
+  virtual bool debug_enabled() const { return false; }
 
   // --- of a server ---
   /// The state as of the last applied command; null on an agent that is no server.
@@ -144,6 +142,8 @@ class View {
 
   // --- of a client ---
   virtual const model::Node* node() const = 0;
+  /// Whether the node may get new allocations, as the servers last said.
+  virtual bool is_eligible() const { return true; }
   /// The token that servers have signed for the node; "" when there is none.
   virtual std::string node_identity() const { return ""; }
   /// The node's metadata: as it is (Meta), as it was configured (Static), and what operators have changed (Dynamic).
@@ -229,6 +229,10 @@ struct VerifyLeader {};
 struct ToNode {
   std::string node_id;
 };
+/// Only the server with this member name can answer this.
+struct ToServer {
+  std::string name;
+};
 struct ToRegion {
   std::string region;
 };
@@ -290,14 +294,27 @@ struct TaskUsage {
 struct Usage {
   std::optional<Readings<world::HostMeasured>> host;
   std::vector<TaskUsage> tasks;
+  std::map<std::string, double> process{};  // world::ProcessInspected::figures
 };
 /// What this client's host and running tasks use; `answer` makes the reply of it.
 struct Measure {
   bool host = false;
   bool all_tasks = false;
+  bool process = false;  // the agent's own
   std::string alloc_id;  // of this allocation
   std::string task;      // and of this task alone; empty: of all
   std::function<Answer(const Usage& usage)> answer;
+};
+inline constexpr Duration longest_profile = 10min;
+/// A profile or a report of this agent; `answer` makes the reply of it.
+struct Inspect {
+  world::InspectProcess what;  // without token
+  std::function<Answer(const std::string& bytes)> answer;
+};
+/// Stream this agent's stored log. `plain`: bytes, not JSON frames.
+struct ExportLogs {
+  world::InspectProcess what;  // without token
+  bool plain = false;
 };
 /// Follow a growing file: frames of new bytes until the caller hangs up. `plain`: bytes, not JSON frames.
 struct FollowLog {
@@ -389,11 +406,12 @@ struct PlanJob {
       answer;
 };
 
-using Outcome = base::CompiledOnce<std::variant<
-    Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog, MonitorLogs,
-    FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership, TellTasks, SaveSnapshot,
-    RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity, ReadResetIndex, FetchDocument,
-    RenewNodeIdentity, UseServers, ChangeMetadata, CallNode, CollectAllocs, ReloadAgent>>;
+using Outcome = base::CompiledOnce<
+    std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
+                 MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
+                 TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity,
+                 ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode, CollectAllocs,
+                 ReloadAgent, ToServer, Inspect, ExportLogs>>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.
@@ -406,6 +424,7 @@ enum class Waits {
   for_the_state,   // to be saved or replaced: as long as that takes
   for_a_plugin,    // of volumes, on some node
   for_its_reader,  // who is to take one part before another is sent
+  for_a_profile,   // to be recorded
 };
 Waits waits(const Request& request);
 

@@ -1,27 +1,18 @@
-// Metrics: what this agent knows of itself, in go-metrics' JSON or Prometheus' text (http-api.md §6).
-//
-// Counters and samples are of the agent's whole life: nobody here keeps intervals, as go-metrics does of ten seconds.
-// So is Rate; what it was lately is for the reader to make of two readings, as Prometheus does.
-#include <algorithm>
+#include "core/api/metrics.hpp"
+
 #include <charconv>
-#include <chrono>
-#include <cmath>
 #include <map>
 #include <optional>
 
-#include <fmt/format.h>
-
-#include <boost/json/array.hpp>
-
+#include "core/api/metric_labels.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/usage.hpp"
 #include "core/describe/text.hpp"
+#include "core/telemetry/naming.hpp"
+#include "core/telemetry/prometheus.hpp"
 
 namespace core::api {
 namespace {
-
-namespace json = boost::json;
-using Kind = Metric::Kind;
 
 // A plain number, or a duration in milliseconds, as Nomad measures.
 std::optional<double> number_of(const std::string& text) {
@@ -33,28 +24,25 @@ std::optional<double> number_of(const std::string& text) {
   return std::nullopt;
 }
 
-// agent-info's sections are Nomad's metric families, but for the server's own, which stand under nomad.nomad.
-std::string family(const std::string& section) {
-  for (const std::string_view of_server : {"broker", "blocked_evals", "plan", "heartbeat", "worker"})
-    if (section == of_server) return "nomad.nomad." + section;
-  return "nomad." + section;
+// The numbers of `nomad agent-info`. Nomad has no such metrics; dashboards for release 0.1 use them.
+void add_info_gauges(const View& view, std::vector<Metric>& out) {
+  for (const auto& [section, values] : view.stats()) {
+    const std::string family = section == "broker" ? "nomad.broker." : section + ".";
+    for (const auto& [name, text] : values)
+      if (const auto value = number_of(text)) out.push_back(Metric::gauge_of(family + name, *value));
+  }
 }
 
-Metric gauge(std::string name, std::map<std::string, std::string> labels, double value) {
-  return {Kind::gauge, std::move(name), std::move(labels), 1, value, value, value};
-}
-
-void add_job_gauges(const state::State& state, const std::string& host, std::vector<Metric>& out) {
-  std::map<std::string, std::uint64_t> by_status{{"pending", 0}, {"running", 0}, {"dead", 0}};
+void add_job_gauges(const state::State& state, const telemetry::Config& config, std::vector<Metric>& out) {
+  std::map<std::string, double> by_status{{"pending", 0}, {"running", 0}, {"dead", 0}};
   state.jobs("*", "", [&](const auto& job) {
     ++by_status[describe::text_of(job->status)];
     const auto summary = state.job_summary(job->namespace_, job->id);
-    if (summary == nullptr) return true;
+    if (summary == nullptr || (job->dispatched && !config.dispatched_job_summaries)) return true;
     for (const auto& [group, count] : summary->summary) {
-      const std::map<std::string, std::string> labels{
-          {"host", host}, {"namespace", job->namespace_}, {"job", job->id}, {"task_group", group}};
-      const auto add = [&](const char* name, std::int32_t value) {
-        out.push_back(gauge(std::string("nomad.nomad.job_summary.") + name, labels, static_cast<double>(value)));
+      const Metric::Labels labels = group_labels(*job, group);
+      const auto add = [&](const std::string& name, std::int32_t value) {
+        out.push_back(Metric::gauge_of("nomad.job_summary." + name, value, labels));
       };
       add("queued", count.queued);
       add("complete", count.complete);
@@ -66,147 +54,81 @@ void add_job_gauges(const state::State& state, const std::string& host, std::vec
     }
     return true;
   });
-  for (const auto& [status, count] : by_status)
-    out.push_back(gauge("nomad.nomad.job_status." + status, {{"host", host}}, static_cast<double>(count)));
+  for (const auto& [status, count] : by_status) out.push_back(Metric::gauge_of("nomad.job_status." + status, count));
 }
 
-std::vector<Metric> metrics_of(const View& view) {
-  std::vector<Metric> out;
-  const std::string host = view.node_name();
-  for (const auto& [section, values] : view.stats())
-    for (const auto& [name, text] : values)
-      if (const auto value = number_of(text))
-        out.push_back(gauge(family(section) + "." + name, {{"host", host}}, *value));
-  for (Metric& metric : view.metrics()) {
-    metric.name.insert(0, "nomad.");
-    metric.labels["host"] = host;
-    out.push_back(std::move(metric));
+std::vector<Metric> counted_metrics(const View& view) {
+  std::vector<Metric> out = view.metrics();
+  add_info_gauges(view, out);
+  if (view.state() == nullptr) return out;
+  out.push_back(Metric::gauge_of("state.snapshotIndex", static_cast<double>(view.state()->index())));
+  if (!view.is_leader()) return out;
+  const AutopilotHealth health = view.autopilot_health();
+  for (const std::string family : {"nomad.autopilot.", "autopilot."}) {  // Nomad's name, and that of release 0.1
+    out.push_back(Metric::gauge_of(family + "healthy", health.healthy ? 1 : 0));
+    out.push_back(Metric::gauge_of(family + "failure_tolerance", static_cast<double>(health.failure_tolerance)));
   }
-  if (view.is_server() && view.state() != nullptr) {
-    out.push_back(gauge("nomad.state.snapshotIndex", {{"host", host}}, static_cast<double>(view.state()->index())));
-    if (view.is_leader()) {
-      const AutopilotHealth health = view.autopilot_health();
-      out.push_back(gauge("nomad.autopilot.healthy", {{"host", host}}, health.healthy ? 1.0 : 0.0));
-      out.push_back(
-          gauge("nomad.autopilot.failure_tolerance", {{"host", host}}, static_cast<double>(health.failure_tolerance)));
-    }
-  }
-  // As in Nomad, only the leader tells of jobs: else each would be counted once a server.
-  if (view.state() != nullptr && view.is_leader()) add_job_gauges(*view.state(), host, out);
+  // As in Nomad, only the leader reports jobs: otherwise each would be counted once per server.
+  add_job_gauges(*view.state(), view.telemetry(), out);
   return out;
 }
 
-std::string prometheus_name(std::string_view name) {
-  std::string out(name);
-  for (char& c : out) {
-    const bool fits = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-    if (!fits) c = '_';
+// The nearest that this process has to the figures of Go's runtime.
+void add_runtime_gauges(const Usage& usage, std::vector<Metric>& out) {
+  for (const auto& [name, figure] : {std::pair{"runtime.alloc_bytes", "process_anonymous_memory_bytes"},
+                                     std::pair{"runtime.sys_bytes", "process_resident_memory_bytes"},
+                                     std::pair{"runtime.num_goroutines", "process_threads"}})
+    if (const auto found = usage.process.find(figure); found != usage.process.end())
+      out.push_back(Metric::gauge_of(name, found->second));
+}
+
+Answer prometheus_answer(std::vector<Metric> all, const Usage& usage) {
+  for (const auto& [name, value] : usage.process) {
+    all.push_back(Metric::gauge_of(name, value));
+    if (name.ends_with("_total")) all.back().kind = Metric::Kind::counter;
   }
-  return out;
-}
-
-std::string prometheus_value(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '\\' || c == '"') out += '\\';
-    if (c == '\n')
-      out += "\\n";
-    else
-      out += c;
-  }
-  return out;
-}
-
-const char* type_of(Kind kind) {
-  switch (kind) {
-    case Kind::gauge:
-      return "gauge";
-    case Kind::counter:
-      return "counter";
-    case Kind::sample:
-      break;
-  }
-  return "summary";
-}
-
-Answer prometheus(const std::vector<Metric>& metrics) {
-  // All lines of a metric stand together, under one heading.
-  std::map<std::string, std::string> lines;
-  std::map<std::string, Kind> kinds;
-  for (const Metric& metric : metrics) {
-    std::string labels;
-    for (const auto& [name, value] : metric.labels)
-      labels += fmt::format("{}{}=\"{}\"", labels.empty() ? "" : ",", name, prometheus_value(value));
-    const std::string name = prometheus_name(metric.name);
-    kinds[name] = metric.kind;
-    if (metric.kind == Kind::sample)
-      lines[name] += fmt::format("{0}_sum{{{1}}} {2}\n{0}_count{{{1}}} {3}\n", name, labels, metric.sum, metric.count);
-    else
-      lines[name] += fmt::format("{}{{{}}} {}\n", name, labels, metric.sum);
-  }
-  std::string body;
-  for (const auto& [name, text] : lines)
-    body += fmt::format("# HELP {0} {0}\n# TYPE {0} {1}\n{2}", name, type_of(kinds[name]), text);
-  return {200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, std::move(body)};
-}
-
-// Of a sample, as go-metrics estimates it.
-double deviation(const Metric& metric) {
-  if (metric.count < 2) return 0;
-  const double n = static_cast<double>(metric.count);
-  return std::sqrt(std::max(0.0, (n * metric.squares - metric.sum * metric.sum) / (n * (n - 1))));
-}
-
-json::object shown(const Metric& metric, Duration age) {
-  json::object labels;
-  for (const auto& [name, value] : metric.labels) labels[name] = value;
-  if (metric.kind == Kind::gauge) return {{"Name", metric.name}, {"Value", metric.sum}, {"Labels", std::move(labels)}};
-  const double mean = metric.count == 0 ? 0 : metric.sum / static_cast<double>(metric.count);
-  const double rate = age <= Duration{} ? 0 : metric.sum / std::chrono::duration<double>(age).count();
-  return {{"Name", metric.name}, {"Count", metric.count},       {"Rate", rate},
-          {"Sum", metric.sum},   {"Min", metric.least},         {"Max", metric.most},
-          {"Mean", mean},        {"Stddev", deviation(metric)}, {"Labels", std::move(labels)}};
-}
-
-// "2026-11-22 12:16:20 +0000 UTC", the second that the figures are of.
-std::string timestamp(WallTime time) {
-  if (time.is_set()) time.unix_ns -= time.unix_ns % 1'000'000'000;
-  std::string text = describe::wall_time_text(time);
-  if (const auto t = text.find('T'); t != std::string::npos) text[t] = ' ';
-  if (text.ends_with('Z')) text.pop_back();
-  return text + " +0000 UTC";
+  return {200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, telemetry::prometheus_text(all)};
 }
 
 }  // namespace
 
+const telemetry::Config& View::telemetry() const {
+  static const telemetry::Config defaults;
+  return defaults;
+}
+
+MetricsReading read_metrics(const View& view) {
+  const bool is_client = view.node() != nullptr;
+  MetricsReading out;
+  out.needs.host = is_client && view.published().node;
+  out.needs.all_tasks = is_client && view.published().allocations;
+  out.needs.process = view.telemetry().process;
+  out.finish = [counted = counted_metrics(view), node = is_client ? *view.node() : model::Node{},
+                eligible = view.is_eligible(), config = view.telemetry(), name = view.node_name()](const Usage& usage) {
+    std::vector<Metric> all = counted;
+    if (usage.host) add_host_metrics(*usage.host, node, node_state_labels(node, eligible), all);
+    for (const TaskUsage& task : usage.tasks)
+      add_task_metrics(task, node, task_labels(*task.alloc, task.task, config), all);
+    add_runtime_gauges(usage, all);
+    return telemetry::named(std::move(all), config, name);
+  };
+  return out;
+}
+
 Outcome metrics(Call& call) {
   const bool for_prometheus = call.query.get("format") == "prometheus";
-  const auto make = [for_prometheus, pretty = call.query.pretty(), age = call.view.age(),
-                     at = call.now.wall](const std::vector<Metric>& all) {
-    if (for_prometheus) return prometheus(all);
-    json::array gauges, counters, samples;
-    for (const Metric& metric : all) {
-      json::array& family = metric.kind == Kind::gauge ? gauges : metric.kind == Kind::counter ? counters : samples;
-      family.push_back(shown(metric, age));
-    }
-    return json_answer(json::object{{"Timestamp", timestamp(at)},
-                                    {"Gauges", std::move(gauges)},
-                                    {"Points", json::array{}},
-                                    {"Counters", std::move(counters)},
-                                    {"Samples", std::move(samples)}},
-                       pretty);
+  if (for_prometheus && !call.view.telemetry().prometheus) return failure(415, "Prometheus is not enabled");
+  if (const telemetry::Summary* const interval = call.view.last_interval(); interval != nullptr && !for_prometheus)
+    return json_answer(call, telemetry::summary_json(*interval));
+  MetricsReading reading = read_metrics(call.view);
+  Measure measure = std::move(reading.needs);
+  measure.answer = [finish = std::move(reading.finish), for_prometheus, pretty = call.query.pretty(),
+                    age = call.view.age(), at = call.now.wall](const Usage& usage) {
+    if (for_prometheus) return prometheus_answer(finish(usage), usage);
+    return json_answer(telemetry::summary_json({at, age, finish(usage)}), pretty);
   };
-  const View::Published published = call.view.published();
-  if (call.view.node() == nullptr || (!published.node && !published.allocations)) return make(metrics_of(call.view));
-  // What is used is measured when somebody asks: nobody else wants to know.
-  return Measure{
-      .host = published.node,
-      .all_tasks = published.allocations,
-      .answer = [make, all = metrics_of(call.view), node = *call.view.node(), at = call.now.wall](const Usage& usage) {
-        std::vector<Metric> both = all;
-        for (Metric& metric : usage_metrics(usage, node, at)) both.push_back(std::move(metric));
-        return make(both);
-      }};
+  if (!measure.host && !measure.all_tasks && !measure.process) return measure.answer({});
+  return measure;
 }
 
 }  // namespace core::api

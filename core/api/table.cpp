@@ -5,6 +5,7 @@
 #include "core/api/archive_route.hpp"
 #include "core/api/authority.hpp"
 #include "core/api/catalogue.hpp"
+#include "core/api/inspection.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
@@ -150,6 +151,9 @@ constexpr Route table[] = {
     {Method::put, "/v1/agent/servers", By::agent, agent("write"), agent_use_servers},
     {Method::get, "/v1/agent/health", By::agent, Nothing{}, agent_health},
     {Method::get, "/v1/agent/monitor", By::region, agent("read"), agent_monitor},
+    {Method::get, "/v1/agent/monitor/export", By::region, agent("read"), agent_export_logs, Waits::for_its_reader},
+    {Method::get, "/v1/agent/host", By::region, agent("read"), agent_host},
+    {Method::get, "/v1/agent/pprof/:id", By::region, agent("write"), agent_profile, Waits::for_a_profile},
     {Method::get, "/v1/agent/schedulers", By::agent, agent("read"), schedulers_list},
     {Method::get, "/v1/agent/schedulers/config", By::agent, agent("read"), schedulers_configuration},
     {Method::put, "/v1/agent/schedulers/config", By::agent, agent("write"), schedulers_configure},
@@ -240,8 +244,6 @@ constexpr Route table[] = {
 
 // Tried before the table, so that what hangs on an id ("/v1/job/x/dispatch") is not taken for part of it.
 constexpr std::array not_here{
-    MissingRoute{"/v1/agent/host", "", "host reports"},
-    MissingRoute{"/v1/agent/pprof/", "", "profiles"},
     MissingRoute{"/v1/operator/license", "", of_enterprise},
     MissingRoute{"/v1/operator/utilization", "", of_enterprise},
     MissingRoute{"/v1/quota", "", of_enterprise},

@@ -141,6 +141,14 @@ Processors processors_of(const model::Node* node) {
   return {static_cast<double>(cpu.cpu_shares), static_cast<double>(std::max<std::uint16_t>(1, cpu.total_cpu_cores))};
 }
 
+/// CPU time as Nomad counts it, in MHz times seconds. It has no count: see core/telemetry/deltas.hpp.
+Metric ticks_counter(const std::string& family, double seconds, const Processors& cpus, Metric::Labels labels) {
+  return {Metric::Kind::counter,
+          family + "cpu.total_ticks_count",
+          std::move(labels),
+          {.sum = seconds * cpus.ticks / cpus.count}};
+}
+
 }  // namespace
 
 Outcome client_stats(Call& call) {
@@ -175,70 +183,70 @@ Outcome client_alloc_stats(Call& call) {
   return Measure{.alloc_id = call.id, .task = call.query.get("task"), .answer = make};
 }
 
-std::vector<Metric> usage_metrics(const Usage& usage, const model::Node& node, WallTime at) {
-  std::vector<Metric> out;
-  const std::map<std::string, std::string> of_node{{"host", node.name},
-                                                   {"node_id", node.id},
-                                                   {"datacenter", node.datacenter},
-                                                   {"node_class", node.node_class.empty() ? "none" : node.node_class},
-                                                   {"node_pool", node.node_pool}};
-  const auto add = [&](std::string name, double value, std::map<std::string, std::string> labels) {
-    labels.insert(of_node.begin(), of_node.end());
-    out.push_back({Metric::Kind::gauge, "nomad.client." + std::move(name), std::move(labels), 1, value, value, value});
+void add_host_metrics(const Readings<world::HostMeasured>& readings, const model::Node& node,
+                      const Metric::Labels& of_node, std::vector<Metric>& out) {
+  if (!readings.now.error.empty()) return;
+  const auto with = [&](const char* label, std::string_view value) {
+    Metric::Labels labels = of_node;
+    labels[label] = value;
+    return labels;
+  };
+  using Figures = std::initializer_list<std::pair<const char*, const char*>>;  // the metric, and its key in the JSON
+  const auto add = [&](const std::string& family, const json::value& of, const Metric::Labels& labels,
+                       Figures figures) {
+    for (const auto& [name, key] : figures)
+      out.push_back(Metric::gauge_of(family + name, of.at(key).to_number<double>(), labels));
   };
   const Processors cpus = processors_of(&node);
-  if (usage.host) {
-    const json::object host = host_json(*usage.host, cpus.ticks, at);
-    const auto number = [](const json::value& of, const char* key) { return of.at(key).to_number<double>(); };
-    for (const json::value& cpu : host.at("CPU").as_array()) {
-      const std::map<std::string, std::string> labels{{"cpu", std::string(cpu.at("CPU").as_string())}};
-      add("host.cpu.idle", number(cpu, "Idle"), labels);
-      add("host.cpu.system", number(cpu, "System"), labels);
-      add("host.cpu.user", number(cpu, "User"), labels);
-      add("host.cpu.total", number(cpu, "TotalPercent"), labels);
-      add("host.cpu.total_percent", number(cpu, "TotalPercent"), labels);
-      add("host.cpu.total_ticks", number(cpu, "TotalTicks"), labels);
-    }
-    for (const char* const part : {"Available", "Free", "Total", "Used"}) {
-      std::string name = part;
-      name[0] = static_cast<char>(name[0] - 'A' + 'a');
-      add("host.memory." + name, number(host.at("Memory"), part), {});
-    }
-    for (const json::value& disk : host.at("DiskStats").as_array()) {
-      const std::map<std::string, std::string> labels{{"disk", std::string(disk.at("Device").as_string())}};
-      add("host.disk.available", number(disk, "Available"), labels);
-      add("host.disk.inodes_percent", number(disk, "InodesUsedPercent"), labels);
-      add("host.disk.size", number(disk, "Size"), labels);
-      add("host.disk.used", number(disk, "Used"), labels);
-      add("host.disk.used_percent", number(disk, "UsedPercent"), labels);
-    }
-    add("uptime", static_cast<double>(usage.host->now.uptime_seconds), {});
-  }
-  for (const TaskUsage& task : usage.tasks) {
-    const std::map<std::string, std::string> labels{{"alloc_id", task.alloc->id},
-                                                    {"job", task.alloc->job_id},
-                                                    {"namespace", task.alloc->namespace_},
-                                                    {"task_group", task.alloc->task_group},
-                                                    {"task", task.task}};
-    const Use use = use_of(task.readings);
-    const double all = use.user + use.system;
-    add("allocs.running", 1, labels);
-    add("allocs.cpu.system", use.system, labels);
-    add("allocs.cpu.user", use.user, labels);
-    add("allocs.cpu.total_percent", all, labels);
-    add("allocs.cpu.total_ticks", all / 100 * cpus.ticks / cpus.count, labels);
-    add("allocs.cpu.throttled_periods", static_cast<double>(use.throttled_periods), labels);
-    add("allocs.cpu.throttled_time", static_cast<double>(use.throttled_ns), labels);
-    const auto given = task.alloc->allocated_resources.tasks.find(task.task);
-    if (given != task.alloc->allocated_resources.tasks.end()) {
-      add("allocs.cpu.allocated", static_cast<double>(given->second.cpu.cpu_shares), labels);
-      add("allocs.memory.allocated", static_cast<double>(given->second.memory.memory_mb) * 1024 * 1024, labels);
-    }
-    for (const MemoryFigure& figure : memory_figures)
-      if (const auto bytes = use.memory.find(std::string(figure.name)); bytes != use.memory.end())
-        add("allocs.memory." + std::string(figure.metric), static_cast<double>(bytes->second), labels);
-  }
-  return out;
+  const json::value host = host_json(readings, cpus.ticks, {});
+  add("client.", host, of_node, {{"uptime", "Uptime"}});
+  add("client.host.memory.", host.at("Memory"), of_node,
+      {{"available", "Available"}, {"free", "Free"}, {"total", "Total"}, {"used", "Used"}});
+  for (const json::value& cpu : host.at("CPU").as_array())
+    add("client.host.cpu.", cpu, with("cpu", cpu.at("CPU").as_string()),
+        {{"idle", "Idle"},
+         {"system", "System"},
+         {"user", "User"},
+         {"total", "TotalPercent"},
+         {"total_percent", "TotalPercent"},
+         {"total_ticks", "TotalTicks"}});
+  for (const json::value& disk : host.at("DiskStats").as_array())
+    add("client.host.disk.", disk, with("disk", disk.at("Device").as_string()),
+        {{"available", "Available"},
+         {"inodes_percent", "InodesUsedPercent"},
+         {"size", "Size"},
+         {"used", "Used"},
+         {"used_percent", "UsedPercent"}});
+  constexpr double clock_ticks_a_second = 100;  // USER_HZ
+  for (const world::CpuTime& cpu : readings.now.cpus)
+    out.push_back(ticks_counter("client.host.", static_cast<double>(grown(cpu.idle, cpu.total)) / clock_ticks_a_second,
+                                cpus, with("cpu", cpu.cpu)));
+}
+
+void add_task_metrics(const TaskUsage& task, const model::Node& node, const Metric::Labels& labels,
+                      std::vector<Metric>& out) {
+  const auto add = [&](const std::string& name, auto value) {
+    out.push_back(Metric::gauge_of("client.allocs." + name, static_cast<double>(value), labels));
+  };
+  const Processors cpus = processors_of(&node);
+  const Use use = use_of(task.readings);
+  const double all = use.user + use.system;
+  add("cpu.system", use.system);
+  add("cpu.user", use.user);
+  add("cpu.total_percent", all);
+  add("cpu.total_ticks", all / 100 * cpus.ticks / cpus.count);
+  add("cpu.throttled_periods", use.throttled_periods);
+  add("cpu.throttled_time", use.throttled_ns);
+  const std::uint64_t used_ns = task.readings.now.cpu_user_ns + task.readings.now.cpu_system_ns;
+  out.push_back(ticks_counter("client.allocs.", static_cast<double>(used_ns) / 1e9, cpus, labels));
+  for (const MemoryFigure& figure : memory_figures)
+    if (const auto bytes = use.memory.find(std::string(figure.name)); bytes != use.memory.end())
+      add("memory." + std::string(figure.metric), bytes->second);
+  const auto given = task.alloc->allocated_resources.tasks.find(task.task);
+  if (given == task.alloc->allocated_resources.tasks.end()) return;
+  add("cpu.allocated", given->second.cpu.cpu_shares);
+  add("memory.allocated", given->second.memory.memory_mb << 20);
+  if (given->second.memory.memory_max_mb > 0) add("memory.max_allocated", given->second.memory.memory_max_mb << 20);
 }
 
 }  // namespace core::api

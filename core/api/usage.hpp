@@ -7,6 +7,9 @@
 
 namespace core::api {
 
-std::vector<Metric> usage_metrics(const Usage& usage, const model::Node& node, WallTime at);
+void add_host_metrics(const Readings<world::HostMeasured>& readings, const model::Node& node,
+                      const Metric::Labels& of_node, std::vector<Metric>& out);
+void add_task_metrics(const TaskUsage& task, const model::Node& node, const Metric::Labels& labels,
+                      std::vector<Metric>& out);
 
 }  // namespace core::api

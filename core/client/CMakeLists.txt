@@ -7,7 +7,7 @@ target_sources(core_client
     steps/api_socket.cpp steps/artifacts.cpp steps/change_script.cpp steps/csi_plugin.cpp steps/identities.cpp steps/name_files.cpp steps/payload.cpp steps/steps.cpp steps/template_consul.cpp steps/template_files.cpp steps/template_services.cpp steps/template_variables.cpp steps/template_vault.cpp steps/templates.cpp
     steps/vault_token.cpp steps/volumes.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    alloc_network.hpp alloc_runner.hpp catalogue.hpp check.hpp check_address.hpp checks.hpp client.hpp consul_services.hpp consul_side.hpp cni.hpp cni_host.hpp driver_set.hpp health.hpp impl.hpp lifecycle.hpp metadata.hpp node.hpp node_networks.hpp packet_rules.hpp preparation.hpp restart_policy.hpp restarts.hpp script_checks.hpp
+    alloc_network.hpp alloc_runner.hpp catalogue.hpp check.hpp check_address.hpp checks.hpp client.hpp counts.hpp consul_services.hpp consul_side.hpp cni.hpp cni_host.hpp driver_set.hpp health.hpp impl.hpp lifecycle.hpp metadata.hpp node.hpp node_networks.hpp packet_rules.hpp preparation.hpp restart_policy.hpp restarts.hpp script_checks.hpp
     server_list.hpp services.hpp store.hpp stored.hpp task_env.hpp task_event.hpp task_runner.hpp
     steps/api_socket.hpp steps/artifacts.hpp steps/change_script.hpp steps/csi_plugin.hpp steps/identities.hpp steps/name_files.hpp steps/payload.hpp steps/step.hpp steps/template_consul.hpp steps/template_files.hpp steps/template_services.hpp steps/template_variables.hpp steps/template_vault.hpp steps/templates.hpp
     steps/vault_token.hpp steps/volumes.hpp)

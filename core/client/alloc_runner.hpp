@@ -36,6 +36,7 @@ struct Turn {
   consul::Questions* consul;  // null: there is no Consul
   const std::map<std::string, std::string>& host_env;
   CniHost& cni;
+  StepCounts& step_counts;
   Volumes& volumes;
 };
 
@@ -94,6 +95,7 @@ class AllocRunner {
   Instant deadline() const;
 
   const model::Allocation& alloc() const { return alloc_; }
+  AllocCounts counts() const;
   /// How long after the last word with the servers its tasks may run; nothing: as long as they like.
   std::optional<Duration> may_run_alone() const;
   /// No task runs, and none will; nor has it a network any more.

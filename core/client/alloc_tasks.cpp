@@ -135,6 +135,7 @@ void AllocRunner::with_steps(Turn& turn, const std::string& name, Task& task, Do
                  .rng = turn.rng,
                  .out = turn.out,
                  .news = news,
+                 .counts = &turn.step_counts,
                  .volumes = turn.volumes};
   what(steps);
   for (StepNews& one : news)
@@ -265,6 +266,12 @@ void AllocRunner::start(Turn& turn, const std::string& name, Task& task) {
                  .network_namespace = network_ ? network_->path() : "",
                  .hostname = hostname(env)},
                 out);
+}
+
+AllocCounts AllocRunner::counts() const {
+  AllocCounts out{held_back_, migration_.has_value(), {}};
+  for (const auto& [name, task] : tasks_) out.tasks[name] = task.runner.counts();
+  return out;
 }
 
 }  // namespace core::client

@@ -16,6 +16,8 @@ void Client::handle(Now now, const Event& event, Effects& effects) { impl_->hand
 Instant Client::deadline() const { return impl_->deadline(); }
 void Client::set_api_tls(world::ClientTls tls) { impl_->config_.api_tls = std::move(tls); }
 Status Client::status() const { return impl_->status(); }
+AllocCounts Client::counts(const std::string& alloc_id) const { return impl_->allocs_.at(alloc_id)->counts(); }
+const StepCounts& Client::step_counts() const { return impl_->step_counts_; }
 const model::Node& Client::node() const { return impl_->node_; }
 const std::string& Client::identity() const { return impl_->identity_; }
 const std::string& Client::credential() const { return impl_->credential(); }
@@ -282,6 +284,7 @@ Status Client::Impl::status() const {
   out.heartbeat_ttl = heartbeat_ttl_;
   out.last_heartbeat = last_heartbeat_.value_or(Instant{});
   out.allocations = allocs_.size();
+  out.eligible = eligible_;
   return out;
 }
 

@@ -14,6 +14,7 @@
 
 #include "core/base/compiled_once.hpp"
 #include "core/base/rng.hpp"
+#include "core/client/counts.hpp"
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
 #include "core/model/node.hpp"
@@ -217,6 +218,7 @@ struct Status {
   Duration heartbeat_ttl{};
   Instant last_heartbeat;
   std::size_t allocations = 0;
+  bool eligible = true;  // as of the last heartbeat
 };
 
 class Metadata;
@@ -251,6 +253,9 @@ class Client {
   std::vector<CheckResult> check_results(const std::string& alloc_id) const;
   /// Every allocation it holds, by id.
   std::vector<const model::Allocation*> allocs() const;
+  /// For metrics; of an allocation that it holds.
+  AllocCounts counts(const std::string& alloc_id) const;
+  const StepCounts& step_counts() const;
 
  private:
   class Impl;

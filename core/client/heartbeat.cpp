@@ -27,6 +27,7 @@ void Client::Impl::heartbeat(Now now, Effects& effects) {
 
 void Client::Impl::heard(Now now, const wire::rpc::NodeHeard& told, Effects& effects) {
   servers_.set(told.servers, rng_);
+  eligible_ = !told.ineligible;
   if (told.stamp != 0) heard_stamp_ = told.stamp;
   const Duration old_ttl = heartbeat_ttl_;
   heartbeat_ttl_ = told.heartbeat_ttl > Duration{} ? told.heartbeat_ttl : default_ttl;

@@ -101,9 +101,9 @@ class Client::Impl {
   void tell_of_changes(Now now, const model::Node& before);
   void log(Effects& effects, world::LogLevel level, std::string message, std::vector<world::LogField> fields = {});
   Turn turn(Now now, Effects& effects) {
-    return {now,       effects.world, rng_,    config_,    node_,
-            store_,    drivers_,      work_,   catalogue_, consul_ ? &consul_->consul.questions() : nullptr,
-            host_env_, cni_,          volumes_};
+    return {now,       effects.world, rng_,         config_,    node_,
+            store_,    drivers_,      work_,        catalogue_, consul_ ? &consul_->consul.questions() : nullptr,
+            host_env_, cni_,          step_counts_, volumes_};
   }
 
   // startup.cpp: ids, what was kept, the host
@@ -239,6 +239,8 @@ class Client::Impl {
   Store store_;
   DriverSet drivers_;
   CniHost cni_;
+  StepCounts step_counts_;
+  bool eligible_ = true;
   Volumes volumes_;
   std::map<std::string, AllocNetwork> strays_;  // networks of allocations that nobody knows any more
   WorkNumbers work_;

@@ -27,21 +27,31 @@ void Preparation::begin(StepTurn& turn) {
     return;
   }
   at_ = 0;
+  step_began_ = turn.now.instant;
   const std::size_t from = turn.news.size();
   parts_.front().step->begin(turn);
   go_on(turn, from);
+}
+
+void Preparation::count_step(const StepTurn& turn, bool failed) {
+  if (turn.counts == nullptr) return;
+  StepCount& count = (*turn.counts)[parts_[*at_].name];
+  count.elapsed.add(turn.now.instant - std::exchange(step_began_, turn.now.instant));
+  if (failed) ++count.failures;
 }
 
 void Preparation::go_on(StepTurn& turn, std::size_t from) {
   while (at_) {
     const auto news = std::span(turn.news).subspan(from);
     if (std::ranges::any_of(news, [](const StepNews& one) { return std::holds_alternative<StepFailed>(one); })) {
+      count_step(turn, true);
       at_.reset();
       return;
     }
     const auto done =
         std::ranges::find_if(news, [](const StepNews& one) { return std::holds_alternative<StepDone>(one); });
     if (done == news.end()) return;
+    count_step(turn, false);
     if (++*at_ == parts_.size()) {
       at_.reset();
       return;

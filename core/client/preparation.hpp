@@ -37,11 +37,13 @@ class Preparation {
   void make_steps(const StepTurn& turn);
   /// Goes on after what a step has said; `from` is where its news begin.
   void go_on(StepTurn& turn, std::size_t from);
+  void count_step(const StepTurn& turn, bool failed);
 
   std::vector<Part> parts_;
   bool made_ = false;
   std::optional<std::size_t> at_;  // the step under way
-  std::set<std::string> kept_;     // of an earlier life, until the steps are made
+  Instant step_began_;
+  std::set<std::string> kept_;  // of an earlier life, until the steps are made
 };
 
 }  // namespace core::client

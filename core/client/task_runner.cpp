@@ -91,6 +91,7 @@ void TaskRunner::on(Now now, const Started& event, Effects& effects) {
   if (state_.state != TaskRunState::running) {
     state_.state = TaskRunState::running;
     state_.started_at = now.wall;
+    ++counts_.starts;
     emit(now, task_event::started(), effects);
   } else {
     effects.push_back(Persist{});
@@ -115,6 +116,7 @@ void TaskRunner::on(Now now, const StartFailed& event, Effects& effects) {
 
 void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
   if (!has_process()) return;
+  if (event.oom_killed) ++counts_.oom_kills;
   ended(now, {event.exit_code, event.signal, event.oom_killed, event.oom_killed ? "OOM Killed" : ""},
         event.exit_code == 0 && event.signal == 0 && !event.oom_killed, effects);
 }
@@ -245,6 +247,7 @@ void TaskRunner::start_again(Now now, const std::string& reason, Duration delay,
   deadline_ = now.instant + delay;
   state_.state = TaskRunState::pending;
   ++state_.restarts;
+  ++counts_.restarts;
   state_.last_restart = now.wall;
   effects.push_back(Restarting{reason, delay});
   emit(now, task_event::restarting(delay, reason), effects);
@@ -282,6 +285,7 @@ void TaskRunner::die(Now now, Effects& effects) {
   deadline_ = Instant::never();
   state_.state = TaskRunState::dead;
   state_.finished_at = now.wall;
+  ++(state_.failed ? counts_.failures : counts_.completions);
   effects.push_back(Persist{});
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/client/counts.hpp"
 #include "core/client/restart_policy.hpp"
 #include "core/client/stored.hpp"
 #include "core/client/task_event.hpp"
@@ -127,6 +128,7 @@ class TaskRunner {
   void update(Config config);
 
   const model::TaskState& state() const { return state_; }
+  const TaskCounts& counts() const { return counts_; }
   StoredTask stored() const;
   bool dead() const { return phase_ == Phase::dead; }
   /// Neither begun nor dead: it waits for Begin.
@@ -189,6 +191,7 @@ class TaskRunner {
   Rng rng_;
   RestartTracker restarts_;
   model::TaskState state_;
+  TaskCounts counts_;
   Phase phase_ = Phase::waiting;
   Kill kill_ = Kill::no;
   bool no_shutdown_delay_ = false;

@@ -35,9 +35,10 @@ class BlockedEvals {
   Eval untrack(const std::string& namespace_, const std::string& job_id);
   void flush();
   std::size_t size() const { return by_job_.size(); }
+  using JobKey = std::pair<std::string, std::string>;  // namespace, ID
+  const std::map<JobKey, Eval>& by_job() const { return by_job_; }
 
  private:
-  using JobKey = std::pair<std::string, std::string>;
   bool missed(const model::Evaluation& eval) const;
   static bool may_use(const model::Evaluation& eval, const std::string& computed_class);
 

@@ -25,6 +25,7 @@ void EvalBroker::enqueue(Now now, const model::Evaluation& eval) {
   } else {
     make_ready_or_wait(eval);
   }
+  place->second.enqueued = now.instant;
 }
 
 void EvalBroker::make_ready_or_wait(const model::Evaluation& eval) {
@@ -45,7 +46,9 @@ std::optional<EvalBroker::Delivery> EvalBroker::dequeue(Now now, const Scheduler
   known.token = ++last_token_;
   known.nack_at = now.instant + config_.nack_timeout;
   outstanding_.emplace(known.nack_at, id);
-  return Delivery{known.eval, known.token};
+  // A delay that was asked for is not time spent in the queue.
+  const Instant due = std::max(known.enqueued + known.eval.wait, known.latest);
+  return Delivery{known.eval, known.token, std::min(due, now.instant), now.instant};
 }
 
 bool EvalBroker::is_out(const Delivery& delivery) const {
@@ -164,6 +167,13 @@ EvalBroker::Stats EvalBroker::stats() const {
   std::size_t behind = 0;
   for (const auto& [job, ids] : waiting_) behind += ids.size();
   return {ready_.size(), behind, outstanding_.size(), delayed_.size() + by_wall_.size()};
+}
+
+std::map<std::string, EvalBroker::Stats> EvalBroker::stats_by_type() const {
+  std::map<std::string, Stats> out;
+  for (const ReadyKey& key : ready_) ++out[known_.at(std::get<2>(key)).eval.type].ready;
+  for (const auto& [nack_at, id] : outstanding_) ++out[known_.at(id).eval.type].outstanding;
+  return out;
 }
 
 }  // namespace core::server

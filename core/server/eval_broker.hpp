@@ -31,6 +31,8 @@ class EvalBroker {
   struct Delivery {
     model::Evaluation eval;
     std::uint64_t token = 0;
+    Instant enqueued{};
+    Instant dequeued{};
   };
 
   explicit EvalBroker(Config config) : config_(config) {}
@@ -59,6 +61,8 @@ class EvalBroker {
     std::size_t ready = 0, waiting = 0, outstanding = 0, delayed = 0;
   };
   Stats stats() const;
+  /// Those that are ready and outstanding, by scheduler.
+  std::map<std::string, Stats> stats_by_type() const;
 
  private:
   struct JobKey {
@@ -73,6 +77,7 @@ class EvalBroker {
     Instant nack_at;
     std::optional<model::Evaluation> again{};  // what came in while it was outstanding
     Instant latest{};                          // its wait ends by then, whatever the clock is set to
+    Instant enqueued{};
   };
   // Ready ones sort by falling priority, then by age.
   using ReadyKey = std::tuple<std::int32_t, std::uint64_t, std::string>;

@@ -194,6 +194,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   if (asks.soon) heard.heartbeat_ttl = std::min(heard.heartbeat_ttl, heartbeat_when_in_doubt);
   heard.servers = leader_.server_addresses();
   heard.index = leader_.state().index();
+  heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
   if (node && with_identity) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
 }
@@ -229,7 +230,8 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
                                   {},
                                   now.wall};
   command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());
-  const auto then = [this, node_id](Now at, const Outcome& outcome, Effects&) {
+  const auto then = [this, node_id, now](Now at, const Outcome& outcome, Effects&) {
+    invalidations_.add(at.instant - now.instant);
     if (!outcome.is_applied()) heartbeats_.look_again(at, node_id);
   };
   leader_.propose(now, std::move(command), {.then = then}, effects);

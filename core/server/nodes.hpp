@@ -34,6 +34,8 @@ class Nodes {
   /// Nobody's time is over before that.
   void wait_until(Instant time) { heartbeats_.wait_until(time); }
   std::size_t watched() const { return heartbeats_.size(); }
+  /// For each missed heartbeat, how long it took to commit the new status.
+  const base::Samples& invalidations() const { return invalidations_; }
 
  private:
   std::optional<Duration> patience_with(Now now, const model::Node& node) const;
@@ -52,6 +54,7 @@ class Nodes {
 
   Leader& leader_;
   Heartbeats heartbeats_;
+  base::Samples invalidations_;
   Twins twins_;
 
   // Clients' reports being gathered.

@@ -7,13 +7,13 @@ namespace core::server {
 namespace {
 
 using base::Metric;
-using base::Tally;
+using base::Samples;
 
 Instant stamped(std::uint64_t sent_ns) { return {static_cast<std::int64_t>(sent_ns)}; }
 
 // A stamp of ours that came back; a wrong one tells nothing.
-void add_since(Tally& tally, std::uint64_t sent_ns, Instant now) {
-  if (sent_ns != 0 && sent_ns <= static_cast<std::uint64_t>(now.ns)) tally.add(now - stamped(sent_ns));
+void add_since(Samples& samples, std::uint64_t sent_ns, Instant now) {
+  if (sent_ns != 0 && sent_ns <= static_cast<std::uint64_t>(now.ns)) samples.add(now - stamped(sent_ns));
 }
 
 double milliseconds(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
@@ -64,10 +64,10 @@ void RaftMetrics::keep_waiting(Instant now) {
   arriving_.reset();
 }
 
-void RaftMetrics::answered(Kind kind, const raft::ServerId& to, std::uint64_t key, Instant now, Tally& tally) {
+void RaftMetrics::answered(Kind kind, const raft::ServerId& to, std::uint64_t key, Instant now, Samples& samples) {
   if (arriving_ && arriving_->kind == kind && *arriving_->from == to && arriving_->key == key) {
     arriving_.reset();
-    return tally.add(Duration{});
+    return samples.add(Duration{});
   }
   const auto found = std::find_if(waiting_.begin(), waiting_.end(), [&](const Waiting& one) {
     return one.kind == kind && one.from == to && one.key == key;
@@ -76,7 +76,7 @@ void RaftMetrics::answered(Kind kind, const raft::ServerId& to, std::uint64_t ke
   // A confirmation tells what those before it would have told, which are not sent then.
   const auto settled = [&](const Waiting& one) {
     if (one.kind != kind || one.from != to) return false;
-    tally.add(now - one.since);
+    samples.add(now - one.since);
     return true;
   };
   const auto end = std::next(found);
@@ -208,17 +208,17 @@ std::vector<Metric> RaftMetrics::metrics(Instant now, const raft::Raft& raft) co
       Metric::gauge_of("raft.peers", static_cast<double>(raft.configuration().servers.size())),
       Metric::gauge_of("raft.lastIndex", static_cast<double>(raft.last_index().value)),
       Metric::gauge_of("raft.appliedIndex", static_cast<double>(raft.commit_index().value)),
-      {Metric::Kind::sample, "raft.candidate.electSelf", {}, elect_self_},
-      {Metric::Kind::sample, "raft.commitTime", {}, commit_time_},
-      {Metric::Kind::sample, "raft.commitNumLogs", {}, commit_entries_},
-      {Metric::Kind::sample, "raft.leader.dispatchLog", {}, dispatch_},
-      {Metric::Kind::sample, "raft.leader.lastContact", {}, last_contact_},
-      {Metric::Kind::sample, "raft.fsm.apply", {}, fsm_apply_},
-      {Metric::Kind::sample, "raft.rpc.appendEntries", {}, rpc_append_},
-      {Metric::Kind::sample, "raft.rpc.appendEntries.storeLogs", {}, rpc_store_},
-      {Metric::Kind::sample, "raft.rpc.processHeartbeat", {}, rpc_heartbeat_},
-      {Metric::Kind::sample, "raft.rpc.requestVote", {}, rpc_vote_},
-      {Metric::Kind::sample, "raft.rpc.installSnapshot", {}, rpc_install_},
+      Metric::sample_of("raft.candidate.electSelf", elect_self_),
+      Metric::sample_of("raft.commitTime", commit_time_),
+      Metric::sample_of("raft.commitNumLogs", commit_entries_),
+      Metric::sample_of("raft.leader.dispatchLog", dispatch_),
+      Metric::sample_of("raft.leader.lastContact", last_contact_),
+      Metric::sample_of("raft.fsm.apply", fsm_apply_),
+      Metric::sample_of("raft.rpc.appendEntries", rpc_append_),
+      Metric::sample_of("raft.rpc.appendEntries.storeLogs", rpc_store_),
+      Metric::sample_of("raft.rpc.processHeartbeat", rpc_heartbeat_),
+      Metric::sample_of("raft.rpc.requestVote", rpc_vote_),
+      Metric::sample_of("raft.rpc.installSnapshot", rpc_install_),
   };
   if (raft.is_leader()) {
     out.push_back(Metric::gauge_of("raft.leader.dispatchNumLogs", static_cast<double>(dispatched_)));
@@ -231,10 +231,10 @@ std::vector<Metric> RaftMetrics::metrics(Instant now, const raft::Raft& raft) co
 void RaftMetrics::add_peers(std::vector<Metric>& out) const {
   for (const auto& [id, peer] : peers_) {
     const std::map<std::string, std::string> label{{"peer_id", id}};
-    out.push_back({Metric::Kind::sample, "raft.replication.appendEntries.rpc", label, peer.appends});
+    out.push_back(Metric::sample_of("raft.replication.appendEntries.rpc", peer.appends, label));
     out.push_back({Metric::Kind::counter, "raft.replication.appendEntries.logs", label, peer.entries});
-    out.push_back({Metric::Kind::sample, "raft.replication.heartbeat", label, peer.heartbeats});
-    out.push_back({Metric::Kind::sample, "raft.replication.installSnapshot", label, peer.snapshots});
+    out.push_back(Metric::sample_of("raft.replication.heartbeat", peer.heartbeats, label));
+    out.push_back(Metric::sample_of("raft.replication.installSnapshot", peer.snapshots, label));
   }
 }
 

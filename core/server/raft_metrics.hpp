@@ -63,14 +63,15 @@ class RaftMetrics {
     Instant at;
   };
   struct Peer {
-    base::Tally appends, entries, heartbeats, snapshots;
+    base::Samples appends, heartbeats, snapshots;
+    base::Tally entries;
     std::optional<Instant> sending;  // a snapshot, since then
   };
 
   void on_message(Instant now, const raft::MessageReceived& event, const raft::Raft& raft);
   void on_send(Instant now, const raft::Send& send);
   void keep_waiting(Instant now);
-  void answered(Kind kind, const raft::ServerId& to, std::uint64_t key, Instant now, base::Tally& tally);
+  void answered(Kind kind, const raft::ServerId& to, std::uint64_t key, Instant now, base::Samples& samples);
   void on_persist(Instant now, const raft::Persist& persist, const raft::Raft& raft);
   void on_persisted(Instant now, raft::PersistSequence sequence);
   void on_committed(Instant now, const raft::Committed& committed, bool leads);
@@ -86,10 +87,10 @@ class RaftMetrics {
   std::uint64_t heartbeat_timeout_ = 0, leader_lease_timeout_ = 0;
   std::uint64_t refused_messages_ = 0, disk_stalls_ = 0;
   std::size_t dispatched_ = 0;  // entries, by the last write
-  base::Tally commit_time_, commit_entries_, dispatch_, last_contact_, fsm_apply_;
-  base::Tally elect_self_;
+  base::Samples commit_time_, commit_entries_, dispatch_, last_contact_, fsm_apply_;
+  base::Samples elect_self_;
   std::optional<Instant> electing_since_;  // our vote for ourselves is on its way to the disk
-  base::Tally rpc_append_, rpc_store_, rpc_heartbeat_, rpc_vote_, rpc_install_;
+  base::Samples rpc_append_, rpc_store_, rpc_heartbeat_, rpc_vote_, rpc_install_;
   std::optional<Arriving> arriving_;
   std::vector<Waiting> waiting_;
   std::deque<Write> writes_;

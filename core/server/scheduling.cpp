@@ -63,6 +63,13 @@ void Scheduling::wake(Now now, Effects& effects) {
 
 Instant Scheduling::deadline() const { return std::min(broker_.deadline(last_now_), unblock_failed_at_); }
 
+void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
+  out.push_back(base::Metric::gauge_of("nomad.plan.queue_depth", static_cast<double>(plan_queue_.size())));
+  add_broker_metrics(broker_, out);
+  add_blocked_metrics(blocked_, leader_.state(), out);
+  times_.add_metrics(out);
+}
+
 void Scheduling::end(const std::string& reason, Effects& effects) {
   for (const auto& [token, plan] : planning_) effects.outputs.push_back(Refused{plan.first, reason});
 }
@@ -237,6 +244,7 @@ void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Eff
       leader_.propose(now, state::UpdateEvals{std::move(submit->first), now.wall}, {}, effects);
     if (!runs_.contains(run)) return;
     work.plan = std::move(submit->plan);
+    work.submitted = now.instant;
     plan_queue_.emplace(-work.plan.priority, ++plan_order_, run);
     return apply_next_plan(now, effects);
   }
@@ -296,12 +304,13 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     command.preemption_evals = evaluations_of_preempted(now, result.placements);
     command.deployment = plan.deployment;
     command.deployment_changes = plan.deployment_changes;
-    const auto then = [this, run, result = std::move(result)](Now at, const Outcome& outcome, Effects& out) {
+    const auto then = [this, run, now, result = std::move(result)](Now at, const Outcome& outcome, Effects& out) {
       if (!outcome.is_applied()) {
         abandon(at, run, out);
         applying_plan_ = false;
         return apply_next_plan(at, out);
       }
+      times_.plan_applied(at.instant - now.instant);
       model::PlanResult done = result;
       done.alloc_index = outcome.index;
       plan_done(at, run, done, out);
@@ -328,8 +337,10 @@ std::vector<model::Evaluation> Scheduling::evaluations_of_preempted(Now now,
 
 void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& result, Effects& effects) {
   applying_plan_ = false;
-  if (const auto found = runs_.find(run); found != runs_.end())
+  if (const auto found = runs_.find(run); found != runs_.end()) {
+    times_.plan_answered(now.instant - found->second.submitted);
     take_step(now, run, found->second.attempt->answered(result, leader_.rng(), now.wall), effects);
+  }
   apply_next_plan(now, effects);
 }
 
@@ -338,6 +349,7 @@ void Scheduling::finished(Now now, std::uint64_t run, Effects& effects) {
   if (found == runs_.end()) return;
   const EvalBroker::Delivery delivery = std::move(found->second.delivery);
   runs_.erase(found);
+  times_.acknowledged(now.instant, delivery);
   cancel(now, broker_.ack(now, delivery.eval.id, delivery.token), superseded, effects);
   schedule(now, effects);
 }

@@ -18,6 +18,7 @@
 #include "core/server/duty.hpp"
 #include "core/server/eval_broker.hpp"
 #include "core/server/rejections.hpp"
+#include "core/server/scheduling_metrics.hpp"
 
 namespace core::server {
 
@@ -41,6 +42,7 @@ class Scheduling {
   EvalBroker::Stats broker() const { return broker_.stats(); }
   std::size_t blocked() const { return blocked_.size(); }
   std::size_t plans_waiting() const { return plan_queue_.size(); }
+  void add_metrics(std::vector<base::Metric>& out) const;
 
  private:
   // An evaluation at work. It ends by ack, nack or the end of leadership.
@@ -48,6 +50,7 @@ class Scheduling {
     EvalBroker::Delivery delivery;
     std::optional<scheduler::Attempt> attempt;
     model::Plan plan;  // waiting in the plan queue
+    Instant submitted{};
   };
 
   void take(Now now, const std::vector<model::Evaluation>& evals, Effects& effects);
@@ -77,6 +80,7 @@ class Scheduling {
   EvalBroker broker_;
   BlockedEvals blocked_;
   Rejections rejections_;
+  SchedulingTimes times_;
   Instant unblock_failed_at_ = Instant::never();
   Now last_now_;
 

@@ -72,6 +72,11 @@ std::vector<base::Metric> Server::metrics(Now now) const {
   out.push_back(base::Metric::counter_of("nomad.raft.misdirected", impl_->misdirected_));
   out.push_back(base::Metric::counter_of("nomad.raft.other_cluster", impl_->turned_away_));
   out.push_back(base::Metric::counter_of("nomad.member.duplicate_id", impl_->membership_->duplicate_ids()));
+  if (!impl_->leadership_) return out;
+  impl_->leadership_->get<Scheduling>().add_metrics(out);
+  const auto& nodes = impl_->leadership_->get<Nodes>();
+  out.push_back(base::Metric::gauge_of("nomad.heartbeat.active", static_cast<double>(nodes.watched())));
+  out.push_back(base::Metric::sample_of("nomad.heartbeat.invalidate", nodes.invalidations()));
   return out;
 }
 

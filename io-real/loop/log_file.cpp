@@ -16,7 +16,7 @@ namespace io_real::loop {
 namespace fs = std::filesystem;
 
 std::expected<std::unique_ptr<LogFile>, std::string> LogFile::open(LogFileConfig config) {
-  if (config.path.ends_with('/')) config.path += "nomad.log";
+  config.path = config.current_file();
   std::unique_ptr<LogFile> made(new LogFile(std::move(config)));
   const fs::path path = made->config_.path;
   made->extension_ = path.has_extension() ? path.extension().string() : ".log";

@@ -18,6 +18,8 @@ struct LogFileConfig {
   core::Duration rotate_after = std::chrono::hours(24);
   std::uint64_t rotate_bytes = 0;  // 0: by age only
   std::size_t keep_files = 0;      // rotated ones; 0: all
+
+  std::string current_file() const { return path.ends_with('/') ? path + "nomad.log" : path; }
 };
 
 /// Appends lines; a full or old file is renamed to nomad-<unix nanoseconds>.log and a new one begun.

@@ -24,6 +24,8 @@
 #include "io-real/net/datagrams.hpp"
 #include "io-real/net/intake.hpp"
 #include "io-real/net/resolver.hpp"
+#include "io-real/telemetry/inspector.hpp"
+#include "io-real/telemetry/metric_sender.hpp"
 
 namespace io_real::loop {
 namespace asio = boost::asio;
@@ -93,6 +95,13 @@ struct Loop::Impl {
     context.stop();
   }
   void on(world::Compute& effect) { workers->carry_out(std::move(effect)); }
+  void on(world::SendMetrics& effect) {
+    if (effect.to.protocol != world::MetricsProtocol::console) return metrics.carry_out(std::move(effect));
+    for (const std::string_view lines : effect.packets) log->say(lines.substr(0, lines.rfind('\n')));
+  }
+  void on(world::InspectProcess& effect) { inspector->carry_out(effect); }
+  void on(world::ContinueInspection& effect) { inspector->carry_out(effect); }
+  void on(world::EndInspection& effect) { inspector->carry_out(effect); }
   // Everything else is the host's.
   template <class HostEffect>
   void on(HostEffect& effect) {
@@ -128,6 +137,8 @@ struct Loop::Impl {
   std::unique_ptr<net::http::HttpServer> http;
   std::unique_ptr<net::Resolver> resolver;
   std::unique_ptr<Workers> workers;
+  std::unique_ptr<telemetry::Inspector> inspector;
+  telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
 };
 
 Loop::Impl::~Impl() {
@@ -154,6 +165,7 @@ std::expected<void, std::string> Loop::Impl::open() {
   use(config.tls);
   resolver = std::make_unique<net::Resolver>(report);
   workers = std::make_unique<Workers>(config.workers, report);
+  inspector = std::make_unique<telemetry::Inspector>(config.log.file ? config.log.file->current_file() : "", report);
   return {};
 }
 
@@ -179,7 +191,7 @@ std::int32_t Loop::Impl::run(world::Machine& driven, HostCarrier* host_carrier, 
   host = host_carrier;
   observer = watcher;
   std::signal(SIGPIPE, SIG_IGN);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) {
     boost::system::error_code ignored;  // fails only when out of memory
     signals.add(number, ignored);
   }
@@ -264,6 +276,8 @@ void Loop::Impl::tell(const world::Event& event) {
     std::visit([this](auto& each) { on(each); }, effect);
     if (exit_code) return;
   }
+  if (inspector->trace().is_recording())
+    inspector->trace().add(event, read.instant, clock::monotonic_now(), effects.size());
 }
 
 void Loop::Impl::take_up(const world::Reloaded& reloaded) {
@@ -306,6 +320,7 @@ void Loop::Impl::wait_for_signal() {
 }
 
 void Loop::Impl::signalled(int number) {
+  if (number == SIGUSR1) return static_cast<void>(post(world::MetricsDumpRequested{}));
   const auto signal = number == SIGINT    ? world::Signal::interrupt
                       : number == SIGTERM ? world::Signal::terminate
                                           : world::Signal::hangup;

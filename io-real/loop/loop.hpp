@@ -72,9 +72,9 @@ class Loop {
 
   /// Drives `machine` until it exits: Woken first, then whatever happens. Returns the exit's code, when all
   /// earlier effects are carried out: writes are synced, answers and streams sent (for two seconds at most).
-  /// Takes over SIGINT, SIGTERM and SIGHUP, and ignores SIGPIPE; from the exit on, SIGINT and SIGTERM end the process
-  /// as they would without it, should a computation or a disk not come to an end. Call once. `host` and `observer` may
-  /// be null; without a host, effects for it are dropped.
+  /// Takes over SIGINT, SIGTERM, SIGHUP and SIGUSR1, and ignores SIGPIPE; from the exit on, SIGINT and SIGTERM end the
+  /// process as they would without it, should a computation or a disk not come to an end. Call once. `host` and
+  /// `observer` may be null; without a host, effects for it are dropped.
   std::int32_t run(core::world::Machine& machine, HostCarrier* host, Observer* observer);
 
  private:

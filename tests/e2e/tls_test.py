@@ -205,7 +205,7 @@ class TlsTest(TestCase):
 
         def days_left():
             gauges = {one["Name"]: one["Value"] for one in agent.read("/v1/metrics")["Gauges"]}
-            return gauges["nomad.agent.tls.cert.expiry"] / 86400
+            return gauges["nomad.agent.tls.cert.expiration_seconds"] / 86400
         self.assertAlmostEqual(days_left(), 10, delta=0.1)
         wait_until(lambda: "the TLS certificate expires soon" in agent.output(), "the operator is warned")
         self.files_of("short", self.ours.make("server"))

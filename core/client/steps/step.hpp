@@ -20,6 +20,7 @@
 #include "core/base/rng.hpp"
 #include "core/client/catalogue.hpp"
 #include "core/client/client.hpp"
+#include "core/client/counts.hpp"
 #include "core/client/task_env.hpp"
 #include "core/consul/questions.hpp"
 #include "core/vault/config.hpp"
@@ -107,6 +108,7 @@ struct StepTurn {
   Rng& rng;
   world::Effects& out;
   std::vector<StepNews>& news;
+  StepCounts* counts = nullptr;  // null: nobody counts
   Volumes& volumes;
 
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }

@@ -67,6 +67,7 @@ struct NodeHeard {
   bool has_leader = true;
   std::uint64_t stamp = 0;  // zero: the one before counts on
   std::string identity{};   // signed anew for the node; empty: it keeps the one that it has
+  bool ineligible = false;  // for the labels of the client's metrics
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
@@ -195,7 +196,7 @@ struct Envelope {
 BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
-BOOST_DESCRIBE_STRUCT(NodeHeard, (), (heartbeat_ttl, servers, index, has_leader, stamp, identity))
+BOOST_DESCRIBE_STRUCT(NodeHeard, (), (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index))

@@ -44,7 +44,7 @@ TEST(CertificateEnd, IsAMetric) {
   EXPECT_EQ(CertificateEnd(WallTime{}).deadline(), Instant::never());
   CertificateEnd(now + 90s).add_metrics(now, metrics);
   ASSERT_EQ(metrics.size(), 1u);
-  EXPECT_EQ(metrics.front().name, "agent.tls.cert.expiry");
+  EXPECT_EQ(metrics.front().name, "agent.tls.cert.expiration_seconds");
   EXPECT_EQ(metrics.front().value.sum, 90);
 }
 

@@ -63,11 +63,11 @@ class TestView : public View {
   }
   Duration age() const override { return 5min; }
   std::vector<Metric> metrics() const override {
-    return {{Metric::Kind::counter, "raft.apply", {}, 12, 12, 1, 1, 12},
-            {Metric::Kind::counter, "serf.member.flap", {}, 2, 2, 1, 1, 2},
-            {Metric::Kind::gauge, "memberlist.node.instances", {{"node_state", "alive"}}, 1, 3, 3, 3},
-            {Metric::Kind::sample, "serf.queue.Event", {}, 3, 12, 2, 6, 56},
-            {Metric::Kind::sample, "memberlist.probeNode", {}, 0, 0, 0, 0}};
+    return {{Metric::Kind::counter, "raft.apply", {}, {12, 12, 1, 1, 12}},
+            {Metric::Kind::counter, "serf.member.flap", {}, {2, 2, 1, 1, 2}},
+            {Metric::Kind::gauge, "memberlist.node.instances", {{"node_state", "alive"}}, {1, 3, 3, 3}},
+            {Metric::Kind::sample, "serf.queue.Event", {}, {3, 12, 2, 6, 56}},
+            {Metric::Kind::sample, "memberlist.probeNode", {}, {0, 0, 0, 0}}};
   }
   const state::State* state() const override { return server ? &held : nullptr; }
   bool is_leader() const override { return server && leader; }

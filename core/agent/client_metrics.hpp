@@ -1,0 +1,14 @@
+// What a client knows of its allocations without measuring anything, as metrics of Nomad's names.
+#pragma once
+
+#include <vector>
+
+#include "core/base/metric.hpp"
+#include "core/client/client.hpp"
+#include "core/telemetry/config.hpp"
+
+namespace core::agent {
+
+std::vector<base::Metric> client_metrics(const client::Client& client, const telemetry::Config& config);
+
+}  // namespace core::agent

@@ -1,0 +1,31 @@
+// The API requests that a server has served, counted as Nomad counts its RPCs: nomad.rpc.ENDPOINT.OPERATION.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "core/api/api.hpp"
+
+namespace core::agent {
+
+class RequestRates {
+ public:
+  /// Beyond this many, new callers are counted under the identity "other".
+  static constexpr std::size_t max_series = 1024;
+
+  /// Call after each routing. A request counts when it is answered or written, not while it waits or is handed on.
+  void count(const api::View& view, const api::Request& request, const api::Outcome& outcome);
+  void add_metrics(std::vector<base::Metric>& out) const;
+
+ private:
+  using Key = std::tuple<std::string_view, std::string_view, std::string>;  // endpoint, operation, identity
+  std::map<Key, std::uint64_t> counts_;
+  std::uint64_t queries_ = 0;
+};
+
+}  // namespace core::agent

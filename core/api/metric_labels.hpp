@@ -1,0 +1,20 @@
+// The labels that Nomad puts on the metrics of nodes, jobs and tasks.
+#pragma once
+
+#include <string>
+
+#include "core/base/metric.hpp"
+#include "core/model/allocation.hpp"
+#include "core/model/node.hpp"
+#include "core/telemetry/config.hpp"
+
+namespace core::api {
+
+base::Metric::Labels node_labels(const model::Node& node);
+/// With the node's status and eligibility.
+base::Metric::Labels node_state_labels(const model::Node& node, bool eligible);
+base::Metric::Labels group_labels(const model::Job& job, const std::string& group);
+base::Metric::Labels task_labels(const model::Allocation& alloc, const std::string& task,
+                                 const telemetry::Config& config);
+
+}  // namespace core::api

@@ -1,0 +1,7 @@
+# Metrics on their way out: names, filters, intervals, and the formats of Prometheus and statsd.
+add_library(core_telemetry STATIC)
+target_sources(core_telemetry
+  PRIVATE deltas.cpp naming.cpp prometheus.cpp publisher.cpp statsd.cpp summary.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
+    config.hpp deltas.hpp naming.hpp prometheus.hpp publisher.hpp statsd.hpp summary.hpp)
+target_link_libraries(core_telemetry PUBLIC core_base core_world Boost::json PRIVATE core_describe fmt::fmt)

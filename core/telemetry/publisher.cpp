@@ -1,0 +1,42 @@
+#include "core/telemetry/publisher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/telemetry/statsd.hpp"
+
+namespace core::telemetry {
+namespace {
+
+// The first tick after `now`, so that the time that a reading takes does not add up.
+Instant next_tick(Instant due, Instant now, Duration interval) { return due + ((now - due) / interval + 1) * interval; }
+
+}  // namespace
+
+Publisher::Publisher(Config config, Instant now) : config_(std::move(config)), interval_began_(now) {
+  if (!config_.sinks.empty()) push_at_ = now + config_.collection_interval;
+  if (config_.in_memory_interval > Duration{}) interval_ends_ = now + config_.in_memory_interval;
+}
+
+Instant Publisher::deadline() const { return std::min(push_at_, interval_ends_); }
+
+std::vector<world::SendMetrics> Publisher::publish(Now now, const std::vector<base::Metric>& metrics) {
+  if (interval_ends_ <= now.instant) finish_interval(now, metrics);
+  if (push_at_ > now.instant) return {};
+  push_at_ = next_tick(push_at_, now.instant, config_.collection_interval);
+  const std::vector<base::Metric> deltas = pushed_.since_last(metrics);
+  std::vector<world::SendMetrics> out;
+  if (!deltas.empty())
+    for (const Sink& sink : config_.sinks) out.push_back({sink.to, statsd_packets(deltas, sink)});
+  return out;
+}
+
+void Publisher::finish_interval(Now now, const std::vector<base::Metric>& metrics) {
+  interval_ends_ = next_tick(interval_ends_, now.instant, config_.in_memory_interval);
+  const Duration span = now.instant - std::exchange(interval_began_, now.instant);
+  intervals_.push_back({now.wall + -span, span, summarised_.since_last(metrics)});
+  const auto retained = static_cast<std::size_t>(config_.in_memory_retention / config_.in_memory_interval);
+  if (intervals_.size() > std::clamp<std::size_t>(retained, 1, max_intervals)) intervals_.pop_front();
+}
+
+}  // namespace core::telemetry

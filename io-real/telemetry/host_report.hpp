@@ -1,0 +1,11 @@
+// What /v1/agent/host shows of this machine.
+#pragma once
+
+#include <string>
+
+namespace io_real::telemetry {
+
+/// Nomad's HostData, as JSON. Environment variables that look like secrets are redacted.
+std::string host_report();
+
+}  // namespace io_real::telemetry

@@ -1,0 +1,38 @@
+// Carries out InspectProcess, each on a thread of its own. Core limits how many there are.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "core/world/world.hpp"
+#include "io-real/telemetry/event_trace.hpp"
+
+namespace io_real::telemetry {
+
+class Inspector {
+ public:
+  using Report = std::function<void(core::world::Event)>;
+
+  /// `log_file` is empty when there is none. `report` is called from any thread.
+  Inspector(std::string log_file, Report report);
+  /// Stops what is under way, and waits for that.
+  ~Inspector();
+
+  void carry_out(const core::world::InspectProcess& effect);
+  void carry_out(const core::world::ContinueInspection& effect);
+  void carry_out(const core::world::EndInspection& effect);
+
+  /// The loop adds its events while this records.
+  EventTrace& trace() { return trace_; }
+
+ private:
+  class Job;
+  std::string log_file_;
+  Report report_;
+  EventTrace trace_;
+  std::map<core::world::HostToken, std::unique_ptr<Job>> jobs_;
+};
+
+}  // namespace io_real::telemetry

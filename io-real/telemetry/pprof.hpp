@@ -1,0 +1,41 @@
+// The file format of pprof (profile.proto of github.com/google/pprof).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace io_real::telemetry {
+
+struct Mapping {
+  std::uint64_t start = 0;
+  std::uint64_t limit = 0;
+  std::uint64_t offset = 0;  // in the file
+  std::string file;
+};
+
+struct Profile {
+  struct Sample {
+    std::uint64_t value = 0;
+    // The stack, innermost frame first: either names or addresses.
+    std::vector<std::string> names{};
+    std::vector<std::uint64_t> addresses{};
+  };
+
+  std::string type;  // "cpu"
+  std::string unit;  // "nanoseconds"
+  std::string comment;
+  std::uint64_t period = 1;
+  core::Duration duration{};
+  std::vector<Mapping> mappings{};  // the program's first
+  std::vector<Sample> samples{};
+};
+
+/// Gzipped protobuf.
+std::string encode(const Profile& profile);
+/// A line for each sample with names, the largest first.
+std::string as_text(Profile profile);
+
+}  // namespace io_real::telemetry
