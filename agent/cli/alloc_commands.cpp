@@ -142,6 +142,7 @@ int alloc_status(Call& call) {
   call.flags.add("stats", view.stats, "Show the use of resources in detail.");
   call.flags.add("verbose", verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.empty() && call.wants_format()) {
     auto allocs = call.api().get("/v1/allocations");

@@ -1,4 +1,4 @@
-// alloc restart, alloc signal.
+// alloc pause, alloc restart, alloc signal.
 #include <boost/json/object.hpp>
 
 #include <fmt/format.h>
@@ -20,6 +20,33 @@ std::expected<std::string, int> alloc_with_task(Call& call, const std::string& t
 }
 
 }  // namespace
+
+int alloc_pause(Call& call) {
+  bool status = false, verbose = false;
+  std::string task, state = "pause";
+  call.flags.add("state", state, "What the task is to do: pause, run or scheduled. Default pause.");
+  call.flags.add("status", status, "Show the state instead of changing it.");
+  call.flags.add("task", task, "The task.");
+  call.flags.add("verbose", verbose, "Show whole ids.");
+  if (!call.parse()) return call.exit();
+  if (call.args.empty() || call.args.size() > 2)
+    return call.usage("This command takes up to two arguments: <allocation> [<task>]");
+  if (state != "pause" && state != "run" && state != "scheduled")
+    return call.fail(R"(Pause action must be one of "pause", "run", or "scheduled" but got )" + quoted(state));
+  if (task.empty() && call.args.size() == 2) task = call.args[1];
+  const auto id = alloc_with_task(call, task);
+  if (!id) return id.error();
+  const std::string path = "/v1/client/allocation/" + url_escaped(*id) + "/pause";
+  if (status) {
+    const auto answer = call.api().get(path, {{"task", task}});
+    if (!answer) return call.fail("Error getting task pause state: " + answer.error().text);
+    call.output("Pause state: " + quoted(text(*answer, "ScheduleState")));
+    return 0;
+  }
+  const Json body = boost::json::object{{"Task", task}, {"ScheduleState", state}};
+  const auto answer = call.api().put(path, {}, &body);
+  return answer ? 0 : call.fail("Error setting pause state: " + answer.error().text);
+}
 
 int alloc_restart(Call& call) {
   bool all = false, verbose = false;

@@ -139,6 +139,7 @@ std::expected<std::string, ApiError> Api::call(std::string_view method, std::str
     const auto why = fmt::format("Unexpected response code: {} ({})", answer->status, trimmed(answer->body));
     return std::unexpected(ApiError{answer->status, why, std::move(answer->body)});
   }
+  if (query.contains("per_page")) next_token_ = answer->headers["x-nomad-nexttoken"];
   return std::move(answer->body);
 }
 

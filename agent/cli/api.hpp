@@ -56,6 +56,11 @@ class Api {
   /// A websocket to be talked over: to whom, and as whom.
   io_real::net::http::WebSocketCall websocket(std::string_view path, const Query& query) const;
 
+  /// With the region and the namespace.
+  std::string url_of(std::string_view path, const Query& query) const;
+  /// Where the last list that was asked for in pages goes on; empty: it is complete.
+  const std::string& next_token() const { return next_token_; }
+
   ApiOptions& options() { return options_; }
 
  private:
@@ -65,10 +70,10 @@ class Api {
                                             std::string* raw = nullptr);
   /// Of an address such as "unix:///secrets/api.sock", which tasks have; "" for others.
   std::string unix_socket() const;
-  std::string url_of(std::string_view path, const Query& query) const;
   std::map<std::string, std::string> credentials() const;
   Streams& io_;
   ApiOptions options_;
+  std::string next_token_;
 };
 
 /// Everything but letters, digits and -_.~ as %XX: one segment of a path, or a query value.

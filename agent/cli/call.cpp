@@ -1,5 +1,7 @@
 #include "agent/cli/call.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <variant>
 
 #include <fmt/format.h>
@@ -8,9 +10,23 @@
 #include "core/template/template.hpp"
 
 namespace agent::cli {
+namespace {
+
+/// As a shell reads it back.
+std::string shell_word(std::string_view word) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("-_=./:,@").contains(static_cast<char>(c));
+  };
+  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
+  std::string out = "'";
+  for (const char c : word) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return out + "'";
+}
+
+}  // namespace
+
 Call::Call(const Command& command, std::span<const std::string> given, Streams& io)
     : command_(command), given_(given), io_(io), api_(io, ApiOptions{}) {
-  if (!command.asks) return;
   read_environment();
   auto& options = api_.options();
   asked_.add("address", options.address, "The agent to ask. Default http://127.0.0.1:4646, or NOMAD_ADDR.", "url")
@@ -30,6 +46,7 @@ Call::Call(const Command& command, std::span<const std::string> given, Streams& 
            "name")
       .add("tls-skip-verify", options.tls.skip_verify,
            "Believe any certificate: whoever is on the way can read and change all. Or NOMAD_SKIP_VERIFY.")
+      .add("insecure", options.tls.skip_verify, "The same as -tls-skip-verify.")
       .add("no-color", no_color_, "No colours; also by NOMAD_CLI_NO_COLOR or NO_COLOR.")
       .add("force-color", force_color_, "Colours even where stdout is no terminal, or by NOMAD_CLI_FORCE_COLOR.");
 }
@@ -62,9 +79,12 @@ void Call::formats() {
   flags.add("t", template_, "Print what this Go template makes of the API's JSON.", "template");
 }
 
+void Call::takes_ui_flag() { flags.add("ui", ui_, "Has no effect: there is no web UI to open."); }
+
 bool Call::parse() {
   auto all = flags;
-  all.add(asked_);
+  // Scripts pass the same connection flags to every command, so those that ask no agent accept them, too.
+  if (command_.asks || declared_ == nullptr) all.add(asked_);
   if (declared_ != nullptr) {
     *declared_ = std::move(all);
     return false;
@@ -89,6 +109,7 @@ bool Call::parse() {
   const bool refused = no_color_ || set("NOMAD_CLI_NO_COLOR") || set("NO_COLOR");
   const bool forced = force_color_ || set("NOMAD_CLI_FORCE_COLOR") || set("CLICOLOR_FORCE");
   paint_.on = force_color_ || (!refused && (forced || io_.is_terminal));
+  if (ui_) warn("Warning: -ui has no effect: this program has no web UI");
   if (json_ && !template_.empty()) {
     exit_ = fail("Both json and template formatting are not allowed");
     return false;
@@ -158,6 +179,21 @@ int Call::print(const Json& value, std::string_view words) {
   if (wants_format()) return print_formatted(value);
   output(words);
   return 0;
+}
+
+void Call::print_next_page() {
+  if (api_.next_token().empty()) return;
+  std::string line = fmt::format("nomad {}", command_.name);
+  for (std::size_t i = 0; i + args.size() < given_.size(); ++i) {
+    const std::string& word = given_[i];
+    if (word == "-page-token" || word == "--page-token")
+      ++i;
+    else if (word != "--" && !word.starts_with("-page-token=") && !word.starts_with("--page-token="))
+      line += " " + shell_word(word);
+  }
+  line += " -page-token " + shell_word(api_.next_token());
+  for (const std::string& word : args) line += " " + shell_word(word);
+  output("\nResults have been paginated. To get the next page run:\n\n" + line);
 }
 
 std::string even_prefix(std::string_view id) {

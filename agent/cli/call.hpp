@@ -37,6 +37,8 @@ class Call {
   config::Flags flags;
   /// Adds -json and -t.
   void formats();
+  /// Adds -ui, which scripts written for Nomad pass. It only warns: there is no web UI.
+  void takes_ui_flag();
   /// False when the flags are wrong or want help, which has been told; return exit().
   bool parse();
   /// The same for commands that take no arguments beside flags.
@@ -77,6 +79,8 @@ class Call {
   int print_by_template(const Json& value, const std::string& words);
   /// print_formatted(), or `words` when they ask for neither.
   int print(const Json& value, std::string_view words);
+  /// After a list that has more pages: prints the command that shows the next one.
+  void print_next_page();
   bool wants_json() const { return json_; }
 
  private:
@@ -93,6 +97,7 @@ class Call {
   bool no_color_ = false;
   bool force_color_ = false;
   bool json_ = false;
+  bool ui_ = false;
   std::string template_;
   std::string usual_namespace_;  // of the environment
   std::string asked_namespace_;

@@ -2,11 +2,14 @@
 
 namespace agent::cli {
 
-std::optional<int> refused(Call& call, const std::string& question, const std::string& cancelled) {
+std::optional<int> refused(Call& call, const std::string& question, const std::string& cancelled,
+                           std::string_view yes_flag) {
   call.io().out(question + " ");
   const auto answer = call.io().read_line();
   if (answer && *answer == "y") return std::nullopt;
-  if (!answer) return call.fail("Error asking for confirmation: nobody answers. Use -yes to go on without a question");
+  if (!answer)
+    return call.fail("Error asking for confirmation: nobody answers. Use " + std::string(yes_flag) +
+                     " to go on without a question");
   if (answer->empty() || answer->starts_with('n') || answer->starts_with('N')) {
     call.output(cancelled);
     return 0;

@@ -103,6 +103,7 @@ int deployment_status(Call& call) {
   call.flags.add("wait", pause, "With -monitor: how long to wait before the agent is asked again. Default 2s.");
   call.flags.add("verbose", verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (monitor && call.wants_format()) return call.usage("-monitor cannot be used with -json or -t");
   if (call.args.size() > 1) return call.usage("This command takes one argument: <deployment id>");

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/example_file.hpp"
 
 namespace agent::cli {
 namespace {
@@ -33,7 +34,33 @@ constexpr EnterpriseCommand enterprise_commands[] = {
     {"sentinel read", "Error querying Sentinel policy"},
 };
 
+constexpr std::string_view quota_in_hcl = R"(name = "team"
+
+limit {
+  region = "global"
+
+  region_limit {
+    cpu    = 4000 # MHz
+    memory = 8192 # MiB
+  }
+}
+)";
+constexpr std::string_view quota_in_json = R"({
+  "Name": "team",
+  "Limits": [{"Region": "global", "RegionLimit": {"CPU": 4000, "MemoryMB": 8192}}]
+}
+)";
+
 }  // namespace
+
+int quota_init(Call& call) {
+  bool json = false;
+  call.flags.add("json", json, "Write JSON, by default to spec.json.");
+  if (!call.parse()) return call.exit();
+  if (call.args.size() > 1) return call.usage("This command takes no arguments or one: <filename>");
+  if (call.args.empty()) call.args.emplace_back(json ? "spec.json" : "spec.hcl");
+  return write_example(call, "quota specification", call.args[0], json ? quota_in_json : quota_in_hcl);
+}
 
 int enterprise_only(Call& call) {
   bool today = false;

@@ -41,6 +41,7 @@ int eval_status(Call& call) {
   call.flags.add("monitor", monitor, "Follow the evaluation until it has ended.");
   call.flags.add("verbose", verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.empty() && call.wants_format()) {
     auto evals = call.api().get("/v1/evaluations");
@@ -61,6 +62,7 @@ int eval_list(Call& call) {
   call.flags.add("job", job, "List those of this job only.");
   call.flags.add("status", state, "List those in this state only.");
   flags.add_to(call);
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   Query query;
@@ -70,6 +72,7 @@ int eval_list(Call& call) {
   if (!evals) return call.fail("Error querying evaluations: " + evals.error().text);
   if (call.wants_format()) return call.print_formatted(*evals);
   call.output(items(*evals).empty() ? "No evals found" : format_eval_list(*evals, call.style(verbose)));
+  call.print_next_page();
   return 0;
 }
 
@@ -77,6 +80,7 @@ int status(Call& call) {
   bool verbose = false;
   call.flags.add("verbose", verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <id>");
   if (call.args.empty()) return list_jobs(call);

@@ -97,6 +97,19 @@ std::expected<void, std::string> write_new_file(const Streams& io, const std::st
   return {};
 }
 
+std::expected<void, std::string> replace_file(const Streams& io, const std::string& path, std::string_view bytes) {
+  if (io.write_file) return io.write_file(path, bytes);
+  std::error_code error;
+  const std::string target = std::filesystem::canonical(path, error).string();
+  if (error) return std::unexpected(error.message());
+  const std::string fresh = fmt::format("{}.next-{}", target, ::getpid());
+  if (auto written = write_new_file(io, fresh, bytes); !written) return written;
+  if (::rename(fresh.c_str(), target.c_str()) == 0) return {};
+  std::string why = system_words();
+  ::unlink(fresh.c_str());
+  return std::unexpected(std::move(why));
+}
+
 std::expected<void, std::string> write_over(const std::string& path, std::string_view before, std::string_view after) {
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
   if (file.number() < 0) return std::unexpected(system_words());

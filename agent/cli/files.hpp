@@ -24,6 +24,8 @@ bool is_file(const Streams& io, const std::string& path);
 /// Never overwrites a file, and leaves none that is not whole. `mode`: who may do what with it.
 std::expected<void, std::string> write_new_file(const Streams& io, const std::string& path, std::string_view bytes,
                                                 int mode = 0600);
+/// Puts a new file, for its owner alone, in the place of one in a single step. Links are followed.
+std::expected<void, std::string> replace_file(const Streams& io, const std::string& path, std::string_view bytes);
 /// Writes `after` over `before` in the same file, which keeps its owner and mode. If that fails, `before` stays.
 std::expected<void, std::string> write_over(const std::string& path, std::string_view before, std::string_view after);
 /// The regular files of a folder, sorted by name. One that is not there has none.

@@ -122,6 +122,7 @@ int job_status(Call& call) {
   call.flags.add("all-allocs", flags.all_allocs, "Show allocations of earlier jobs of this name too.");
   call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <job>");
   if (call.args.empty()) return list_jobs(call);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/download.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/job_functions.hpp"
 #include "core/describe/json.hpp"
@@ -59,9 +60,14 @@ bool is_api_json(const std::string& bytes) {
 
 std::expected<Json, std::string> job_in_file(Call& call, const std::string& path, const JobFileFlags& flags,
                                              Json* source) {
+  const std::string shown = without_password(path);
   std::string bytes;
   if (path == "-") {
     bytes = call.io().read_all();
+  } else if (is_url(path)) {
+    auto body = download(call.io(), path);
+    if (!body) return std::unexpected(fmt::format("Error getting jobfile from {}: {}", quoted(shown), body.error()));
+    bytes = std::move(*body);
   } else {
     auto read = read_file(call.io(), path, max_input_bytes);
     if (!read) {
@@ -71,13 +77,13 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
     bytes = std::move(*read);
   }
   if (source != nullptr) *source = source_of(bytes, flags);
-  const auto name = path == "-" ? std::string("stdin") : path;
+  const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
   if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
-  const auto functions = job_functions(call.io(), path);
+  const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);
   auto job = core::jobspec::parse_job(
       bytes, name, {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions});
   if (!job) {
-    std::string why = fmt::format("Error parsing job file from {}:\n{}", path, core::hcl::one_line(job.error()));
+    std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
     if (is_api_json(bytes)) why += "\nThe file holds a job in the JSON of the HTTP API: give -json to read it";
     return std::unexpected(std::move(why));
   }

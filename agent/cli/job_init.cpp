@@ -12,6 +12,62 @@ namespace {
 
 constexpr std::string_view templates_path = "nomad/job-templates/";
 
+constexpr std::string_view connect_example = R"(job "mesh" {
+  group "cache" {
+    network {
+      mode = "bridge"
+    }
+
+    service {
+      name = "cache"
+      port = "6379"
+
+      connect {
+        sidecar_service {}
+      }
+    }
+
+    task "cache" {
+      driver = "docker"
+
+      config {
+        image = "redis:7"
+      }
+    }
+  }
+
+  group "pinger" {
+    network {
+      mode = "bridge"
+    }
+
+    service {
+      name = "pinger"
+
+      connect {
+        sidecar_service {
+          proxy {
+            upstreams {
+              destination_name = "cache"
+              local_bind_port  = 6379
+            }
+          }
+        }
+      }
+    }
+
+    task "pinger" {
+      driver = "docker"
+
+      config {
+        image = "redis:7"
+        args  = ["redis-cli", "-r", "-1", "-i", "5", "ping"]
+      }
+    }
+  }
+}
+)";
+
 int list_templates(Call& call) {
   const auto found = call.api().get("/v1/vars", {{"prefix", std::string(templates_path)}});
   if (!found)
@@ -28,9 +84,10 @@ int list_templates(Call& call) {
 }  // namespace
 
 int job_init(Call& call) {
-  bool brief = false, lists = false;
+  bool brief = false, lists = false, connect = false;
   std::string name;
   call.flags.add("short", brief, "Write the file without its explanations.")
+      .add("connect", connect, "Write a job whose services talk through Consul Connect.")
       .add("template", name, "Write the job that the variable nomad/job-templates/NAME has as its item \"template\".",
            "name")
       .add("list-templates", lists, "List the names that -template takes.");
@@ -39,7 +96,8 @@ int job_init(Call& call) {
   if (lists) return list_templates(call);
   const std::string path = call.args.empty() ? "example.nomad.hcl" : call.args[0];
   if (file_exists(call.io(), path)) return call.fail(fmt::format("Job '{}' already exists", path));
-  std::string job(core::jobspec::example_job(brief));
+  std::string job(connect ? connect_example : core::jobspec::example_job(brief));
+  if (connect) call.warn("Warning: agents of this program do not start the proxies of Consul Connect yet");
   if (!name.empty()) {
     const auto variable = call.api().get(var_path(std::string(templates_path) + name));
     if (!variable && variable.error().status == 404) return call.fail("Variable not found");

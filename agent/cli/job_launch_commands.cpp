@@ -56,6 +56,7 @@ int job_dispatch(Call& call) {
   call.flags.add("idempotency-token", token, "Whoever asks again with the same token gets the same job.");
   call.flags.add("id-prefix-template", id_prefix, "What the new job's id has before the time.");
   call.flags.add("priority", priority, "The new job's priority; otherwise that of the parameterized job.");
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes one or two argument: <parameterized job> [input source]");

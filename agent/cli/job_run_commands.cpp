@@ -78,6 +78,7 @@ int job_run(Call& call) {
       .add("preserve-counts", flags.preserve_counts, "Keep the counts the job's groups have now.")
       .add("preserve-resources", flags.preserve_resources, "Keep the resources the job's tasks have now.")
       .add("verbose", flags.verbose, "Show whole ids.");
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   Json source;
@@ -141,6 +142,7 @@ int job_plan(Call& call) {
   call.output(paint.bold("Scheduler dry-run:"));
   call.output(format_dry_run(*plan, *job, paint) + "\n");
   warn(call, text(*plan, "Warnings"));
+  if (const std::string evicted = format_preemptions(*plan, paint); !evicted.empty()) call.output(evicted);
   if (call.names_namespace()) file.repeated += fmt::format("-namespace={} ", quoted(call.asked_namespace()));
   call.output(format_modify_index(number(*plan, "JobModifyIndex"), file.repeated, call.args[0], paint));
   return plan_exit_code(*plan);

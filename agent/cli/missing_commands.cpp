@@ -9,15 +9,7 @@ namespace {
 
 // Told as such, so that nobody looks for a misspelling.
 constexpr std::string_view missing[] = {
-    "alloc pause",
-    "monitor export",
-    "operator raft migrate-backend",
-    "operator snapshot agent",
-    "operator snapshot redact",
-    "plugin",
-    "setup consul",
-    "ui",
-    "volume",
+    "monitor export", "operator snapshot agent", "plugin", "volume", "windows",
 };
 
 }  // namespace

@@ -41,6 +41,7 @@ int list_nodes(Call& call, const NodeFlags& flags) {
   NodeListView view{.verbose = flags.verbose, .os = flags.os};
   if (flags.allocs) view.allocs = running_allocs(call, *nodes);
   call.output(format_nodes(*nodes, view));
+  call.print_next_page();
   return 0;
 }
 
@@ -88,6 +89,7 @@ int node_status(Call& call) {
   call.flags.add("quiet", flags.quiet, "Print ids only.");
   call.flags.add("os", flags.os, "Show the operating system.");
   flags.list.add_to(call);
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either one or no arguments");
   std::string wanted = call.args.empty() ? "" : call.args[0];

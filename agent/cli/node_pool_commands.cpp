@@ -80,6 +80,7 @@ int list_of_pool(Call& call, const ListFlags& flags, const std::string& what,
     return call.print_formatted(*list);
   else
     call.output(format(*list));
+  call.print_next_page();
   return 0;
 }
 
@@ -156,6 +157,7 @@ int node_pool_list(Call& call) {
   if (!pools) return call.fail("Error querying node pools: " + pools.error().text);
   if (call.wants_format()) return call.print_formatted(*pools);
   call.output(format_pools(*pools));
+  call.print_next_page();
   return 0;
 }
 

@@ -1,6 +1,7 @@
 #include "agent/cli/plan_format.hpp"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <utility>
 
@@ -179,6 +180,23 @@ std::string format_dry_run(const Json& plan, const Json& job, const Paint& paint
     out += paint.green("- If submitted now, next periodic launch would be at " + format_time(*next) + ".") + "\n";
   }
   return without_end(std::move(out), "\n");
+}
+
+std::string format_preemptions(const Json& plan, const Paint& paint) {
+  constexpr std::size_t most_listed = 9;
+  const auto allocs = items(at(plan, {"Annotations", "PreemptedAllocs"}));
+  if (allocs.empty()) return "";
+  std::vector<Row> rows{{"Alloc ID", "Job ID", "Task Group"}};
+  std::map<Row, std::size_t> by_job;
+  for (const Json& alloc : allocs) {
+    rows.push_back({text(alloc, "ID"), text(alloc, "JobID"), text(alloc, "TaskGroup")});
+    ++by_job[{text(alloc, "JobID"), text(alloc, "Namespace"), text(alloc, "JobType")}];
+  }
+  if (allocs.size() > most_listed) {
+    rows.assign(1, Row{"Job ID", "Namespace", "Job Type", "Preemptions"});
+    for (const auto& [job, count] : by_job) rows.emplace_back(job).push_back(std::to_string(count));
+  }
+  return paint.yellow("Preemptions:") + "\n\n" + format_table(rows);
 }
 
 std::string format_modify_index(std::int64_t index, std::string_view flags, std::string_view path, const Paint& paint) {

@@ -15,6 +15,9 @@ std::string format_job_diff(const Json& diff, bool verbose, const Paint& paint);
 /// The lines under "Scheduler dry-run:".
 std::string format_dry_run(const Json& plan, const Json& job, const Paint& paint);
 
+/// The allocations that would be evicted; many are counted by job. Empty: there are none.
+std::string format_preemptions(const Json& plan, const Paint& paint);
+
 /// "Job Modify Index" and how to use it. `path` is the job file, `flags` those to repeat (with a space behind).
 std::string format_modify_index(std::int64_t index, std::string_view flags, std::string_view path, const Paint& paint);
 

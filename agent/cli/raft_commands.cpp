@@ -135,6 +135,16 @@ int raft_logs(Call& call) {
   return 0;
 }
 
+int raft_migrate_backend(Call& call) {
+  bool yes = false;
+  call.flags.add("yes", yes, "Has no effect: nothing is changed, so nothing is asked.");
+  const auto directory = opened(call);
+  if (!directory) return directory.error();
+  call.output(fmt::format("Nothing to migrate: {} has a write-ahead log already, up to index {}.", directory->path,
+                          directory->last().value));
+  return 0;
+}
+
 int raft_state(Call& call) {
   std::int64_t last_index = 0;
   call.flags.add("last-index", last_index,

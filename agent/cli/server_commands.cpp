@@ -50,6 +50,7 @@ int server_members(Call& call) {
   call.flags.add("detailed", detailed, "Show every tag of the servers.");
   call.flags.add("verbose", verbose, "Show whole ids and more detail.");
   call.formats();
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   auto answer = call.api().get("/v1/agent/members");

@@ -66,6 +66,8 @@ std::string format_in_short(const std::vector<Json>& instances) {
 }  // namespace
 
 int service_list(Call& call) {
+  std::string name;
+  call.flags.add("name", name, "Has no effect, as in Nomad: `service info` shows one service.", "name");
   call.formats();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
@@ -114,6 +116,7 @@ int service_info(Call& call) {
   }
   std::ranges::stable_sort(instances, {}, [](const Json& one) { return text(one, "JobID"); });
   call.output(verbose ? format_in_full(instances) : format_in_short(instances));
+  call.print_next_page();
   return 0;
 }
 

@@ -23,7 +23,7 @@ constexpr std::uint16_t missing = 404;
 
 struct VaultSetupFlags {
   std::string jwks_url = "http://localhost:4646/.well-known/jwks.json", ca_file, kv_path = "secret";
-  bool destroy = false, yes = false;
+  bool destroy = false, yes = false, check = false, verbose = false;
 };
 
 /// Vault's HTTP API, by the variables that Vault's own program reads.
@@ -146,7 +146,8 @@ int destroy_setup(Call& call, Vault& vault, const std::vector<VaultPart>& there,
   std::string list;
   for (const VaultPart& part : there) list += fmt::format("  {}\n", part.what);
   if (!yes)
-    if (const auto code = refused(call, "In Vault this is deleted:\n" + list + "Go on? [y/N]", "Nothing was deleted"))
+    if (const auto code =
+            refused(call, "In Vault this is deleted:\n" + list + "Go on? [y/N]", "Nothing was deleted", "-y"))
       return *code;
   for (const VaultPart& part : std::views::reverse(there)) {
     const bool is_method = part.path.ends_with("/config");
@@ -155,6 +156,23 @@ int destroy_setup(Call& call, Vault& vault, const std::vector<VaultPart>& there,
     call.output(fmt::format("Deleted {}", part.what));
   }
   return 0;
+}
+
+int check_vault_identities(Call& call, bool verbose) {
+  const auto found = call.api().get("/v1/operator/upgrade-check/vault-workload-identity");
+  if (!found) return call.fail("Error checking the cluster: " + found.error().text);
+  std::vector<Row> jobs{{"ID", "Namespace", "Type", "Status"}};
+  for (const Json& job : items(*found, "JobsWithoutVaultIdentity"))
+    jobs.push_back({text(job, "ID"), text(job, "Namespace"), text(job, "Type"), text(job, "Status")});
+  std::vector<Row> nodes{{"ID", "Name", "Address", "Version", "Status"}};
+  for (const Json& node : items(*found, "OutdatedNodes"))
+    nodes.push_back({limit(text(node, "ID"), verbose ? full_id_length : short_id_length), text(node, "Name"),
+                     text(node, "Address"), text(node, "Version"), text(node, "Status")});
+  std::vector<std::string> sections;
+  if (jobs.size() > 1) sections.push_back("Jobs Without Workload Identity for Vault\n" + format_table(jobs));
+  if (nodes.size() > 1) sections.push_back("Outdated Nodes\n" + format_table(nodes));
+  if (sections.empty()) sections.emplace_back("Nomad cluster is ready to use workload identities with Vault.");
+  return call.print(*found, join(sections, "\n\n"));
 }
 
 }  // namespace
@@ -166,8 +184,14 @@ int setup_vault(Call& call) {
       .add("kv-path", flags.kv_path,
            "Where the secrets are: the mount of a KV engine of version 2. Default \"secret\".", "path")
       .add("destroy", flags.destroy, "Delete what this command has set up.")
-      .add("y", flags.yes, "Do not ask.");
+      .add("y", flags.yes, "Do not ask.")
+      .add("check", flags.check, "Change nothing; list the jobs and nodes that cannot use workload identities.")
+      .add("verbose", flags.verbose, "With -check, show whole ids.");
+  call.formats();
   if (!call.parse_flags_only()) return call.exit();
+  if (flags.check) return check_vault_identities(call, flags.verbose);
+  if (flags.verbose || call.wants_format())
+    return call.usage("The -json, -verbose, and -t options can only be used with -check");
   while (flags.kv_path.ends_with('/')) flags.kv_path.pop_back();
   while (flags.kv_path.starts_with('/')) flags.kv_path.erase(0, 1);
   if (flags.kv_path.empty()) return call.usage("The -kv-path option must specify a non-empty mount path");
@@ -192,7 +216,7 @@ int setup_vault(Call& call) {
   if (!lacking.empty() && !flags.yes) {
     const std::string question =
         fmt::format("In the Vault at {} this is created:\n{}Go on? [y/N]", vault.address(), list);
-    if (const auto code = refused(call, question, "Nothing was created")) return *code;
+    if (const auto code = refused(call, question, "Nothing was created", "-y")) return *code;
   }
   for (const VaultPart& part : lacking) {
     const auto done = part.path.ends_with("/config")  ? make_auth_method(vault, flags, ca)

@@ -19,6 +19,13 @@ using core::describe::to_json;
 // What speaks for a node or a token, and the parts of root keys (WrappingKey, WrappedKey and so on).
 bool is_secret(std::string_view key) { return key == "SecretID" || key.starts_with("Wrapp"); }
 
+template <class Table>
+json::array rows_json(const core::state::State& state) {
+  json::array out;
+  state.rows<Table>("", [&](const auto& row) { return out.push_back(without_secrets(to_json(*row))), true; });
+  return out;
+}
+
 }  // namespace
 
 Json without_secrets(Json value) {
@@ -55,7 +62,13 @@ Json state_json(const core::state::State& state) {
                       {"JobVersions", std::move(versions)},
                       {"Evals", std::move(evals)},
                       {"Deployments", std::move(deployments)},
-                      {"Allocs", std::move(allocs)}};
+                      {"Allocs", std::move(allocs)},
+                      {"ACLPolicies", rows_json<core::state::AclPolicies>(state)},
+                      {"ACLTokens", rows_json<core::state::AclTokens>(state)},
+                      {"JobSummaries", rows_json<core::state::JobSummaries>(state)},
+                      {"PeriodicLaunches", rows_json<core::state::PeriodicLaunches>(state)},
+                      {"RootKeys", rows_json<core::state::RootKeys>(state)},
+                      {"ScalingEvents", rows_json<core::state::ScalingEvents>(state)}};
 }
 
 Json entry_json(const core::raft::Entry& entry) {

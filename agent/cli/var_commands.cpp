@@ -60,6 +60,7 @@ int var_get(Call& call) {
   std::string item;
   shown.add_to(call, "table");
   call.flags.add("item", item, "Print the value of this item alone, and no newline after it.", "name");
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   if (const std::string mistake = shown.mistake(); !mistake.empty()) return call.usage(mistake);
@@ -93,6 +94,7 @@ int var_list(Call& call) {
   call.flags.add("filter", flags.filter, "An expression that what is listed must meet.");
   call.flags.add("per-page", flags.per_page, "How many to list at most.");
   call.flags.add("page-token", flags.token, "Where to go on, as the page before has said.");
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes flags and either no arguments or one: <prefix>");
   if (form != "go-template" && form != "json" && form != "table" && form != "terse")
@@ -104,10 +106,16 @@ int var_list(Call& call) {
   if (!call.args.empty()) query["prefix"] = call.args[0];
   const auto list = call.api().get("/v1/vars", query);
   if (!list) return call.fail("Error retrieving vars: " + list.error().text);
-  if (form == "go-template") return call.print_by_template(*list, words);
-  if (form == "json") call.output(pretty(*list));
+  const std::string& next = call.api().next_token();
+  if (form == "json") {
+    const Json page = {{"Data", *list}, {"QueryMeta", {{"NextToken", next}}}};
+    call.output(pretty(flags.per_page > 0 ? page : *list));
+    return 0;
+  }
+  if (form == "go-template" && call.print_by_template(*list, words) != 0) return 1;
   if (form == "table") call.output(format_vars(*list));
   if (form == "terse") call.output(format_paths(*list, call.api().options().name_space == "*"));
+  if (!next.empty()) call.warn("Next page token: " + next);
   return 0;
 }
 

@@ -143,6 +143,8 @@ int var_lock(Call& call) {
   call.flags.add("backoff", flags.backoff, "How long to wait between two tries to get it. Default 1.1 times the ttl.");
   call.flags.add("shell", flags.shell, "Run the program by a shell: that of SHELL, or /bin/sh.");
   call.flags.add("verbose", flags.verbose, "Say on standard error what is done.");
+  std::string form;
+  call.flags.add("out", form, "Has no effect, as in Nomad: the variable is not printed.", "form");
   if (!call.parse()) return call.exit();
   if (call.api().options().name_space == "*") return call.fail(no_wildcard);
   if (call.args.size() < 2)

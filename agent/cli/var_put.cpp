@@ -20,6 +20,7 @@ int var_put(Call& call) {
   call.flags.add("check-index", index, "Do it only if the variable's modify index is this; 0: if there is none.");
   call.flags.add("force", force, "Do it whatever is there.");
   call.flags.add("verbose", verbose, "Say on standard error what is done.");
+  call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.api().options().name_space == "*") return call.fail(no_wildcard);
   if (call.args.empty()) return call.usage("Not enough arguments (expected >1, got 0)");

@@ -11,6 +11,7 @@ int alloc_restart(Call& call);
 int alloc_signal(Call& call);
 int alloc_status(Call& call);
 int alloc_stop(Call& call);
+int alloc_pause(Call& call);
 
 namespace {
 
@@ -41,6 +42,12 @@ constexpr Command alloc_commands[] = {
      .help = "Prints the stdout, or the stderr, of a task. The task may be left out where there is\nonly one.",
      .run = alloc_logs,
      .aliases = "logs"},
+    {.name = "alloc pause",
+     .arguments = "[options] <allocation> [<task>]",
+     .synopsis = "Override the schedule of a task (Nomad Enterprise)",
+     .help = "Pauses or resumes a task that has a schedule. Schedules belong to Nomad's enterprise edition: agents of "
+             "this\nprogram refuse, as those of the open edition do.",
+     .run = alloc_pause},
     {.name = "alloc restart",
      .arguments = "[options] <allocation> [<task>]",
      .synopsis = "Start the tasks of an allocation again",

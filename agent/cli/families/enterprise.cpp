@@ -4,6 +4,7 @@
 namespace agent::cli {
 
 int enterprise_only(Call& call);
+int quota_init(Call& call);
 
 namespace {
 
@@ -19,7 +20,13 @@ constexpr Command of_enterprise(std::string_view name, std::string_view argument
 constexpr Command rows_of_enterprise[] = {
     of_enterprise("license", "get", "Licenses (Nomad Enterprise)"),
     of_enterprise("operator utilization", "", "A report of the cluster's use (Nomad Enterprise)"),
-    of_enterprise("quota", "apply | delete | inspect | list | status", "Quotas (Nomad Enterprise)"),
+    of_enterprise("quota", "apply | delete | init | inspect | list | status", "Quotas (Nomad Enterprise)"),
+    {.name = "quota init",
+     .arguments = "[options] [<file>]",
+     .synopsis = "Write an example file of a quota",
+     .help = "Writes an example of a quota, by default to spec.hcl. Only Nomad's enterprise edition applies quotas.",
+     .run = quota_init,
+     .asks = false},
     of_enterprise("recommendation", "apply | dismiss | info | list", "Recommendations (Nomad Enterprise)"),
     of_enterprise("sentinel", "apply | delete | list | read", "Sentinel policies (Nomad Enterprise)"),
 };

@@ -9,6 +9,7 @@ int config_validate(Call& call);
 int format_files(Call& call);
 int log_in(Call& call);
 int status(Call& call);
+int open_ui(Call& call);
 
 namespace {
 
@@ -36,6 +37,13 @@ constexpr Command general_commands[] = {
      .help =
          "Finds out what an id, or the start of one, belongs to and shows that. Without an\nargument lists the jobs.",
      .run = status},
+    {.name = "ui",
+     .arguments = "[options] [<id>]",
+     .synopsis = "Open the agent's web page",
+     .help = "Opens the agent's web page with xdg-open, or the page of a job, an allocation or a node. Agents of "
+             "this\nprogram have no web UI: their page says so.",
+     .run = open_ui,
+     .examples = "nomad ui -show-url web"},
     {.name = "version",
      .arguments = "",
      .synopsis = "Print the version",

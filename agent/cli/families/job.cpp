@@ -109,7 +109,8 @@ constexpr Command job_commands[] = {
     {.name = "job run",
      .arguments = "[options] <path>",
      .synopsis = "Register a job, new or changed",
-     .help = "Registers the job of a file (\"-\": standard input), then follows its evaluation.\nExit code 1: an "
+     .help = "Registers the job of a file, an http or https URL, or \"-\" for standard input, then follows its "
+             "evaluation.\nExit code 1: an "
              "error. 2: not all allocations could be placed.",
      .run = job_run,
      .aliases = "run"},

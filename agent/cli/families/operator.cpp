@@ -31,6 +31,8 @@ int snapshot_inspect(Call& call);
 int snapshot_restore(Call& call);
 int snapshot_save(Call& call);
 int snapshot_state(Call& call);
+int raft_migrate_backend(Call& call);
+int snapshot_redact(Call& call);
 
 namespace {
 
@@ -133,6 +135,13 @@ constexpr Command operator_commands[] = {
              "does not run: this program's own write-ahead log.",
      .run = raft_logs,
      .asks = false},
+    {.name = "operator raft migrate-backend",
+     .arguments = "[options] <path>",
+     .synopsis = "Check that a data directory has a write-ahead log",
+     .help = "In HashiCorp's Nomad this moves the Raft log from BoltDB to a write-ahead log. Servers of this program "
+             "always\nhave one, so this checks that it can be read and changes nothing. Asks no agent.",
+     .run = raft_migrate_backend,
+     .asks = false},
     {.name = "operator raft peers-json",
      .arguments = "[options] <path>",
      .synopsis = "Print a peers.json for servers that lost their quorum",
@@ -193,6 +202,13 @@ constexpr Command operator_commands[] = {
      .synopsis = "Show what a snapshot file is",
      .help = "Checks a snapshot file, and shows of which entry of the log it is. Asks no agent.",
      .run = snapshot_inspect,
+     .asks = false},
+    {.name = "operator snapshot redact",
+     .arguments = "<file>",
+     .synopsis = "Remove the root keys from a snapshot file",
+     .help = "Replaces the file by one without the secret parts of root keys, so that its variables cannot be "
+             "decrypted.\nACL tokens and jobs stay in it. It is no longer a full backup. Asks no agent.",
+     .run = snapshot_redact,
      .asks = false},
     {.name = "operator snapshot restore",
      .arguments = "[options] <file>",

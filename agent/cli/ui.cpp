@@ -1,0 +1,79 @@
+// ui: opens the agent's web page in a browser.
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+
+#include "agent/cli/call.hpp"
+
+namespace agent::cli {
+namespace {
+
+/// The path of the page about a job, an allocation or a node; or the exit code after an error was printed.
+std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix) {
+  const Json question = boost::json::object{{"Prefix", prefix}, {"Context", "all"}};
+  const auto answer = call.api().put("/v1/search", {}, &question);
+  if (!answer) return std::unexpected(call.fail("Error querying search with id: " + answer.error().text));
+  std::string path;
+  std::vector<std::string> matches;
+  for (const auto& [context, page] : {std::pair{"jobs", "jobs"}, {"allocs", "allocations"}, {"nodes", "clients"}})
+    for (const Json& id : items(at(*answer, {"Matches", context}))) {
+      path = fmt::format("/ui/{}/{}", page, url_escaped(text(id)));
+      if (path.starts_with("/ui/jobs") && !call.asked_namespace().empty())
+        path += "@" + url_escaped(call.asked_namespace());
+      if (text(id) == prefix) return path;
+      matches.push_back(fmt::format("  {} ({})", text(id), context));
+    }
+  if (matches.empty()) return std::unexpected(call.fail("Unable to resolve ID: " + quoted(prefix)));
+  if (matches.size() > 1)
+    return std::unexpected(
+        call.fail(fmt::format("Multiple matches found for id {}\n\n{}", quoted(prefix), join(matches, "\n"))));
+  return path;
+}
+
+std::expected<void, std::string> open_in_browser(const Streams& io, std::string url) {
+  if (!io.runs_programs) return std::unexpected("programs cannot be run here");
+  std::string program = "xdg-open";
+  const std::array<char*, 3> arguments{program.data(), url.data(), nullptr};
+  pid_t child = 0;
+  if (const int error = ::posix_spawnp(&child, program.c_str(), nullptr, nullptr, arguments.data(), environ))
+    return std::unexpected(program + ": " + std::generic_category().message(error));
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;
+  if (status != 0) return std::unexpected(program + " failed");
+  return {};
+}
+
+}  // namespace
+
+int open_ui(Call& call) {
+  bool authenticate = false, show_url = false;
+  call.flags.add("authenticate", authenticate, "Put a one-time token into the URL, made from your ACL token.")
+      .add("show-url", show_url, "Print the URL instead of opening a browser.");
+  if (!call.parse()) return call.exit();
+  if (call.args.size() > 1) return call.usage("This command takes no or one optional argument, [<identifier>]");
+  const auto path = call.args.empty() ? std::string() : ui_path_of(call, call.args[0]);
+  if (!path) return path.error();
+  Query query;
+  if (authenticate) {
+    const auto token = call.api().put("/v1/acl/token/onetime");
+    if (!token) return call.fail("Could not get one-time token: " + token.error().text);
+    query["ott"] = text(at(*token, {"OneTimeToken", "OneTimeSecretID"}));
+  }
+  const std::string url = call.api().url_of(*path, query);
+  if (show_url) {
+    call.output("URL for web UI: " + url);
+    return 0;
+  }
+  call.output("Opening URL " + quoted(call.api().url_of(*path, {})) + (authenticate ? " with one-time token" : ""));
+  const auto opened = open_in_browser(call.io(), url);
+  return opened ? 0 : call.fail("Error opening URL: " + opened.error());
+}
+
+}  // namespace agent::cli
