@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/compare.hpp"
+#include "core/describe/json.hpp"
 #include "core/describe/scalar.hpp"
 
 namespace core::jobspec {
@@ -115,6 +116,23 @@ void flatten_fields(const Type& type, const void* object, const std::set<std::st
   }
 }
 
+// The order of name servers counts, so these lists are not compared as sets.
+Flat dns_texts(const void* at) {
+  if (at == nullptr) return {};
+  const auto& dns = *static_cast<const model::DnsConfig*>(at);
+  Flat out;
+  for (const auto& [name, list] :
+       {std::pair{"Servers", &dns.servers}, {"Searches", &dns.searches}, {"Options", &dns.options}})
+    if (!list->empty()) out[name] = fmt::to_string(fmt::join(*list, ","));
+  return out;
+}
+
+Flat header_texts(const Type& type, const void* at) {
+  Flat out;
+  if (at != nullptr) flatten(describe::to_json(type, at), "", out);
+  return out;
+}
+
 std::vector<FieldDiff> field_diffs(const Flat& before, const Flat& after, bool contextual) {
   std::set<std::string> names;
   for (const auto& [name, text] : before) names.insert(name);
@@ -145,12 +163,44 @@ std::string item_name(const Field& field) {
       {"devices", "Device"},
       {"dynamic_ports", "Dynamic Port"},
       {"reserved_ports", "Static Port"},
-      {"volumes", "VolumeRequest"},
+      {"volumes", "Volume"},
+      {"artifacts", "Artifact"},
+      {"identities", "Identity"},
       {"regions", "Region"},
   };
   for (const auto& [name, item] : names)
     if (name == field.name) return std::string(item);
   return bare(bare(field.type()).element()).name;
+}
+
+// Fields of an object that the servers fill in, or that its job has, too.
+std::set<std::string> hidden_in(std::string_view object) {
+  if (object == "Update") return {"stagger"};
+  if (object == "Scaling") return {"id", "namespace_", "type", "target", "create_index", "modify_index"};
+  if (object == "Network") return {"device", "cidr", "ip", "mbits"};
+  if (object == "Dynamic Port") return {"value", "ignore_collision"};
+  return {};
+}
+
+// The field by which an item of a list is recognised after a change; null: only an equal item is the same.
+const Field* identifying_field(const Type& item) {
+  for (const char* name : {"name", "dest_path", "relative_dest", "volume"})
+    if (const Field* const field = item.field(name)) return field;
+  return nullptr;
+}
+
+// Objects come in Nomad's order; of one name the edited, then the added, then the deleted.
+auto rank_of(const ObjectDiff& object) {
+  static constexpr std::string_view names[] = {
+      "Datacenters",   "Constraint", "Affinity",        "RestartPolicy", "Migrate",      "ReschedulePolicy",
+      "EphemeralDisk", "Update",     "Disconnect",      "Network",       "Scaling",      "Config",
+      "Resources",     "LogConfig",  "DispatchPayload", "Artifact",      "Service",      "Volume",
+      "Vault",         "Template",   "CanaryTags",      "Tags",          "Check",        "Header",
+      "Identity",      "Action",     "VolumeMount",     "Static Port",   "Dynamic Port", "DNS",
+      "Periodic"};
+  static constexpr std::string_view types[] = {edited, added, deleted};
+  return std::tuple(std::ranges::find(names, object.name) - std::begin(names), std::string_view(object.name),
+                    std::ranges::find(types, object.type) - std::begin(types));
 }
 
 // What changed among a structure's own parts that are no plain fields.
@@ -166,19 +216,16 @@ class Objects {
       };
       add(field, bare(field.type()), {side(pair.before), side(pair.after)});
     }
-    // Those of one name keep their order.
-    std::multimap<std::string, ObjectDiff> sorted;
-    for (ObjectDiff& object : out_) {
-      std::string name = object.name;
-      sorted.emplace(std::move(name), std::move(object));
-    }
-    out_.clear();
-    for (auto& [name, object] : sorted) out_.push_back(std::move(object));
+    std::ranges::stable_sort(out_, {}, rank_of);
   }
 
  private:
   void add(const Field& field, const Type& type, const Pair& pair) {
-    if (type.kind == Kind::structure) {
+    if (&type == &describe::type_of<model::DnsConfig>()) {
+      add_flat("DNS", dns_texts(pair.before), dns_texts(pair.after));
+    } else if (field.name == "header") {
+      add_flat("Header", header_texts(type, pair.before), header_texts(type, pair.after));
+    } else if (type.kind == Kind::structure) {
       add_structure(field.json_name, type, pair);
     } else if (type.kind == Kind::json) {
       add_free_form(field.json_name, pair);
@@ -198,9 +245,9 @@ class Objects {
     ObjectDiff diff{.type = std::string(type_of_pair(pair)), .name = name};
     Flat before;
     Flat after;
-    flatten_fields(type, pair.before, {}, before);
-    flatten_fields(type, pair.after, {}, after);
-    diff.fields = field_diffs(before, after, contextual_);
+    flatten_fields(type, pair.before, hidden_in(name), before);
+    flatten_fields(type, pair.after, hidden_in(name), after);
+    diff.fields = field_diffs(before, after, contextual_ && name != "Scaling");
     Objects(contextual_, diff.objects).add_all(type, pair, {});
     out_.push_back(std::move(diff));
   }
@@ -210,6 +257,10 @@ class Objects {
     Flat after;
     if (pair.before) flatten(*static_cast<const json::value*>(pair.before), "", before);
     if (pair.after) flatten(*static_cast<const json::value*>(pair.after), "", after);
+    add_flat(name, before, after);
+  }
+
+  void add_flat(const std::string& name, const Flat& before, const Flat& after) {
     if (before == after) return;
     ObjectDiff diff{.type = std::string(before.empty() ? added : after.empty() ? deleted : edited), .name = name};
     diff.fields = field_diffs(before, after, contextual_);
@@ -227,7 +278,8 @@ class Objects {
     const std::set<std::string> before = texts(pair.before);
     const std::set<std::string> after = texts(pair.after);
     if (before == after) return;
-    ObjectDiff diff{.type = std::string(before.empty() ? added : after.empty() ? deleted : edited), .name = name};
+    const bool grew = std::ranges::includes(after, before), shrank = std::ranges::includes(before, after);
+    ObjectDiff diff{.type = std::string(grew ? added : shrank ? deleted : edited), .name = name};
     for (const std::string& text : after)
       if (!before.contains(text)) diff.fields.push_back({.type = std::string(added), .name = name, .new_ = text});
     for (const std::string& text : before) {
@@ -240,10 +292,9 @@ class Objects {
     out_.push_back(std::move(diff));
   }
 
-  // Items with a name are matched by it; any other by being equal.
   void add_list(const std::string& name, const Type& type, const Pair& pair) {
     const Type& item = bare(type.element());
-    const Field* key = item.field("name");
+    const Field* key = identifying_field(item);
     const auto items = [&](const void* list) {
       std::vector<const void*> out;
       for (std::size_t i = 0; list != nullptr && i < type.list_size(list); ++i) out.push_back(type.list_at(list, i));

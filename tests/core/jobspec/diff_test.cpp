@@ -59,6 +59,15 @@ TEST(JobDiff, AddsANewJobWhole) {
   EXPECT_EQ(diff(&job, nullptr).type, "Deleted");
 }
 
+TEST(JobDiff, ShowsATemplateWithTheSameDestinationAsEdited) {
+  const Job before = canonical(tests::small_job("", "", R"(template { destination = "local/a" data = "1" })"));
+  const Job after = canonical(tests::small_job("", "", R"(template { destination = "local/a" data = "2" })"));
+  const JobDiff ours = diff(&before, &after, false);
+  const auto& objects = ours.task_groups.at(0).tasks.at(0).objects;
+  ASSERT_EQ(objects.size(), 1U);
+  EXPECT_EQ(objects[0].type, "Edited");
+}
+
 TEST(JobDiff, TellsObjectsApart) {
   Job before = canonical(
       tests::small_job("constraint { attribute = \"a\" value = \"1\" }", "service { name = \"s\" port = \"1\" }"));
@@ -66,10 +75,10 @@ TEST(JobDiff, TellsObjectsApart) {
                                          "service { name = \"s\" port = \"2\" }", "resources { cpu = 7 }"));
   const JobDiff ours = diff(&before, &after, false);
   ASSERT_EQ(ours.objects.size(), 3U);
-  EXPECT_EQ(ours.objects[0].name, "Constraint");
-  EXPECT_EQ(ours.objects[0].type, "Deleted");
+  EXPECT_EQ(ours.objects[0].name, "Datacenters");
+  EXPECT_EQ(ours.objects[1].name, "Constraint");
   EXPECT_EQ(ours.objects[1].type, "Added");
-  EXPECT_EQ(ours.objects[2].name, "Datacenters");
+  EXPECT_EQ(ours.objects[2].type, "Deleted");
   const auto& group = ours.task_groups.at(0);
   ASSERT_EQ(group.objects.size(), 1U);
   EXPECT_EQ(group.objects[0].name, "Service");
