@@ -33,6 +33,22 @@ class Stream:
 
 
 class EventStreamTest(support.TestCase):
+    def test_variables_are_told_without_items_to_those_who_may_list_them(self) -> None:
+        agent = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nacl {\n  enabled = true\n}")
+        support.wait_until(agent.start().answers().leader, "it leads")
+        agent.token = agent.request("POST", "/v1/acl/bootstrap").json()["SecretID"]
+        rules = 'namespace "default" { variables { path "app/*" { capabilities = ["list"] } } }'
+        agent.request("PUT", "/v1/acl/policy/app", {"Name": "app", "Rules": rules})
+        for path in "other/db", "app/db":
+            agent.request("PUT", "/v1/var/" + path, {"Items": {"password": "hidden"}})
+            agent.request("DELETE", "/v1/var/" + path)
+        agent.token = agent.request("PUT", "/v1/acl/token", {"Type": "client", "Policies": ["app"]}).json()["SecretID"]
+        stream = Stream(self, agent, "topic=Variable")
+        for deleted in False, True:
+            event, = stream.until("VariableUpdated")
+            self.assertEqual((event["Payload"]["Metadata"]["Path"], event["Payload"]["Deleted"]), ("app/db", deleted))
+            self.assertNotIn("hidden", json.dumps(event))
+
     def test_changes_are_told_as_they_happen(self) -> None:
         server = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}").start().answers()
         client = self.agent("client", f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{server.rpc}"]\n}}')

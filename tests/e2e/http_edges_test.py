@@ -87,6 +87,7 @@ class HttpEdgesTest(support.TestCase):
                              (wanted, "https://ui.example", "DENY"))
         self.assertEqual(self.ask(agent, "PUT", "/v1/system/gc", {"Origin": "https://ui.example"})[0], 200)
         self.assertEqual(self.ask(agent, "PUT", "/v1/system/gc", {"Origin": "https://evil.example"})[0], 403)
+        self.assertEqual(self.ask(agent, "GET", "/v1/client/gc", {"Sec-Fetch-Site": "cross-site"})[0], 403)
 
 
 if __name__ == "__main__":

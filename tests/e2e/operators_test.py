@@ -110,7 +110,8 @@ server {{
         with tarfile.open(backup) as archive:
             self.assertEqual(archive.getnames(), ["meta.json", "state.bin", "SHA256SUMS"])
         inspected = self.ok(leader, "operator", "snapshot", "inspect", backup)
-        self.assertEqual([line.split()[0] for line in inspected.splitlines()], ["ID", "Size", "Index", "Term", "Version"])
+        self.assertEqual([line.split()[0] for line in inspected.splitlines()[:6]],
+                         ["Created", "ID", "Size", "Index", "Term", "Version"])
         state = json.loads(self.ok(leader, "operator", "snapshot", "state", backup))
         self.assertEqual([one["ID"] for one in state["Jobs"]], ["kept"])
 

@@ -45,6 +45,8 @@ CHANGING = [
     (re.compile(r"\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b"), "ID"),
     (re.compile(r"\b[0-9a-f]{8}\b"), "ID"),
     (re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)"), "TIME"),
+    (re.compile(r"http://127.0.0.1:\d+"), "AGENT"),
+    (re.compile(r"^/\S+(?= .* -page-token)", re.MULTILINE), "nomad"),
     (re.compile(r"dispatch-\d+-"), "dispatch-TIME-"),
     (re.compile(r"(<?(\d+(\.\d+)?(h|m|s|ms))+|now) (ago|from now)"), "AGO"),
     (re.compile(r"(Index\s*=\s*)\d+"), r"\1N"),
@@ -88,12 +90,21 @@ class Side:
         """Waits until there is no more to be done before anything is asked."""
         wait_until(lambda: self.agent.read("/v1/nodes")[0]["Status"] == "ready", "its client is ready")
 
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        environment = {**os.environ, "NOMAD_ADDR": self.agent.address, "NOMAD_TOKEN": self.agent.token}
+        return subprocess.run([self.program, *arguments], env=environment, timeout=support.PATIENCE, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, cwd=self.folder)
+
+    def with_ids(self, text: str) -> str:
+        """With the IDs of this side in place of ALLOC, EVAL, DEPLOYMENT and NODE: the oldest of each."""
+        lists = {"ALLOC": "/v1/job/web/allocations", "EVAL": "/v1/job/web/evaluations",
+                 "DEPLOYMENT": "/v1/job/web/deployments", "NODE": "/v1/nodes"}
+        return re.sub("|".join(lists), lambda word: str(min(self.read(lists[word[0]]), key=lambda one: one["CreateIndex"])["ID"]),
+                      text)
+
     def type(self, *arguments: str) -> list[str]:
         """What is printed, with the exit code as the last line."""
-        environment = {**os.environ, "NOMAD_ADDR": self.agent.address, "NOMAD_TOKEN": self.agent.token}
-        done = subprocess.run([self.program, *arguments], env=environment, timeout=support.PATIENCE,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
-                              cwd=self.folder)
+        done = self.run(*map(self.with_ids, arguments))
         return [*steady(done.stdout), f"exit code {done.returncode}"]
 
     def read(self, path: str) -> Any:
@@ -180,6 +191,9 @@ alloc exec ALLOC echo hello
 alloc exec -task main ALLOC sh -c 'echo wrong >&2; exit 7'
 alloc exec -job -group work web true
 alloc exec ALLOC
+alloc pause ALLOC main
+alloc pause -status ALLOC main
+alloc pause -state later ALLOC
 node status -quiet
 node status -t '{{range .}}{{.Status}} {{.SchedulingEligibility}}{{end}}'
 node status ffffffff
@@ -214,6 +228,12 @@ operator scheduler set-config -pause-eval-broker=false
 operator autopilot set-config -min-quorum=0
 operator api /v1/job/nothing
 operator api
+setup vault -check
+ui -show-url web
+ui -show-url ALLOC
+ui -show-url nothing
+node pool list -per-page 1
+quota init
 quota list
 sentinel list
 recommendation list
@@ -250,7 +270,7 @@ agent-info
 
 
 class EverydayTest(Comparison):
-    """One list of commands, at agents of ours and at one of each program."""
+    """One list of commands, at agents of ours, at agents of theirs, and at one of each program."""
 
     def write(self, name: str, text: str) -> str:
         """A file for each side."""
@@ -271,14 +291,9 @@ class EverydayTest(Comparison):
         for side in self.sides:
             side.type("job", "run", "-detach", "web.nomad.hcl")
         self.both(lambda side: side.deployment("successful"), "it runs")
-        ids: dict[str, Callable[[Side], str]] = {
-            "ALLOC": lambda side: str(side.read("/v1/job/web/allocations")[0]["ID"]),
-            "EVAL": lambda side: str(min(side.read("/v1/job/web/evaluations"), key=lambda one: one["CreateIndex"])["ID"]),
-            "DEPLOYMENT": lambda side: str(min(side.read("/v1/job/web/deployments"), key=lambda one: one["CreateIndex"])["ID"]),
-            "NODE": lambda side: str(side.read("/v1/nodes")[0]["ID"])}
         for line in EVERYDAY.split("\n"):
             if line:
-                self.compare(*[ids.get(word, word) for word in shlex.split(line)])
+                self.compare(*shlex.split(line))
         for line in CODES.split("\n"):
             if line:
                 self.compare(*shlex.split(line), code_only=True)
@@ -292,6 +307,10 @@ class EverydayTest(Comparison):
         self.sides = [Side(self, "ours", support.NOMAD), Side(self, "theirs", OTHER, server=support.NOMAD)]
         self.type_all()
 
+    def test_both_at_agents_of_theirs(self) -> None:
+        self.sides = [Side(self, "ours", support.NOMAD, server=OTHER), Side(self, "theirs", OTHER)]
+        self.type_all()
+
 
 class CommandsTest(Comparison):
     def setUp(self) -> None:
@@ -301,6 +320,13 @@ class CommandsTest(Comparison):
     def release(self, number: int, script: str = "exec sleep 3600") -> None:
         self.write("web.nomad.hcl", support.job("web", f"echo release {number}; {script}", count=2, more=CAREFUL,
                                                 group=NO_RETRIES))
+
+    def test_plans_show_the_changes_of_every_block(self) -> None:
+        file = os.path.join(os.path.dirname(os.path.abspath(__file__)), "plan.nomad.hcl")
+        self.compare("job", "plan", "-verbose", "-var", "n=1", file)
+        self.compare("job", "run", "-detach", "-var", "n=1", file)
+        self.compare("job", "plan", "-var", "n=2", file)
+        self.are_the_same()
 
     def test_deployments_drains_and_launches(self) -> None:
         self.release(1)

@@ -103,13 +103,9 @@ TEST(Lookup, FindsIdsByAnyBeginning) {
 
 TEST(UnknownCommands, AreToldFromThoseThatOnlyNomadHas) {
   Fake fake;
-  EXPECT_EQ(fake.run({"alloc", "pause", "3f71", "sh"}), 1);
-  EXPECT_TRUE(
-      fake.err.starts_with("HashiCorp's Nomad has the command \"alloc pause\", this program does not have it.\n"))
+  EXPECT_EQ(fake.run({"windows", "service"}), 127);
+  EXPECT_TRUE(fake.err.starts_with("HashiCorp's Nomad has the command \"windows\", this program does not have it.\n"))
       << fake.err;
-  EXPECT_NE(fake.err.find("    logs "), std::string::npos);
-  EXPECT_EQ(fake.run({"volume", "list"}), 127);
-  EXPECT_TRUE(fake.err.starts_with("HashiCorp's Nomad has the command \"volume\"")) << fake.err;
   EXPECT_EQ(fake.run({"alloc", "lgos"}), 1);
   EXPECT_TRUE(fake.err.starts_with("There is no command \"alloc lgos\". Did you mean \"alloc logs\"?\n")) << fake.err;
   EXPECT_EQ(fake.run({"job"}), 1);

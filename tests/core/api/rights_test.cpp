@@ -273,6 +273,8 @@ const std::multimap<std::string, Probe>& particular() {
         {"PUT /v1/jobs/parse",
          {"/v1/jobs/parse", R"({"JobHCL": "job \"x\" { group \"g\" { task \"t\" { driver = \"exec\" } } }"})"}},
         {"PUT /v1/job/:id/dispatch", {"/v1/job/ParameterizedJob/dispatch", "{}"}},
+        {"PUT /v1/job/:id/dispatch/payload", {"/v1/job/ParameterizedJob/dispatch/payload"}},
+        {"PUT /v1/jobs/statuses", {"/v1/jobs/statuses", R"({"Jobs": [{"ID": "web"}]})"}},
         {"PUT /v1/job/:id/periodic/force", {"/v1/job/Periodic/periodic/force", "{}"}},
         {"PUT /v1/job/:id/evaluate", {"/v1/job/web/evaluate", R"({"JobID": "web"})"}},
         {"PUT /v1/job/:id/revert", {"/v1/job/web/revert", R"({"JobID": "web", "JobVersion": 0})"}},

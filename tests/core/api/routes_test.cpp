@@ -362,7 +362,7 @@ TEST_F(Routes, JoiningAndLeaving) {
 }
 
 TEST_F(Routes, WhatIsNotThereSaysSo) {
-  for (const char* target : {"/v1/agent/host", "/v1/client/allocation/x/gc", "/v1/volume/csi/x"}) {
+  for (const char* target : {"/v1/agent/host", "/v1/volume/csi/x"}) {
     const Answer answer = answer_of(ask("PUT", target), target);
     EXPECT_EQ(answer.status, 501) << target;
     EXPECT_NE(answer.body.find("not supported"), std::string::npos);

@@ -1,0 +1,72 @@
+"""Every command of HashiCorp's Nomad is a command of this program, and takes the same flags.
+
+The other program's help and completion name its commands and flags. OTHER_NOMAD_BIN names it; without it the test is skipped."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import unittest
+from typing import Iterator
+
+from commands_test import OTHER, isolate, support
+
+# Nomad does not list these. Most are older names.
+UNLISTED = ["alloc-status", "check", "client-config", "debug", "eval-status", "exec", "fs", "init", "inspect", "logs",
+            "node-drain", "node-status", "plan", "run", "server-force-leave", "server-join", "server-members", "start", "stop",
+            "validate", "operator client-state"]
+
+
+class FlagsTest(support.TestCase):
+    def printed(self, program: str, *arguments: str, **environment: str) -> str:
+        return subprocess.run([program, *arguments], env={**os.environ, **environment}, cwd=self.folder, text=True, check=False,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              timeout=support.PATIENCE).stdout
+
+    def completed_flags(self, program: str, words: list[str]) -> set[str]:
+        offered = self.printed(program, COMP_LINE=" ".join(["nomad", *words, "-"])).split()
+        return {word for word in offered if re.fullmatch(r"-\w[\w-]*", word)}
+
+    def their_commands(self, words: list[str]) -> Iterator[tuple[list[str], set[str]]]:
+        """The command and all below it, each with the flags that it names."""
+        text = self.printed(OTHER, *words, "-help")
+        own, _, listed = text.partition("Subcommands:\n" if words else "commands:\n")
+        named = set(re.findall(r"^\s+(-\w[\w-]*)", own, re.MULTILINE))
+        if words:
+            yield words, named if listed else named | self.completed_flags(OTHER, words)
+        for word in re.findall(r"^    ([a-z][a-z-]*)  ", listed, re.MULTILINE):
+            if word != "windows":
+                yield from self.their_commands([*words, word])
+
+    def refuses(self, program: str, words: list[str], flag: str) -> bool:
+        """The second flag keeps the command from doing anything."""
+        answer = self.printed(program, *words, flag + "=1", "-no-such-flag")
+        return re.search(rf"not defined: {flag}(\s|$)", answer) is not None
+
+    def test_no_command_and_no_flag_is_missing(self) -> None:
+        if not os.access(OTHER, os.X_OK):
+            self.skipTest("OTHER_NOMAD_BIN names no program")
+        theirs = [one for start in ["", *UNLISTED] for one in self.their_commands(start.split())]
+        self.assertGreater(len(theirs), 200)
+        missing = []
+        for words, flags in theirs:
+            # An unknown command gets the usage of its family, and an older name that of the command it stands for.
+            usage = self.printed(support.NOMAD, *words, "-help").splitlines()[0]
+            if not usage.startswith("Usage:") or (len(words) > 1 and words[-1] not in usage.split()):
+                missing.append(" ".join(words))
+                continue
+            for flag in sorted(flags - self.completed_flags(support.NOMAD, words) - {"-h", "-help"}):
+                if not flag.startswith("-autocomplete") and self.refuses(support.NOMAD, words, flag) \
+                        and not self.refuses(OTHER, words, flag):
+                    missing.append(" ".join([*words, flag]))
+        print(f"{len(theirs)} commands and {sum(len(flags) for _, flags in theirs)} flags were compared")
+        self.assertFalse(missing)
+
+
+if __name__ == "__main__":
+    if not isolate():
+        print("only root can make the namespaces that this test runs in")
+        sys.exit(0)
+    unittest.main()
