@@ -188,10 +188,10 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
   out.templates = template_settings(config.client.template_);
-  out.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.reservable_cores);
-  out.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.reserved_cores);
-  out.preferred_address_family = config.client.preferred_address_family;
-  out.default_ineligible = config.client.default_ineligible;
+  out.placement.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.placement.reservable_cores);
+  out.placement.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.placement.reserved_cores);
+  out.placement.preferred_address_family = config.client.preferred_address_family;
+  out.placement.default_ineligible = config.client.default_ineligible;
   return out;
 }
 

@@ -123,8 +123,8 @@ std::optional<Answer> why_not(const Call& call, const model::Job& job, const mod
   const std::int64_t count = *order.event.count;
   if (job.type == "system" && count > 1)
     return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
-  std::int64_t total = count - group.count;
-  for (const model::TaskGroup& each : job.task_groups) total += each.count;
+  std::int64_t total = count - group.count.value_or(0);
+  for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
   if (const std::int64_t most = call.view.job_limits().max_count; total > most && count > group.count)
     return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, most));
   if (group.scaling && group.scaling->min && count < *group.scaling->min)

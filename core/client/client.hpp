@@ -52,6 +52,17 @@ struct TemplateSettings {
 BOOST_DESCRIBE_STRUCT(TemplateSettings, (),
                       (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait))
 
+/// What the operator lets schedulers place on this node.
+struct PlacementSettings {
+  std::vector<std::uint16_t> reservable_cores;  // empty: as fingerprinted
+  std::vector<std::uint16_t> reserved_cores;    // that no task gets for itself
+  std::string preferred_address_family;         // "ipv4", "ipv6"; empty: in the host's order
+  bool default_ineligible = false;              // nothing is placed on a new node until an operator allows it
+};
+BOOST_DESCRIBE_STRUCT(PlacementSettings, (),
+                      (reservable_cores, reserved_cores, preferred_address_family, default_ineligible))
+
+/// Boost.Describe takes 52 members at most: further settings go into the groups above.
 struct Config {
   std::string region = "global";
   std::string datacenter = "dc1";
@@ -103,10 +114,7 @@ struct Config {
   std::string introduction;                        // the token that servers may ask of a node they do not know
   world::FetchLimits artifacts{.time = 30min, .bytes = 100'000'000'000, .files = 4096, .retries = 3};
   TemplateSettings templates;
-  std::vector<std::uint16_t> reservable_cores;  // empty: as fingerprinted
-  std::vector<std::uint16_t> reserved_cores;    // that no task gets for itself
-  std::string preferred_address_family;         // "ipv4", "ipv6"; empty: in the host's order
-  bool default_ineligible = false;              // nothing is placed on a new node until an operator allows it
+  PlacementSettings placement;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -116,8 +124,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        network_speed, disk_free_mb, min_dynamic_port, max_dynamic_port, reserved_ports, host_networks,
                        in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, volumes, cni_path,
                        cni_config_dir, bridge, bind_wildcard_default_host_network, remote_exec, service_discovery,
-                       consul, vaults, introduction, artifacts, templates, reservable_cores, reserved_cores,
-                       preferred_address_family, default_ineligible))
+                       consul, vaults, introduction, artifacts, templates, placement))
 
 struct CheckResult;
 

@@ -31,6 +31,7 @@ class Client::Impl {
 
   void handle(Now now, const Event& event, Effects& effects);
   Instant deadline() const;
+  void publish_metadata(Now now);
   Status status() const;
   std::vector<CheckResult> check_results(const std::string& alloc_id) const;
 
@@ -113,7 +114,6 @@ class Client::Impl {
   void plugins_judged(Now now, const world::HostFingerprinted& host, Effects& effects);
 
   // metadata.cpp
-  void publish_metadata(Now now);
   void keep_metadata(Now now, Effects& effects);
   void metadata_kept(Now now, const std::string& error, Effects& effects);
 

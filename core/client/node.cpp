@@ -40,13 +40,14 @@ void set_cores(model::Node& node, const Config& config, const world::HostFingerp
   const auto is_in = [](const std::vector<std::uint16_t>& cores, std::uint16_t core) {
     return std::ranges::find(cores, core) != cores.end();
   };
-  if (!config.reservable_cores.empty())
-    std::erase_if(cpu.reservable_cpu_cores, [&](std::uint16_t core) { return !is_in(config.reservable_cores, core); });
+  if (!config.placement.reservable_cores.empty())
+    std::erase_if(cpu.reservable_cpu_cores,
+                  [&](std::uint16_t core) { return !is_in(config.placement.reservable_cores, core); });
   if (!host.usable_cores.empty())
     node.attributes["cpu.reservablecores"] = std::to_string(cpu.reservable_cpu_cores.size());
   model::NodeReservedCpu& kept = node.reserved_resources.cpu;
   for (const std::uint16_t core : host.usable_cores)
-    if (is_in(config.reserved_cores, core)) kept.reserved_cpu_cores.push_back(core);
+    if (is_in(config.placement.reserved_cores, core)) kept.reserved_cpu_cores.push_back(core);
   if (!kept.reserved_cpu_cores.empty() && cpu.total_cpu_cores > 0)
     kept.cpu_shares = cpu.cpu_shares / cpu.total_cpu_cores * std::ssize(kept.reserved_cpu_cores);
 }
@@ -101,7 +102,7 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
   node.reserved_resources.memory.memory_mb = config.reserved_memory_mb;
   node.reserved_resources.disk.disk_mb = config.reserved_disk_mb;
   node.reserved_resources.networks.reserved_host_ports = config.reserved_ports;
-  if (config.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
+  if (config.placement.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
   set_cores(node, config, host);
   set_networks(node, config, host);
   for (const auto& [name, volume] : config.host_volumes) node.host_volumes[name] = volume;

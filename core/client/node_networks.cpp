@@ -38,7 +38,7 @@ class Networks {
                                .speed = mbits,
                                .addresses = {}};
     std::vector<std::string> ips = ips_of(interface);
-    if (const std::string& family = config_.preferred_address_family; !family.empty())
+    if (const std::string& family = config_.placement.preferred_address_family; !family.empty())
       std::ranges::stable_partition(ips, [&](const std::string& ip) { return ip.contains(':') == (family == "ipv6"); });
     for (const std::string& ip : ips) {
       if (is_default) {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
-#include <boost/json/value.hpp>
 
 #include "agent/config/blocks/server_join.hpp"
 #include "core/base/time.hpp"
@@ -95,11 +94,9 @@ struct ServerConfig {
   std::string redundancy_zone;
   std::string upgrade_version;
   std::string license_path;
-  boost::json::value raft_boltdb;
   SchedulerDefaults default_scheduler_config;
   PlanRejectionTracker plan_rejection_tracker;
   ClientIntroduction client_introduction;
-  boost::json::value search;
 };
 BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                       (enabled, authoritative_region, bootstrap_expect, data_dir, encrypt, raft_protocol,
@@ -112,7 +109,7 @@ BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                        max_heartbeats_per_second, start_join, retry_join, retry_max, retry_interval, rejoin_after_leave,
                        server_join, enable_event_broker, event_buffer_size, job_default_priority, job_max_priority,
                        job_max_count, job_max_source_size, job_tracked_versions, deploy_query_rate_limit,
-                       non_voting_server, redundancy_zone, upgrade_version, license_path, raft_boltdb,
-                       default_scheduler_config, plan_rejection_tracker, client_introduction, search))
+                       non_voting_server, redundancy_zone, upgrade_version, license_path, default_scheduler_config,
+                       plan_rejection_tracker, client_introduction))
 
 }  // namespace agent::config
