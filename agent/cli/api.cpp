@@ -88,7 +88,7 @@ std::string Api::url_of(std::string_view path, const Query& query) const {
   std::string url = unix_socket().empty() ? options_.address : "http://127.0.0.1";
   if (url.ends_with('/')) url.pop_back();
   url += path;
-  char separator = '?';
+  char separator = path.contains('?') ? '&' : '?';
   for (const auto& [name, value] : all) {
     url += separator + name + '=' + url_escaped(value);
     separator = '&';

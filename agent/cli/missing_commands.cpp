@@ -9,7 +9,10 @@ namespace {
 
 // Told as such, so that nobody looks for a misspelling.
 constexpr std::string_view missing[] = {
-    "monitor export", "operator snapshot agent", "plugin", "volume", "windows",
+    "operator snapshot agent",
+    "plugin",
+    "volume",
+    "windows",
 };
 
 }  // namespace

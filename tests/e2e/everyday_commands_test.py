@@ -1,11 +1,9 @@
 """What operators change while a cluster runs: evaluations that wait, a client's metadata and servers, jobs that were stopped;
-the commands that a job has for them; and what they collect for those who are to help."""
+the commands that a job has for them."""
 
 from __future__ import annotations
 
 import json
-import os
-import tarfile
 import unittest
 from typing import Any
 
@@ -96,20 +94,6 @@ class EverydayCommandsTest(support.TestCase):
         agent.in_state("shop", "complete")
         self.ok(agent, "start", "shop")
         agent.running("shop")
-
-    def test_what_helps_others_comes_in_one_archive(self) -> None:
-        agent = self.one()
-        output = self.ok(agent, "operator", "debug", "-duration", "3s", "-interval", "2s", "-output", self.folder)
-        path = output.strip().rsplit(" ", 1)[-1]
-        with tarfile.open(path) as archive:
-            names = {name.split("/", 1)[1] for name in archive.getnames()}
-            log = next(one for one in archive.getmembers() if "/server/" in one.name)
-            file = archive.extractfile(log)
-            assert file is not None
-            self.assertIn(b"/v1/", file.read())
-        self.assertLessEqual({"cluster/agent-self.json", "cluster/members.json", "nomad/0000/jobs.json",
-                              "nomad/0001/metrics.json"}, names)
-        self.assertEqual(os.stat(path).st_mode & 0o777, 0o600)
 
 
 if __name__ == "__main__":

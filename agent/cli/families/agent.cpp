@@ -4,6 +4,7 @@
 namespace agent::cli {
 
 int agent_info(Call& call);
+int monitor_export(Call& call);
 int monitor_logs(Call& call);
 
 namespace {
@@ -25,6 +26,12 @@ constexpr Command agent_commands[] = {
      .synopsis = "Follow the log of an agent",
      .help = "Prints log lines of the agent that is asked, or of another, as they are written.",
      .run = monitor_logs},
+    {.name = "monitor export",
+     .arguments = options,
+     .synopsis = "Print the stored log of an agent",
+     .help = "Prints the log file or the systemd journal of the agent that is asked, or of another.",
+     .run = monitor_export,
+     .examples = "nomad monitor export -service-name nomad -logs-since 1h -server-id leader"},
 };
 
 }  // namespace

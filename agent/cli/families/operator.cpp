@@ -74,8 +74,8 @@ constexpr Command operator_commands[] = {
     {.name = "operator debug",
      .arguments = options,
      .synopsis = "Collect what helps to find out what is wrong",
-     .help = "Collects lists, settings, metrics and logs of the cluster for some minutes, in one archive for those who "
-             "are to\nhelp. There are names, commands and environments of jobs in it: look before you send it.",
+     .help = "Collects lists, settings, metrics, logs and profiles of the cluster for some minutes, in one "
+             "archive.\nIt contains names, commands and environments of jobs and agents: look before you send it.",
      .run = operator_debug,
      .aliases = "debug",
      .examples = "nomad operator debug -duration 2m -interval 30s -server-id leader -node-id 4d5caf4b"},
