@@ -15,10 +15,30 @@ struct StatusFlags {
 
 std::string job_path(const std::string& id) { return "/v1/job/" + url_escaped(id); }
 
+/// Prints jobs as -json or -t ask, each with its summary, allocations, latest deployment and evaluations.
+int print_with_parts(Call& call, Json jobs, bool all_allocs) {
+  for (Json& job : jobs.is_array() ? std::span<Json>(jobs.get_array()) : std::span<Json>(&jobs, 1)) {
+    if (!job.is_object()) continue;
+    const Query query{{"namespace", text(job, "Namespace")}, {"all", all_allocs ? "true" : "false"}};
+    for (const auto& [key, part] : {std::pair{"Summary", "summary"},
+                                    {"Allocations", "allocations"},
+                                    {"LatestDeployment", "deployment"},
+                                    {"Evaluations", "evaluations"}}) {
+      auto answer = call.api().get(job_path(text(job, "ID")) + "/" + part, query);
+      // A token may list jobs without the right to read them, and a job may be purged meanwhile.
+      if (!answer && answer.error().status != 403 && answer.error().status != 404)
+        return call.fail(fmt::format("Error querying job {}: {}", part, answer.error().text));
+      job.get_object()[key] = std::move(answer).value_or(Json());
+    }
+  }
+  return call.print_formatted(jobs);
+}
+
 int show(Call& call, const std::string& id, const StatusFlags& flags) {
   auto job = call.api().get(job_path(id));
   if (!job) return call.fail("Error querying job: " + job.error().text);
-  if (call.wants_format()) return call.print_formatted(*job);
+  // Nomad prints a list of one job. Scripts written for release 0.1 read the object.
+  if (call.wants_format()) return print_with_parts(call, std::move(*job), flags.all_allocs);
   call.output(format_job_basics(*job, call.io().now()));
   if (flags.brief) return 0;
   JobParts parts{.job = std::move(*job)};
@@ -101,7 +121,7 @@ int stop(Call& call, const std::string& prefix, const StopFlags& flags) {
 int list_jobs(Call& call) {
   auto jobs = call.api().get("/v1/jobs");
   if (!jobs) return call.fail("Error querying jobs: " + jobs.error().text);
-  if (call.wants_format()) return call.print_formatted(*jobs);
+  if (call.wants_format()) return print_with_parts(call, std::move(*jobs), false);
   if (items(*jobs).empty()) {
     call.output("No running jobs");
     return 0;

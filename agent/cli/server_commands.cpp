@@ -57,7 +57,15 @@ int server_members(Call& call) {
   if (!answer) return call.fail("Error querying servers: " + answer.error().text);
   const auto& members = at(*answer, "Members");
   if (!members.is_array()) return call.fail("Agent doesn't know about server members");
-  if (call.wants_format()) return call.print_formatted(members);
+  if (call.wants_format()) {
+    std::string unreachable;  // such a region has no leader to mark
+    const auto by_region = leaders(call, members, unreachable);
+    Json marked = members;
+    for (Json& member : marked.get_array())
+      if (at(member, "Tags").is_object())
+        member.at("Tags").get_object()["Leader"] = member_leads(member, by_region) ? "true" : "false";
+    return call.print_formatted(marked);
+  }
   if (detailed || verbose) {
     call.output(format_members_detailed(members));
     return 0;

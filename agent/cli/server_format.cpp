@@ -28,15 +28,19 @@ std::string host_port(const std::string& host, const std::string& port) {
 
 }  // namespace
 
+bool member_leads(const Json& member, const std::map<std::string, std::string>& leaders) {
+  const auto leader = leaders.find(tag(member, "region"));
+  const auto port = tag(member, "port");
+  // A server is known to Raft by the address it gives for RPC, which may differ from that of its gossip.
+  return leader != leaders.end() && (leader->second == host_port(text(member, "Addr"), port) ||
+                                     leader->second == host_port(tag(member, "rpc_addr"), port));
+}
+
 std::string format_members(const Json& members, const std::map<std::string, std::string>& leaders) {
   std::vector<Row> rows{{"Name", "Address", "Port", "Status", "Leader", "Protocol", "Build", "Datacenter", "Region"}};
   for (const auto* member : sorted_members(members)) {
     const auto region = tag(*member, "region");
-    const auto leader = leaders.find(region);
-    const auto port = tag(*member, "port");
-    // A server is known to Raft by the address it gives for RPC, which may differ from that of its gossip.
-    const bool leads = leader != leaders.end() && (leader->second == host_port(text(*member, "Addr"), port) ||
-                                                   leader->second == host_port(tag(*member, "rpc_addr"), port));
+    const bool leads = member_leads(*member, leaders);
     rows.push_back({text(*member, "Name"), text(*member, "Addr"), std::to_string(number(*member, "Port")),
                     text(*member, "Status"), leads ? "true" : "false", std::to_string(number(*member, "ProtocolCur")),
                     tag(*member, "build"), tag(*member, "dc"), region});

@@ -19,5 +19,7 @@ std::string format_agent_info(const Json& stats);
 /// The settings of autopilot, a line each, and what it makes of the servers.
 std::string format_autopilot_config(const Json& config);
 std::string format_autopilot_health(const Json& health);
+/// Whether the member has the address that `leaders` names for its region.
+bool member_leads(const Json& member, const std::map<std::string, std::string>& leaders);
 
 }  // namespace agent::cli

@@ -181,8 +181,16 @@ std::string line_of(const server::Changes& changes, const FollowEvents& wanted) 
         },
         change.row);
   if (events.empty()) return {};
-  return base::valid_utf8(json::serialize(json::object{{"Index", changes.index}, {"Events", std::move(events)}})) +
-         "\n";
+  const auto line = [&](json::array some) {
+    return base::valid_utf8(json::serialize(json::object{{"Index", changes.index}, {"Events", std::move(some)}})) +
+           "\n";
+  };
+  if (changes.type != "EvaluationUpdated") return line(std::move(events));
+  // One command ends an evaluation and creates its follow-ups. Nomad writes them one by one, and its readers expect
+  // that.
+  std::string lines;
+  for (const json::value& event : events) lines += line(json::array(1, event));
+  return lines;
 }
 
 // topic=Node&topic=Allocation:web

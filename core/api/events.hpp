@@ -12,7 +12,7 @@ namespace core::api {
 /// told so; "*" is what there is.
 bool may_follow(const FollowEvents& wanted);
 
-/// One line of JSON with those of the changes that are wanted; empty when none is.
+/// A line of JSON with those of the changes that are wanted, or one for each updated evaluation; empty when none is.
 std::string line_of(const server::Changes& changes, const FollowEvents& wanted);
 
 }  // namespace core::api

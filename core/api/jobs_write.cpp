@@ -167,6 +167,16 @@ json::value metrics_json(const std::map<std::string, model::AllocMetric>& metric
   return out;
 }
 
+/// The allocations that the plan would evict to make room.
+json::value preempted_json(const model::Plan& plan, const state::State& state) {
+  json::array out;
+  for (const model::Allocation& placed : plan.placements)
+    for (const std::string& id : placed.preempted_allocations)
+      if (const auto alloc = state.alloc(id); alloc != nullptr && !alloc->server_terminal())
+        out.push_back(alloc_stub(*alloc, false, true));
+  return out.empty() ? json::value() : json::value(std::move(out));
+}
+
 }  // namespace
 
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
@@ -298,8 +308,8 @@ Outcome job_plan(Call& call) {
   const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
   const bool pretty = call.query.pretty();
   const auto next = server::next_launch(job, call.now.wall);
-  auto answer = [stored, next, wanted = *diff ? std::make_shared<const model::Job>(job) : nullptr, job_index, index,
-                 warnings = warnings_text(intake->warnings),
+  auto answer = [state = call.state(), stored, next, wanted = *diff ? std::make_shared<const model::Job>(job) : nullptr,
+                 job_index, index, warnings = warnings_text(intake->warnings),
                  pretty](const model::Plan& plan, const model::Evaluation& eval,
                          const std::vector<model::Evaluation>& created) {
     json::object groups;
@@ -314,7 +324,8 @@ Outcome job_plan(Call& call) {
       for (const model::Evaluation& one : created) evals.get_array().push_back(eval_json(one));
     }
     Answer out = json_answer(
-        json::object{{"Annotations", json::object{{"DesiredTGUpdates", annotated}, {"PreemptedAllocs", nullptr}}},
+        json::object{{"Annotations",
+                      json::object{{"DesiredTGUpdates", annotated}, {"PreemptedAllocs", preempted_json(plan, state)}}},
                      {"FailedTGAllocs", metrics_json(eval.failed_tg_allocs)},
                      {"JobModifyIndex", job_index},
                      {"CreatedEvals", std::move(evals)},

@@ -91,4 +91,9 @@ Outcome system_collect(Call& call) {
                }};
 }
 
+// As Nomad's open edition answers: there is none, and none can be installed.
+Outcome license(Call& call) {
+  return call.request.method == "GET" ? Answer{204, {}, ""} : failure(501, "Nomad Enterprise only endpoint");
+}
+
 }  // namespace core::api

@@ -154,6 +154,7 @@ Outcome autopilot_configure(Call& call);
 Outcome autopilot_health(Call& call);
 
 // operator.cpp
+Outcome license(Call& call);
 Outcome raft_transfer_leadership(Call& call);
 Outcome system_collect(Call& call);
 Outcome system_reconcile(Call& call);

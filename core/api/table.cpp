@@ -178,6 +178,8 @@ constexpr Route table[] = {
     {Method::put, "/v1/operator/scheduler/configuration", By::leader, as_operator("write"), scheduler_configure},
     {Method::get, "/v1/operator/upgrade-check/vault-workload-identity", By::follower, as_operator("read"),
      vault_upgrade_check},
+    {Method::get, "/v1/operator/license", By::agent, Nothing{}, license},
+    {Method::put, "/v1/operator/license", By::agent, Nothing{}, license},
     {Method::get, "/v1/scaling/policies", By::follower, in_namespace("list-scaling-policies"), scaling_policies,
      Waits::for_a_change},
     {Method::get, "/v1/scaling/policy/:uuid", By::follower, in_namespace("read-scaling-policy"), scaling_policy,
@@ -244,7 +246,6 @@ constexpr Route table[] = {
 
 // Tried before the table, so that what hangs on an id ("/v1/job/x/dispatch") is not taken for part of it.
 constexpr std::array not_here{
-    MissingRoute{"/v1/operator/license", "", of_enterprise},
     MissingRoute{"/v1/operator/utilization", "", of_enterprise},
     MissingRoute{"/v1/quota", "", of_enterprise},
     MissingRoute{"/v1/recommendation", "", of_enterprise},

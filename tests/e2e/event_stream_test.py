@@ -33,6 +33,15 @@ class Stream:
 
 
 class EventStreamTest(support.TestCase):
+    def test_an_evaluation_and_its_blocked_successor_come_in_separate_lines(self) -> None:
+        server = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}").start().answers()
+        server.nomad("job", "run", "-detach", self.write("web.nomad", support.job("web")))
+        stream, statuses = Stream(self, server, "topic=Evaluation"), set()
+        for _ in range(3):
+            event, = json.loads(stream.answer.readline())["Events"]
+            statuses.add(event["Payload"]["Evaluation"]["Status"])
+        self.assertEqual(statuses, {"pending", "complete", "blocked"})
+
     def test_variables_are_told_without_items_to_those_who_may_list_them(self) -> None:
         agent = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nacl {\n  enabled = true\n}")
         support.wait_until(agent.start().answers().leader, "it leads")

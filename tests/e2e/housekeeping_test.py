@@ -45,9 +45,9 @@ class HousekeepingTest(support.TestCase):
         agent = self.dev_agent()
         self.ok(agent, "operator", "scheduler", "set-config", "-preempt-service-scheduler=true")
         node, = wait_until(lambda: agent.read("/v1/nodes?resources=true"), "its client is there")
-        most = f"ephemeral_disk {{\n size = {node['NodeResources']['Disk']['DiskMB'] * 2 // 3}\n }}"
-        self.run_job(agent, "minor", group=most)
-        file = self.write("urgent.nomad", support.job("urgent", group=most, more="priority = 90"))
+        most = "memory = 10", f"memory = {node['NodeResources']['Memory']['MemoryMB'] * 2 // 3}"
+        self.run_job(agent, "minor", support.job("minor").replace(*most))
+        file = self.write("urgent.nomad", support.job("urgent", more="priority = 90").replace(*most))
         self.assertRegex(agent.nomad("job", "plan", file)[1], rf"Preemptions:\n\n.*\n{agent.running('minor')[0]['ID']} +minor")
 
     def test_a_list_names_the_command_for_its_next_page(self) -> None:
