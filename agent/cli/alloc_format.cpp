@@ -109,7 +109,7 @@ std::string format_addresses(const Json& alloc, const Style& style) {
   }
   const auto mode = text(network, "Mode");
   return "\n\n" + style.paint.bold("Allocation Addresses") +
-         (mode.empty() ? "" : fmt::format(" (mode = {})", quoted(mode))) + "\n" + format_table(rows);
+         (mode.empty() ? "" : fmt::format(" (mode = {})", quoted(mode))) + ":\n" + format_table(rows);
 }
 
 std::string lifecycle(const Json& alloc, const std::string& task) {
@@ -141,7 +141,7 @@ std::string format_resources(const Json& alloc, const Json& stats, const std::st
   std::vector<Row> rows{{"CPU", "Memory", "Disk", "Addresses"},
                         {cpu + " MHz", memory, disk, addresses.empty() ? "" : addresses[0]}};
   for (std::size_t i = 1; i < addresses.size(); ++i) rows.push_back({"", "", "", addresses[i]});
-  return style.paint.bold("Task Resources") + "\n" + format_table(rows, Blank::kept) + "\n";
+  return style.paint.bold("Task Resources:") + "\n" + format_table(rows, Blank::kept) + "\n";
 }
 
 /// The figures a driver measured, for -stats.

@@ -2,12 +2,14 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <boost/json/stream_parser.hpp>
 
 #include "agent/cli/columns.hpp"
 #include "agent/cli/commands.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/tail.hpp"
 #include "agent/cli/times.hpp"
+#include "core/base/base64.hpp"
 
 namespace agent::cli {
 namespace {
@@ -37,8 +39,29 @@ std::string format_folder(const Json& files, const FsFlags& flags) {
 }
 
 std::string format_file(const Json& file, const FsFlags& flags) {
-  return format_table({{"Mode", "Size", "Modified Time", "Name"},
-                       {text(file, "FileMode"), size_of(file, flags), time_of(file), text(file, "Name")}});
+  return format_table({{"Mode", "Size", "Modified Time", "Content Type", "Name"},
+                       {text(file, "FileMode"), size_of(file, flags), time_of(file), text(file, "ContentType"),
+                        text(file, "Name") + (truth(file, "IsDir") ? "/" : "")}});
+}
+
+// HashiCorp's agents send this stream as JSON frames only.
+int follow_file(Call& call, const std::string& alloc, const std::string& path, std::int64_t offset) {
+  boost::json::stream_parser frames;
+  boost::system::error_code error;
+  const auto print = [&](std::string_view bytes) {
+    while (!bytes.empty() && !error) {
+      bytes.remove_prefix(frames.write_some(bytes.data(), bytes.size(), error));
+      if (error || !frames.done()) continue;
+      call.io().out(core::base::from_base64(text(frames.release(), "Data")).value_or(""));
+      frames.reset();
+    }
+    return !error;
+  };
+  const auto followed =
+      call.api().stream("/v1/client/fs/stream/" + url_escaped(alloc),
+                        {{"path", path}, {"offset", std::to_string(offset)}, {"origin", "start"}}, print);
+  if (error) return call.fail("Error reading file: invalid frame: " + error.message());
+  return followed ? 0 : call.fail("Error reading file: " + followed.error().text);
 }
 
 int show_file(Call& call, const std::string& alloc, const std::string& path, std::int64_t size, const FsFlags& flags) {
@@ -57,15 +80,7 @@ int show_file(Call& call, const std::string& alloc, const std::string& path, std
     by_lines ? void(end += *part) : call.io().out(*part);
   }
   if (by_lines && lines > 0) call.io().out(last_lines(end, lines));
-  if (!flags.follow) return 0;
-  const auto followed =
-      call.api().stream("/v1/client/fs/stream/" + url_escaped(alloc),
-                        {{"path", path}, {"offset", std::to_string(at)}, {"origin", "start"}, {"plain", "true"}},
-                        [&](std::string_view bytes) {
-                          call.io().out(bytes);
-                          return true;
-                        });
-  return followed ? 0 : call.fail("Error reading file: " + followed.error().text);
+  return flags.follow ? follow_file(call, alloc, path, at) : 0;
 }
 
 }  // namespace

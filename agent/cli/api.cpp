@@ -59,6 +59,9 @@ std::expected<Json, ApiError> Api::get_any(std::string_view path, std::initializ
 std::expected<Json, ApiError> Api::put(std::string_view path, const Query& query, const Json* body) {
   return decoded(call("PUT", path, query, body, nullptr));
 }
+std::expected<Json, ApiError> Api::post(std::string_view path, const Json& body) {
+  return decoded(call("POST", path, {}, &body, nullptr));
+}
 std::expected<Json, ApiError> Api::put_bytes(std::string_view path, std::string body) {
   return decoded(call("PUT", path, {}, nullptr, nullptr, {}, &body));
 }

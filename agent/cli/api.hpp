@@ -42,6 +42,8 @@ class Api {
   /// The same where the body counts with these statuses too.
   std::expected<Json, ApiError> get_any(std::string_view path, std::initializer_list<std::uint16_t> statuses);
   std::expected<Json, ApiError> put(std::string_view path, const Query& query = {}, const Json* body = nullptr);
+  /// For the routes at which HashiCorp's Nomad refuses PUT.
+  std::expected<Json, ApiError> post(std::string_view path, const Json& body);
   /// Sends bytes that are no JSON.
   std::expected<Json, ApiError> put_bytes(std::string_view path, std::string body);
   std::expected<Json, ApiError> remove(std::string_view path, const Query& query = {}, const Json* body = nullptr);

@@ -70,6 +70,7 @@ int eval_list(Call& call) {
   if (!state.empty()) query["status"] = state;
   auto evals = call.api().get("/v1/evaluations", flags.query(std::move(query)));
   if (!evals) return call.fail("Error querying evaluations: " + evals.error().text);
+  *evals = sorted_newest_first(*evals);
   if (call.wants_format()) return call.print_formatted(*evals);
   call.output(items(*evals).empty() ? "No evals found" : format_eval_list(*evals, call.style(verbose)));
   call.print_next_page();
@@ -102,7 +103,7 @@ int status(Call& call) {
     matches = {std::pair(match)};
     break;
   }
-  if (matches.empty()) return call.fail(fmt::format("No matches found for id {}", quoted(wanted)));
+  if (matches.empty()) return call.fail(fmt::format("Unable to resolve ID: {}", quoted(wanted)));
   if (matches.size() > 1) {
     auto words = fmt::format("Multiple matches found for id {}", quoted(wanted));
     std::string kind;

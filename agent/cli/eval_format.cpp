@@ -41,6 +41,12 @@ std::vector<const Json*> newest_first(const Json& list) {
   return out;
 }
 
+Json sorted_newest_first(const Json& list) {
+  boost::json::array out;
+  for (const Json* element : newest_first(list)) out.push_back(*element);
+  return out;
+}
+
 std::string format_eval_table(const Json& evals, const Style& style) {
   std::vector<Row> rows{{"ID", "Priority", "Triggered By", "Status", "Placement Failures"}};
   for (const auto* eval : newest_first(evals)) {

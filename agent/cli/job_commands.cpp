@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"
+#include "agent/cli/confirm.hpp"
+#include "agent/cli/eval_format.hpp"
 #include "agent/cli/job_format.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/monitor.hpp"
@@ -28,6 +30,7 @@ int print_with_parts(Call& call, Json jobs, bool all_allocs) {
       // A token may list jobs without the right to read them, and a job may be purged meanwhile.
       if (!answer && answer.error().status != 403 && answer.error().status != 404)
         return call.fail(fmt::format("Error querying job {}: {}", part, answer.error().text));
+      if (answer && answer->is_array()) *answer = sorted_newest_first(*answer);
       job.get_object()[key] = std::move(answer).value_or(Json());
     }
   }
@@ -64,25 +67,6 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   return 0;
 }
 
-enum class Reply { yes, no, neither };
-
-/// Only an exact `y` is yes.
-Reply ask(Call& call, const std::string& question) {
-  call.io().out(question + " ");
-  const auto answer = call.io().read_line();
-  if (!answer || answer->empty() || *answer == "n" || *answer == "N") {
-    call.output("Cancelling job stop");
-    return Reply::no;
-  }
-  if (*answer == "y") return Reply::yes;
-  if (*answer == "Y") {
-    call.output("For confirmation, an exact 'y' is required.");
-  } else {
-    call.output("No confirmation detected. For confirmation, an exact 'y' is required.");
-  }
-  return Reply::neither;
-}
-
 struct StopFlags {
   bool detach = false, purge = false, yes = false, verbose = false, global = false, no_shutdown_delay = false;
   std::int64_t priority = 0;
@@ -92,14 +76,8 @@ int stop(Call& call, const std::string& prefix, const StopFlags& flags) {
   const auto id = find_job(call, prefix);
   if (!id) return id.error();
   if (*id != prefix && !flags.yes) {
-    switch (ask(call, fmt::format("Are you sure you want to stop job {}? [y/N]", quoted(*id)))) {
-      case Reply::yes:
-        break;
-      case Reply::no:
-        return 0;
-      case Reply::neither:
-        return 1;
-    }
+    const std::string question = fmt::format("Are you sure you want to stop job {}? [y/N]", quoted(*id));
+    if (const auto code = refused(call, question, "Cancelling job stop")) return *code;
   }
   Query query{{"purge", flags.purge ? "true" : "false"}};
   if (flags.global) query["global"] = "true";

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"
+#include "agent/cli/eval_format.hpp"
 #include "agent/cli/job_format.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/plan_format.hpp"
@@ -64,7 +65,7 @@ int job_allocs(Call& call) {
   if (!id) return id.error();
   auto allocs = call.api().get("/v1/job/" + url_escaped(*id) + "/allocations", Query{{"all", all ? "true" : "false"}});
   if (!allocs) return call.fail("Error retrieving allocations: " + allocs.error().text);
-  if (call.wants_format()) return call.print_formatted(*allocs);
+  if (call.wants_format()) return call.print_formatted(sorted_newest_first(*allocs));
   call.output(format_allocs(*allocs, true, call.style(verbose)));
   return 0;
 }

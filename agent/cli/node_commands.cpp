@@ -31,7 +31,7 @@ int list_nodes(Call& call, const NodeFlags& flags) {
   auto nodes = call.api().get("/v1/nodes", query);
   if (!nodes) return call.fail("Error querying node status: " + nodes.error().text);
   if (call.wants_format()) return call.print_formatted(*nodes);
-  if (items(*nodes).empty()) return 0;
+  if (items(*nodes).empty()) return flags.quiet ? 0 : call.print(*nodes, "No nodes registered");
   if (flags.quiet) {
     for (const auto& node : items(*nodes)) {
       call.output(limit(text(node, "ID"), flags.verbose ? full_id_length : short_id_length));

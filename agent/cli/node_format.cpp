@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -29,13 +30,31 @@ std::string drivers(const Json& node) {
 
 bool drains(const Json& node) { return at(node, "DrainStrategy").is_object() || truth(node, "Drain"); }
 
+std::string format_drain(const Json& node) {
+  const Json& drain = at(node, "DrainStrategy");
+  if (!drain.is_object()) return yes_no(drains(node));
+  const auto deadline = parse_time(text(drain, "ForceDeadline"));
+  std::string until = deadline ? format_time(*deadline) + " deadline" : "no deadline";
+  if (number(drain, "Deadline") < 0) until = "force drain";
+  return "true; " + until + (truth(drain, "IgnoreSystemJobs") ? "; ignoring system jobs" : "");
+}
+
+/// The names that the client's configuration gives to its addresses.
+std::string host_network_names(const Json& node) {
+  std::set<std::string> all;
+  for (const Json& network : items(at(node, {"NodeResources", "NodeNetworks"})))
+    for (const Json& address : items(network, "Addresses")) all.insert(text(address, "Alias"));
+  all.erase("default");
+  return join({all.begin(), all.end()}, ",");
+}
+
 std::string format_basics(const NodeParts& parts, const NodeView& view, const Style& style) {
   const auto& node = parts.node;
   std::vector<Row> rows{{"ID", text(node, "ID")}, {"Name", text(node, "Name")}};
   if (has(node, "NodePool")) rows.push_back({"Node Pool", text(node, "NodePool")});
   rows.insert(rows.end(), {{"Class", text(node, "NodeClass")},
                            {"DC", text(node, "Datacenter")},
-                           {"Drain", yes_no(drains(node))},
+                           {"Drain", format_drain(node)},
                            {"Eligibility", text(node, "SchedulingEligibility")},
                            {"Status", text(node, "Status")},
                            {"CSI Controllers", names(at(node, "CSIControllerPlugins"))},
@@ -45,8 +64,9 @@ std::string format_basics(const NodeParts& parts, const NodeView& view, const St
   }
   if (view.brief || !style.verbose) {
     rows.push_back({"Host Volumes", names(at(node, "HostVolumes"))});
+    rows.push_back({"Host Networks", host_network_names(node)});
     rows.push_back({"CSI Volumes", ""});
-    rows.push_back({"Driver Status", drivers(node)});
+    rows.push_back({view.brief ? "Drivers" : "Driver Status", drivers(node)});
   }
   return format_pairs(rows);
 }
@@ -108,10 +128,11 @@ Capacity capacity(const Json& node) {
 }
 
 std::string format_allocated(const NodeParts& parts, const Style& style) {
-  std::int64_t cpu = 0;
+  std::int64_t cpu = 0, running = 0;
   double memory = 0, disk = 0;
   for (const auto& alloc : items(parts.allocations)) {
     if (text(alloc, "ClientStatus") != "running") continue;
+    ++running;
     const auto& resources = at(alloc, "AllocatedResources");
     for (const auto& [name, task] : members(resources, "Tasks")) {
       cpu += number(at(*task, {"Cpu", "CpuShares"}));
@@ -120,11 +141,13 @@ std::string format_allocated(const NodeParts& parts, const Style& style) {
     disk += real(at(resources, {"Shared", "DiskMB"})) * mib;
   }
   const auto total = capacity(parts.node);
+  const std::int64_t most = number(parts.node, "NodeMaxAllocs");
   return section(style, "Allocated Resources",
-                 format_table({{"CPU", "Memory", "Disk"},
+                 format_table({{"CPU", "Memory", "Disk", "Alloc Count"},
                                {fmt::format("{}/{} MHz", cpu, total.cpu),
                                 fmt::format("{}/{}", binary_bytes(memory), binary_bytes(total.memory)),
-                                fmt::format("{}/{}", binary_bytes(disk), binary_bytes(total.disk))}}));
+                                fmt::format("{}/{}", binary_bytes(disk), binary_bytes(total.disk)),
+                                most == 0 ? std::to_string(running) : fmt::format("{}/{}", running, most)}}));
 }
 
 std::string format_alloc_use(const NodeParts& parts, const Style& style) {

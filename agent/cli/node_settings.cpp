@@ -66,7 +66,7 @@ int node_meta_apply(Call& call) {
   const auto node = wanted_node(call, prefix);
   if (!node) return node.error();
   const Json body = boost::json::object{{"NodeID", *node}, {"Meta", std::move(meta)}};
-  const auto done = call.api().put(metadata_path, {}, &body);
+  const auto done = call.api().post(metadata_path, body);
   return done ? 0 : call.fail("Error applying dynamic node metadata: " + done.error().text);
 }
 

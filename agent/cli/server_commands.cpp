@@ -66,13 +66,13 @@ int server_members(Call& call) {
         member.at("Tags").get_object()["Leader"] = member_leads(member, by_region) ? "true" : "false";
     return call.print_formatted(marked);
   }
-  if (detailed || verbose) {
+  if (detailed) {
     call.output(format_members_detailed(members));
     return 0;
   }
   std::string failure;
   const auto known = leaders(call, members, failure);
-  call.output(format_members(members, known));
+  call.output(format_members(members, known, verbose));
   if (!failure.empty()) {
     call.output("");
     return call.fail("Error determining leaders: " + failure);

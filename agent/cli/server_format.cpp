@@ -26,6 +26,12 @@ std::string host_port(const std::string& host, const std::string& port) {
   return host.find(':') == std::string::npos ? host + ":" + port : "[" + host + "]:" + port;
 }
 
+std::string all_member_tags(const Json& member) {
+  std::vector<std::string> tags;
+  for (const auto& [name, value] : members(member, "Tags")) tags.push_back(name + "=" + text(*value));
+  return join(tags, ",");
+}
+
 }  // namespace
 
 bool member_leads(const Json& member, const std::map<std::string, std::string>& leaders) {
@@ -36,26 +42,27 @@ bool member_leads(const Json& member, const std::map<std::string, std::string>& 
                                      leader->second == host_port(tag(member, "rpc_addr"), port));
 }
 
-std::string format_members(const Json& members, const std::map<std::string, std::string>& leaders) {
-  std::vector<Row> rows{{"Name", "Address", "Port", "Status", "Leader", "Protocol", "Build", "Datacenter", "Region"}};
+std::string format_members(const Json& members, const std::map<std::string, std::string>& leaders, bool verbose) {
+  std::vector<Row> rows{{"Name", "Address", "Port", "Status", "Leader"}};
+  if (verbose) rows[0].emplace_back("Protocol");
+  rows[0].insert(rows[0].end(), {"Raft Version", "Build", "Datacenter", "Region"});
+  if (verbose) rows[0].emplace_back("Tags");
   for (const auto* member : sorted_members(members)) {
-    const auto region = tag(*member, "region");
-    const bool leads = member_leads(*member, leaders);
-    rows.push_back({text(*member, "Name"), text(*member, "Addr"), std::to_string(number(*member, "Port")),
-                    text(*member, "Status"), leads ? "true" : "false", std::to_string(number(*member, "ProtocolCur")),
-                    tag(*member, "build"), tag(*member, "dc"), region});
+    Row row{text(*member, "Name"), text(*member, "Addr"), std::to_string(number(*member, "Port")),
+            text(*member, "Status"), member_leads(*member, leaders) ? "true" : "false"};
+    if (verbose) row.push_back(std::to_string(number(*member, "ProtocolCur")));
+    for (const char* name : {"raft_vsn", "build", "dc", "region"}) row.push_back(tag(*member, name));
+    if (verbose) row.push_back(all_member_tags(*member));
+    rows.push_back(std::move(row));
   }
   return format_table(rows);
 }
 
 std::string format_members_detailed(const Json& members) {
   std::vector<Row> rows{{"Name", "Address", "Port", "Tags"}};
-  for (const auto* member : sorted_members(members)) {
-    std::vector<std::string> tags;
-    for (const auto& [name, value] : agent::cli::members(*member, "Tags")) tags.push_back(name + "=" + text(*value));
-    rows.push_back(
-        {text(*member, "Name"), text(*member, "Addr"), std::to_string(number(*member, "Port")), join(tags, ",")});
-  }
+  for (const auto* member : sorted_members(members))
+    rows.push_back({text(*member, "Name"), text(*member, "Addr"), std::to_string(number(*member, "Port")),
+                    all_member_tags(*member)});
   return format_table(rows);
 }
 

@@ -9,8 +9,9 @@
 namespace agent::cli {
 
 /// Server members by region, datacenter and name. `leaders`: the RPC address of each region's leader.
-std::string format_members(const Json& members, const std::map<std::string, std::string>& leaders);
-/// `server members -verbose` and `-detailed`: with their tags.
+std::string format_members(const Json& members, const std::map<std::string, std::string>& leaders,
+                           bool verbose = false);
+/// `server members -detailed`: with their tags.
 std::string format_members_detailed(const Json& members);
 std::string format_raft_peers(const Json& configuration);
 /// agent-info, from the "stats" of /v1/agent/self.

@@ -38,7 +38,8 @@ void annotate_count(TaskGroupDiff& group) {
 }
 
 bool destroys(const ObjectDiff& object) {
-  static constexpr std::array in_place{"LogConfig", "Service", "Constraint", "Affinity", "RestartPolicy"};
+  static constexpr std::array in_place{"LogConfig",     "Service",   "Constraint", "Affinity",
+                                       "RestartPolicy", "Lifecycle", "Action"};
   for (const char* name : in_place)
     if (object.name == name) return false;
   return true;

@@ -25,6 +25,15 @@ TEST(AllocFs, ListsAFolder) {
   EXPECT_NE(fake.out.find("drwxrwxrwx  4096"), std::string::npos) << fake.out;
 }
 
+TEST(AllocFs, FollowsAFileByItsFrames) {
+  WithAlloc fake;
+  fake.answer(std::string("GET /v1/client/fs/stat/") + id, R"({"Name":"note"})");
+  fake.answer(std::string("GET /v1/client/fs/readat/") + id, "");
+  fake.answer(std::string("GET /v1/client/fs/stream/") + id, R"({"Data":"b25l"}{} {"Data":"dHdv"})");
+  EXPECT_EQ(fake.run({"alloc", "fs", "-f", "013d", "note"}), 0) << fake.err;
+  EXPECT_EQ(fake.out, "onetwo");
+}
+
 TEST(AllocFs, SaysWhatIsNotThere) {
   WithAlloc fake;
   EXPECT_EQ(fake.run({"alloc", "fs"}), 1);

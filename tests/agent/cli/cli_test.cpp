@@ -271,7 +271,7 @@ TEST(Cli, StatusFindsWhatAnIdBelongsTo) {
   EXPECT_EQ(fake.err, "Error querying job prefix \"web\": Unexpected response code: 500 (no leader)\n");
   fake.answer("PUT /v1/search", R"({"Matches":{}})");
   EXPECT_EQ(fake.run({"status", "we"}), 1);
-  EXPECT_EQ(fake.err, "No matches found for id \"we\"\n");
+  EXPECT_EQ(fake.err, "Unable to resolve ID: \"we\"\n");
 }
 
 TEST(Cli, JsonAndTemplates) {

@@ -70,7 +70,7 @@ TEST(NodeSettings, ServersAndMetadata) {
   EXPECT_EQ(fake.asked[0], "PUT http://127.0.0.1:4646/v1/agent/servers?address=a%3A1&address=b");
   EXPECT_EQ(fake.run({"node", "config"}), 1);
 
-  fake.answer("PUT /v1/client/metadata", "{}");
+  fake.answer("POST /v1/client/metadata", "{}");
   EXPECT_EQ(fake.run({"node", "meta", "apply", "-unset", "a,b", "c=d=e", "f"}), 0);
   EXPECT_EQ(fake.bodies[0], R"({"NodeID":"","Meta":{"c":"d=e","f":"","a":null,"b":null}})");
   fake.answer("GET /v1/client/metadata", R"({"Meta":{"c":"d"},"Dynamic":{"a":null,"c":"d"},"Static":{"a":"1"}})");

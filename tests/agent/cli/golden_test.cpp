@@ -35,15 +35,26 @@ std::vector<std::string> shape(const std::string& words) {
   return out;
 }
 
+/// A capture with what Nomad has changed up to 2.0. tests/interop/commands_test.py compares these with 2.0 itself.
+Printed as_of_today(const std::string& name) {
+  constexpr std::pair<const char*, const char*> changes[] = {{"Protocol(  Build.*\n.*true    2)", "Raft Version$1    "},
+                                                             {"Task Resources|Allocation Addresses", "$&:"},
+                                                             {"CSI Volumes +=", "Host Networks = <none>\n$&"},
+                                                             {"Allocated Resources\n.*", "$&  Alloc Count"}};
+  Printed out = printed_by_nomad(name);
+  for (const auto& [before, after] : changes) out.words = std::regex_replace(out.words, std::regex(before), after);
+  return out;
+}
+
 void same_whole(Fake& fake, std::vector<std::string> args, const std::string& name) {
-  const auto wanted = printed_by_nomad(name);
+  const auto wanted = as_of_today(name);
   EXPECT_EQ(fake.run(std::move(args)), wanted.exit) << fake.both;
   EXPECT_EQ(fake.both, wanted.words);
 }
 
 void same_shape(Fake& fake, std::vector<std::string> args, const std::string& name,
                 std::vector<std::string> extra = {}) {
-  const auto wanted = printed_by_nomad(name);
+  const auto wanted = as_of_today(name);
   EXPECT_EQ(fake.run(std::move(args)), wanted.exit) << fake.both;
   auto ours = shape(fake.both);
   for (const auto& line : extra) std::erase(ours, line);
