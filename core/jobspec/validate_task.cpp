@@ -169,19 +169,6 @@ void check_templates(const model::Task& task, Errors& out) {
   }
 }
 
-void check_csi_plugin(const model::CsiPluginConfig& plugin, Errors& out) {
-  if (plugin.id.empty()) out.emplace_back("CSIPluginConfig must have a non-empty PluginID");
-  if (plugin.type != "node" && plugin.type != "controller" && plugin.type != "monolith")
-    out.push_back(fmt::format(
-        "CSIPluginConfig PluginType must be one of 'node', 'controller', or 'monolith', got: \"{}\"", plugin.type));
-  if (plugin.stage_publish_base_dir.starts_with(plugin.mount_dir + "/"))
-    out.push_back(
-        fmt::format("CSIPluginConfig StagePublishBaseDir must not be a subdirectory of MountDir, got: "
-                    "StagePublishBaseDir=\"{}\" MountDir=\"{}\"",
-                    plugin.stage_publish_base_dir, plugin.mount_dir));
-  if (plugin.health_timeout < Duration{}) out.emplace_back("CSIPluginConfig HealthTimeout must not be negative");
-}
-
 }  // namespace
 
 void task(const model::Task& task, const model::TaskGroup& group, const model::Job& job, Errors& out) {
@@ -226,7 +213,6 @@ void task(const model::Task& task, const model::TaskGroup& group, const model::J
       out.push_back(fmt::format("invalid hook: {}", task.lifecycle->hook));
   }
   check_mounts(task, group, out);
-  if (task.csi_plugin_config) check_csi_plugin(*task.csi_plugin_config, out);
   workload(task, out);
 }
 

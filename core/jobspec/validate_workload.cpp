@@ -63,6 +63,12 @@ void check_csi_plugin(const model::CsiPluginConfig& plugin, Errors& out) {
   if (std::ranges::find(types, plugin.type) == std::end(types))
     out.push_back(fmt::format(
         "CSIPluginConfig PluginType must be one of 'node', 'controller', or 'monolith', got: \"{}\"", plugin.type));
+  if (!plugin.mount_dir.empty() && plugin.stage_publish_base_dir.starts_with(plugin.mount_dir + "/"))
+    out.push_back(
+        fmt::format("CSIPluginConfig StagePublishBaseDir must not be a subdirectory of MountDir, got: "
+                    "StagePublishBaseDir=\"{}\" MountDir=\"{}\"",
+                    plugin.stage_publish_base_dir, plugin.mount_dir));
+  if (plugin.health_timeout < Duration{}) out.emplace_back("CSIPluginConfig HealthTimeout must not be negative");
 }
 
 }  // namespace

@@ -19,6 +19,22 @@ constexpr Duration follow_up_spread = 5min;
 constexpr Duration unblock_failed_interval = 60s;
 constexpr const char* superseded = "canceled after more recent eval was processed";
 
+// Whether a volume may be usable now on any node: it is new or free, or a controller is back.
+bool may_free_volumes(const state::State& state, const state::Command& command) {
+  if (const auto* change = std::get_if<state::ChangeCsiClaim>(&command))
+    return change->claim.state == model::CsiClaimState::released;
+  if (const auto* put = std::get_if<state::PutHostVolume>(&command)) return !put->volume.changing;
+  if (const auto* registered = std::get_if<state::RegisterNode>(&command))
+    return !registered->node.csi_controller_plugins.empty();
+  if (const auto* status = std::get_if<state::UpdateNodeStatus>(&command)) {
+    const auto node = state.node(status->node_id);
+    return node != nullptr && !node->csi_controller_plugins.empty();
+  }
+  return std::holds_alternative<state::PutCsiVolume>(command) ||
+         std::holds_alternative<state::DeleteHostVolume>(command) ||
+         std::holds_alternative<state::DeleteHostVolumeClaim>(command);
+}
+
 // One pass of the scheduler, to be run on any thread.
 class Planning final : public world::Work {
  public:
@@ -75,6 +91,7 @@ void Scheduling::end(const std::string& reason, Effects& effects) {
 }
 
 void Scheduling::applied(Now now, const state::Command& command, const state::Applied&, Effects& effects) {
+  if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
   std::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, state::RegisterNode>) {
