@@ -13,3 +13,4 @@ target_sources(agent_cli
     commands.hpp completion.hpp completion_install.hpp confirm.hpp debug_bundle.hpp debug_services.hpp deployment_format.hpp download.hpp eval_format.hpp example_file.hpp families/families.hpp files.hpp job_file.hpp job_format.hpp job_functions.hpp json.hpp list_flags.hpp lookup.hpp monitor.hpp namespace_file.hpp node_format.hpp placement.hpp
     plan_format.hpp redirect.hpp scaling_format.hpp server_format.hpp state_json.hpp streams.hpp style.hpp tail.hpp task_session.hpp terminal.hpp times.hpp var_format.hpp var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
+add_subdirectory(volumes)

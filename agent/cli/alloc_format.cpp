@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/placement.hpp"
+#include "agent/cli/volumes/format.hpp"
 
 namespace agent::cli {
 namespace {
@@ -236,7 +237,7 @@ std::string format_alloc(const Json& alloc, const Json& stats, const AllocView& 
                        quoted(text(*state, "State")));
     out += format_resources(alloc, stats, task, style);
     if (view.stats) out += format_usage(stats, task);
-    out += "\n" + format_task_events(*state, style);
+    out += "\n" + volumes::format_task_volumes(alloc, task) + format_task_events(*state, style);
   }
   if (style.verbose) {
     out += "\n\n" + style.paint.bold("Placement Metrics");

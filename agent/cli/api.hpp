@@ -24,6 +24,7 @@ struct ApiOptions {
   std::string basic_auth;      // "user:password"
   core::world::ClientTls tls;  // where the address begins with https://
   core::Duration patience{};   // with each call; zero: for ever
+  std::string csi_secrets{};   // "key=value,key=value"
 };
 
 struct ApiError {

@@ -6,6 +6,7 @@
 #include "agent/cli/list_flags.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/volumes/commands.hpp"
 
 namespace agent::cli {
 namespace {
@@ -120,6 +121,8 @@ int status(Call& call) {
   if (kind == "evals") return show_eval(call, id, verbose);
   if (kind == "deployment") return show_deployment(call, id, verbose);
   if (kind == "node_pools") return show_node_pool(call, id);
+  if (kind == "volumes" || kind == "host_volumes" || kind == "plugins")
+    return volumes::show_found(call, kind, id, verbose);
   return call.fail(fmt::format("Unable to resolve ID {}: it belongs to {}", quoted(wanted), kind));
 }
 

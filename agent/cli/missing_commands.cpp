@@ -10,8 +10,7 @@ namespace {
 // Told as such, so that nobody looks for a misspelling.
 constexpr std::string_view missing[] = {
     "operator snapshot agent",
-    "plugin",
-    "volume",
+
     "windows",
 };
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/job_format.hpp"
+#include "agent/cli/volumes/format.hpp"
 
 namespace agent::cli {
 namespace {
@@ -65,7 +66,7 @@ std::string format_basics(const NodeParts& parts, const NodeView& view, const St
   if (view.brief || !style.verbose) {
     rows.push_back({"Host Volumes", names(at(node, "HostVolumes"))});
     rows.push_back({"Host Networks", host_network_names(node)});
-    rows.push_back({"CSI Volumes", ""});
+    rows.push_back({"CSI Volumes", volumes::csi_volume_names(parts.allocations)});
     rows.push_back({view.brief ? "Drivers" : "Driver Status", drivers(node)});
   }
   return format_pairs(rows);

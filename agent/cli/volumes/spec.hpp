@@ -1,0 +1,21 @@
+// Volume specifications, in HCL or JSON.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+#include "agent/cli/json.hpp"
+
+namespace agent::cli::volumes {
+
+struct Spec {
+  bool is_host = false;  // otherwise CSI
+  Json volume;           // as the API takes it
+};
+
+/// The error is whole, and names the place.
+std::expected<Spec, std::string> read_spec(std::string bytes, const std::string& path);
+
+std::string_view example_spec(bool is_host, bool json);
+
+}  // namespace agent::cli::volumes
