@@ -150,6 +150,8 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"M37", "copied-client"},
                                                                   {"M38", "leaving-beside-the-dead"},
                                                                   {"M39", "volumes"},
+                                                                  {"M76", "single-writer"},
+                                                                  {"M77", "single-writer"},
                                                                   {"M40", "forgotten-tasks"},
                                                                   {"M50", "busy-disks"},
                                                                   {"M51", "service-catalogue"},
@@ -191,8 +193,8 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                          testing::Values("K03", "K04", "K06", "K16", "K22", "K43", "K46", "M23", "M24", "M25", "M26",
                                          "M27", "M28", "M29", "M30", "M31", "M32", "M33", "M34", "M35", "M36", "M37",
                                          "M38", "M39", "M40", "M50", "M51", "M52", "M53", "M57", "M59", "M60", "M61",
-                                         "M62", "M63", "M64", "M65", "M66", "M67", "M68", "M69", "M70", "M71", "M80",
-                                         "M85", "M86", "M90"),
+                                         "M62", "M63", "M64", "M65", "M66", "M67", "M68", "M69", "M70", "M71", "M76",
+                                         "M77", "M80", "M85", "M86", "M90"),
                          [](const testing::TestParamInfo<const char*>& one) { return std::string(one.param); });
 
 // Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.
