@@ -43,6 +43,7 @@ class Client::Impl {
 
   Config config_;
   model::Node node_;
+  StepCounts step_counts_;
   std::string identity_;  // a token that the servers have signed; empty: none yet
   Metadata metadata_;
   std::map<std::string, std::unique_ptr<AllocRunner>> allocs_;
@@ -239,7 +240,6 @@ class Client::Impl {
   Store store_;
   DriverSet drivers_;
   CniHost cni_;
-  StepCounts step_counts_;
   bool eligible_ = true;
   Volumes volumes_;
   std::map<std::string, AllocNetwork> strays_;  // networks of allocations that nobody knows any more
