@@ -106,11 +106,11 @@ HostConfig read_host_config(const config::AgentFlags& flags) {
 
 std::expected<io_real::loop::Reread, std::string> reread_config(const config::AgentFlags& flags,
                                                                 const HostConfig& running, io_real::loop::Loop& loop) {
-  const auto failed = [](const auto& why) {
-    return std::unexpected(fmt::format("==> Failed to reload configuration: {}", why));
+  const auto failed = [](const std::string& why) {
+    return std::unexpected("==> Failed to reload configuration: " + why);
   };
   const HostConfig read = read_and_check(flags);
-  if (!read.problems.ok()) return failed(fmt::join(read.problems.errors, "\n"));
+  if (!read.problems.ok()) return failed(fmt::format("{}", fmt::join(read.problems.errors, "\n")));
   auto tls = config::read_tls(read.as_written.tls);
   if (!tls) return failed(tls.error());
   // Whoever changes a setting and sends SIGHUP believes that it holds from then on.
