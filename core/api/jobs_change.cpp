@@ -7,6 +7,7 @@
 #include "core/api/job_intake.hpp"
 #include "core/api/job_source.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/volumes/routes.hpp"
 
 namespace core::api {
 namespace {
@@ -126,6 +127,7 @@ Outcome job_revert(Call& call) {
     if (std::cmp_not_equal(*enforced, current->version))
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
+  if (!volumes::may_use_volumes(call, **wanted)) return permission_denied();
   model::Job job = **wanted;
   job.version_tag.reset();
   job.stable = false;  // until a deployment of it has gone well

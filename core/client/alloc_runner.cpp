@@ -305,7 +305,7 @@ void AllocRunner::settle(Turn& turn) {
 
 bool AllocRunner::kill_what_must_end(Turn& turn) {
   if ((alloc_.server_terminal() || destroying_) && !killing_ && delay_of_group_is_over(turn) &&
-      !turn.volumes.needs_plugin_of(*group_, alloc_.id))
+      !turn.volumes.needs_plugin_of(*group_, alloc_))
     killing_ = true;
   if (!killing_ && has_run_too_long(turn)) killing_ = overdue_ = true;
   if (killing_) return kill_stage(turn);

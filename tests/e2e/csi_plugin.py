@@ -84,7 +84,7 @@ def mount(source, target):
 
 
 def unmount(target):
-    subprocess.run(["umount", "--quiet", target], check=False)
+    subprocess.run(["umount", target], check=False)
 
 
 class Plugin:

@@ -54,7 +54,10 @@ class CsiTest(volumes.TestCase):
         self.run_job(agent, kind, text.replace("memory = 10", "memory = 128"))
 
     def healthy(self, agent, count):
-        wait_until(lambda: self.ok(agent, "plugin", "status").split()[-2:] == [f"{count}/{count}"] * 2, "the plugin is healthy")
+        def look():
+            plugin = agent.read("/v1/plugin/csi/folders")
+            return plugin["ControllersHealthy"] == plugin["NodesHealthy"] == plugin["NodesExpected"] == count
+        wait_until(look, "the plugin is healthy")
 
     def with_plugin(self):
         agent = self.dev_agent()
@@ -166,10 +169,10 @@ class CsiTest(volumes.TestCase):
         self.addCleanup(subprocess.run, ["umount", "--lazy", self.folder], check=False)
         engine = docker_engine.Engine()
         self.addCleanup(engine.close)
-        agent = self.dev_agent('plugin "docker" { config { endpoint = "%s" allow_privileged = true volumes { enabled = true } } }'
+        agent = self.dev_agent('plugin "docker" { config { endpoint = "%s" allow_caps = ["all"] volumes { enabled = true } } }'
                                % engine.endpoint)
         self.start_plugin(agent, "monolith", container=f"""image = "{engine.image}"
-            privileged = true
+            cap_add = ["sys_admin"]
             volumes = ["/usr:/usr:ro", "/usr/lib:/lib:ro", "/usr/lib64:/lib64:ro", "{PLUGIN}:{PLUGIN}:ro",
                        "{self.store}:{self.store}"]""")
         self.healthy(agent, 1)

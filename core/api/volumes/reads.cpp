@@ -60,6 +60,7 @@ Outcome list_csi_volumes(Call& call) {
   if (!call.may(*call.shows, call.namespace_())) return permission_denied();
   const std::string node_id = call.query.get("node_id");
   const auto wanted = [&](const model::CsiVolume& volume) {
+    if (!call.query.has("type")) return false;  // as in Nomad
     const auto is_on_node = [&](const auto& claim) { return claim.second.node_id == node_id; };
     return volume.id.starts_with(call.query.get("prefix")) && fits_query(call, "plugin_id", volume.plugin_id) &&
            (node_id.empty() || std::ranges::any_of(volume.claims, is_on_node));

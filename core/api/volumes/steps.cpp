@@ -31,6 +31,8 @@ std::expected<state::CsiPlugin, Answer> controller_with(const Call& call, const 
 
 Answer finished(const Call& call, boost::json::object body) {
   body["Index"] = call.state().index();
+  body["KnownLeader"] = true;
+  body["LastContact"] = 0;
   Answer out = json_answer(call, body);
   add_query_headers(call, call.state().index(), out);
   return out;

@@ -31,13 +31,17 @@ void relay_call(Volumes& volumes, VolumeTurn& turn, world::HostToken token, cons
 
 }  // namespace
 
-bool Volumes::needs_plugin_of(const model::TaskGroup& group, const std::string& alloc_id) const {
+bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc) const {
+  // In a drain, the word that stops the plugin may come before the one that stops its users.
+  const auto will_unmount = [&](const std::string& user) {
+    return alloc.desired_transition.migrate.value_or(false) || is_ending(user);
+  };
   for (const model::Task& task : group.tasks) {
     // Two plugins that use each other's volumes must not wait for each other.
-    if (!task.csi_plugin_config || !mounts.still_mounted(alloc_id).empty()) continue;
+    if (!task.csi_plugin_config || !mounts.still_mounted(alloc.id).empty()) continue;
     const RunningPlugin* const plugin = plugins.find(task.csi_plugin_config->id, CsiPlugins::Service::node);
-    if (plugin != nullptr && plugin->info.alloc_id == alloc_id &&
-        std::ranges::any_of(mounts.users_of(plugin->info.plugin_id), is_ending))
+    if (plugin != nullptr && plugin->info.alloc_id == alloc.id &&
+        std::ranges::any_of(mounts.users_of(plugin->info.plugin_id), will_unmount))
       return true;
   }
   return false;

@@ -26,7 +26,7 @@ struct Volumes {
   Instant write_again_at = Instant::never();
 
   /// A plugin that is stopped together with its users, as in a drain, has to unmount their volumes first.
-  bool needs_plugin_of(const model::TaskGroup& group, const std::string& alloc_id) const;
+  bool needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc) const;
 };
 
 }  // namespace core::client
