@@ -63,7 +63,8 @@ std::string plain_words(std::uint8_t kind) {
                                           "speaks TLS on a connection",
                                           "cannot open a task's socket",
                                           "has inspected its own process",
-                                          "is asked to print its metrics"};
+                                          "is asked to print its metrics",
+                                          "has finished a reload"};
   static_assert(std::size(words) == std::variant_size_v<world::Event::Variant>);
   return words[kind];
 }
