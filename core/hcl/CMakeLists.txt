@@ -2,7 +2,7 @@
 add_library(core_hcl STATIC)
 target_sources(core_hcl
   PRIVATE body.cpp calls.cpp collections.cpp decimal.cpp diagnostic.cpp dynamic.cpp evaluator.cpp expression.cpp format.cpp json.cpp lexer.cpp number.cpp parse.cpp
-    parse_body.cpp parse_expression.cpp parse_template.cpp pieces.cpp print.cpp source.cpp type.cpp unify.cpp utf8.cpp value.cpp
+    parse_body.cpp parse_expression.cpp parse_inner_block.cpp parse_template.cpp pieces.cpp print.cpp source.cpp type.cpp unify.cpp utf8.cpp value.cpp
     functions/collections.cpp functions/dates.cpp functions/encoding.cpp functions/format.cpp functions/hashes.cpp
     functions/json.cpp functions/network.cpp functions/numbers.cpp functions/regex.cpp functions/rsa.cpp functions/sets.cpp functions/standard.cpp
     functions/strings.cpp functions/yaml_read.cpp functions/yaml_write.cpp

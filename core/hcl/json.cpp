@@ -121,7 +121,7 @@ class JsonReader {
     }
     step();
     skip_blanks();
-    if (peek() != close) return true;
+    if (peek() != close || options_.dialect == Dialect::hcl1) return true;
     fail("Trailing comma", "JSON does not permit a trailing comma after the last item.");
     return false;
   }

@@ -328,7 +328,8 @@ ExpressionPtr Parser::object() {
     if (accept(TokenKind::right_brace)) break;
     auto key = object_key();
     if (!key) return nullptr;
-    if (!accept(TokenKind::assign) && !accept(TokenKind::colon)) {
+    const bool is_block = next_is_inner_block();
+    if (!is_block && !accept(TokenKind::assign) && !accept(TokenKind::colon)) {
       if (next_is(TokenKind::end_of_file))
         return fail(
             open.range, "Unterminated object constructor expression",
@@ -337,9 +338,12 @@ ExpressionPtr Parser::object() {
       return fail(peek().range, "Missing key/value separator",
                   "Expected an equals sign (\"=\") to mark the beginning of the attribute value.");
     }
-    auto value = expression();
+    auto value = is_block ? inner_block() : expression();
     if (!value) return nullptr;
-    made.items.push_back({std::move(key), std::move(value)});
+    if (is_block)
+      add_inner_block(made, std::move(key), std::move(value));
+    else
+      made.items.push_back({std::move(key), std::move(value)});
     if (accept(TokenKind::comma) || next_is(TokenKind::newline) || next_is(TokenKind::right_brace)) continue;
     if (options_.dialect == Dialect::hcl1 && (next_is(TokenKind::identifier) || next_is(TokenKind::quote))) continue;
     return fail(peek().range, "Missing attribute separator",
@@ -363,7 +367,7 @@ ExpressionPtr Parser::object_key() {
     auto name = item_name(token);
     return name ? make(range_from(token.range.start), Literal{std::move(*name)}) : nullptr;
   }
-  if (next_is(TokenKind::assign) || next_is(TokenKind::colon))
+  if (next_is(TokenKind::assign) || next_is(TokenKind::colon) || next_is_inner_block())
     return make(token.range, Literal{std::string(token.text())});
   pos_ = start;
   auto key = expression();

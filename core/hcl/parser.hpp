@@ -92,6 +92,9 @@ class Parser {
   ExpressionPtr tuple();
   ExpressionPtr object();
   ExpressionPtr object_key();
+  bool next_is_inner_block();
+  ExpressionPtr inner_block();
+  static void add_inner_block(ObjectCons& object, ExpressionPtr type, ExpressionPtr block);
   ExpressionPtr for_expression(const Token& open, bool object);
   bool for_head(For& loop);
   bool peek_for();

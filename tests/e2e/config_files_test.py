@@ -34,12 +34,12 @@ def expected(path, kind):
 
 class ConfigFilesTest(HostsTest):
     def machine(self):
-        host = self.host("h", 2, "")
-        ip("-n h link add docker0 type veth peer name wg0")
+        host = self.host("node", 2, "")
+        ip("-n node link add docker0 type veth peer name wg0")
         for name, address in (("docker0", "172.17.0.1/16"), ("wg0", "100.64.0.5/32")):
-            ip(f"-n h address add {address} dev {name}")
-            ip(f"-n h link set {name} up")
-        ip("-n h route add default via 10.7.0.1")
+            ip(f"-n node address add {address} dev {name}")
+            ip(f"-n node link set {name} up")
+        ip("-n node route add default via 10.7.0.1")
         self.publish("host-record=node1.test,10.7.0.2")
         return host
 
@@ -69,7 +69,7 @@ class ConfigFilesTest(HostsTest):
     def test_dev_connect_is_reached_from_other_networks(self):
         host = self.machine()
         host.flags = ["-dev-connect"]
-        node = host.start().node_is("h", "ready")
+        node = host.start().node_is("node", "ready")
         self.assertEqual(host.read(f"/v1/node/{node['ID']}")["Attributes"]["unique.network.ip-address"], host.ip)
 
     def test_config_validate_says_the_same(self):
