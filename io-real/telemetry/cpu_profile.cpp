@@ -14,6 +14,7 @@
 
 #include "io-real/host/files.hpp"
 #include "io-real/telemetry/own_process.hpp"
+#include "io-real/telemetry/symbols.hpp"
 
 namespace io_real::telemetry {
 namespace {
@@ -97,6 +98,7 @@ std::expected<Profile, std::string> cpu_profile(const std::function<bool()>& pau
               .duration = std::chrono::steady_clock::now() - began,
               .mappings = executable_mappings()};
   for (const auto& [stack, count] : counts) out.samples.push_back({count * out.period, {}, stack});
+  name_functions(out);
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -42,24 +43,34 @@ class ProfileTables {
     std::uint64_t& id = by_name_[name];
     if (id != 0) return id;
     id = ++last_id_;
-    const std::uint64_t text = string(name);
-    bytes_ += field(function_field, field(1, id) + field(2, text));          // id, name
-    bytes_ += field(location_field, field(1, id) + field(4, field(1, id)));  // id, line.function_id
+    const std::string line = line_in(name);
+    bytes_ += field(location_field, field(1, id) + line);
     return id;
   }
-  std::uint64_t location(std::uint64_t address, const std::vector<Mapping>& mappings) {
+  std::uint64_t location(std::uint64_t address, const Profile& profile) {
+    const std::vector<Mapping>& mappings = profile.mappings;
     std::uint64_t& id = by_address_[address];
     if (id != 0) return id;
     id = ++last_id_;
     std::uint64_t mapping_id = 0;
     for (std::size_t i = 0; i < mappings.size(); ++i)
       if (mappings[i].start <= address && address < mappings[i].limit) mapping_id = i + 1;
-    bytes_ += field(location_field, field(1, id) + field(2, mapping_id) + field(3, address));
+    const auto name = profile.functions.find(address);
+    const std::string line = name == profile.functions.end() ? "" : line_in(name->second);
+    bytes_ += field(location_field, field(1, id) + field(2, mapping_id) + field(3, address) + line);
     return id;
   }
   const std::string& bytes() const { return bytes_; }
 
  private:
+  // The field `line` of a location. A function's ID is the number of its name; pprof demangles the system name.
+  std::string line_in(const std::string& function) {
+    const std::uint64_t id = string(function);
+    if (functions_.insert(id).second) bytes_ += field(function_field, field(1, id) + field(2, id) + field(3, id));
+    return field(4, field(1, id));
+  }
+
+  std::set<std::uint64_t> functions_;
   std::string bytes_;
   std::map<std::string, std::uint64_t> strings_;
   std::map<std::string, std::uint64_t> by_name_;
@@ -81,11 +92,11 @@ std::string encode(const Profile& profile) {
   std::uint64_t id = 0;
   for (const Mapping& one : profile.mappings)
     out += field(mapping_field, field(1, ++id) + field(2, one.start) + field(3, one.limit) + field(4, one.offset) +
-                                    field(5, tables.string(one.file)));
+                                    field(5, tables.string(one.file)) + field(7, 1));  // has_functions
   for (const Profile::Sample& sample : profile.samples) {
     std::string stack;
     for (const std::string& name : sample.names) stack += varint(tables.location(name));
-    for (const std::uint64_t address : sample.addresses) stack += varint(tables.location(address, profile.mappings));
+    for (const std::uint64_t address : sample.addresses) stack += varint(tables.location(address, profile));
     out += field(sample_field, field(1, stack) + field(2, sample.value));
   }
   return net::http::gzip(out + tables.bytes());

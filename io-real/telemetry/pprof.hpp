@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,7 @@ struct Profile {
   core::Duration duration{};
   std::vector<Mapping> mappings{};  // the program's first
   std::vector<Sample> samples{};
+  std::map<std::uint64_t, std::string> functions{};  // mangled names, by address
 };
 
 /// Gzipped protobuf.

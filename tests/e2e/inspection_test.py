@@ -43,17 +43,17 @@ class InspectionTest(support.TestCase):
         self.assertTrue(any(span["name"] == "ApiRequested" and span["dur"] > 0 for span in spans))
         self.assertIn(f"event loop {agent.process.pid},", agent.get("/v1/agent/pprof/goroutine?debug=2").text())
         self.assertIn(b"heap and thread stacks", gzip.decompress(agent.get("/v1/agent/pprof/heap").body))
-        self.assertIn(b"nanoseconds", gzip.decompress(self.while_busy(agent, "/v1/agent/pprof/profile").body))
+        self.assertIn(b"4Loop3run", gzip.decompress(self.while_busy(agent, "/v1/agent/pprof/profile").body))
         for path, status in (("nothing", 404), ("profile?seconds=601", 400), ("heap?node_id=a&server_id=b", 400),
                              ("heap?server_id=nobody", 500)):
             self.assertEqual(agent.get("/v1/agent/pprof/" + path).status, status, path)
 
-    @unittest.skipUnless(shutil.which("go"), "Go is not installed")
+    @unittest.skipUnless(os.environ.get("NOMAD_E2E_PPROF"), "NOMAD_E2E_PPROF is not set: Go takes minutes to build pprof")
     def test_pprof_finds_this_programs_functions(self) -> None:
         path = os.path.join(self.folder, "cpu.prof")
         with open(path, "wb") as file:
             file.write(self.while_busy(self.dev_agent(), "/v1/agent/pprof/profile?seconds=2").body)
-        top = subprocess.check_output(["go", "tool", "pprof", "-top", "-symbolize=fastlocal", path], text=True)
+        top = subprocess.check_output(["go", "tool", "pprof", "-top", path], text=True)
         self.assertIn("core::api::route", top)
         self.assertNotIn("take_sample", top)
 

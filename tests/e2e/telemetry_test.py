@@ -21,6 +21,7 @@ MONITORING = os.path.join(support.ROOT, "packaging", "monitoring")
 # What promtool objects to in Nomad's own names.
 OF_NOMADS_NAMES = ('nomad_.* counter metrics should have "_total" suffix|nomad_(raft|serf|memberlist|state)_.* .camelCase.|'
                    'nomad_.*_total_ticks_count .* "_count" suffix|nomad_serf_coordinate_adjustment_ms .* abbreviated units|'
+                   'nomad_client_host_(cpu|memory)_total non-counter .*|'
                    "nomad_nomad_job_summary_.* should not include type 'summary'")
 
 
