@@ -182,8 +182,6 @@ Environment consul_environment() {
 
 std::string add_consul(const AgentConfig& config, const Addresses& addresses, const Environment& environment,
                        core::agent::Config& to) {
-  if (config.consul.name != "default")
-    return fmt::format("consul \"{}\": this version speaks to one Consul, named \"default\"", config.consul.name);
   auto read = Reader(config.consul, environment).read();
   if (!read) return read.error();
   core::agent::ConsulSettings& out = to.consul.emplace();

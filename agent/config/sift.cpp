@@ -67,7 +67,8 @@ class Sifter {
       if (!add_as_blocks(attribute, field, blocks)) add_attribute(std::move(attribute), path, attributes);
     }
     for (hcl::Block block : body.blocks())
-      if (type == nullptr || admit(*type, path, block.type, block.type_range, "")) blocks.push_back(std::move(block));
+      if (type == nullptr || admit(*type, path, block.type, block.type_range, ""))
+        add_block(block, field_of(type, block.type), blocks);
     std::ranges::stable_sort(blocks, {}, [](const hcl::Block& block) { return block.type_range.start.byte; });
 
     auto out = std::make_shared<hcl::Body>();
@@ -129,6 +130,21 @@ class Sifter {
         hcl::find_blocks(alone, attribute.name, is_map && struct_of(*field) != nullptr ? 1 : 0, mistakes);
     if (mistakes.empty()) blocks.insert(blocks.end(), found.begin(), found.end());
     return mistakes.empty();
+  }
+
+  // `host_volume { "a" { ... } }` is another way to write `host_volume "a" { ... }`.
+  static void add_block(const hcl::Block& block, const Field* field, std::vector<hcl::Block>& blocks) {
+    const bool wants_label = field != nullptr && field->type().kind == Kind::map && struct_of(*field) != nullptr;
+    if (!wants_label || !block.labels.empty()) return blocks.push_back(block);
+    hcl::Diagnostics mistakes;
+    std::vector<hcl::Block> named = block.body->blocks();
+    for (const hcl::Attribute& one : block.body->attributes())
+      named.push_back({one.name, {}, hcl::object_as_body(*one.value, mistakes), one.name_range, one.name_range});
+    if (!mistakes.empty()) return blocks.push_back(block);
+    for (hcl::Block& one : named) {
+      one.labels.insert(one.labels.begin(), {std::exchange(one.type, block.type), one.type_range});
+      blocks.push_back(std::move(one));
+    }
   }
 
   void add_attribute(hcl::Attribute attribute, const std::string& path, std::vector<hcl::Attribute>& all) {

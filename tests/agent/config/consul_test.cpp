@@ -77,7 +77,6 @@ TEST(ConsulSettings, KnowTheFormsOfAnAddress) {
   EXPECT_EQ(read(R"(consul { address = "127.0.0.1:8501" ssl = true })").consul().url, "https://127.0.0.1:8501");
   EXPECT_NE(read(R"(consul { address = "ftp://x" })").error, "");
   EXPECT_NE(read(R"(consul { address = "{{ GetPrivateIP }}:8500" })").error, "");
-  EXPECT_NE(read(R"(consul { name = "second" })").error, "");
 }
 
 TEST(ConsulSettings, HaveTheAgentsOwnServices) {

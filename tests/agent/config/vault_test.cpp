@@ -78,7 +78,8 @@ TEST(VaultSettings, AreCheckedWhereTheyAreUsed) {
   EXPECT_EQ(wrong("vault { enabled = true address = \"127.0.0.1:8200\" }").size(), 1U);
   EXPECT_EQ(wrong("vault { enabled = true address = \"http:// x\" }").size(), 1U);
   EXPECT_EQ(wrong("vault { enabled = true name = \"a b\" }").size(), 1U);
-  EXPECT_EQ(wrong("vault { enabled = true default_identity { extra_claims { a = \"b\" } } }").size(), 1U);
+  EXPECT_EQ(wrong("vault { enabled = true default_identity { extra_claims { a = \"b\" } } }").size(), 0U)
+      << "it is warned of";
 }
 
 }  // namespace
