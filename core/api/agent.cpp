@@ -75,7 +75,10 @@ Outcome agent_self(Call& call) {
 
 Outcome agent_members(Call& call) {
   json::array members;
-  for (const Member& member : call.view.members()) members.push_back(member_json(member));
+  // The server that answers comes first. It mostly does in Nomad, and programs rely on it.
+  const std::string own = fmt::format("{}.{}", call.view.node_name(), call.view.region());
+  for (const Member& member : call.view.members())
+    members.insert(member.name == own ? members.begin() : members.end(), member_json(member));
   return json_answer(call, json::object{{"ServerName", call.view.node_name()},
                                         {"ServerRegion", call.view.region()},
                                         {"ServerDC", call.view.datacenter()},

@@ -23,6 +23,12 @@ TEST_F(ServerNames, AreLookedUpAgainUntilThereIsALeader) {
   EXPECT_EQ(server(stranger).gossip()->members().size(), 1U) << "a cluster that works joins nobody";
 }
 
+TEST_F(ServerNames, AServerListsItselfFirst) {
+  start(3);
+  const auto listed = boost::json::parse(answer(2, "GET", "/v1/agent/members").body);
+  EXPECT_EQ(listed.at("Members").at(0).at("Name").as_string(), "server-3.global");
+}
+
 TEST_F(ServerNames, APrunedServerIsNotListedAnyMore) {
   start(3);
   const NodeId gone = follower();
