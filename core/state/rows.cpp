@@ -1,5 +1,6 @@
 // Rows that are written as they are: namespaces, ACLs, root keys.
 #include <concepts>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -31,6 +32,18 @@ bool for_whole_row(const Record& record, Use&& use) {
   return used;
 }
 
+/// The leader adds an RSA key to a root key while operators may rotate or delete it, and each writes the row as it has
+/// read it. Neither undoes the other's change. Nothing: the key is gone.
+std::optional<model::RootKey> merged_root_key(const model::RootKey* stored, model::RootKey written) {
+  if (stored == nullptr && written.create_index != 0) return std::nullopt;
+  if (stored == nullptr) return written;
+  if (written.wrapped_rsa.data.empty())
+    written.wrapped_rsa = stored->wrapped_rsa;
+  else if (stored->wrapped_rsa.data.empty())
+    written.state = stored->state;
+  return written;
+}
+
 }  // namespace
 
 Apply::Error Apply::on(const PutRows& command) {
@@ -41,7 +54,15 @@ Apply::Error Apply::on(const PutRows& command) {
     if (!error.empty()) return error;
   }
   for (const SnapshotEntry& entry : command.rows)
-    for_whole_row(entry.record, [&]<class Of>(Of, const typename Of::Value& value) { put_row<Of>(value); });
+    for_whole_row(entry.record, [&]<class Of>(Of, const typename Of::Value& value) {
+      if constexpr (std::same_as<Of, RootKeys>) {
+        const auto* const stored = tables_.rows<Of>().find(value.key_id);
+        if (auto key = merged_root_key(stored != nullptr ? stored->value.get() : nullptr, value))
+          put_row<Of>(std::move(*key));
+      } else {
+        put_row<Of>(value);
+      }
+    });
   return {};
 }
 
