@@ -59,6 +59,11 @@ json::value job_json(const model::Job& job) {
   json::value value = to_json(job);
   json::object& out = value.as_object();
   if (!job.update) out["Update"] = to_json(model::UpdateStrategy{});
+  if (!out["TaskGroups"].is_array()) return value;
+  for (json::value& group : out["TaskGroups"].get_array()) {
+    if (!group.at("Tasks").is_array()) continue;
+    for (json::value& task : group.at("Tasks").get_array()) task.get_object().emplace("CSIPluginConfig", nullptr);
+  }
   return value;
 }
 

@@ -144,6 +144,8 @@ TEST(Cli, JobStopAsksWhenOnlyThePrefixIsGiven) {
   fake.answer("DELETE /v1/job/web", R"({"EvalID":"e20e571f"})");
   EXPECT_EQ(fake.run({"job", "stop", "-detach", "web"}), 0);
   EXPECT_EQ(fake.out, "e20e571f\n");
+  EXPECT_EQ(fake.run({"job", "stop", "-detach", "we"}), 1) << "nobody answers";
+  fake.io.read_line = [] { return std::optional<std::string>("n"); };
   EXPECT_EQ(fake.run({"job", "stop", "-detach", "we"}), 0);
   EXPECT_EQ(fake.out, "Are you sure you want to stop job \"web\"? [y/N] Cancelling job stop\n");
   fake.io.read_line = [] { return std::optional<std::string>("yes"); };

@@ -254,6 +254,10 @@ constexpr std::pair<std::string_view, std::string_view> things[] = {
     {"/v1/acl/role/", "ROLE"},
     {"/v1/acl/auth-method/", "ci"},
     {"/v1/acl/binding-rule/", "RULE"},
+    {"/v1/plugin/", "none"},
+    {"/v1/volume", "00000000-0000-0000-0000-000000000000"},
+    {"/v1/agent/pprof/", "cmdline"},
+    {"/ui/", "jobs"},
 };
 
 // Where it depends on the body or on the query who may: several of these are several rows. For the other routes these
