@@ -67,7 +67,8 @@ CHANGING = [
     (re.compile(r"\s+$", re.MULTILINE), ""),
 ]
 # Of what is followed, what is seen of it depends on when the agent is asked.
-PASSING = re.compile(r"status changed|Evaluation within deployment|Alloc \"ID\"|^ ?work |^ ?TIME$|^$")
+PASSING = re.compile(r"status changed|Evaluation within deployment|Alloc \"ID\"|^ ?work |^ ?TIME$|^$"
+                     r"|= (Deployment is )?running$")
 
 
 def steady(text: str) -> list[str]:
