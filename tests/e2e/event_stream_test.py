@@ -37,7 +37,7 @@ class EventStreamTest(support.TestCase):
         server = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}").start().answers()
         server.nomad("job", "run", "-detach", self.write("web.nomad", support.job("web")))
         stream, statuses = Stream(self, server, "topic=Evaluation"), set()
-        while "complete" not in statuses:
+        while len(statuses) < 3:
             event, = json.loads(stream.answer.readline())["Events"]
             statuses.add(event["Payload"]["Evaluation"]["Status"])
         self.assertEqual(statuses, {"pending", "complete", "blocked"})

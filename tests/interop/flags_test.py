@@ -17,6 +17,7 @@ from commands_test import OTHER, isolate, support
 UNLISTED = ["alloc-status", "check", "client-config", "debug", "eval-status", "exec", "fs", "init", "inspect", "logs",
             "node-drain", "node-status", "plan", "run", "server-force-leave", "server-join", "server-members", "start", "stop",
             "validate", "operator client-state"]
+NOT_COMPARED = ("-autocomplete", "-eventlog")  # of the program as a whole; of Windows
 
 
 class FlagsTest(support.TestCase):
@@ -58,7 +59,7 @@ class FlagsTest(support.TestCase):
                 missing.append(" ".join(words))
                 continue
             for flag in sorted(flags - self.completed_flags(support.NOMAD, words) - {"-h", "-help"}):
-                if not flag.startswith("-autocomplete") and self.refuses(support.NOMAD, words, flag) \
+                if not flag.startswith(NOT_COMPARED) and self.refuses(support.NOMAD, words, flag) \
                         and not self.refuses(OTHER, words, flag):
                     missing.append(" ".join([*words, flag]))
         print(f"{len(theirs)} commands and {sum(len(flags) for _, flags in theirs)} flags were compared")
