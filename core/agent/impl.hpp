@@ -73,12 +73,14 @@ class Agent::Impl {
   void drain(Now now, world::Effects& effects);
   void put_to_server(Now now, client::Call call, world::Effects& effects);
   void take(Now now, server::Output& output, world::Effects& effects);
-  void take(Now now, Transport::Output& output, world::Effects& effects);
-  void forget_node_of(ConnectionId connection);
-  void asked(Now now, const Transport::Asked& asked, world::Effects& effects);
   void log(world::Effects& effects, world::LogLevel level, std::string module, std::string message,
            std::vector<world::LogField> fields = {});
   void filter_logs(std::size_t from, world::Effects& effects);
+
+  // connections.cpp
+  void take(Now now, Transport::Output& output, world::Effects& effects);
+  void forget_node_of(ConnectionId connection);
+  void asked(Now now, const Transport::Asked& asked, world::Effects& effects);
 
   // lifecycle.cpp
   void request_reload(const Caller& caller, world::Effects& effects);
