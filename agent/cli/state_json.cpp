@@ -5,6 +5,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/volumes/shapes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
 #include "core/raft/configuration.hpp"
@@ -23,6 +24,24 @@ template <class Table>
 json::array rows_json(const core::state::State& state) {
   json::array out;
   state.rows<Table>("", [&](const auto& row) { return out.push_back(without_secrets(to_json(*row))), true; });
+  return out;
+}
+
+json::array csi_plugins_json(const core::state::State& state) {
+  json::array out;
+  for (const auto& [id, plugin] : core::state::csi_plugins(state))
+    out.push_back(core::api::volumes::plugin_json(plugin));
+  return out;
+}
+
+// As the API shows them: without their secrets.
+json::array csi_volumes_json(const core::state::State& state) {
+  auto plugins = core::state::csi_plugins(state);
+  json::array out;
+  state.rows<core::state::CsiVolumes>("", [&](const auto& volume) {
+    out.push_back(core::api::volumes::volume_json(*volume, plugins[volume->plugin_id]));
+    return true;
+  });
   return out;
 }
 
@@ -65,6 +84,9 @@ Json state_json(const core::state::State& state) {
                       {"Allocs", std::move(allocs)},
                       {"ACLPolicies", rows_json<core::state::AclPolicies>(state)},
                       {"ACLTokens", rows_json<core::state::AclTokens>(state)},
+                      {"CSIPlugins", csi_plugins_json(state)},
+                      {"CSIVolumes", csi_volumes_json(state)},
+                      {"HostVolumes", rows_json<core::state::HostVolumes>(state)},
                       {"JobSummaries", rows_json<core::state::JobSummaries>(state)},
                       {"PeriodicLaunches", rows_json<core::state::PeriodicLaunches>(state)},
                       {"RootKeys", rows_json<core::state::RootKeys>(state)},

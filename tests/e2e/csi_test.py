@@ -1,5 +1,6 @@
 """CSI volumes with a plugin that speaks real gRPC and really mounts (csi_plugin.py)."""
 
+import json
 import signal
 import subprocess
 import unittest
@@ -90,6 +91,9 @@ class CsiTest(volumes.TestCase):
         self.written(self.data, "first")
         for shown in (agent.get("/v1/volume/csi/data").text(), str(self.first_event(agent, "CSIVolume")), agent.output()):
             self.assertNotRegex(shown, "hunter2|noatime")
+        self.ok(agent, "operator", "snapshot", "save", f"{self.folder}/saved")
+        saved = json.loads(self.ok(agent, "operator", "snapshot", "state", f"{self.folder}/saved"))
+        self.assertEqual([(len(one["WriteAllocs"]), one["Secrets"]) for one in saved["CSIVolumes"]], [(1, None)])
         self.assertRegex(self.ok(agent, "volume", "status", "-type", "csi", "-verbose"), "vol-data +OK +dev")
         node = agent.nodes()["dev"]["ID"][:8]
         for words in (["delete", "data"], ["deregister", "data"], ["detach", "data", node]):
