@@ -131,8 +131,10 @@ bool Call::parse_one(std::string_view name) {
 
 void Call::print_help() {
   auto out = fmt::format("Usage: nomad {} {}\n\n{}\n", command_.name, command_.arguments, command_.help);
-  if (!command_.examples.empty()) out += "\nExamples:\n\n";
-  for (const std::string& line : lines_of(command_.examples)) out += fmt::format("  $ {}\n", line);
+  if (!command_.examples.empty()) {
+    out += "\nExamples:\n\n";
+    for (const std::string& line : lines_of(command_.examples)) out += fmt::format("  $ {}\n", line);
+  }
   if (const auto own = flags.usage(); !own.empty()) out += "\nOptions:\n\n" + own;
   if (command_.asks) out += "\nOptions of every command that asks an agent:\n\n" + asked_.usage();
   output(trimmed(out));

@@ -10,7 +10,6 @@ namespace {
 // Told as such, so that nobody looks for a misspelling.
 constexpr std::string_view missing[] = {
     "operator snapshot agent",
-
     "windows",
 };
 

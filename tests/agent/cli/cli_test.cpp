@@ -34,6 +34,7 @@ TEST(Cli, EveryCommandHasHelp) {
       EXPECT_TRUE(fake.out.starts_with("Usage: nomad " + std::string(command.name))) << fake.out;
       EXPECT_TRUE(fake.asked.empty());
       EXPECT_FALSE(command.synopsis.empty());
+      EXPECT_FALSE(fake.out.contains("  $ \n")) << "an empty example";
     }
   }
 }
