@@ -1,11 +1,29 @@
 // config validate: what an agent would say of its configuration at its start.
+#include <filesystem>
+
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
 #include "agent/config/agent_flags.hpp"
+#include "agent/config/tls.hpp"
 #include "agent/config/validate.hpp"
 
 namespace agent::cli {
+namespace {
+
+// Not errors: the configuration may be meant for another machine.
+void warn_of_missing_files(Call& call, const config::AgentConfig& settings) {
+  const auto warn = [&](const std::string& why) {
+    call.warn("WARNING: an agent would not start on this machine: " + why);
+  };
+  if (const auto tls = config::read_tls(settings.tls); !tls) warn(tls.error());
+  if (!settings.client.enabled) return;
+  for (const auto& [name, volume] : settings.client.host_volume)
+    if (std::error_code error; !std::filesystem::exists(volume.path, error) && !error)
+      warn(fmt::format("the path of host_volume \"{}\" does not exist: {}", name, volume.path));
+}
+
+}  // namespace
 
 int config_validate(Call& call) {
   if (!call.parse()) return call.exit();
@@ -19,6 +37,7 @@ int config_validate(Call& call) {
     call.warn("WARNING: mTLS is not configured - Nomad is not secure without mTLS!");
   for (const std::string& error : problems.errors) call.error(error);
   if (!problems.ok()) return call.fail("Configuration is invalid");
+  warn_of_missing_files(call, setup->config);
   call.output("Configuration is valid!");
   return 0;
 }

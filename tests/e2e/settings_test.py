@@ -39,6 +39,12 @@ class SettingsTest(support.TestCase):
         agent.signal(signal.SIGHUP)
         wait_until(lambda: agent.read(node)["Meta"]["rack"] == "c", "SIGHUP does the same")
 
+    def test_config_validate_warns_of_files_that_this_machine_lacks(self):
+        path = self.write("a.hcl", """data_dir = "/d" client { enabled = true host_volume "v" { path = "/nowhere/v" } }
+            tls { http = true cert_file = "/nowhere/c.pem" key_file = "/nowhere/k.pem" }""")
+        code, _, errors = support.run(["config", "validate", path])
+        self.assertEqual((code, errors.count("would not start on this machine")), (0, 2), errors)
+
     def test_every_line_of_a_json_log_is_json(self):
         agent = self.dev_agent("log_json = true\nui {}")
         agent.signal(signal.SIGINT)
