@@ -20,6 +20,19 @@ Listed from_srv(const Query& query) {
   return out;
 }
 
+net::Addresses addresses_of(const std::string& text) {
+  if (const auto address = core::Address::parse(text, 0)) return std::vector{*address};
+  const std::size_t colon = std::min(text.find(':'), text.size());
+  const auto with_port = core::Address::parse("0.0.0.0" + text.substr(colon), 0);
+  // The system would take a bare number for an IPv4 address.
+  if (!with_port || text.find_first_not_of("0123456789.") >= colon)
+    return std::unexpected(fmt::format("\"{:.64}\" is not host[:port]", text));
+  net::Addresses found = net::look_up(text.substr(0, colon));
+  if (found && with_port->port != 0)
+    for (core::Address& address : *found) address.port = with_port->port;
+  return found;
+}
+
 struct Provider {
   std::string_view name;
   Listed (*list)(const Query&);
@@ -41,13 +54,16 @@ net::Addresses servers(const std::string& query) {
   const Listed listed = provider->list(*parsed);
   if (!listed) return failed(listed.error());
   std::vector<core::Address> out;
+  std::string error = "no servers were found";
   for (const std::string& text : *listed) {
     if (text.empty()) continue;
-    const auto address = core::Address::parse(text, 0);
-    if (!address) return failed(fmt::format("\"{:.64}\" is not an IP address", text));
-    out.push_back(*address);
+    const net::Addresses found = addresses_of(text);
+    if (found)
+      out.insert(out.end(), found->begin(), found->end());
+    else
+      error = found.error();  // one bad entry does not hide the others
   }
-  if (out.empty()) return failed("no servers were found");
+  if (out.empty()) return failed(error);
   return out;
 }
 

@@ -10,7 +10,7 @@
 namespace io_real::discover {
 
 using Query = core::base::DiscoveryQuery;
-/// IP addresses as text, with or without a port. Empty texts are skipped: machines without such an address.
+/// IP addresses or host names, with or without a port. Empty texts are skipped: machines without such an address.
 using Listed = std::expected<std::vector<std::string>, std::string>;
 
 Listed from_aws(const Query& query);

@@ -87,13 +87,13 @@ class JoiningTest(HostsTest):
         wait_until(lambda: client.get("/v1/job/kept").status == 200, "the client has found them", timeout=120)
 
     def test_a_program_names_the_servers_and_no_request_can_name_a_program(self):
-        self.publish()
+        self.publish("host-record=third.test,10.7.0.13")
         listed = os.path.join(self.folder, "servers")
         servers = [server.start() for server in self.servers(f"exec=cat {listed}")]
         wait_until(lambda: "cat ended with exit code 1: " in servers[0].output(), "its failure is in the log")
-        self.write("servers", "none yet")
-        wait_until(lambda: "is not an IP address" in servers[0].output(), "so is what it prints in place of addresses")
-        self.write("servers", f'{servers[0].ip} "{servers[1].ip}"\r\n{servers[2].ip}:4648\n')
+        self.write("servers", "404")
+        wait_until(lambda: "is not host[:port]" in servers[0].output(), "so is what it prints in place of addresses")
+        self.write("servers", 'gone.test "third.test:4648"\r\n')
         wait_until(lambda: len(peers_of(servers[0])) == 3, "they are one cluster")
         mark = os.path.join(self.folder, "mark")
         answer = servers[0].request("PUT", "/v1/agent/join?address=" + urllib.parse.quote(f"exec=touch {mark}"))
