@@ -68,6 +68,8 @@ std::expected<void, std::string> LogReader::open_journal(const core::world::Insp
   const host::Fd output(ends[1]);
   std::vector<std::string> words{"journalctl", "--catalog", "--no-pager", "--unit=" + what.unit,
                                  fmt::format("--since={}s ago", what.duration / std::chrono::seconds(1))};
+  // The name that `operator debug` asks for stands for the package's other units, too.
+  if (what.unit == "nomad") words.insert(words.end(), {"--unit=nomad-server", "--unit=nomad-client"});
   if (what.follow) words.emplace_back("--follow");
   pid_t child = 0;
   if (const int error = spawn_writing_to(output.get(), std::move(words), child); error != 0)
