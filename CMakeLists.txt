@@ -32,8 +32,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "Sources that are compiled toge
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # From what the compiler read, it knows a source again without preprocessing it first.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/scripts/compile-cached ${PROJECT_SOURCE_DIR} ${CCACHE})
 endif()
 
 if(NOMAD_TESTS)
@@ -69,8 +68,7 @@ if(NOMAD_SANITIZE)
   add_compile_options(-fsanitize=${NOMAD_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${NOMAD_SANITIZE})
 endif()
-# What the servers tell each other and the tools that look: the Nomad whose surface this is.
-add_compile_definitions(NOMAD_VERSION="${PROJECT_VERSION}" NOMAD_COMPATIBLE_VERSION="1.6.5")
+add_compile_definitions(NOMAD_VERSION="${PROJECT_VERSION}")
 
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS json url container)
