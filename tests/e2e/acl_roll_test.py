@@ -25,6 +25,7 @@ class Callers(threading.Thread):
         self.served = 0
         self.failed: list[str] = []
         self.over = threading.Event()
+        self.asking = threading.Lock()
 
     def ask(self, method: str, path: str, body: Any = None) -> None:
         for server in random.sample(self.servers, len(self.servers)):
@@ -42,7 +43,8 @@ class Callers(threading.Thread):
     def run(self) -> None:
         while not self.over.is_set():
             job = {**JOB, "Meta": {"release": str(self.served)}}
-            self.ask("PUT", "/v1/jobs", {"Job": job})
+            with self.asking:
+                self.ask("PUT", "/v1/jobs", {"Job": job})
             self.ask("GET", "/v1/job/steady")
             time.sleep(0.02)
 
@@ -58,7 +60,8 @@ class AclRollTest(support.TestCase):
         def restart(agent: Any) -> None:
             with open(agent.config, "a", encoding="utf-8") as file:
                 file.write('acl {\n  enabled = true\n}\n')
-            agent.crash()
+            with callers.asking:  # nobody can know what became of a write in the middle of which the leader was killed
+                agent.crash()
             agent.start().answers()
 
         first = cluster.followers()[0]
