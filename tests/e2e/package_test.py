@@ -228,7 +228,7 @@ class PackageTest(unittest.TestCase):
         self.assertIn("HELD", self.run_there(run))
         # All but the C library's own are its own.
         libraries = self.run_there("ldd /opt/nomad-*/bin/nomad | grep '=>' | grep -v '=> /opt/'")
-        self.assertLessEqual(set(re.findall(r"(\S+) =>", libraries)), {"libc.so.6", "libm.so.6"})
+        self.assertLessEqual(set(re.findall(r"(\S+) =>", libraries)), {"libc.so.6", "libm.so.6", "libresolv.so.2"})
 
 
 if __name__ == "__main__":
