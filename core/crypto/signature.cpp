@@ -2,7 +2,9 @@
 
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
+#include <openssl/decoder.h>
 #include <openssl/ec.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
@@ -34,7 +36,22 @@ constexpr int p256_bytes = 32;
 
 const unsigned char* octets(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
 
+// OpenSSL 3.0 takes longer to choose among all its decoders than to sign. So the usual kind of key is tried by name
+// first.
+Key read_rsa(std::string_view der) {
+  EVP_PKEY* key = nullptr;
+  const std::unique_ptr<OSSL_DECODER_CTX, Release<OSSL_DECODER_CTX_free>> decoder(
+      OSSL_DECODER_CTX_new_for_pkey(&key, "DER", nullptr, "RSA", EVP_PKEY_KEYPAIR, nullptr, nullptr));
+  const unsigned char* at = octets(der);
+  std::size_t size = der.size();
+  ERR_set_mark();  // another kind is no error
+  if (decoder != nullptr) OSSL_DECODER_from_data(decoder.get(), &at, &size);
+  ERR_pop_to_mark();
+  return Key(key);
+}
+
 Key read_private(std::string_view der) {
+  if (Key rsa = read_rsa(der)) return rsa;
   const unsigned char* at = octets(der);
   return Key(d2i_AutoPrivateKey(nullptr, &at, static_cast<long>(der.size())));
 }
