@@ -6,6 +6,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "agent/cli/api.hpp"
 
@@ -21,6 +22,10 @@ class DebugBundle {
   void add_error(const std::string& file, const std::string& error);
   /// Stores the answer of a route, or the error in its place, and returns it.
   std::expected<Json, ApiError> ask(const std::string& file, const std::string& path, Query query = {});
+  /// The same where the answer is not needed.
+  void collect(const std::string& file, const std::string& path, const Query& query = {}) {
+    std::ignore = ask(file, path, query);
+  }
   /// Stores what a route sends within `time`; no file if that is nothing.
   std::expected<void, ApiError> download(const std::string& file, const std::string& path, const Query& query,
                                          core::Duration time);

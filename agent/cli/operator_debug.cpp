@@ -153,7 +153,7 @@ class DebugCapture {
   }
 
   void inspect(const DebugTarget& target) {
-    bundle.ask(target.folder + "agent-host.json", "/v1/agent/host", target.query);
+    bundle.collect(target.folder + "agent-host.json", "/v1/agent/host", target.query);
     if (flags_.log_file) export_log(target, {{"on_disk", "true"}});
     if (flags_.lookback != core::Duration{})
       export_log(target, {{"service_name", "nomad"}, {"logs_since", go_duration(flags_.lookback.count())}});
@@ -236,16 +236,16 @@ class DebugCapture {
   void take_lists(const std::string& folder) {
     const Query everywhere{{"namespace", "*"}};
     for (const std::string list : {"jobs", "deployments", "evaluations", "allocations", "nodes", "metrics"})
-      bundle.ask(folder + list + ".json", "/v1/" + list, everywhere);
-    bundle.ask(folder + "operator-raft.json", "/v1/operator/raft/configuration");
-    bundle.ask(folder + "operator-scheduler.json", "/v1/operator/scheduler/configuration");
-    bundle.ask(folder + "operator-autopilot-health.json", "/v1/operator/autopilot/health");
+      bundle.collect(folder + list + ".json", "/v1/" + list, everywhere);
+    bundle.collect(folder + "operator-raft.json", "/v1/operator/raft/configuration");
+    bundle.collect(folder + "operator-scheduler.json", "/v1/operator/scheduler/configuration");
+    bundle.collect(folder + "operator-autopilot-health.json", "/v1/operator/autopilot/health");
     for (const std::string kind : {"plugin", "volume"}) {
       const auto list = bundle.ask(fmt::format("{}csi-{}s.json", folder, kind), "/v1/" + kind + "s", {{"type", "csi"}});
       if (!list) continue;
       for (const Json& one : items(*list))
-        bundle.ask(fmt::format("{}csi-{}-id-{}.json", folder, kind, bundle_name(text(one, "ID"))),
-                   fmt::format("/v1/{}/csi/{}", kind, url_escaped(text(one, "ID"))));
+        bundle.collect(fmt::format("{}csi-{}-id-{}.json", folder, kind, bundle_name(text(one, "ID"))),
+                       fmt::format("/v1/{}/csi/{}", kind, url_escaped(text(one, "ID"))));
     }
   }
 
@@ -327,10 +327,10 @@ int operator_debug(Call& call) {
   if (!targets) return call.fail(targets.error());
   call.output("\nCapturing cluster data...");
   bundle.append("cluster/cli-flags.json", pretty(flags.shown()) + "\n");
-  bundle.ask("cluster/agent-self.json", "/v1/agent/self");
-  bundle.ask("cluster/leader.json", "/v1/status/leader");
-  bundle.ask("cluster/regions.json", "/v1/regions");
-  bundle.ask("cluster/namespaces.json", "/v1/namespaces");
+  bundle.collect("cluster/agent-self.json", "/v1/agent/self");
+  bundle.collect("cluster/leader.json", "/v1/status/leader");
+  bundle.collect("cluster/regions.json", "/v1/regions");
+  bundle.collect("cluster/namespaces.json", "/v1/namespaces");
   services.collect(call, bundle);
   capture_cluster(capture, *targets);
   const auto written = is_archive ? bundle.write_archive(path, name) : bundle.write_folder(path);
