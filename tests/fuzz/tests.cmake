@@ -17,7 +17,7 @@ endif()
 # What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, TLS. The parser
 # itself is instrumented; what it stands on comes from the usual libraries.
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  set(parser_http io-real/net/http/request_reader.cpp)
+  set(parser_http io-real/net/http/request_reader.cpp io-real/net/http/response_reader.cpp)
   set(parser_token core/crypto/rsa_key.cpp core/crypto/seal.cpp core/crypto/signature.cpp core/crypto/token.cpp)
   set(parser_policy core/acl/policy.cpp core/acl/rights.cpp core/acl/shorthand.cpp)
   set(parser_frame core/wire/rpc/framing.cpp core/wire/rpc/tables.cpp)
@@ -37,6 +37,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
     target_link_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_libraries(fuzz_${what} PRIVATE ${below_${what}})
   endforeach()
+  target_compile_definitions(fuzz_http PRIVATE $<TARGET_PROPERTY:io_real_http,COMPILE_DEFINITIONS>)
 endif()
 
 # The same for templates, by hand: scripts/build clang fuzz_template, then

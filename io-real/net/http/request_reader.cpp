@@ -33,8 +33,7 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
  public:
   Parser(std::size_t max_header_bytes, std::size_t max_body_bytes, LargeBody large_body)
       : max_header_bytes_(max_header_bytes), max_body_bytes_(max_body_bytes), large_body_(std::move(large_body)) {
-    eager(true);
-    // Beast counts what one call shows it; header_bytes_ counts the whole.
+    // Beast counts what one call shows it; count_header() counts the whole.
     header_limit(static_cast<std::uint32_t>(max_header_bytes));
     body_limit(max_body_bytes);
   }
@@ -43,6 +42,12 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
   State state = State::in_header;
   std::uint16_t refusal = 400;
   std::string why;
+
+  /// Adds `bytes` that were read of the request line and the headers. False if they are too many by now.
+  bool count_header(std::size_t bytes) {
+    header_bytes_ += bytes;
+    return header_bytes_ <= max_header_bytes_;
+  }
 
   void refuse(const beast::error_code& error) {
     state = State::refused;
@@ -81,7 +86,6 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
     request.method = std::string(method);
     request.target = origin_form({target.data(), target.size()});
     request.chunks_understood = version >= 11;
-    header_bytes_ = method.size() + target.size();
     // Before the headers that tell the length: it is checked as soon as they are read.
     const bool writes = request.method == "PUT" || request.method == "POST";
     if (writes && !large_body_.path.empty() && request.target.substr(0, request.target.find('?')) == large_body_.path)
@@ -89,11 +93,6 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
   }
   void on_response_impl(int, string_view, int, error_code&) override {}
   void on_field_impl(beast::http::field field, string_view name, string_view value, error_code& error) override {
-    header_bytes_ += name.size() + value.size() + 4;
-    if (header_bytes_ > max_header_bytes_) {
-      error = beast::http::error::header_limit;
-      return;
-    }
     if (state != State::in_header) return;  // a trailer: nothing of ours reads any
     if (why = ambiguity(field, {value.data(), value.size()}); !why.empty()) {
       error = ambiguous();
@@ -141,8 +140,10 @@ std::size_t RequestReader::take(std::string_view bytes) {
   std::size_t taken = 0;
   while (taken < bytes.size() && parser_->state != State::complete && parser_->state != State::refused) {
     beast::error_code error;
+    const bool in_header = parser_->state == State::in_header;  // one call reads header or body, never both
     const auto count = parser_->put(boost::asio::const_buffer(bytes.data() + taken, bytes.size() - taken), error);
     taken += count;
+    if (in_header && !parser_->count_header(count)) error = beast::http::error::header_limit;
     if (error && error != beast::http::error::need_more) parser_->refuse(error);
     if (error || count == 0) break;
   }

@@ -23,6 +23,9 @@ CORPUS = {
     "http": [b"\x00" + HEAD + b"Content-Length: 5\r\n\r\nhello",
              b"\x00" + HEAD + b"Transfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n"
              b"5;a=\"b\"\r\nhello\r\n0\r\nx: y\r\n\r\n",
+             b"\x00" + HEAD + b"Transfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+             b"\x00HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n",
+             b"\x00HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno",
              b"\x05GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"],
     "token": [TOKEN + b"\n" + json.dumps(KEYS).encode(), b"e30.e30.\n{}"],
     "policy": [b'namespace "*" {\n  policy = "read"\n  capabilities = ["submit-job"]\n  variables {\n    path "a/*" {\n'

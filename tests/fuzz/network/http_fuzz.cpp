@@ -1,10 +1,11 @@
-// An HTTP request of whatever bytes: read or refused with a cause, and in pieces the same as at once.
+// An HTTP request or response of whatever bytes: read or refused with a cause, and in pieces the same as at once.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 #include <string_view>
 
 #include "io-real/net/http/request_reader.hpp"
+#include "io-real/net/http/response_reader.hpp"
 
 namespace {
 
@@ -35,11 +36,30 @@ std::string read_in_pieces(std::string_view bytes, std::size_t piece) {
   return out + request.body;
 }
 
+/// The same for a response.
+std::string read_response_in_pieces(std::string_view bytes, std::size_t piece) {
+  std::string body;
+  io_real::net::http::ResponseReader reader(false, [&](std::string_view more) { body += more; });
+  std::string shown;
+  while (!bytes.empty() && !reader.complete() && reader.error().empty()) {
+    shown += bytes.substr(0, piece);
+    bytes.remove_prefix(std::min(piece, bytes.size()));
+    const std::size_t now = reader.take(shown);
+    if (now > shown.size()) std::abort();
+    shown.erase(0, now);
+  }
+  if (!reader.complete()) return {};
+  std::string out = std::to_string(reader.status()) + '\n';
+  for (const auto& [name, value] : reader.headers()) out += name + ": " + value + '\n';
+  return out + body;
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
-  if (read_in_pieces(bytes, bytes.size() + 1) != read_in_pieces(bytes, 1 + data[0] % 64)) std::abort();
+  for (const auto read : {read_in_pieces, read_response_in_pieces})
+    if (read(bytes, bytes.size() + 1) != read(bytes, 1 + data[0] % 64)) std::abort();
   return 0;
 }

@@ -12,6 +12,7 @@
 
 #include "io-real/net/http/request_reader.hpp"
 #include "io-real/net/http/response.hpp"
+#include "io-real/net/http/response_reader.hpp"
 
 namespace {
 
@@ -69,6 +70,31 @@ RC_GTEST_PROP(RequestReader, CutsDoNotMatter, ()) {
 RC_GTEST_PROP(RequestReader, AnyBytesAreReadOrRefused, (const std::string& bytes)) {
   const auto result = read_in_pieces(bytes, {1});
   RC_ASSERT(!result.empty());
+}
+
+RC_GTEST_PROP(RequestReader, AnEmptyChunkedBodyMayArriveInPieces, ()) {
+  const std::string request = "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n";
+  const auto piece = *rc::gen::inRange<std::size_t>(1, 8);
+  RC_ASSERT(read_in_pieces(request, {piece}) == "PUT / keep-alive\nhost: a\ntransfer-encoding: chunked\n");
+}
+
+TEST(ResponseReader, AnEmptyChunkedBodyMayArriveInPieces) {
+  http::ResponseReader reader(false, [](std::string_view) { ADD_FAILURE() << "there is no body"; });
+  std::string shown;
+  for (const char byte : std::string_view("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n")) {
+    shown += byte;
+    shown.erase(0, reader.take(shown));
+  }
+  EXPECT_TRUE(reader.complete()) << reader.error();
+}
+
+RC_GTEST_PROP(RequestReader, EveryByteOfTheHeaderCountsTowardsItsLimit, ()) {
+  const auto size = *rc::gen::inRange<std::size_t>(1990, 2010);
+  const auto piece = *rc::gen::element<std::size_t>(1, 7, 64, 5000);
+  std::string request = "GET / HTTP/1.1\r\nHost: a\r\nA:" + std::string(1000, ' ') + "a\r\nB:";
+  request.append(size - request.size() - 5, ' ').append("b\r\n\r\n");
+  RC_ASSERT(read_in_pieces(request, {piece}) ==
+            (size <= 2000 ? "GET / keep-alive\na: a\nb: b\nhost: a\n" : "refused 431"));
 }
 
 TEST(RequestReader, OnePathMayHaveALargerBody) {
