@@ -31,6 +31,9 @@ void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effec
             feed_client(now, client::Replied{call, std::move(what.body)}, effects);
           } else if (std::holds_alternative<OfIdentity>(found->second)) {
             identity_told(now, what, effects);
+          } else if (const auto* relay = std::get_if<OfRelay>(&found->second)) {
+            transport_.reply(relay->connection, relay->call, std::move(what.body), false, effects);
+            calls_.erase(found);
           } else {
             forwarded_answered(now, what, effects);
           }

@@ -13,8 +13,19 @@ constexpr std::uint64_t fetch_tokens = std::uint64_t{1} << 61;  // apart from th
 constexpr Duration unknown_for = 1s;
 constexpr const char* reset_file = "acl-bootstrap-reset";
 constexpr std::string_view unreachable = "rpc error: ";  // how the transport's own failures begin
+constexpr std::string_view unknown_token = "ACL token not found";
 
 }  // namespace
+
+std::optional<Address> leader_to_ask(const server::Server& server, std::string_view refusal) {
+  return refusal == unknown_token && !server.is_leader() ? server.leader_address() : std::nullopt;
+}
+
+std::optional<KnownIdentities::Told> KnownIdentities::at(const server::Server& server, const std::string& secret,
+                                                         Now now) {
+  Told own = of(server.state(), secret, now.wall);
+  return !own && leader_to_ask(server, own.error()) ? told(secret, now.instant) : std::move(own);
+}
 
 std::optional<KnownIdentities::Told> KnownIdentities::told(const std::string& secret, Instant now) const {
   const auto found = told_.find(secret);
@@ -35,7 +46,7 @@ bool KnownIdentities::extend(const std::string& secret, Instant until) {
 }
 
 void Agent::Impl::ask_identity(Now now, ApiRequest& request, const std::string& secret, world::Effects& effects) {
-  const auto to = some_server(0);
+  const auto to = server_ ? server_->leader_address() : some_server(0);
   if (!to) return answer(request.caller, api::failure(500, "No known servers"), effects);
   const auto call = transport_.call(now, *to, wire::rpc::TokenWanted{secret}, Duration{}, next_stream_, effects);
   calls_.emplace(call, OfIdentity{std::move(request), secret});
@@ -48,7 +59,14 @@ void Agent::Impl::tell_identity(Now now, const Transport::Asked& asked, const wi
   };
   if (!server_) return reply(wire::rpc::Failure{"Server only endpoint"});
   const auto holder = api::holder_of(server_->state(), wanted.secret_id, now.wall);
-  if (!holder) return reply(wire::rpc::Failure{holder.error()});
+  if (!holder) {
+    // This ends: each server passes it on to the leader of a later term than the one before did.
+    const auto leader = leader_to_ask(*server_, holder.error());
+    if (!leader) return reply(wire::rpc::Failure{holder.error()});
+    const auto call = transport_.call(now, *leader, wanted, Duration{}, next_stream_, effects);
+    calls_.emplace(call, OfRelay{asked.connection, asked.call});
+    return;
+  }
   wire::rpc::TokenFound found{holder->token, {}};
   for (const auto& policy : holder->policies) found.policies.push_back(*policy);
   reply(std::move(found));
@@ -58,7 +76,8 @@ void Agent::Impl::identity_told(Now now, const Transport::Answered& answered, wo
   const auto found = calls_.find(answered.call);
   auto of = std::move(std::get<OfIdentity>(found->second));
   calls_.erase(found);
-  const Instant until = now.instant + config_.acl.token_ttl;
+  // A server uses the answer for this request alone: its own state will tell it when the token is deleted.
+  const Instant until = now.instant + (server_ ? Duration{1} : config_.acl.token_ttl);
   if (const auto* token = std::get_if<wire::rpc::TokenFound>(&answered.body)) {
     api::Holder holder{token->token, {}, {}};
     for (const model::AclPolicy& policy : token->policies)
@@ -68,9 +87,10 @@ void Agent::Impl::identity_told(Now now, const Transport::Answered& answered, wo
   }
   const auto* failure = std::get_if<wire::rpc::Failure>(&answered.body);
   const std::string why = failure != nullptr ? failure->message : "the server does not know who may do what";
-  if (!why.starts_with(unreachable)) {
-    // A server that lags behind does not know who has just come.
-    identities_.tell(of.secret, std::unexpected(why), std::min(until, now.instant + unknown_for));
+  if (server_ || !why.starts_with(unreachable)) {
+    // Not for long: a server without a leader does not know who has just come.
+    identities_.tell(of.secret, std::unexpected(server_ ? std::string(unknown_token) : why),
+                     std::min(until, now.instant + unknown_for));
     return route(now, std::move(of.request), false, effects);
   }
   if (const auto next = some_server(++of.attempt)) {

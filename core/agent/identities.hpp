@@ -5,16 +5,29 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "core/api/identity.hpp"
+#include "core/base/address.hpp"
+
+namespace core::server {
+class Server;
+}
 
 namespace core::agent {
+
+/// The leader's address, if `server` follows one and has refused a token because it does not know it. The token may be
+/// newer than the follower's state, so the leader has the last word.
+std::optional<Address> leader_to_ask(const server::Server& server, std::string_view refusal);
 
 class KnownIdentities {
  public:
   using Told = std::expected<api::Identity, std::string>;
 
   Told of(const state::State& state, const std::string& secret, WallTime now) { return made_.of(state, secret, now); }
+
+  /// The same at a server. Nothing: the leader has to be asked.
+  std::optional<Told> at(const server::Server& server, const std::string& secret, Now now);
 
   /// Nothing: no server has told, or not lately enough.
   std::optional<Told> told(const std::string& secret, Instant now) const;

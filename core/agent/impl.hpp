@@ -304,7 +304,12 @@ class Agent::Impl {
     std::string secret;
     std::size_t attempt = 0;
   };
-  std::map<wire::rpc::CallId, std::variant<OfServer, OfClient, OfRequest, OfIdentity>> calls_;
+  /// Another agent's question about a token, passed on to the leader.
+  struct OfRelay {
+    ConnectionId connection;
+    wire::rpc::CallId call;
+  };
+  std::map<wire::rpc::CallId, std::variant<OfServer, OfClient, OfRequest, OfIdentity, OfRelay>> calls_;
   std::map<wire::rpc::CallId, ApiRequest> node_calls_;  // requests that wait for a volume call
   wire::rpc::CallId last_node_call_;
   KnownIdentities identities_;

@@ -228,7 +228,7 @@ class AgentView final : public api::View {
   const jobspec::VaultClusters& vaults() const override { return config_.vaults; }
   const api::AclSettings& acl() const override { return config_.acl; }
   std::optional<std::expected<api::Identity, std::string>> identity(const std::string& secret) const override {
-    if (server_ != nullptr) return identities_.of(server_->state(), secret, now_.wall);
+    if (server_ != nullptr) return identities_.at(*server_, secret, now_);
     return identities_.told(secret, now_.instant);
   }
 

@@ -65,7 +65,8 @@ class Servers : public testing::Test {
   NodeId start_client(NodeId of, const std::string& region = "global") {
     return start_client("10.0.0." + std::to_string(of + 1), region);
   }
-  NodeId start_client(const std::string& server, const std::string& region = "global") {
+  NodeId start_client(const std::string& server, const std::string& region = "global",
+                      const std::function<void(Config&)>& change = {}) {
     Config config;
     config.region = region;
     config.node_name = "client";
@@ -74,6 +75,7 @@ class Servers : public testing::Test {
     config.client->node_name = config.node_name;
     config.client->region = region;
     config.client_servers = {server};
+    if (change) change(config);
     const NodeId node =
         world_->add_node(config.node_name, "10.0.1." + std::to_string(world_->node_count()), {},
                          [config](std::uint64_t seed) { return std::make_unique<Agent>(config, seed); });
