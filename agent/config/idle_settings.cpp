@@ -58,21 +58,40 @@ constexpr IdleSettings idle_rows[] = {
     {"there are no quotas", "telemetry.disable_quota_utilization_metrics"},
 };
 
+struct IdleKey {
+  std::string_view pattern;
+  IdleSetting setting;
+};
+
+std::vector<IdleKey> idle_keys() {
+  std::vector<IdleKey> out;
+  for (const IdleSettings& row : idle_rows) {
+    for (std::string_view rest = row.keys; !rest.empty();) {
+      const std::string_view entry = rest.substr(0, rest.find(' '));
+      const std::string_view pattern = entry.substr(0, entry.find('='));
+      out.push_back({pattern, {row.why, entry.substr(std::min(pattern.size() + 1, entry.size()))}});
+      rest.remove_prefix(std::min(entry.size() + 1, rest.size()));
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 std::span<const IdleSettings> idle_settings() { return idle_rows; }
 
 IdleSetting find_idle_setting(std::string_view key) {
-  for (const IdleSettings& row : idle_rows) {
-    for (std::string_view rest = row.keys; !rest.empty();) {
-      const std::string_view entry = rest.substr(0, rest.find(' '));
-      const std::string_view pattern = entry.substr(0, entry.find('='));
-      if (core::templates::matches_pattern(key, pattern))
-        return {row.why, entry.substr(std::min(pattern.size() + 1, entry.size()))};
-      rest.remove_prefix(std::min(entry.size() + 1, rest.size()));
-    }
-  }
+  for (const IdleKey& idle : idle_keys())
+    if (core::templates::matches_pattern(key, idle.pattern)) return idle.setting;
   return {};
+}
+
+std::vector<std::string_view> idle_keys_in(std::string_view block) {
+  std::vector<std::string_view> out;
+  for (const IdleKey& idle : idle_keys())
+    if (idle.pattern.starts_with(block) && !idle.pattern.substr(block.size()).contains('.'))
+      out.push_back(idle.pattern.substr(block.size()));
+  return out;
 }
 
 }  // namespace agent::config

@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace agent::config {
 
@@ -21,5 +22,8 @@ struct IdleSetting {
   std::string_view true_value;
 };
 IdleSetting find_idle_setting(std::string_view key);
+
+/// The idle keys directly in a block ("" or "server."), without the block's name. A '*' stands for any letters.
+std::vector<std::string_view> idle_keys_in(std::string_view block);
 
 }  // namespace agent::config

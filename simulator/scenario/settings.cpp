@@ -3,15 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <iterator>
 #include <optional>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "agent/config/idle_settings.hpp"
 #include "agent/config/load.hpp"
 #include "agent/config/merge.hpp"
 #include "agent/config/validate.hpp"
 #include "core/describe/text.hpp"
+#include "core/template/text.hpp"
 #include "simulator/scenario/reading.hpp"
 #include "simulator/scenario/yaml.hpp"
 
@@ -70,6 +73,21 @@ const Field* block_with(std::string_view key) {
   return found;
 }
 
+// The keys of a block ("" or "server.") that agents take without effect. Most of them have no field.
+std::vector<std::string_view> idle_keys_of(const std::string& path) {
+  std::vector<std::string_view> out = agent::config::idle_keys_in(path);
+  if (path.empty())
+    for (const std::string_view block : blocks)
+      std::ranges::copy(agent::config::idle_keys_in(std::string(block) + '.'), std::back_inserter(out));
+  std::erase_if(out, [](std::string_view key) { return is_taken(key); });
+  return out;
+}
+
+bool is_idle(const std::string& path, const std::string& key) {
+  return std::ranges::any_of(idle_keys_of(path),
+                             [&](std::string_view idle) { return core::templates::matches_pattern(key, idle); });
+}
+
 std::optional<std::int64_t> integer(std::string_view text) {
   std::int64_t out = 0;
   const char* const end = text.data() + text.size();
@@ -108,14 +126,14 @@ class SettingsReader {
     json::object out;
     for (const auto& [key, part] : *value.map()) {
       if (const Field* const field = field_of(agent_type(), key.name); field != nullptr && !is_taken(key.name)) {
-        read_field(*field, part, out);
+        read_field(*field, part, "", out);
       } else if (const Field* const block = block_with(key.name); block != nullptr && !is_taken(key.name)) {
         json::object inside;
-        read_field(*field_of(block->type(), key.name), part, inside);
+        read_field(*field_of(block->type(), key.name), part, std::string(block->name) + '.', inside);
         json::object whole;
         whole[block->json_name] = std::move(inside);
         agent::config::merge(out, whole);
-      } else {
+      } else if (!is_idle("", key.name)) {
         refuse(key, agent_type());
       }
       if (reading_.failed()) return {};
@@ -140,11 +158,12 @@ class SettingsReader {
     reading_.fail(value.place, value.describe(), std::move(wanted));
   }
 
-  void read_field(const Field& field, const yaml::Value& value, json::object& into) {
+  // `path` is that of the field's block.
+  void read_field(const Field& field, const yaml::Value& value, std::string path, json::object& into) {
+    path_ = fmt::format("{}{}.", path, key_of(field));
     json::value out = read_value(field.type(), value);
-    if (reading_.failed()) return;
-    if (field.type().kind == Kind::structure) return static_cast<void>(into[field.json_name] = std::move(out));
-    into[field.json_name] = std::move(out);
+    path_ = std::move(path);
+    if (!reading_.failed()) into[field.json_name] = std::move(out);
   }
 
   json::value read_value(const Type& type, const yaml::Value& value) {
@@ -201,11 +220,12 @@ class SettingsReader {
     json::object out;
     for (const auto& [key, part] : *value.map()) {
       const Field* const field = field_of(type, key.name);
+      if (field == nullptr && is_idle(path_, key.name)) continue;
       if (field == nullptr || is_taken(type, key.name)) {
         refuse(key, type);
         return {};
       }
-      read_field(*field, part, out);
+      read_field(*field, part, path_, out);
       if (reading_.failed()) return {};
     }
     return out;
@@ -232,6 +252,7 @@ class SettingsReader {
   }
 
   Reading& reading_;
+  std::string path_;  // of the block that is being read: "client.template."
 };
 
 // An agent that is server and client, so that all of its rules are looked at.
@@ -254,20 +275,29 @@ void check(const json::object& said, Place place, Reading& reading) {
                  "one that it takes");
 }
 
-json::object schema_of(const Type& type);
+json::object schema_of(const Type& type, const std::string& path);
 
-json::object mapping_of(const Type& type, const std::vector<const Type*>& more) {
+json::object mapping_of(const Type& type, const std::string& path) {
   json::object properties;
+  const auto add = [&](const Field& field, std::string_view block) {
+    properties.emplace(key_of(field), schema_of(field.type(), fmt::format("{}{}.", block, key_of(field))));
+  };
   for (const Field& field : type.fields)
-    if (!is_taken(type, key_of(field))) properties[key_of(field)] = schema_of(field.type());
-  for (const Type* other : more)
-    for (const Field& field : other->fields)
-      if (!is_taken(key_of(field)) && block_with(key_of(field)) != nullptr && !properties.contains(key_of(field)))
-        properties[key_of(field)] = schema_of(field.type());
-  return {{"type", "object"}, {"additionalProperties", false}, {"properties", std::move(properties)}};
+    if (!is_taken(type, key_of(field))) add(field, path);
+  if (path.empty())
+    for (const std::string_view block : blocks)
+      for (const Field& field : field_of(type, block)->type().fields)
+        if (!is_taken(key_of(field)) && block_with(key_of(field)) != nullptr) add(field, std::string(block) + '.');
+  json::object out{{"type", "object"}, {"additionalProperties", false}, {"properties", std::move(properties)}};
+  if (const auto idle = idle_keys_of(path); !idle.empty()) {
+    std::string any = fmt::format("^({})$", fmt::join(idle, "|"));
+    for (std::size_t at = any.find('*'); at != std::string::npos; at = any.find('*', at + 2)) any.insert(at, ".");
+    out["patternProperties"] = json::object{{any, json::object{}}};
+  }
+  return out;
 }
 
-json::object schema_of(const Type& type) {
+json::object schema_of(const Type& type, const std::string& path) {
   switch (type.kind) {
     case Kind::boolean:
       return {{"type", "boolean"}};
@@ -279,13 +309,13 @@ json::object schema_of(const Type& type) {
     case Kind::duration:
       return {{"type", "string"}, {"pattern", "^([0-9.]+(ns|us|ms|s|m|h))+$"}};
     case Kind::optional:
-      return schema_of(type.element());
+      return schema_of(type.element(), path);
     case Kind::list:
-      return {{"type", "array"}, {"items", schema_of(type.element())}};
+      return {{"type", "array"}, {"items", schema_of(type.element(), path)}};
     case Kind::map:
-      return {{"type", "object"}, {"additionalProperties", schema_of(type.element())}};
+      return {{"type", "object"}, {"additionalProperties", schema_of(type.element(), path)}};
     case Kind::structure:
-      return mapping_of(type, {});
+      return mapping_of(type, path);
     case Kind::text:
       return {{"type", json::array{"string", "number"}}};
     default:
@@ -341,10 +371,7 @@ AgentConfig effective_config(bool is_server, const std::vector<const Settings*>&
 }
 
 json::object settings_schema() {
-  std::vector<const Type*> of_blocks;
-  for (const std::string_view block : blocks) of_blocks.push_back(&field_of(agent_type(), block)->type());
-  return {
-      {"anyOf", json::array{mapping_of(agent_type(), of_blocks), json::object{{"type", "string"}, {"minLength", 1}}}}};
+  return {{"anyOf", json::array{mapping_of(agent_type(), ""), json::object{{"type", "string"}, {"minLength", 1}}}}};
 }
 
 }  // namespace simulator

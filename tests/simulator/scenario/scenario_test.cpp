@@ -122,6 +122,17 @@ TEST(Scenario, GroupsOfNodesAndTheirSettings) {
   EXPECT_EQ(client.client.gc_interval, 5min);
 }
 
+TEST(Scenario, TakesTheSettingsThatAgentsTakeWithoutEffect) {
+  const Scenario read = read_ok(
+      "cluster:\n"
+      "  config:\n"
+      "    raft_boltdb: {no_freelist_sync: false}\n"
+      "    server: {search: {fuzzy_enabled: false}, raft_multiplier: 2}\n"
+      "    client: {template: {max_stale: 5s}, node_max_allocs: 0}\n"
+      "until: 1m\n");
+  EXPECT_EQ(effective_config(true, {&read.cluster.config}).server.raft_multiplier, 2);
+}
+
 TEST(Scenario, LinksByClassAndByGroup) {
   const Scenario read = read_ok(
       "cluster: {servers: 3}\n"
