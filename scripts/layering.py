@@ -18,7 +18,7 @@ ALLOWED = {
     "core/vault": ["core/world"],
     "core/model": ["core/describe"],
     "core/hcl": ["core/describe", "core/template"],
-    "core/template": [],
+    "core/template": ["core/describe"],
     "core/cron": [],
     "core/jobspec": ["core/cron", "core/describe", "core/hcl", "core/model"],
     "core/wire/protobuf": ["core/describe", "core/world"],

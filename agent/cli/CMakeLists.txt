@@ -6,11 +6,11 @@ target_sources(agent_cli
     keyring_commands.cpp node_commands.cpp node_drain.cpp node_format.cpp node_identity.cpp node_pool_commands.cpp node_settings.cpp operator_api.cpp operator_debug.cpp placement.cpp plan_format.cpp raft_commands.cpp redirect.cpp root_keyring_commands.cpp scaling_commands.cpp scaling_format.cpp server_commands.cpp scheduler_commands.cpp server_format.cpp
     service_commands.cpp setup_vault.cpp snapshot_commands.cpp state_json.cpp streams.cpp tail.cpp task_session.cpp terminal.cpp
     times.cpp tls_commands.cpp var_commands.cpp var_format.cpp var_lock.cpp var_put.cpp var_spec.cpp
-    download.cpp setup_consul.cpp ui.cpp
+    download.cpp go_data.cpp setup_consul.cpp ui.cpp
     families/acl.cpp families/agent.cpp families/alloc.cpp families/deployment.cpp families/enterprise.cpp families/eval.cpp families/general.cpp families/job.cpp families/namespace.cpp
     families/node.cpp families/operator.cpp families/scaling.cpp families/server.cpp families/service.cpp families/setup.cpp families/system.cpp families/tls.cpp families/var.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES acl_format.hpp alloc_format.hpp api.hpp call.hpp certificates.hpp cli.hpp columns.hpp
-    commands.hpp completion.hpp completion_install.hpp confirm.hpp debug_bundle.hpp debug_services.hpp deployment_format.hpp download.hpp eval_format.hpp example_file.hpp families/families.hpp files.hpp job_file.hpp job_format.hpp job_functions.hpp json.hpp list_flags.hpp lookup.hpp monitor.hpp namespace_file.hpp node_format.hpp placement.hpp
+    commands.hpp completion.hpp completion_install.hpp confirm.hpp debug_bundle.hpp debug_services.hpp deployment_format.hpp download.hpp go_data.hpp eval_format.hpp example_file.hpp families/families.hpp files.hpp job_file.hpp job_format.hpp job_functions.hpp json.hpp list_flags.hpp lookup.hpp monitor.hpp namespace_file.hpp node_format.hpp placement.hpp
     plan_format.hpp redirect.hpp scaling_format.hpp server_format.hpp state_json.hpp streams.hpp style.hpp tail.hpp task_session.hpp terminal.hpp times.hpp var_format.hpp var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
 add_subdirectory(volumes)

@@ -9,6 +9,7 @@
 
 #include "agent/cli/alloc_format.hpp"
 #include "agent/cli/commands.hpp"
+#include "agent/cli/go_data.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/monitor.hpp"
 #include "agent/cli/tail.hpp"
@@ -19,7 +20,7 @@ namespace {
 int show_whole(Call& call, const std::string& id, AllocView view, bool verbose) {
   auto alloc = call.api().get("/v1/allocation/" + url_escaped(id));
   if (!alloc) return call.fail("Error querying allocation: " + alloc.error().text);
-  if (call.wants_format()) return call.print_formatted(*alloc);
+  if (call.wants_format()) return call.print_formatted(with_all_alloc_fields(std::move(*alloc)));
   Json stats;
   if (!view.brief && text(*alloc, "ClientStatus") == "running") {
     if (auto checks = call.api().get("/v1/client/allocation/" + url_escaped(id) + "/checks"))

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "core/template/json.hpp"
+#include "agent/cli/go_data.hpp"
 #include "core/template/template.hpp"
 
 namespace agent::cli {
@@ -167,11 +167,8 @@ int Call::print_formatted(const Json& value) {
 
 int Call::print_by_template(const Json& value, const std::string& words) {
   namespace templates = core::templates;
-  // A field that is not there is a misspelling here: what the API sends has all of them.
-  const auto rendered = templates::render({.text = words,
-                                           .now = {io_.now()},
-                                           .missing_key = templates::MissingKey::error,
-                                           .data = templates::from_json(value)});
+  const auto rendered = templates::render(
+      {.text = words, .now = {io_.now()}, .missing_key = templates::MissingKey::nothing, .data = template_data(value)});
   if (!rendered) return fail("Error formatting the data using template: " + rendered.error().message);
   output(std::get<templates::Rendered>(*rendered).text);
   return 0;

@@ -72,7 +72,8 @@ class Call {
   /// Prints `words` as an error. Always 1.
   int fail(std::string_view words);
 
-  bool wants_format() const { return json_ || !template_.empty(); }
+  bool wants_format() const { return json_ || wants_template(); }
+  bool wants_template() const { return !template_.empty(); }
   /// Prints `value` as -json or -t ask. The exit code.
   int print_formatted(const Json& value);
   /// Prints what a Go template makes of `value`. The exit code.

@@ -3,6 +3,7 @@
 
 #include "agent/cli/commands.hpp"
 #include "agent/cli/eval_format.hpp"
+#include "agent/cli/go_data.hpp"
 #include "agent/cli/list_flags.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/monitor.hpp"
@@ -14,7 +15,7 @@ namespace {
 int show(Call& call, const std::string& id, bool verbose) {
   auto eval = call.api().get("/v1/evaluation/" + url_escaped(id));
   if (!eval) return call.fail("Error querying evaluation: " + eval.error().text);
-  if (call.wants_format()) return call.print_formatted(*eval);
+  if (call.wants_format()) return call.print_formatted(with_all_eval_fields(std::move(*eval)));
   const auto placed = call.api().get("/v1/evaluation/" + url_escaped(id) + "/allocations");
   if (!placed) return call.fail("Error querying related allocations: " + placed.error().text);
   call.output(format_eval(*eval, *placed, call.style(verbose)));
@@ -47,7 +48,7 @@ int eval_status(Call& call) {
   if (call.args.empty() && call.wants_format()) {
     auto evals = call.api().get("/v1/evaluations");
     if (!evals) return call.fail("Error querying evaluations: " + evals.error().text);
-    return call.print_formatted(*evals);
+    return call.print_formatted(with_all_eval_fields(std::move(*evals)));
   }
   if (call.args.size() != 1) return call.usage("This command takes one argument: <evaluation>");
   const auto found = find_eval(call, call.args[0], verbose);
@@ -72,7 +73,7 @@ int eval_list(Call& call) {
   auto evals = call.api().get("/v1/evaluations", flags.query(std::move(query)));
   if (!evals) return call.fail("Error querying evaluations: " + evals.error().text);
   *evals = sorted_newest_first(*evals);
-  if (call.wants_format()) return call.print_formatted(*evals);
+  if (call.wants_format()) return call.print_formatted(with_all_eval_fields(std::move(*evals)));
   call.output(items(*evals).empty() ? "No evals found" : format_eval_list(*evals, call.style(verbose)));
   call.print_next_page();
   return 0;

@@ -33,9 +33,7 @@ int list_nodes(Call& call, const NodeFlags& flags) {
   if (call.wants_format()) return call.print_formatted(*nodes);
   if (items(*nodes).empty()) return flags.quiet ? 0 : call.print(*nodes, "No nodes registered");
   if (flags.quiet) {
-    for (const auto& node : items(*nodes)) {
-      call.output(limit(text(node, "ID"), flags.verbose ? full_id_length : short_id_length));
-    }
+    for (const auto& node : items(*nodes)) call.output(text(node, "ID"));
     return 0;
   }
   NodeListView view{.verbose = flags.verbose, .os = flags.os};
@@ -86,7 +84,7 @@ int node_status(Call& call) {
   call.flags.add("self", flags.self, "Show the node of the agent that is asked.");
   call.flags.add("stats", flags.stats, "Show the use of processors, memory and disks in detail.");
   call.flags.add("short", flags.brief, "Show the node and its allocations only.");
-  call.flags.add("quiet", flags.quiet, "Print ids only.");
+  call.flags.add("quiet", flags.quiet, "Print whole ids only.");
   call.flags.add("os", flags.os, "Show the operating system.");
   flags.list.add_to(call);
   call.takes_ui_flag();

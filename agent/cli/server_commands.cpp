@@ -162,6 +162,11 @@ int agent_info(Call& call) {
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   auto self = call.api().get("/v1/agent/self");
   if (!self) return call.fail("Error querying agent info: " + self.error().text);
+  if (call.wants_template() && self->is_object()) {
+    // Nomad's templates name the fields of its Go struct.
+    for (const auto& [field, key] : {std::pair{"Config", "config"}, {"Member", "member"}, {"Stats", "stats"}})
+      self->get_object().emplace(field, Json(at(*self, key)));
+  }
   if (call.wants_format()) return call.print_formatted(*self);
   call.output(format_agent_info(at(*self, "stats")));
   return 0;

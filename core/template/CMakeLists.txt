@@ -1,7 +1,7 @@
 # Go's text/template with consul-template's functions: text and what is known to text. Pure, and bounded.
 add_library(core_template STATIC)
 target_sources(core_template
-  PRIVATE base64.cpp containers.cpp digest.cpp env_file.cpp evaluator.cpp format.cpp function.cpp go_time.cpp json.cpp lexer.cpp
+  PRIVATE base64.cpp containers.cpp digest.cpp env_file.cpp evaluator.cpp format.cpp function.cpp go_time.cpp go_values.cpp json.cpp lexer.cpp
     literal.cpp parse_json.cpp parser.cpp print.cpp records.cpp regex.cpp source.cpp template.cpp text.cpp toml.cpp tree.cpp
     unicode.cpp value.cpp yaml_read.cpp yaml_write.cpp
     functions/arithmetic.cpp functions/collections.cpp functions/comparisons.cpp functions/debug.cpp functions/encoders.cpp
@@ -9,7 +9,7 @@ target_sources(core_template
     functions/sprig_lists.cpp functions/sprig_maps.cpp functions/sprig_numbers.cpp functions/sprig_texts.cpp
     functions/sprig_values.cpp functions/text.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES base64.hpp containers.hpp digest.hpp elements.hpp env_file.hpp evaluator.hpp
-    function.hpp functions/sprig.hpp go_time.hpp json.hpp lexer.hpp literal.hpp parser.hpp print.hpp records.hpp regex.hpp
+    function.hpp functions/sprig.hpp go_time.hpp go_values.hpp json.hpp lexer.hpp literal.hpp parser.hpp print.hpp records.hpp regex.hpp
     source.hpp template.hpp text.hpp toml.hpp tree.hpp unicode.hpp value.hpp yaml.hpp)
 target_link_libraries(core_template PUBLIC core_base Boost::json
-  PRIVATE fmt::fmt PkgConfig::fyaml PkgConfig::re2 OpenSSL::Crypto)
+  PRIVATE core_describe fmt::fmt PkgConfig::fyaml PkgConfig::re2 OpenSSL::Crypto)

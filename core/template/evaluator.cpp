@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/template/elements.hpp"
+#include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
 #include "core/template/text.hpp"
@@ -330,7 +331,8 @@ class Evaluator {
         if (called) return fail(name + " is not a method but has arguments");
         const bool is_any = from.type().element == &types::any;
         if (const auto* found = map.find(name)) return found->boxed(is_any);
-        if (missing == MissingKey::error) return fail("map has no entry for key " + quote(name));
+        if (missing == MissingKey::error || &from.type() == &types::go_struct)
+          return fail("map has no entry for key " + quote(name));
         return missing == MissingKey::zero ? Value::zero(*from.type().element).boxed(is_any) : Value();
       }
     }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
 #include "core/template/unicode.hpp"
@@ -208,7 +209,8 @@ class Formatter {
   void write(const Value& value, const Directive& how, std::size_t depth) {
     if (out_.size() > limit_ || depth > max_value_depth) return;
     if (how.verb == 'T') return pad(value.is_nil() ? "<nil>" : value.type().name, how);
-    if (how.verb == 'v' && (how.sharp || how.plus)) {
+    const bool has_own_text = &value.type() == &types::go_duration && (how.verb == 'v' || how.verb == 's');
+    if (has_own_text || (how.verb == 'v' && (how.sharp || how.plus))) {
       std::string text;
       print(text, value, limit_, how.sharp ? Style::source : Style::named);
       return pad(text, how);

@@ -94,10 +94,7 @@ std::string fraction(std::string_view format, std::int64_t nanoseconds) {
   return digits.empty() ? digits : format[0] + digits;
 }
 
-}  // namespace
-
-std::string format_time(WallTime time, std::string_view layout) {
-  const auto at = clock_fields(time);
+std::string format_clock_fields(const ClockFields& at, std::string_view layout) {
   std::string out;
   while (!layout.empty()) {
     if (const auto length = fraction_length(layout)) {
@@ -119,6 +116,16 @@ std::string format_time(WallTime time, std::string_view layout) {
     }
   }
   return out;
+}
+
+}  // namespace
+
+std::string format_time(WallTime time, std::string_view layout) {
+  return format_clock_fields(clock_fields(time), layout);
+}
+
+std::string format_zero_time(std::string_view layout) {
+  return format_clock_fields({1, 1, 1, 1, 1, 0, 0, 0, 0}, layout);
 }
 
 }  // namespace core::templates

@@ -12,5 +12,7 @@ inline constexpr std::string_view rfc3339 = "2006-01-02T15:04:05Z07:00";
 
 /// `time` in UTC, as `layout` shows the reference time.
 std::string format_time(WallTime time, std::string_view layout);
+/// The same for Go's zero time: the first instant of the year 1.
+std::string format_zero_time(std::string_view layout);
 
 }  // namespace core::templates

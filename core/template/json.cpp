@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/unicode.hpp"
 
@@ -85,6 +86,8 @@ class JsonWriter {
     const auto& record = value.record();
     // A variable's item is its value, as NomadVarItem says.
     if (value.type().name == "dependency.NomadVarItem") return write_text(*record.printed);
+    if (&value.type() == &types::go_time)
+      return write_text(format_go_time(value, "2006-01-02T15:04:05.999999999Z07:00"));
     write_all('{', '}', record.fields, depth, [&](const auto& field) {
       write_text(field.first);
       out_ += style_.indent.empty() ? ":" : ": ";

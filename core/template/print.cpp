@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/text.hpp"
+#include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 
 namespace core::templates {
@@ -27,7 +29,9 @@ class Printer {
         out_ += value.boolean() ? "true" : "false";
         break;
       case Type::Kind::integer:
-        out_ += fmt::format("{}", value.integer());
+        out_ += &value.type() == &types::go_duration && !is_source()
+                    ? describe::duration_text(Duration{value.integer()})
+                    : fmt::format("{}", value.integer());
         break;
       case Type::Kind::natural:
         out_ += is_source() ? fmt::format("{:#x}", value.natural()) : fmt::format("{}", value.natural());

@@ -6,6 +6,7 @@
 #include "core/template/containers.hpp"
 #include "core/template/evaluator.hpp"
 #include "core/template/function.hpp"
+#include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
 #include "core/template/records.hpp"
@@ -283,6 +284,8 @@ const Functions& methods_of(const Type& type) {
   static const Functions none;
   static const Functions of_scratch = scratch_methods();
   static const Functions of_tags{{"Contains", {{&types::text}, nullptr, in}}};
+  if (&type == &types::go_time) return go_time_methods();
+  if (&type == &types::go_duration) return go_duration_methods();
   return type.kind == Type::Kind::scratch ? of_scratch : &type == &types::tags ? of_tags : none;
 }
 
