@@ -4,6 +4,7 @@
 
 #include <array>
 #include <span>
+#include <utility>
 
 #include <fmt/format.h>
 #include <openssl/evp.h>
@@ -35,8 +36,10 @@ std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const S
   return answer;
 }
 
-/// The bytes, if they have the checksum: "sha256:HEX".
-std::expected<std::string, std::string> with_checksum(std::string bytes, const std::string& checksum) {
+/// The bytes, if they have the checksum: "sha256:HEX", or the digits alone, whose number tells the kind.
+std::expected<std::string, std::string> with_checksum(std::string bytes, std::string checksum) {
+  for (const auto& [digits, kind] : {std::pair{32U, "md5:"}, {40U, "sha1:"}, {64U, "sha256:"}, {128U, "sha512:"}})
+    if (checksum.size() == digits && !checksum.contains(':')) checksum.insert(0, kind);
   const auto colon = checksum.find(':');
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   std::size_t length = 0;

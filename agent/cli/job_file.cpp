@@ -58,8 +58,26 @@ bool is_api_json(const std::string& bytes) {
   return value && (at(*value, "Job").is_object() || has(*value, "TaskGroups"));
 }
 
+// Groups and tasks get policies from what is around them, and from the job's type. With those filled in, an edit of the
+// job's own would change nothing.
+void take_back_inherited(Json& job, const Json& written) {
+  const auto take_back = [](Json& full, const Json& given, std::initializer_list<std::string_view> keys) {
+    for (const std::string_view key : keys) full.as_object()[key] = at(given, key);
+  };
+  take_back(job, written, {"Type", "Priority", "Update", "Migrate", "Reschedule"});
+  for (std::size_t i = 0; i < items(written, "TaskGroups").size(); ++i) {
+    const Json& given = items(written, "TaskGroups")[i];
+    Json& group = job.at("TaskGroups").at(i);
+    take_back(group, given, {"Update", "Migrate", "ReschedulePolicy", "RestartPolicy"});
+    for (std::size_t k = 0; k < items(given, "Tasks").size(); ++k)
+      take_back(group.at("Tasks").at(k), items(given, "Tasks")[k], {"RestartPolicy"});
+  }
+}
+
 std::expected<Json, std::string> job_in_file(Call& call, const std::string& path, const JobFileFlags& flags,
                                              Json* source) {
+  constexpr std::string_view file_scheme = "file://";
+  if (path.starts_with(file_scheme)) return job_in_file(call, path.substr(file_scheme.size()), flags, source);
   const std::string shown = without_password(path);
   std::string bytes;
   if (path == "-") {
@@ -80,8 +98,10 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
   const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
   if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
   const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);
+  boost::json::object written;
   auto job = core::jobspec::parse_job(
-      bytes, name, {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions});
+      bytes, name,
+      {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions, .as_written = &written});
   if (!job) {
     std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
     if (is_api_json(bytes)) why += "\nThe file holds a job in the JSON of the HTTP API: give -json to read it";
@@ -91,6 +111,7 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
   // HashiCorp's servers fill in what is null, and take "" for a name.
   for (const char* key : {"Region", "Namespace", "NodePool"})
     if (text(out, key).empty()) out.as_object()[key] = nullptr;
+  if (flags.without_inherited) take_back_inherited(out, written);
   return out;
 }
 

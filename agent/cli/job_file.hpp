@@ -16,7 +16,8 @@ struct JobFileFlags {
   bool strict = true;                                   // values for variables the file does not declare are errors
   std::vector<core::jobspec::VariableInput> variables;  // -var and -var-file in the order given
   std::string vault_namespace, consul_namespace;        // in place of those that the file names
-  std::string repeated;  // the same flags as typed, each with a space behind: `job plan` tells them
+  std::string repeated;            // the same flags as typed, each with a space behind: `job plan` tells them
+  bool without_inherited = false;  // the policies of groups and tasks stay as the file has them: for -output
 
   void add_to(config::Flags& flags);
 };

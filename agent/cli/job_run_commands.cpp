@@ -81,6 +81,7 @@ int job_run(Call& call) {
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
+  flags.file.without_inherited = flags.output;
   Json source;
   auto job = read_job(call, call.args[0], flags.file, &source);
   if (!job) return call.fail("Error getting job struct: " + job.error());
@@ -140,7 +141,7 @@ int job_plan(Call& call) {
     call.output(trimmed(format_job_diff(found, verbose, paint)) + "\n");
   }
   call.output(paint.bold("Scheduler dry-run:"));
-  call.output(format_dry_run(*plan, *job, paint) + "\n");
+  call.output(format_dry_run(*plan, *job, call.io().now(), paint) + "\n");
   warn(call, text(*plan, "Warnings"));
   if (const std::string evicted = format_preemptions(*plan, paint); !evicted.empty()) call.output(evicted);
   if (call.names_namespace()) file.repeated += fmt::format("-namespace={} ", quoted(call.asked_namespace()));

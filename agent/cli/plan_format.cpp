@@ -155,7 +155,7 @@ std::string format_job_diff(const Json& diff, bool verbose, const Paint& paint) 
   return DiffPrinter(verbose, paint).job(diff);
 }
 
-std::string format_dry_run(const Json& plan, const Json& job, const Paint& paint) {
+std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, const Paint& paint) {
   std::string out;
   const Json* rolling = nullptr;
   for (const auto& eval : items(plan, "CreatedEvals")) {
@@ -175,9 +175,12 @@ std::string format_dry_run(const Json& plan, const Json& job, const Paint& paint
     out += paint.green("- Rolling update, next evaluation will be in " + go_duration(number(*rolling, "Wait")) + ".") +
            "\n";
   }
+  constexpr std::int64_t second = 1'000'000'000;
   const auto next = parse_time(text(plan, "NextPeriodicLaunch"));
   if (next && !at(job, "ParameterizedJob").is_object()) {
-    out += paint.green("- If submitted now, next periodic launch would be at " + format_time(*next) + ".") + "\n";
+    out += paint.green(fmt::format("- If submitted now, next periodic launch would be at {} ({}).", format_time(*next),
+                                   ago(*next, now / second * second))) +
+           "\n";
   }
   return without_end(std::move(out), "\n");
 }

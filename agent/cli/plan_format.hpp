@@ -13,7 +13,7 @@ namespace agent::cli {
 std::string format_job_diff(const Json& diff, bool verbose, const Paint& paint);
 
 /// The lines under "Scheduler dry-run:".
-std::string format_dry_run(const Json& plan, const Json& job, const Paint& paint);
+std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, const Paint& paint);
 
 /// The allocations that would be evicted; many are counted by job. Empty: there are none.
 std::string format_preemptions(const Json& plan, const Paint& paint);

@@ -110,6 +110,7 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   if (!job.contains("ID")) job["ID"] = block->label();
   if (!job.contains("Name")) job["Name"] = job["ID"];
   spread_out(job);
+  if (options.as_written != nullptr) *options.as_written = job;
   auto read = job_from_json(std::move(job));
   if (!read) {
     report_error(out, block->header, "Invalid job", read.error());

@@ -32,6 +32,8 @@ struct ParseJobOptions {
   bool strict = true;
   /// Functions beside the pure ones: `file` where there are files, `uuidv4` where there is chance; may be null.
   const hcl::Functions* functions = nullptr;
+  /// Gets the job in the API's JSON with only what the file says; may be null.
+  boost::json::object* as_written = nullptr;
 };
 
 /// A job file to a Job: HCL2, or HCL's JSON form when it begins with a brace. Blocks given in part are complete; what
