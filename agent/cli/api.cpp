@@ -101,7 +101,9 @@ std::string Api::url_of(std::string_view path, const Query& query) const {
 
 std::map<std::string, std::string> Api::credentials() const {
   std::map<std::string, std::string> headers;
-  if (!options_.token.empty()) headers["X-Nomad-Token"] = options_.token;
+  // A token that was read from a file may bring its line end along.
+  const std::string token = options_.token.substr(0, options_.token.find_last_not_of("\r\n") + 1);
+  if (!token.empty()) headers["X-Nomad-Token"] = token;
   if (!options_.csi_secrets.empty()) headers["X-Nomad-CSI-Secrets"] = options_.csi_secrets;
   if (!options_.basic_auth.empty())
     headers["Authorization"] = "Basic " + core::describe::to_base64(options_.basic_auth);
