@@ -9,6 +9,7 @@
 #include <boost/url/grammar/ci_string.hpp>
 
 #include "agent/config/byte_size.hpp"
+#include "agent/config/nomads_names.hpp"
 #include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
@@ -278,7 +279,7 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
 boost::json::value shown_config(const AgentConfig& config, const Addresses& addresses) {
   boost::json::value shown = core::describe::to_json(config);
   hide_secrets(shown);
-  shown.as_object()["NodeName"] = config.name;
+  add_nomads_names(shown);
   shown.as_object()["AdvertiseAddrs"] = {{"HTTP", addresses.advertise_http.text()},
                                          {"RPC", addresses.advertise_rpc.text()},
                                          {"Serf", addresses.advertise_serf.text()}};

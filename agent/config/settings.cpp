@@ -156,7 +156,7 @@ constexpr Setting rows[] = {
     {"client.max_kill_timeout", "The longest `kill_timeout` that a job can ask for."},
     {"client.min_dynamic_port", "The first port that is given to tasks that ask for any."},
     {"client.max_dynamic_port", "The last of these ports."},
-    {"telemetry.statsd_address", "Send metrics to this statsd: `host:port`, UDP."},
+    {"telemetry.statsd_address", "Send metrics to this statsd: `host:port`, UDP. Default port: 8125."},
     {"telemetry.statsite_address", "Send metrics to this statsite: `host:port`, TCP."},
     {"telemetry.datadog_address", "Send metrics to this DogStatsD: `host:port` or `unix:///path`."},
     {"telemetry.datadog_tags", "Tags for all metrics sent to DogStatsD, each `name:value`."},
@@ -289,7 +289,7 @@ constexpr Setting rows[] = {
 
     {"vault.name", "What jobs call this cluster of Vault servers. Each `vault` block has a name of its own."},
     {"vault.enabled", "Clients log tasks in at this Vault, and servers take in jobs that use it."},
-    {"vault.address", "The URL of Vault: `https://HOST:PORT`, or `unix:///PATH`."},
+    {"vault.address", "The URL of Vault: `https://HOST:PORT`, or `unix:///PATH`. Without a scheme: HTTPS."},
     {"vault.namespace", "The namespace in Vault's enterprise edition. `VAULT_NAMESPACE` counts more."},
     {"vault.jwt_auth_backend_path", "Where the auth method of the type `jwt` is mounted at which tasks log in."},
     {"vault.create_from_role",

@@ -49,26 +49,48 @@ const Type* struct_of(const Field& field) {
   return type->kind == Kind::structure ? type : nullptr;
 }
 
+bool holds_text(const Field* field) {
+  if (field == nullptr) return false;
+  const Type* type = &field->type();
+  while (type->kind == Kind::optional || type->kind == Kind::map) type = &type->element();
+  return type->kind == Kind::text;
+}
+
+// Where a text is wanted, a number counts as it is written: 1.10 is not 1.1.
+void keep_digits(hcl::Attribute& attribute) {
+  const std::string_view written = attribute.value->range.text();
+  const std::string_view digits = written.substr(written.starts_with('-') ? 1 : 0);
+  if (digits.empty() || digits[0] < '0' || digits[0] > '9' || digits.find_first_of(" \t") != std::string_view::npos)
+    return;
+  attribute.value = hcl::make_expression(attribute.value->range, hcl::Literal{std::string(written)});
+}
+
 class Sifter {
  public:
   explicit Sifter(FileNotes& notes) : notes_(notes) {}
 
   /// `type` is null where keys are free: `meta`, a plugin's `config`. `path` is "" or "server.".
-  std::shared_ptr<const hcl::Body> sift(const hcl::Body& body, const Type* type, const std::string& path) {
+  /// `of_texts`: the values of all free keys are texts.
+  std::shared_ptr<const hcl::Body> sift(const hcl::Body& body, const Type* type, const std::string& path,
+                                        bool of_texts = false) {
     std::vector<hcl::Attribute> attributes;
     std::vector<hcl::Block> blocks;
     for (hcl::Attribute attribute : body.attributes()) {
       if (type != nullptr && !admit(*type, path, attribute.name, attribute.name_range, unquoted(*attribute.value)))
         continue;
       const Field* const field = field_of(type, attribute.name);
+      if (of_texts || holds_text(field)) keep_digits(attribute);
       const bool is_text = hcl::constant_string(*attribute.value) != nullptr;
       if (is_text && field != nullptr && field->type().kind == Kind::list && is_lenient(path))
         attribute.value = hcl::make_expression(attribute.value->range, hcl::TupleCons{{attribute.value}});
       if (!add_as_blocks(attribute, field, blocks)) add_attribute(std::move(attribute), path, attributes);
     }
-    for (hcl::Block block : body.blocks())
-      if (type == nullptr || admit(*type, path, block.type, block.type_range, ""))
-        add_block(block, field_of(type, block.type), blocks);
+    for (hcl::Block block : body.blocks()) {
+      if (type != nullptr && !admit(*type, path, block.type, block.type_range, "")) continue;
+      const Field* const field = field_of(type, block.type);
+      nest_labels(block, field);
+      add_block(block, field, blocks);
+    }
     std::ranges::stable_sort(blocks, {}, [](const hcl::Block& block) { return block.type_range.start.byte; });
 
     auto out = std::make_shared<hcl::Body>();
@@ -77,7 +99,8 @@ class Sifter {
     for (hcl::Block& block : blocks) {
       if (path.empty() && is_further_consul(block)) continue;
       const Field* const field = field_of(type, block.type);
-      block.body = sift(*block.body, field != nullptr ? struct_of(*field) : nullptr, path + block.type + '.');
+      block.body =
+          sift(*block.body, field != nullptr ? struct_of(*field) : nullptr, path + block.type + '.', holds_text(field));
       out->add(std::move(block));
     }
     return out;
@@ -130,6 +153,19 @@ class Sifter {
         hcl::find_blocks(alone, attribute.name, is_map && struct_of(*field) != nullptr ? 1 : 0, mistakes);
     if (mistakes.empty()) blocks.insert(blocks.end(), found.begin(), found.end());
     return mistakes.empty();
+  }
+
+  // `client options { ... }` is another way to write `client { options { ... } }`.
+  static void nest_labels(hcl::Block& block, const Field* field) {
+    if (field == nullptr || field->type().kind == Kind::map || block.labels.empty()) return;
+    const hcl::Label first = block.labels.front();
+    if (field_of(struct_of(*field), first.text) == nullptr) return;
+    auto body = std::make_shared<hcl::Body>();
+    body->set_end(block.body->end());
+    body->add(
+        hcl::Block{first.text, {block.labels.begin() + 1, block.labels.end()}, block.body, first.range, block.header});
+    block.labels.clear();
+    block.body = std::move(body);
   }
 
   // `host_volume { "a" { ... } }` is another way to write `host_volume "a" { ... }`.

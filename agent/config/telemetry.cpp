@@ -34,7 +34,8 @@ std::optional<MetricsDestination> sink_destination(const SinkRow& row, std::stri
   if (row.dialect == Dialect::dogstatsd && address.starts_with(scheme) && address != scheme)
     return MetricsDestination{MetricsProtocol::unix_datagram, std::string(address.substr(scheme.size())), 0};
   const std::size_t colon = address.rfind(':');
-  if (colon == std::string_view::npos) return std::nullopt;
+  if (colon == std::string_view::npos || address.ends_with(']'))
+    return sink_destination(row, std::string(address) + ":8125");
   std::uint16_t port = 0;
   const char* const end = address.data() + address.size();
   if (std::from_chars(address.data() + colon + 1, end, port).ptr != end || port == 0) return std::nullopt;

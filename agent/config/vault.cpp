@@ -11,6 +11,11 @@ namespace {
 
 constexpr std::string_view socket_scheme = "unix://";
 
+// An address without a scheme stands for HTTPS, as Vault's own default does.
+std::string url_of(const VaultConfig& vault) {
+  return vault.address.contains("://") || vault.address.empty() ? vault.address : "https://" + vault.address;
+}
+
 bool is_url(std::string_view address) {
   if (address.starts_with(socket_scheme)) return address.size() > socket_scheme.size();
   const std::string_view rest = address.substr(std::min(address.size(), address.find("://") + 3));
@@ -32,7 +37,7 @@ void check_vaults(const AgentConfig& config, std::vector<std::string>& out) {
     if (!vault.enabled.value_or(false)) continue;
     if (!is_name(vault.name))
       out.push_back(fmt::format("vault.name: \"{}\" may only have letters, digits, '-' and '_'", vault.name));
-    if (!is_url(vault.address))
+    if (!is_url(url_of(vault)))
       out.push_back(
           fmt::format("vault.address: \"{}\" is no URL such as https://vault.example.com:8200", vault.address));
   }
@@ -43,7 +48,7 @@ std::map<std::string, core::vault::Config> vaults_of_client(const AgentConfig& c
   for (const VaultConfig& vault : config.vault) {
     if (!vault.enabled.value_or(false)) continue;
     core::vault::Config& to = out[vault.name];
-    to.url = vault.address;
+    to.url = url_of(vault);
     if (to.url.starts_with(socket_scheme)) {
       to.unix_socket = to.url.substr(socket_scheme.size());
       to.url = "http://localhost";

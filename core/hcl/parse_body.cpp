@@ -57,6 +57,24 @@ void Parser::skip_newlines() {
   while (next_is(TokenKind::newline)) next();
 }
 
+Token Parser::peek_past_newlines() {
+  const Newlines newlines(*this, false);
+  return peek();
+}
+
+// HCL1 does not mind line ends. They are passed over only where what follows cannot be the next item, so that a
+// forgotten value or brace is reported where it is missing.
+void Parser::skip_newlines_before_brace() {
+  if (options_.dialect == Dialect::hcl1 && peek_past_newlines().kind == TokenKind::left_brace) skip_newlines();
+}
+
+void Parser::skip_newlines_before_value() {
+  if (options_.dialect != Dialect::hcl1) return;
+  const Token token = peek_past_newlines();
+  const bool is_name = token.kind == TokenKind::identifier && token.text() != "true" && token.text() != "false";
+  if (!is_name && token.kind != TokenKind::right_brace && token.kind != TokenKind::end_of_file) skip_newlines();
+}
+
 void Parser::report(const Range& range, std::string summary, std::string detail) {
   if (out_.size() >= max_diagnostics) return;
   // Whatever was expected instead, a character that the language does not have is the cause.
@@ -136,6 +154,7 @@ std::optional<std::string> Parser::item_name(const Token& token) {
 
 bool Parser::attribute(Body& body, const Token& name, std::string text) {
   next();  // the equals sign
+  skip_newlines_before_value();
   ExpressionPtr value = expression();
   if (!value) return false;
   const Range range = join(name.range, value->range);
@@ -153,6 +172,7 @@ bool Parser::attribute(Body& body, const Token& name, std::string text) {
 bool Parser::block(Body& body, const Token& type, std::string text, bool top) {
   const Nested nested(*this);
   if (!nested) return false;
+  skip_newlines_before_brace();
   // What cannot go on as a block was meant to be an argument, without its equals sign.
   const TokenKind after = peek().kind;
   if (after != TokenKind::left_brace && after != TokenKind::identifier && after != TokenKind::quote &&
@@ -188,7 +208,7 @@ bool Parser::block(Body& body, const Token& type, std::string text, bool top) {
 // Labels up to the opening brace, which stays.
 bool Parser::labels(Block& block) {
   std::vector<Label>& out = block.labels;
-  while (!next_is(TokenKind::left_brace)) {
+  for (; !next_is(TokenKind::left_brace); skip_newlines_before_brace()) {
     const Token token = peek();
     if (token.kind == TokenKind::identifier) {
       next();

@@ -1,4 +1,6 @@
 // Expressions: operators by precedence, traversals, calls, constructors and `for`.
+#include <charconv>
+
 #include <fmt/core.h>
 
 #include "core/hcl/limits.hpp"
@@ -217,11 +219,24 @@ bool Parser::bracket_step(ExpressionPtr& base, std::vector<Step>& taken) {
   return base != nullptr;
 }
 
+// HCL1's 0x1f, of which the zero has been read. The rest is a name to the lexer.
+ExpressionPtr Parser::hexadecimal(const Token& zero) {
+  const std::string_view digits = next().text().substr(1);
+  std::uint64_t number = 0;
+  const auto done = std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
+  if (done.ec != std::errc{} || done.ptr != digits.data() + digits.size())
+    return fail(range_from(zero.range.start), "Invalid number literal", "Up to 16 hexadecimal digits must follow 0x.");
+  return make(range_from(zero.range.start), Literal{*parse_number(std::to_string(number))});
+}
+
 ExpressionPtr Parser::primary() {
   const Token token = peek();
   switch (token.kind) {
     case TokenKind::number: {
       next();
+      if (options_.dialect == Dialect::hcl1 && token.text() == "0" &&
+          (rest().starts_with('x') || rest().starts_with('X')))
+        return hexadecimal(token);
       const auto number = parse_number(token.text());
       if (!number) return fail(token.range, "Invalid number literal", "The number is too large.");
       return make(token.range, Literal{*number});

@@ -150,6 +150,7 @@ bool Parser::read_text(TemplateParts& parts) {
             "escape to represent a newline character or use the \"heredoc\" multi-line template syntax.");
         return false;
       }
+      if (!markers && (read_go_escape(text) || read_quotes_in_marker(text))) continue;
       if (left[0] == '\\') {
         if (!read_escape(text)) return false;
         continue;
@@ -162,6 +163,40 @@ bool Parser::read_text(TemplateParts& parts) {
     if (parts.form == TemplateParts::Form::heredoc && text.back() == '\n') break;
   }
   parts.add_text(std::move(text), range_from(start));
+  return true;
+}
+
+// HCL1 has these escapes of Go's, too: \a, \b, \f, \v, \x41 and \101. False: none is here.
+bool Parser::read_go_escape(std::string& out) {
+  const std::string_view left = rest();
+  if (left.size() < 2 || left[0] != '\\') return false;
+  if (const auto at = std::string_view("abfv").find(left[1]); at != std::string_view::npos) {
+    pos_ = advance_by(source_.text(), pos_, 2);
+    out += "\a\b\f\v"[at];
+    return true;
+  }
+  constexpr std::size_t length = 4;
+  if (left.size() < length) return false;
+  const bool is_hex = left[1] == 'x';
+  std::uint8_t byte = 0;
+  const auto done = std::from_chars(left.data() + (is_hex ? 2 : 1), left.data() + length, byte, is_hex ? 16 : 8);
+  if (done.ec != std::errc{} || done.ptr != left.data() + length) return false;
+  pos_ = advance_by(source_.text(), pos_, length);
+  out += static_cast<char>(byte);
+  return true;
+}
+
+// In HCL1 a quote within `${...}` does not end the string. False: no such marker is here.
+bool Parser::read_quotes_in_marker(std::string& out) {
+  constexpr std::size_t longest = 1000;
+  if (!rest().starts_with("${")) return false;
+  const std::string_view left = rest().substr(0, longest);
+  const auto end = left.find_first_of("}\\\n");
+  if (end == std::string_view::npos || left[end] != '}') return false;
+  const std::string_view marker = left.substr(0, end + 1);
+  if (std::ranges::count(marker, '"') % 2 != 0) return false;
+  for (const std::size_t until = pos_.byte + marker.size(); pos_.byte < until;) pos_ = advance(source_.text(), pos_);
+  out += marker;
   return true;
 }
 

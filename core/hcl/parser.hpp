@@ -61,6 +61,9 @@ class Parser {
   std::string_view rest() const { return source_.text().substr(pos_.byte); }
   Range range_from(Pos start) const { return {&source_, start, pos_}; }
   void skip_newlines();
+  Token peek_past_newlines();
+  void skip_newlines_before_brace();
+  void skip_newlines_before_value();
   void report(const Range& range, std::string summary, std::string detail);
   ExpressionPtr fail(const Range& range, std::string summary, std::string detail);
   ExpressionPtr make(const Range& range, Expression::Node node);
@@ -86,6 +89,7 @@ class Parser {
   ExpressionPtr dotted_splat(const ExpressionPtr& source);
   bool number_step(std::vector<Step>& taken);
   ExpressionPtr primary();
+  ExpressionPtr hexadecimal(const Token& zero);
   ExpressionPtr name_or_call();
   ExpressionPtr call(const Token& name);
   ExpressionPtr parenthesized();
@@ -111,6 +115,8 @@ class Parser {
   bool close_marker(TemplateParts& parts, Pos start);
   void suggest_escape(Pos start, std::size_t reported);
   bool read_escape(std::string& out);
+  bool read_go_escape(std::string& out);
+  bool read_quotes_in_marker(std::string& out);
   std::size_t heredoc_end(const TemplateParts& parts) const;
   bool read_text(TemplateParts& parts);
   ExpressionPtr assemble(TemplateParts& parts, const Range& range);

@@ -79,7 +79,7 @@ class SinksTest(TelemetryCase):
                 self.receives(connection, "nomad.raft.peers:1.000000|g")
 
     def test_wrong_settings_are_refused_by_key(self) -> None:
-        for line in ('statsd_address = "localhost"', 'datadog_address = "localhost:99999"', 'prefix_filter = ["nomad.raft"]',
+        for line in ('statsd_address = "local host"', 'datadog_address = "localhost:99999"', 'prefix_filter = ["nomad.raft"]',
                      'in_memory_collection_interval = "2m"'):
             path = self.write("wrong.hcl", f'data_dir = "{self.folder}"\nserver {{ enabled = true }}\ntelemetry {{ {line} }}\n')
             code, output, errors = support.run(["config", "validate", path])

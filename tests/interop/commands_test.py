@@ -169,6 +169,14 @@ job status nothing
 job allocs web
 job allocs -t '{{range .}}{{.TaskGroup}} {{.ClientStatus}}{{end}}' web
 job inspect -t '{{.ID}} {{.Type}} {{.Priority}}' web
+job inspect -t '{{if .Meta.team}}y{{else}}n{{end}} {{.Meta.team}} {{len .Affinities}}' web
+job inspect -t '{{range .TaskGroups}}{{.Update.HealthyDeadline}} {{range .Tasks}}{{.Config.image}}{{end}}{{end}}' web
+job inspect -t '{{printf "%s %v" .Update.Stagger .Update.Stagger}} {{.Update.Stagger.Seconds}}' web
+job allocs -t '{{range .}}{{with .TaskStates.main}}{{.StartedAt.Format "2006"}} {{.FinishedAt}}{{end}}{{end}}' web
+alloc status -t '<{{.NextAllocation}}> {{.TaskStates.main.FinishedAt.IsZero}} {{.TaskStates.main.StartedAt}}' ALLOC
+eval status -t '<{{.BlockedEval}}> {{if .FailedTGAllocs}}x{{end}}' EVAL
+node status -t '{{.Meta.nothing}} {{.Attributes.nothing}}' NODE
+agent-info -t '{{.Stats.nomad.leader}} {{.Config.Region}} {{.Config.TLSConfig.EnableHTTP}} {{.Member.Status}}'
 job inspect nothing
 job validate web.nomad.hcl
 job plan -diff=false web.nomad.hcl

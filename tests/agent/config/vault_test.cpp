@@ -75,7 +75,10 @@ TEST(VaultSettings, AreCheckedWhereTheyAreUsed) {
     return out;
   };
   EXPECT_TRUE(wrong("vault { address = \"nonsense\" }").empty());
-  EXPECT_EQ(wrong("vault { enabled = true address = \"127.0.0.1:8200\" }").size(), 1U);
+  EXPECT_EQ(wrong("vault { enabled = true address = \"ftp://127.0.0.1:8200\" }").size(), 1U);
+  EXPECT_TRUE(wrong("vault { enabled = true address = \"127.0.0.1:8200\" }").empty());
+  EXPECT_EQ(vaults_of_client(vault_config({"vault { enabled = true address = \"v:1\" }"})).at("default").url,
+            "https://v:1");
   EXPECT_EQ(wrong("vault { enabled = true address = \"http:// x\" }").size(), 1U);
   EXPECT_EQ(wrong("vault { enabled = true name = \"a b\" }").size(), 1U);
   EXPECT_EQ(wrong("vault { enabled = true default_identity { extra_claims { a = \"b\" } } }").size(), 0U)
