@@ -133,6 +133,9 @@ class Agent::Impl {
   std::optional<Address> some_server(std::size_t attempt) const;
 
   // volume_calls.cpp
+  /// Routes `question` as a request of this agent's own; `request` goes on with `next` when it is answered.
+  void ask_for_step(Now now, ApiRequest& request, std::shared_ptr<const api::NextStep> next, ApiRequest question,
+                    world::Effects& effects);
   void call_node(Now now, ApiRequest& request, api::CallNode& what, world::Effects& effects);
   void node_answered(wire::rpc::CallId call, const wire::rpc::Body& reply, world::Effects& effects);
   void serve_volume_call(Now now, ApiRequest& request, world::Effects& effects);
@@ -310,7 +313,7 @@ class Agent::Impl {
     wire::rpc::CallId call;
   };
   std::map<wire::rpc::CallId, std::variant<OfServer, OfClient, OfRequest, OfIdentity, OfRelay>> calls_;
-  std::map<wire::rpc::CallId, ApiRequest> node_calls_;  // requests that wait for a volume call
+  std::map<wire::rpc::CallId, ApiRequest> node_calls_;  // requests that wait in ask_for_step
   wire::rpc::CallId last_node_call_;
   KnownIdentities identities_;
   std::map<world::DiskToken, ApiRequest> want_reset_index_;

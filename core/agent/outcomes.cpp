@@ -58,6 +58,12 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
           to_node(now, request, what.node_id, effects);
         } else if constexpr (std::same_as<T, api::CallNode>) {
           call_node(now, request, what, effects);
+        } else if constexpr (std::same_as<T, api::ReadInRegion>) {
+          ask_for_step(now, request, std::move(what.next),
+                       {.request = {.method = "GET",
+                                    .target = std::move(what.target),
+                                    .headers = {{"x-nomad-token", std::move(what.secret)}}}},
+                       effects);
         } else if constexpr (std::same_as<T, api::ToRegion>) {
           to_region(now, request, what.region, effects);
         } else if constexpr (std::same_as<T, api::AskIdentity>) {

@@ -1,27 +1,35 @@
-// Calls about volumes, from the leader to a client (core/wire/rpc/volume_call.hpp).
+// Steps of a request that the leader leaves to others: calls about volumes to a client (core/wire/rpc/volume_call.hpp),
+// and reads in other regions.
 #include "core/agent/impl.hpp"
 #include "core/wire/rpc/volume_call.hpp"
 
 namespace core::agent {
 
 void Agent::Impl::call_node(Now now, ApiRequest& request, api::CallNode& what, world::Effects& effects) {
+  ask_for_step(
+      now, request, std::move(what.next),
+      {.request = {.method = "PUT", .target = std::string(wire::rpc::volume_call_target), .body = std::move(what.body)},
+       .node_id = std::move(what.node_id)},
+      effects);
+}
+
+void Agent::Impl::ask_for_step(Now now, ApiRequest& request, std::shared_ptr<const api::NextStep> next,
+                               ApiRequest question, world::Effects& effects) {
   if (node_calls_.size() >= max_waiting_requests)
-    return answer(request.caller, api::failure(429, "too many volume operations"), effects);
+    return answer(request.caller, api::failure(429, "too many operations wait for other agents"), effects);
   // The request goes on when its caller hangs up: what a node has done has to be stored.
-  request.request.next = std::move(what.next);
+  request.request.next = std::move(next);
   node_calls_.emplace(++last_node_call_, std::move(request));
-  route(
-      now,
-      {.caller = {.call = last_node_call_, .of_request = true},
-       .request = {.method = "PUT", .target = std::string(wire::rpc::volume_call_target), .body = std::move(what.body)},
-       .node_id = std::move(what.node_id),
-       .asked = now.instant},
-      false, effects);
+  question.caller = {.call = last_node_call_, .of_request = true};
+  question.asked = now.instant;
+  route(now, std::move(question), false, effects);
 }
 
 void Agent::Impl::node_answered(wire::rpc::CallId call, const wire::rpc::Body& reply, world::Effects& effects) {
   auto waiting = node_calls_.extract(call);
   if (waiting.empty()) return;
+  const auto* const answered = std::get_if<wire::rpc::ApiReply>(&reply);
+  waiting.mapped().request.step_status = answered != nullptr ? static_cast<std::uint16_t>(answered->status) : 500;
   waiting.mapped().request.step_result = wire::rpc::result_of(reply);
   route(now_, std::move(waiting.mapped()), false, effects);
 }

@@ -190,6 +190,7 @@ struct Request {
   /// Takes the place of the route's handler, with what the step before has come to: a node's answer, or an error.
   std::shared_ptr<const NextStep> next{};
   std::expected<std::string, std::string> step_result{};
+  std::uint16_t step_status = 0;  // of that answer; 500 where none came
 };
 
 struct Answer {
@@ -213,6 +214,12 @@ struct Write {
 struct CallNode {
   std::string node_id;
   std::string body;
+  std::shared_ptr<const NextStep> next;
+};
+/// Sends a GET with this token to the region that the target names. The request goes on with its answer.
+struct ReadInRegion {
+  std::string target;
+  std::string secret;
   std::shared_ptr<const NextStep> next;
 };
 /// Nothing new yet: ask again when one of these rows changes (a key that ends in '*' stands for all that start
@@ -411,7 +418,7 @@ using Outcome = base::CompiledOnce<
                  MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
                  TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity,
                  ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode, CollectAllocs,
-                 ReloadAgent, ToServer, Inspect, ExportLogs>>;
+                 ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion>>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.

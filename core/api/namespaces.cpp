@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "core/api/call.hpp"
+#include "core/api/other_regions.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/spec.hpp"
 #include "core/base/glob.hpp"
@@ -82,6 +83,20 @@ std::string uses_of(const Call& call, const std::string& name) {
   return errors.empty() ? "" : errors_text(errors);
 }
 
+std::optional<Answer> refused_deletion(const Call& call) {
+  if (call.id == model::default_namespace) return failure(500, "can not delete default namespace");
+  if (const std::string why = uses_of(call, call.id); !why.empty()) return failure(500, why);
+  if (call.state().row<state::Namespaces>(call.id) == nullptr) return failure(500, "namespace not found");
+  return std::nullopt;
+}
+
+Outcome delete_namespace_here(Call& call) {
+  if (auto refused = refused_deletion(call)) return std::move(*refused);
+  model::Namespace gone;
+  gone.name = call.id;
+  return Write{state::DeleteRows{{row_entry<state::NamespaceRecord>(std::move(gone))}, call.now.wall}, done()};
+}
+
 std::uint64_t index_of_namespaces(const Call& call) {
   return std::max<std::uint64_t>(1, call.state().table_index(Table::namespaces));
 }
@@ -150,12 +165,17 @@ Outcome namespace_write(Call& call) {
 }
 
 Outcome namespace_delete(Call& call) {
-  if (call.id == model::default_namespace) return failure(500, "can not delete default namespace");
-  if (const std::string why = uses_of(call, call.id); !why.empty()) return failure(500, why);
-  if (call.state().row<state::Namespaces>(call.id) == nullptr) return failure(500, "namespace not found");
-  model::Namespace gone;
-  gone.name = call.id;
-  return Write{state::DeleteRows{{row_entry<state::NamespaceRecord>(std::move(gone))}, call.now.wall}, done()};
+  if (auto refused = refused_deletion(call)) return std::move(*refused);
+  const std::string query = "?namespace=" + call.id;
+  return delete_unless_used_elsewhere(
+      call, {fmt::format("namespace \"{}\"", call.id),
+             {{"non-terminal jobs", "/v1/jobs" + query + "&filter=Status!=dead"},
+              {"non-terminal allocations",
+               "/v1/allocations" + query + "&filter=ClientStatus==running+or+ClientStatus==pending"},
+              {"variables associated with it", "/v1/vars" + query},
+              {"volumes associated with it", "/v1/volumes" + query + "&type=csi"},
+              {"volumes associated with it", "/v1/volumes" + query + "&type=host"}},
+             delete_namespace_here});
 }
 
 }  // namespace core::api

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/api/job_intake.hpp"
+#include "core/api/other_regions.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
@@ -42,6 +43,30 @@ std::string refusal_of(const model::NodePool& pool) {
 /// A pool begins with the first node that names it.
 std::uint64_t index_of_pools(const state::State& state) {
   return std::max({std::uint64_t{1}, state.table_index(Table::node_pools), state.table_index(Table::nodes)});
+}
+
+Outcome delete_pool_here(Call& call) {
+  if (model::is_built_in_pool(call.id))
+    return failure(500, fmt::format("deleting node pool \"{}\" is not allowed", call.id));
+  std::string why;
+  const auto used = [&](std::string_view by) {
+    if (!why.empty()) why += '\n';
+    why += fmt::format("node pool \"{}\" has {} in regions: [{}]", call.id, by, call.view.region());
+  };
+  bool found = false;
+  call.state().jobs("*", "", [&](const auto& job) {
+    found = job->node_pool == call.id && job->status != model::JobStatus::dead;
+    return !found;
+  });
+  if (found) used("non-terminal jobs");
+  found = false;
+  call.state().nodes("", [&](const auto& node) {
+    found = node->node_pool == call.id;
+    return !found;
+  });
+  if (found) used("nodes");
+  if (!why.empty()) return failure(500, why);
+  return Write{state::DeleteNodePool{call.id, call.now.wall}, done()};
 }
 
 }  // namespace
@@ -84,27 +109,13 @@ Outcome node_pool_write(Call& call) {
 }
 
 Outcome node_pool_delete(Call& call) {
-  if (model::is_built_in_pool(call.id))
-    return failure(500, fmt::format("deleting node pool \"{}\" is not allowed", call.id));
-  std::string why;
-  const auto used = [&](std::string_view by) {
-    if (!why.empty()) why += '\n';
-    why += fmt::format("node pool \"{}\" has {} in regions: [{}]", call.id, by, call.view.region());
-  };
-  bool found = false;
-  call.state().jobs("*", "", [&](const auto& job) {
-    found = job->node_pool == call.id && job->status != model::JobStatus::dead;
-    return !found;
-  });
-  if (found) used("non-terminal jobs");
-  found = false;
-  call.state().nodes("", [&](const auto& node) {
-    found = node->node_pool == call.id;
-    return !found;
-  });
-  if (found) used("nodes");
-  if (!why.empty()) return failure(500, why);
-  return Write{state::DeleteNodePool{call.id, call.now.wall}, done()};
+  if (model::is_built_in_pool(call.id) || call.state().row<state::NodePools>(call.id) == nullptr)
+    return delete_pool_here(call);
+  const std::string pool = "/v1/node/pool/" + call.id;
+  return delete_unless_used_elsewhere(
+      call, {fmt::format("node pool \"{}\"", call.id),
+             {{"non-terminal jobs", pool + "/jobs?namespace=*&filter=Status!=dead"}, {"nodes", pool + "/nodes?"}},
+             delete_pool_here});
 }
 
 }  // namespace core::api

@@ -38,7 +38,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/job/:id/submission", By::follower, in_namespace("read-job"), job_submission,
      Waits::for_a_change},
     {Method::get, "/v1/job/:id/actions", By::follower, in_namespace("read-job"), job_actions, Waits::for_a_change},
-    {Method::get, "/v1/job/:id/action", By::agent, ByHandler{"alloc-exec"}, job_run_action},
+    {Method::get, "/v1/job/:id/action", By::region, ByHandler{"alloc-exec"}, job_run_action},
     {Method::get, "/v1/job/:id/services", By::follower, in_namespace("read-job"), job_services, Waits::for_a_change},
     {Method::put, "/v1/job/:id/evaluate", By::leader, in_namespace("evaluate-job"), job_evaluate},
     {Method::put, "/v1/job/:id/plan", By::leader, ByHandler{"submit-job"}, job_plan},

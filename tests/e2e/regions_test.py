@@ -77,7 +77,8 @@ client {{
         home, away = self.home[1], self.away[2]
 
         # By the file, by the flag and by the environment, from either side and from a client.
-        self.run_job(home, "web", support.job("web", "echo hello; exec sleep 3600", more='region = "away"'))
+        action = 'action "say" {\n command = "/bin/echo"\n args = ["said"]\n}'
+        self.run_job(home, "web", support.job("web", "echo hello; exec sleep 3600", task=action, more='region = "away"'))
         alloc = away.running("web")[0]
         self.assertIn("web", self.types(home, "job", "status", "-region", "away"))
         self.assertIn("No running jobs", self.types(away, "job", "status", "-region", "home"))
@@ -94,6 +95,8 @@ client {{
         wait_until(lambda: "hello" in self.types(home, "alloc", "logs", "-region", "away", alloc["ID"]), "its output is there")
         told = self.types(home, "alloc", "exec", "-region", "away", alloc["ID"], "echo", "inside")
         self.assertIn("inside", told)
+        told = self.types(home, "action", "-region", "away", "-job", "web", "-group", "work", "-task", "main", "say")
+        self.assertIn("said", told)
         events = urllib.request.Request(home.address + "/v1/event/stream?region=away&index=1",
                                         headers={"X-Nomad-Token": SECRET})
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(events, timeout=support.PATIENCE) as stream:

@@ -175,6 +175,36 @@ TEST_F(Regions, TokensAndPoliciesOfTheAuthoritativeRegionWorkInTheOthers) {
   EXPECT_GE(told(left, "nomad.replication.rows"), 1);
 }
 
+TEST_F(Regions, WhatAnotherRegionUsesIsNotDeleted) {
+  start_both(1, 1, secret);
+  ASSERT_EQ(answer(0, "PUT", "/v1/acl/bootstrap", R"({"BootstrapSecret":")" + secret + R"("})").status, 200);
+  token = secret;
+  ASSERT_EQ(answer(0, "PUT", "/v1/namespace/team", R"({"Name":"team"})").status, 200);
+  ASSERT_EQ(answer(0, "PUT", "/v1/node/pool/fast", R"({"Name":"fast"})").status, 200);
+  std::string job = job_of("web", 1);
+  job.replace(job.find(R"("Type":"batch")"), 14, R"("Type":"system","Namespace":"team","NodePool":"fast")");
+  ASSERT_TRUE(wait_for([&] { return answer(1, "PUT", "/v1/jobs", job).status == 200; }, 40s));
+  EXPECT_EQ(answer(0, "DELETE", "/v1/namespace/team").body,
+            "namespace \"team\" has non-terminal jobs in regions: [eu]");
+  EXPECT_EQ(answer(1, "DELETE", "/v1/node/pool/fast").body,
+            "node pool \"fast\" has non-terminal jobs in regions: [eu]");
+
+  ASSERT_EQ(answer(1, "PUT", "/v1/var/a?namespace=team", R"({"Items":{"k":"v"}})").status, 200);
+  ASSERT_EQ(answer(1, "DELETE", "/v1/job/web?namespace=team").status, 200);
+  EXPECT_EQ(answer(0, "DELETE", "/v1/namespace/team").body,
+            "namespace \"team\" has variables associated with it in regions: [eu]");
+  ASSERT_EQ(answer(1, "DELETE", "/v1/var/a?namespace=team").status, 204);
+
+  world().pause(1);
+  EXPECT_TRUE(answer(0, "DELETE", "/v1/namespace/team").body.starts_with("cannot ask region \"eu\""));
+  world().resume(1);
+  ASSERT_TRUE(wait_for([&] { return answer(0, "GET", "/v1/jobs?region=eu").status == 200; }));
+  for (const char* const target : {"/v1/namespace/team", "/v1/node/pool/fast"}) {
+    const Reply deleted = answer(0, "DELETE", target);
+    EXPECT_EQ(deleted.status, 200) << deleted.body;
+  }
+}
+
 TEST_F(Regions, ReplicationThatIsRefusedSaysWhy) {
   start_both(1, 1, secret);
   EXPECT_TRUE(wait_for([&] { return told(eu_[0], "nomad.replication.failed") >= 2; }, 20s));
