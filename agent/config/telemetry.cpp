@@ -31,6 +31,7 @@ constexpr std::array sink_rows{
 
 std::optional<MetricsDestination> sink_destination(const SinkRow& row, std::string_view address) {
   constexpr std::string_view scheme = "unix://";
+  if (address.empty()) return std::nullopt;
   if (row.dialect == Dialect::dogstatsd && address.starts_with(scheme) && address != scheme)
     return MetricsDestination{MetricsProtocol::unix_datagram, std::string(address.substr(scheme.size())), 0};
   const std::size_t colon = address.rfind(':');

@@ -7,6 +7,7 @@
 #include "agent/config/core_config.hpp"
 #include "agent/config/load.hpp"
 #include "agent/config/merge.hpp"
+#include "agent/config/telemetry.hpp"
 
 namespace agent::config {
 namespace {
@@ -52,6 +53,13 @@ TEST(Hcl1, LabelsMayNameInnerBlocks) {
   const AgentConfig config = config_in_hcl1(R"(client options { "a" = "b" } client host_volume "v" { path = "/v" })");
   EXPECT_EQ(config.client.options.at("a"), "b");
   EXPECT_EQ(config.client.host_volume.at("v").path, "/v");
+}
+
+TEST(MetricsSinks, AreThoseThatAreNamed) {
+  EXPECT_TRUE(telemetry_config({}).sinks.empty());
+  const auto sinks = telemetry_config(config_in_hcl1(R"(telemetry { statsd_address = "metrics" })").telemetry).sinks;
+  ASSERT_EQ(sinks.size(), 1U);
+  EXPECT_EQ(sinks[0].to.port, 8125);
 }
 
 TEST(ShownConfig, HasNomadsNamesWithoutSecrets) {
