@@ -33,8 +33,27 @@ using Number = std::unique_ptr<BIGNUM, Release<BN_free>>;
 
 constexpr std::size_t ed25519_bytes = 32;
 constexpr int p256_bytes = 32;
+// The DER of an Ed25519 key is a fixed head and the key's bytes (RFC 8410, sections 7 and 4). OpenSSL 3.0's decoders
+// and encoders take longer than a signature, so these keys are read and written without them.
+constexpr std::string_view ed25519_private_head("\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20", 16);
+constexpr std::string_view ed25519_public_head("\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00", 12);
 
 const unsigned char* octets(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
+
+// The bytes of the Ed25519 key that follow `head`; null if `der` is something else.
+const unsigned char* ed25519_after(std::string_view head, std::string_view der) {
+  return der.size() == head.size() + ed25519_bytes && der.starts_with(head) ? octets(der) + head.size() : nullptr;
+}
+
+// Empty if the key is of another kind.
+std::string raw_public_key(const Key& key) {
+  std::string raw(ed25519_bytes, '\0');
+  std::size_t size = raw.size();
+  if (key == nullptr ||
+      EVP_PKEY_get_raw_public_key(key.get(), reinterpret_cast<unsigned char*>(raw.data()), &size) != 1)
+    return "";
+  return raw;
+}
 
 // OpenSSL 3.0 takes longer to choose among all its decoders than to sign. So the usual kind of key is tried by name
 // first.
@@ -51,12 +70,16 @@ Key read_rsa(std::string_view der) {
 }
 
 Key read_private(std::string_view der) {
+  if (const auto* const raw = ed25519_after(ed25519_private_head, der))
+    return Key(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, raw, ed25519_bytes));
   if (Key rsa = read_rsa(der)) return rsa;
   const unsigned char* at = octets(der);
   return Key(d2i_AutoPrivateKey(nullptr, &at, static_cast<long>(der.size())));
 }
 
 Key read_public(std::string_view der) {
+  if (const auto* const raw = ed25519_after(ed25519_public_head, der))
+    return Key(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, raw, ed25519_bytes));
   const unsigned char* at = octets(der);
   return Key(d2i_PUBKEY(nullptr, &at, static_cast<long>(der.size())));
 }
@@ -78,6 +101,7 @@ std::string algorithm_of(const EVP_PKEY* key) {
 std::optional<PublicKey> told(const Key& key) {
   const std::string algorithm = algorithm_of(key.get());
   if (algorithm.empty()) return std::nullopt;
+  if (algorithm == "EdDSA") return PublicKey{algorithm, std::string(ed25519_public_head) + raw_public_key(key)};
   unsigned char* der = nullptr;
   const int size = i2d_PUBKEY(key.get(), &der);
   if (size <= 0) return std::nullopt;
@@ -130,9 +154,7 @@ Key made(const char* kind, OSSL_PARAM_BLD* fields) {
 
 std::string ed25519_key(std::string_view secret) {
   check(secret.size() == ed25519_bytes, "a private Ed25519 key has 32 bytes");
-  // RFC 8410, section 7: version, algorithm, and the key as an octet string within one.
-  constexpr std::string_view head("\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20", 16);
-  return std::string(head) + std::string(secret);
+  return std::string(ed25519_private_head) + std::string(secret);
 }
 
 std::optional<PublicKey> public_key(std::string_view private_key) { return told(read_private(private_key)); }
@@ -178,11 +200,8 @@ std::optional<boost::json::object> to_jwk(const PublicKey& key, std::string_view
   const Key read = read_public(key.der);
   boost::json::object out{{"use", "sig"}, {"kid", key_id}, {"alg", key.algorithm}};
   if (key.algorithm == "EdDSA") {
-    std::string raw(ed25519_bytes, '\0');
-    std::size_t size = raw.size();
-    if (read == nullptr ||
-        EVP_PKEY_get_raw_public_key(read.get(), reinterpret_cast<unsigned char*>(raw.data()), &size) != 1)
-      return std::nullopt;
+    const std::string raw = raw_public_key(read);
+    if (raw.empty()) return std::nullopt;
     out["kty"] = "OKP";
     out["crv"] = "Ed25519";
     out["x"] = base::to_base64url(raw);
