@@ -62,6 +62,18 @@ void World::deliver(NodeId node, world::Event event, TrueTime when) {
   schedule(when, Deliver{node, nodes_[node]->life, std::move(event)});
 }
 
+World::Lookup World::look_up(const std::string& name) const {
+  Lookup found;
+  if (const auto served = served_names_.find(name); served != served_names_.end()) {
+    found = served->second();
+  } else if (const auto known = names_.find(name); known != names_.end()) {
+    if (const auto address = core::Address::parse(known->second, 0)) found.addresses = {*address};
+  }
+  if (found.addresses.empty())
+    found.error = "lookup " + name + ": " + (found.error.empty() ? "no such host" : found.error);
+  return found;
+}
+
 void World::start(NodeId id) {
   Node& node = *nodes_[id];
   if (node.machine) return;
@@ -379,12 +391,8 @@ void World::carry_out(NodeId id, world::Effects& effects) {
           } else if constexpr (std::same_as<T, world::CloseStream>) {
             close_stream(id, what.stream);
           } else if constexpr (std::same_as<T, world::ResolveName>) {
-            const auto known = names_.find(what.name);
-            const auto meant = known == names_.end() ? std::nullopt : core::Address::parse(known->second, 0);
-            deliver(id,
-                    meant ? world::NameResolved{what.token, {*meant}, ""}
-                          : world::NameResolved{what.token, {}, "lookup " + what.name + ": no such host"},
-                    now_);
+            const Lookup found = look_up(what.name);
+            deliver(id, world::NameResolved{what.token, found.addresses, found.error}, now_ + found.takes);
           } else if constexpr (std::same_as<T, world::DiscoverServers>) {
             deliver(id, world::NameResolved{what.token, {}, "simulated machines are in no cloud"}, now_);
           } else if constexpr (std::same_as<T, world::ReloadConfig>) {

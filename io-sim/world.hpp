@@ -127,6 +127,14 @@ class World {
   std::optional<NodeId> node_at(const core::Address& address) const;
   /// From now on the name means this address, for everybody; "": it means none, as each does at first.
   void set_name(const std::string& name, const std::string& ip) { names_[name] = ip; }
+  /// A name server's answer: addresses with port 0 or else an error, and how long the asker waits for it.
+  struct Lookup {
+    std::vector<core::Address> addresses;
+    std::string error;
+    core::Duration takes{};
+  };
+  /// From now on `answer` is asked for each lookup of the name, in place of what set_name() says.
+  void serve_name(const std::string& name, std::function<Lookup()> answer) { served_names_[name] = std::move(answer); }
   Disk& disk(NodeId node) { return nodes_[node]->disk; }
   const Disk& disk(NodeId node) const { return nodes_[node]->disk; }
   Host& host(NodeId node) { return nodes_[node]->host; }
@@ -338,6 +346,7 @@ class World {
   void open_stream(NodeId node, const core::world::OpenStream& open, bool tls);
   void send_stream(NodeId node, core::world::SendStream& send);
   void close_stream(NodeId node, core::world::StreamId id);
+  Lookup look_up(const std::string& name) const;
   core::Duration sent_again(Stream& chance, double loss) const;
   void push(std::uint64_t stream, bool to_opener, Chunk chunk);
   void move(std::uint64_t stream, bool to_opener);
@@ -384,6 +393,7 @@ class World {
 
   Timings timings_;
   std::map<std::string, std::string> names_;  // to what they mean
+  std::map<std::string, std::function<Lookup()>> served_names_;
   std::unique_ptr<Choices> own_choices_;
   Choices& choices_;
   Stream flaps_;

@@ -5,6 +5,7 @@ about: >
   lacked one, or had another one under its id.
 cluster:
   servers: 5
+  rsa: true
   config: {root_key_gc_interval: 2s, root_key_rotation_threshold: 20s, root_key_gc_threshold: 1s}
 timeline:
   - {at: 10s, operator: "var put -force app/first word=one", may_fail: true}

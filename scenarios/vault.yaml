@@ -3,7 +3,7 @@ name: vault
 about: >
   A token lives for a minute, and five when it is renewed. Nomad waits up to three minutes between two tries to renew one,
   which may be longer than it has left, and ends tasks whose token cannot be renewed any more.
-cluster: {servers: 3, clients: 4, vault: true}
+cluster: {servers: 3, clients: 4, vault: true, rsa: true}
 timeline:
   - {at: 8s, run: jobs/with-a-token.nomad}
   - {every: 20s..60s, from: 15s, to: 7m, vault: away, for: 1s..50s}

@@ -47,6 +47,11 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
       world_.set_lag(node, *special->second.slow_by);
   }
   if (scenario_.cluster.vault) world_.open_vault();
+  if (scenario_.cluster.dns)
+    for (std::size_t region = 0; region < regions_.size(); ++region) {
+      dns_chance_.push_back(choices.stream("dns", regions_[region]));
+      world_.serve_name(servers_name(region), [this, region] { return look_up_servers(region); });
+    }
   lay_links(world_.network(), scenario_, plans_, choices);
   for (std::size_t region = 0; region < regions_.size(); ++region) {
     std::vector<NodeId> copies;
@@ -82,11 +87,10 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   const NodePlan& plan = plans_[node];
   agent::config::AgentConfig config = *plan.config;
   config.name = plan.name;
-  if (!plan.server)
-    config.client.servers = founders_[region_of_[node]];
-  else if (plan.spare)
+  if (!plan.server && !scenario_.cluster.dns) config.client.servers = founders_[region_of_[node]];
+  if (plan.spare)
     config.server.bootstrap_expect = 0;
-  else if (config.server.bootstrap_expect == 0)
+  else if (plan.server && config.server.bootstrap_expect == 0)
     config.server.bootstrap_expect = static_cast<std::int32_t>(founders_[region_of_[node]].size());
   agent::config::Addresses addresses;
   addresses.advertise_http = *core::Address::parse(plan.ip, io_sim::World::http_port);
@@ -102,13 +106,39 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   if (out.server) out.server->log_segment_bytes = scenario_.cluster.log_segment.bytes;
   if (out.server) out.server->append_entries = append_entries_;
   if (out.server) out.server->level = levels_[node];
+  if (out.server) out.server->keyring.rsa = scenario_.cluster.rsa;
   if (out.server) out.server->append_bytes = scenario_.cluster.append_bytes.bytes;
   // Small chunks: a snapshot of a small state, too, is many messages, of which some are lost.
   if (out.server) out.server->snapshot_chunk_bytes = snapshot_chunk_bytes;
-  if (plan.server)
-    for (std::size_t region = 0; region < founders_.size(); ++region)
+  for (std::size_t region = 0; region < founders_.size(); ++region) {
+    const bool joins = plan.server ? join_by_themselves(region, region_of_[node]) : region == region_of_[node];
+    if (joins && scenario_.cluster.dns) {
+      out.retry_join.push_back(servers_name(region));
+    } else if (joins && plan.server) {
       for (const std::string& other : founders_[region])
-        if (other != plan.ip && join_by_themselves(region, region_of_[node])) out.retry_join.push_back(other);
+        if (other != plan.ip) out.retry_join.push_back(other);
+    }
+  }
+  return out;
+}
+
+std::string Cluster::servers_name(std::size_t region) const { return fmt::format("servers.{}.test", regions_[region]); }
+
+io_sim::World::Lookup Cluster::look_up_servers(std::size_t region) {
+  const DnsPlan& dns = *scenario_.cluster.dns;
+  io_sim::Stream& chance = dns_chance_[region];
+  io_sim::World::Lookup out{.takes = draw(chance, dns.takes)};
+  const double fails = draw(chance, dns.fails);
+  if (chance.chance(fails)) {
+    out.error = "server misbehaving";
+    return out;
+  }
+  for (NodeId node = 0; node < servers_; ++node)
+    if (region_of_[node] == region && world_.is_up(node)) out.addresses.push_back(world_.address(node, 0));
+  if (dns.addresses) {
+    const std::uint64_t most = draw(chance, *dns.addresses);
+    chance.sample(out.addresses, most);
+  }
   return out;
 }
 

@@ -75,6 +75,9 @@ class Cluster {
  private:
   core::agent::Config config_of(NodeId node) const;
   void set_clock(NodeId node, io_sim::Stream chance);
+  /// With `dns`: the name of a region's servers, and an answer to a lookup of it.
+  std::string servers_name(std::size_t region) const;
+  io_sim::World::Lookup look_up_servers(std::size_t region);
 
   io_sim::World& world_;
   const Scenario& scenario_;
@@ -89,6 +92,7 @@ class Cluster {
   bool join_by_themselves(std::size_t one, std::size_t other) const;
 
   std::vector<std::vector<std::string>> founders_;  // by region: the addresses of the servers that are no spares
+  std::vector<io_sim::Stream> dns_chance_;          // by region
   std::vector<bool> left_;
   std::vector<bool> core_;  // by node; empty: all
 };

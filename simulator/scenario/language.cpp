@@ -65,6 +65,13 @@ void describe(Keys<NodeOverride>& keys) {
       .place(&NodeOverride::place);
 }
 
+void describe(Keys<DnsPlan>& keys) {
+  keys.named("the name server")
+      .key("addresses", &DnsPlan::addresses, "how many servers an answer names at most, drawn anew; without it: all")
+      .key("fails", &DnsPlan::fails, "the share of lookups that fail")
+      .key("takes", &DnsPlan::takes, "how long a lookup takes");
+}
+
 void describe(Keys<ClusterPlan>& keys) {
   keys.named("the cluster")
       .key("servers", &ClusterPlan::servers, "a number, a range that each seed draws from, or a list of groups")
@@ -84,6 +91,12 @@ void describe(Keys<ClusterPlan>& keys) {
            "the servers are of an older release, which knows no more than this level; 0: of today's")
       .key("consul", &ClusterPlan::consul, "each client has a Consul beside it")
       .key("vault", &ClusterPlan::vault, "there is a Vault, at which tasks log in")
+      .key("dns", &ClusterPlan::dns,
+           "agents know the servers of a region by one name in retry_join, which lists those that are up; without it: "
+           "by their addresses")
+      .key("rsa", &ClusterPlan::rsa,
+           "root keys get an RSA key to sign with, as in real agents, which takes much of a short run's time; without "
+           "it Ed25519 signs")
       .check(check_cluster);
 }
 

@@ -71,6 +71,13 @@ struct NodeOverride {
   std::optional<Duration> slow_by;
 };
 
+/// The name server, where agents know their servers by a name only.
+struct DnsPlan {
+  std::optional<Count> addresses;  // in one answer; none: all
+  Share fails;
+  Span takes;
+};
+
 struct ClusterPlan {
   std::vector<NodeGroup> servers{NodeGroup{{}, {3, 3}, "", "", "", "", "", {}, {}, {}}};
   std::vector<NodeGroup> clients;
@@ -87,6 +94,8 @@ struct ClusterPlan {
   std::uint64_t level = 0;  // of the release that the servers are; 0: today's
   bool consul = false;      // each client has a Consul beside it
   bool vault = false;       // there is a Vault, which all clients reach
+  std::optional<DnsPlan> dns;
+  bool rsa = false;  // identities are signed as by real agents, and not with Ed25519
 
   /// What a node of this group is of; of no group: a spare.
   const std::string& region_of(const NodeGroup* group) const;
