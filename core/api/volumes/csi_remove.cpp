@@ -3,6 +3,7 @@
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/steps.hpp"
 #include "core/server/csi_claims.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::api::volumes {
 namespace {

@@ -7,6 +7,7 @@
 #include "core/api/volumes/shapes.hpp"
 #include "core/api/volumes/steps.hpp"
 #include "core/model/volume_use.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::api::volumes {
 namespace {
