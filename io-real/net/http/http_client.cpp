@@ -158,7 +158,7 @@ std::expected<HttpAnswer, std::string> read_answer(Line& line, const HttpCall& c
 std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
   const auto parsed = boost::urls::parse_uri(call.url);
   if (!parsed && !call.url.contains("://"))
-    return std::unexpected("invalid address \"" + call.url + "\": it must begin with http:// or https://");
+    return std::unexpected("parse \"" + call.url + "\": an address must begin with http:// or https://");
   if (!parsed) return std::unexpected("parse \"" + call.url + "\": " + parsed.error().message());
   for (const auto& [name, value] : call.headers)
     if (value.find_first_of("\r\n") != std::string::npos)
