@@ -80,6 +80,15 @@ def run(arguments, environment=None, timeout=PATIENCE, stdin=None):
     return done.returncode, done.stdout, done.stderr
 
 
+def command_line_of(pid):
+    """Empty for a process that has ended."""
+    try:
+        with open(f"/proc/{pid}/cmdline", "rb") as file:
+            return file.read()
+    except OSError:
+        return b""
+
+
 class Response:
     """An answer of the HTTP API."""
 
@@ -206,8 +215,12 @@ plugin "raw_exec" {{
         return self
 
     def crash(self):
+        command = command_line_of(self.process.pid)
         self.process.kill()
         self.process.wait(PATIENCE)
+        # A child that it was starting has its ports and locks until exec, which the kernel can hold up for 20 ms.
+        wait_until(lambda: not command or all(command_line_of(pid) != command for pid in os.listdir("/proc") if pid.isdigit()),
+                   f"no child of agent {self.name} is still starting")
 
     def signal(self, number):
         self.process.send_signal(number)
