@@ -31,8 +31,8 @@ struct JsonOptions {
   bool durations_as_text = true;  // "30s" as well as nanoseconds
 };
 
-/// Reads `value` over what is at `at`: keys that are missing keep what is there, null gives the value a
-/// type is born with. Keys match in any case, as Go's decoder does.
+/// Reads `value` over what is at `at`: keys that are missing keep what is there. So does null, but for what is
+/// written as null when it is empty, which it empties. Keys match in any case. Go's decoder does the same.
 std::expected<void, JsonError> from_json(const Type& type, const boost::json::value& value, void* at,
                                          const JsonOptions& options = {});
 

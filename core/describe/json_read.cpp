@@ -37,6 +37,13 @@ bool same_word(std::string_view a, std::string_view b) {
   return true;
 }
 
+// For other kinds null means "not given", as to Go's decoder. Nomad's clients send it for each field that a block
+// leaves out, and the member's default has to stay.
+bool is_written_as_null(Kind kind) {
+  return kind == Kind::optional || kind == Kind::shared || kind == Kind::list || kind == Kind::map ||
+         kind == Kind::bytes || kind == Kind::wall_time;
+}
+
 // One value being read: the walk carries the path for errors, and how deep it is.
 class Reader {
  public:
@@ -45,7 +52,7 @@ class Reader {
   Read read(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
     if (depth > depth_limit) return std::unexpected(JsonError{path, "nested too deeply"});
     if (value.is_null() && type.kind != Kind::json) {
-      type.reset(at);
+      if (is_written_as_null(type.kind)) type.reset(at);
       return {};
     }
     switch (type.kind) {

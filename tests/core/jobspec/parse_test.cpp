@@ -301,4 +301,19 @@ TEST(ParseApiJson, FillsBlocksGivenInPart) {
   EXPECT_FALSE(core::jobspec::parse_api_json("{"));
 }
 
+// Nomad's clients send null for each field that a block leaves out.
+TEST(ApiJson, NullLeavesAFieldItsDefault) {
+  const auto job = core::jobspec::parse_api_json(R"({"ID": "x", "Type": "batch",
+    "Periodic": {"Enabled": null, "Specs": ["@daily"]},
+    "TaskGroups": [{"Scaling": {"Enabled": null, "Max": 5}, "EphemeralDisk": {"Sticky": true, "SizeMB": null},
+      "Tasks": [{"Resources": {"CPU": null, "MemoryMB": 64}, "LogConfig": {"MaxFiles": 3, "MaxFileSizeMB": null}}]}]})");
+  ASSERT_TRUE(job) << job.error();
+  const auto& group = job->task_groups.at(0);
+  EXPECT_TRUE(job->periodic->enabled);
+  EXPECT_TRUE(group.scaling->enabled);
+  EXPECT_EQ(group.ephemeral_disk->size_mb, 300);
+  EXPECT_EQ(group.tasks.at(0).resources->cpu, 100);
+  EXPECT_EQ(group.tasks.at(0).log_config->max_file_size_mb, 10);
+}
+
 }  // namespace
