@@ -71,7 +71,7 @@ int alloc_checks(Call& call) {
   if (!id) return id.error();
   const auto checks = call.api().get("/v1/client/allocation/" + url_escaped(*id) + "/checks");
   if (!checks) return call.fail("Error querying allocation checks: " + checks.error().text);
-  if (call.wants_format()) return call.print_formatted(*checks);
+  if (call.wants_format()) return call.print_formatted(checks->is_null() ? Json(boost::json::object_kind) : *checks);
   const auto sorted = sorted_checks(*checks);
   std::string out = fmt::format("Status of {} Nomad Service Checks\n", sorted.size());
   for (const Json* check : sorted) out += "\n" + format_check(*check) + "\n";

@@ -1,5 +1,6 @@
 #include "agent/cli/go_data.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -33,6 +34,7 @@ class FieldKinds {
     add_all<model::Job, model::Allocation, model::Evaluation, model::Deployment, model::Node, model::NodePool,
             model::AclToken>();
     // Of answers that no type of the model describes.
+    for (const char* const name : {"Items", "Dynamic", "Static", "Tags"}) text_maps_.insert(name);
     for (const char* const name : {"Items", "Dynamic", "Static", "Tags", "Summary"})
       kinds_[name].insert(FieldKind::map);
     for (const char* const name : {"Stats", "stats", "config"}) kinds_[name].insert(FieldKind::json);
@@ -42,9 +44,7 @@ class FieldKinds {
     const auto found = kinds_.find(name);
     return found != kinds_.end() && found->second.contains(kind);
   }
-  bool is_always(std::string_view name, FieldKind kind) const {
-    return may_be(name, kind) && kinds_.find(name)->second.size() == 1;
-  }
+  bool is_text_map(std::string_view name) const { return text_maps_.contains(name); }
 
  private:
   template <class... T>
@@ -59,21 +59,25 @@ class FieldKinds {
       const core::describe::Type* held = &field.type();
       while (held->kind == FieldKind::optional || held->kind == FieldKind::shared) held = &held->element();
       kinds_[field.json_name].insert(held->kind);
+      if (held->kind == FieldKind::map && held->element().kind == FieldKind::text) text_maps_.insert(field.json_name);
       add(*held);
     }
   }
 
   std::map<std::string, std::set<FieldKind>, std::less<>> kinds_;
+  std::set<std::string, std::less<>> text_maps_;
   std::set<const core::describe::Type*> seen_;
 };
 
 TemplateValue null_field(const FieldKinds& kinds, std::string_view name) {
   namespace templates = core::templates;
-  if (kinds.is_always(name, FieldKind::list)) return TemplateValue::zero(templates::types::list);
-  if (kinds.is_always(name, FieldKind::map) || kinds.is_always(name, FieldKind::json))
+  if (kinds.may_be(name, FieldKind::structure)) return {};
+  if (kinds.may_be(name, FieldKind::list)) return TemplateValue::zero(templates::types::list);
+  if (kinds.is_text_map(name)) return TemplateValue::zero(templates::types::text_map);
+  if (kinds.may_be(name, FieldKind::map) || kinds.may_be(name, FieldKind::json))
     return TemplateValue::zero(templates::types::map);
   // The end of a token is a pointer in Go, and stays nil.
-  const bool is_time = kinds.is_always(name, FieldKind::wall_time) && name != "ExpirationTime";
+  const bool is_time = kinds.may_be(name, FieldKind::wall_time) && name != "ExpirationTime";
   return is_time ? templates::go_time_of({}) : TemplateValue();
 }
 
@@ -81,7 +85,7 @@ TemplateValue null_field(const FieldKinds& kinds, std::string_view name) {
 TemplateValue field_value(const FieldKinds& kinds, std::string_view name, const Json& value) {
   namespace templates = core::templates;
   if (value.is_null()) return null_field(kinds, name);
-  if (value.is_int64() && kinds.is_always(name, FieldKind::duration))
+  if (value.is_int64() && kinds.may_be(name, FieldKind::duration) && !kinds.may_be(name, FieldKind::integer))
     return TemplateValue(std::int64_t{value.get_int64()}, templates::types::go_duration);
   if (value.is_string() && kinds.may_be(name, FieldKind::wall_time))
     if (const auto time = core::describe::parse_wall_time(text(value))) return templates::go_time_of(*time);
@@ -95,7 +99,9 @@ TemplateValue field_value(const FieldKinds& kinds, std::string_view name, const 
   templates::Map out;
   for (const auto& [key, member] : value.get_object())
     out.set(key, field_value(kinds, is_map ? std::string_view() : std::string_view(key), member));
-  return {is_map ? templates::types::map : templates::types::go_struct, std::move(out)};
+  if (!is_map) return {templates::types::go_struct, std::move(out)};
+  const bool has_texts = std::ranges::all_of(out.entries, [](const auto& entry) { return entry.second.is_text(); });
+  return {has_texts && kinds.is_text_map(name) ? templates::types::text_map : templates::types::map, std::move(out)};
 }
 
 template <class T>

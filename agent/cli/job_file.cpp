@@ -58,6 +58,27 @@ bool is_api_json(const std::string& bytes) {
   return value && (at(*value, "Job").is_object() || has(*value, "TaskGroups"));
 }
 
+void null_for_empty_texts(Json& block) {
+  if (auto* const list = block.if_array())
+    for (Json& item : *list) null_for_empty_texts(item);
+  if (auto* const fields = block.if_object())
+    for (auto& field : *fields)
+      if (field.value() == "") field.value() = nullptr;
+}
+
+// HashiCorp's servers fill in what is null, and take "" for a value.
+void leave_defaults_to_servers(Json& job) {
+  for (const char* key : {"Region", "Namespace", "NodePool"})
+    if (text(job, key).empty()) job.at(key) = nullptr;
+  null_for_empty_texts(job.at("Periodic"));
+  for (std::size_t i = 0; i < size(at(job, "TaskGroups")); ++i) {
+    auto* const tasks = job.at("TaskGroups").at(i).at("Tasks").if_array();
+    if (tasks == nullptr) continue;
+    for (Json& task : *tasks)
+      for (const char* key : {"Artifacts", "Templates", "Vault", "VolumeMounts"}) null_for_empty_texts(task.at(key));
+  }
+}
+
 // Groups and tasks get policies from what is around them, and from the job's type. With those filled in, an edit of the
 // job's own would change nothing.
 void take_back_inherited(Json& job, const Json& written) {
@@ -107,10 +128,10 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
     if (is_api_json(bytes)) why += "\nThe file holds a job in the JSON of the HTTP API: give -json to read it";
     return std::unexpected(std::move(why));
   }
+  if (job->periodic)
+    job->periodic->spec_type = "cron";  // job files have no other, and HashiCorp's servers want it said
   Json out = core::describe::to_json(*job);
-  // HashiCorp's servers fill in what is null, and take "" for a name.
-  for (const char* key : {"Region", "Namespace", "NodePool"})
-    if (text(out, key).empty()) out.as_object()[key] = nullptr;
+  leave_defaults_to_servers(out);
   if (flags.without_inherited) take_back_inherited(out, written);
   return out;
 }

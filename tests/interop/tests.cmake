@@ -8,9 +8,9 @@ set_tests_properties(interop.serf PROPERTIES TIMEOUT 600 COST 200
 
 # Our commands beside those of HashiCorp's Nomad, where OTHER_NOMAD_BIN names one.
 if(TARGET nomad)
-  foreach(part acl commands fields flags rights)
+  foreach(part acl commands fields flags jobs rights)
     add_test(NAME interop.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/${part}_test.py -v)
   endforeach()
-  set_tests_properties(interop.acl interop.commands interop.fields interop.flags interop.rights PROPERTIES TIMEOUT 600 COST 100
+  set_tests_properties(interop.acl interop.commands interop.fields interop.flags interop.jobs interop.rights PROPERTIES TIMEOUT 600 COST 100
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
 endif()

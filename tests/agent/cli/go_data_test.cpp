@@ -23,6 +23,8 @@ TEST(TemplateData, AMapMayLackAKeyAndAStructMayNot) {
       R"({"Meta":null,"Attributes":{"a":"b"},"Config":{"x":{}},"Events":null,"Drivers":{"exec":{}}})";
   EXPECT_EQ(rendered(node, "{{.Meta.rack}} {{.Attributes.c}} {{.Config.x.y}} {{.Drivers.java}} {{len .Events}}"),
             "<no value> <no value> <no value> <no value> 0");
+  EXPECT_EQ(rendered(node, R"(<{{index .Meta "x"}}> {{eq (index .Attributes "x") ""}})"), "<> true");
+  EXPECT_EQ(rendered(R"({"Env":null,"Wait":0})", "{{.Env.X}} {{len .Env}} {{.Wait}}"), "<no value> 0 0s");
   EXPECT_EQ(rendered(node, "{{if .Meta.rack}}yes{{else}}no{{end}}"), "no");
   EXPECT_TRUE(rendered(node, "{{.Drivers.exec.Helthy}}").ends_with("map has no entry for key \"Helthy\""));
 }
@@ -70,6 +72,24 @@ TEST(JobOutput, LeavesWhatIsInheritedToWhoeverReadsIt) {
   EXPECT_EQ(group.update->canary, 1);
   EXPECT_EQ(group.update->min_healthy_time, std::chrono::seconds(1));
   EXPECT_EQ(group.tasks.at(0).restart_policy->attempts, 7);
+}
+
+TEST(JobOutput, HasWhatHashiCorpsServersNeedToFillInDefaults) {
+  Fake fake;
+  fake.io.read_all = [] {
+    return std::string(R"(job "a" {
+      periodic { crons = ["@daily"] }
+      task "t" {
+        env { EMPTY = "" }
+        template { destination = "x" }
+      }
+    })");
+  };
+  ASSERT_EQ(fake.run({"job", "run", "-output", "-"}), 0) << fake.both;
+  const boost::json::value output = boost::json::parse(fake.out);
+  EXPECT_EQ(output.at_pointer("/Job/Periodic/SpecType"), "cron");
+  EXPECT_TRUE(output.at_pointer("/Job/TaskGroups/0/Tasks/0/Templates/0/ChangeMode").is_null());
+  EXPECT_EQ(output.at_pointer("/Job/TaskGroups/0/Tasks/0/Env/EMPTY"), "");
 }
 
 }  // namespace

@@ -1,0 +1,76 @@
+"""A job file gives the same job whichever program reads it, at an agent of either kind.
+
+OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+
+from __future__ import annotations
+
+import copy
+import sys
+import unittest
+
+from commands_test import OTHER, Comparison, Side, isolate, support
+
+# Each block leaves fields to their defaults. Nothing is placed: the job is launched once a year.
+PARTIAL_BLOCKS = """
+job "partial" {
+  type = "batch"
+  periodic { crons = ["@yearly"] }
+  group "work" {
+    ephemeral_disk { sticky = true }
+    restart { attempts = 7 }
+    disconnect { lost_after = "1h" }
+    scaling { max = 5 }
+    volume "data" {
+      type   = "host"
+      source = "data"
+    }
+    task "main" {
+      driver = "raw_exec"
+      config { command = "/bin/true" }
+      resources { memory = 64 }
+      logs { max_files = 3 }
+      artifact { source = "http://127.0.0.1:9/a" }
+      template {
+        data        = "x"
+        destination = "local/x"
+      }
+      volume_mount {
+        volume      = "data"
+        destination = "/data"
+      }
+    }
+  }
+}
+"""
+
+
+class JobsTest(Comparison):
+    def registered_by_both(self, server: str) -> None:
+        ours = Side(self, "agent", support.NOMAD, server=server)
+        theirs = copy.copy(ours)
+        theirs.program = OTHER
+        file = self.write("partial.nomad.hcl", PARTIAL_BLOCKS)
+        stored = []
+        for side in ours, theirs:
+            done = side.run("job", "run", file)
+            self.assertEqual(done.returncode, 0, done.stdout)
+            job = side.read("/v1/job/partial")
+            group, = job["TaskGroups"]
+            # A scaling policy gets an ID and indexes of its own.
+            group["Scaling"] = {key: group["Scaling"][key] for key in ("Enabled", "Min", "Max")}
+            stored.append({"Periodic": job["Periodic"], **group})
+        self.assertTrue(stored[1]["Periodic"]["Enabled"])
+        self.assertEqual(stored[0], stored[1])
+
+    def test_at_an_agent_of_ours(self) -> None:
+        self.registered_by_both(support.NOMAD)
+
+    def test_at_an_agent_of_theirs(self) -> None:
+        self.registered_by_both(OTHER)
+
+
+if __name__ == "__main__":
+    if not isolate():
+        print("only root can make the namespaces that this test runs in")
+        sys.exit(0)
+    unittest.main()
