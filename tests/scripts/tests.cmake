@@ -1,0 +1,7 @@
+# The scripts that decide whether CI passes. Each test runs a copy of one in a small repository of its own.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+file(GLOB script_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/scripts/*_test.py)
+foreach(file IN LISTS script_tests)
+  get_filename_component(name ${file} NAME_WE)
+  add_test(NAME scripts.${name} COMMAND ${Python3_EXECUTABLE} -B ${file} -v)
+endforeach()
