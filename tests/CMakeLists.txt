@@ -10,9 +10,10 @@ endif()
 
 add_subdirectory(support)
 
-# nomad_test(NAME FOLDER [LINK targets...]): a GoogleTest + RapidCheck program from FOLDER's *.cpp.
+# nomad_test(NAME FOLDER [LINK targets...] [LABELS label]): a GoogleTest + RapidCheck program from FOLDER's *.cpp.
+# Its cases get the label; tests/README.md says what `processes` means.
 function(nomad_test name folder)
-  cmake_parse_arguments(arg "" "" "LINK" ${ARGN})
+  cmake_parse_arguments(arg "" "LABELS" "LINK" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE tests_support GTest::gtest_main ${arg_LINK})
@@ -29,7 +30,11 @@ function(nomad_test name folder)
   if(NOMAD_PRECOMPILE)
     target_precompile_headers(${name} REUSE_FROM tests_pch)
   endif()
-  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 600)
+  set(properties TIMEOUT 600)
+  if(arg_LABELS)
+    list(APPEND properties LABELS ${arg_LABELS})
+  endif()
+  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
 endfunction()
 
 # nomad_bench(NAME): the tests of program NAME in which known bugs are to fall, in the build that has them (scripts/test).
