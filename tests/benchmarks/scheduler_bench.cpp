@@ -1,5 +1,4 @@
-// How long one evaluation takes: the budget of DESIGN.md is 25 ms for 1,200 allocations on 5,000 nodes, and 0.3 s
-// with a spread block.
+// How long one evaluation takes, for 1,200 allocations on 5,000 nodes. The budgets are in docs/performance.md.
 #include <benchmark/benchmark.h>
 
 #include "tests/core/scheduler/world.hpp"

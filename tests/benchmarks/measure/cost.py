@@ -123,7 +123,7 @@ def main():
     root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
     parser = argparse.ArgumentParser(prog="scripts/cost", description=__doc__.splitlines()[0])
     parser.add_argument("--seconds", type=int, default=120, help="virtual seconds of each run, after the start (120)")
-    parser.add_argument("--into", default=os.path.join(root, "docs", "performance"), help="where cost.md and cost.svg go")
+    parser.add_argument("--into", default=os.path.join(root, "build", "cost"), help="where cost.md and cost.svg go")
     parser.add_argument("--program", default=os.path.join(root, "build", "release", "bin", "bench_sim"))
     arguments = parser.parse_args()
     by_nodes = [measure(arguments.program, clients, changes, arguments.seconds)

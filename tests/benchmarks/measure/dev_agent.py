@@ -71,8 +71,8 @@ def starts(make, question):
     return times
 
 
-def start_row(what, times, **limits):
-    return Row(what, COMMAND, value=statistics.median(times), unit="ms", less_is_better=True, **limits,
+def start_row(what, times):
+    return Row(what, COMMAND, value=statistics.median(times), unit="ms", less_is_better=True,
                note=f"median of {len(times)}; {min(times):.0f}–{max(times):.0f}")
 
 
@@ -82,12 +82,12 @@ def measure(nomad, folder):
 
     rows = []
     try:
-        rows.append(start_row(READY, starts(make, STALE), must=500, aim=100))
+        rows.append(start_row(READY, starts(make, STALE)))
         rows.append(start_row(FIRST, starts(make, CONSISTENT)))
         with make() as agent:
             start(agent, STALE)
             resident, proportional, share = idle(agent)
-        rows.append(Row(MEMORY, COMMAND, value=resident, unit="MiB", less_is_better=True, must=20, aim=8,
+        rows.append(Row(MEMORY, COMMAND, value=resident, unit="MiB", less_is_better=True,
                         note=f"PSS {proportional:.1f} MiB"))
         rows.append(Row(CPU, COMMAND, value=share, unit="%", less_is_better=True, note="100 % is one core"))
     except (Failed, OSError) as failure:

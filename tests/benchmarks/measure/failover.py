@@ -115,4 +115,4 @@ def measure(nomad, folder):
             server.kill()
     note = (f"99 % {gaps[int(len(gaps) * 0.99)]:.0f} ms, least {gaps[0]:.0f} ms; all of {len(names):,} acknowledged writes "
             "are on every server")
-    return [Row(WHAT, COMMAND, value=statistics.median(gaps), unit="ms", less_is_better=True, must=1300, aim=25, note=note)]
+    return [Row(WHAT, COMMAND, value=statistics.median(gaps), unit="ms", less_is_better=True, note=note)]

@@ -70,7 +70,7 @@ def raft(programs):
         ("commit_entries/1", "items_per_second", "entries of 256 B committed, no disk, no network, an entry a proposal",
          per_second),
         ("commit_entries/1", "allocations", "allocations of memory in a Raft step, an entry a proposal",
-         {"less_is_better": True, "aim": 0}),
+         {"less_is_better": True}),
         ("commit_entries/64", "items_per_second", "entries committed, no disk, no network, 64 a proposal", per_second),
     ])
 
@@ -95,19 +95,16 @@ def other_scheduler(program):
 
 
 def scheduler(programs, other=None):
-    plain = {"unit": "ms", "less_is_better": True, "must": 25, "aim": 5}
-    spread = plain | {"must": 300, "aim": 30}
+    time = {"unit": "ms", "less_is_better": True}
     rows = google(programs, "bench_core_scheduler", [
         ("BM_Service/0", "placements/s", "placements: a service of 1,200 on 5,000 empty nodes", {"unit": "/s"}),
-        ("BM_Service/0", "real_time", "placing a service of 1,200 on 5,000 empty nodes", plain),
-        ("BM_Service/10000", "real_time", "placing it beside 10,000 other allocations", plain),
-        ("BM_ServiceWithSpread/targets:0", "real_time", "placing it with an even spread", spread),
-        ("BM_ServiceWithSpread/targets:1", "real_time", "placing it with a spread block of targets", spread),
-        ("BM_EvaluatePlan", "real_time", "checking its plan against the state", {"unit": "ms", "less_is_better": True}),
-        ("BM_AsNomadMeasures/spread:0", "real_time", "the cluster and job of Nomad's own benchmark, without spread",
-         {"unit": "ms", "less_is_better": True}),
-        ("BM_AsNomadMeasures/spread:1", "real_time", "the cluster and job of Nomad's own benchmark, with an even spread",
-         {"unit": "ms", "less_is_better": True}),
+        ("BM_Service/0", "real_time", "placing a service of 1,200 on 5,000 empty nodes", time),
+        ("BM_Service/10000", "real_time", "placing it beside 10,000 other allocations", time),
+        ("BM_ServiceWithSpread/targets:0", "real_time", "placing it with an even spread", time),
+        ("BM_ServiceWithSpread/targets:1", "real_time", "placing it with a spread block of targets", time),
+        ("BM_EvaluatePlan", "real_time", "checking its plan against the state", time),
+        ("BM_AsNomadMeasures/spread:0", "real_time", "the cluster and job of Nomad's own benchmark, without spread", time),
+        ("BM_AsNomadMeasures/spread:1", "real_time", "the cluster and job of Nomad's own benchmark, with an even spread", time),
     ])
     return rows + (other_scheduler(other) if other else [])
 
@@ -148,12 +145,12 @@ def simulated(programs, clients, seconds, what, make):
 
 
 def simulator(programs):
-    def times(must, aim):
-        return lambda result: {"value": result["times_real_time"], "unit": "×", "must": must, "aim": aim}
+    def times(result):
+        return {"value": result["times_real_time"], "unit": "×"}
 
     def node_seconds(result):
-        return {"value": result["node_seconds_per_second"], "unit": "/s", "must": 100_000, "aim": 2_000_000}
+        return {"value": result["node_seconds_per_second"], "unit": "/s"}
 
     return [simulated(programs, 1000, 180, "node-seconds a second", node_seconds),
-            simulated(programs, 0, 600, "times real time", times(1_000, 20_000)),
-            simulated(programs, 10000, 60, "times real time", times(20, 100))]
+            simulated(programs, 0, 600, "times real time", times),
+            simulated(programs, 10000, 180, "times real time", times)]

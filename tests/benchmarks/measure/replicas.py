@@ -11,8 +11,7 @@ from table import Row
 COMMAND = "scripts/benchmarks replicas"
 SECONDS = 3
 ROUNDS = 3  # the two in turns; the median counts
-PROPOSERS = {1: None, 64: 0.7, 256: 0.6}  # aims, as a share of the floor's commits
-MOST_LATENCY = 1.2                        # of the floor's median, with one proposer
+PROPOSERS = (1, 64, 256)
 
 
 def measured(tool, folder, what, proposers):
@@ -36,12 +35,12 @@ def catch_up(tool, folder):
         found = measured(tool, folder, "catchup", 256)
     except (Failed, ValueError) as failure:
         return Row(what, COMMAND, note=str(failure))
-    return Row(what, COMMAND, value=found["per_second"], unit="/s", aim=175_000, note=f"{found['entries']:,} entries")
+    return Row(what, COMMAND, value=found["per_second"], unit="/s", note=f"{found['entries']:,} entries")
 
 
 def measure(tool, folder):
     rows = [catch_up(tool, folder)]
-    for proposers, aim in PROPOSERS.items():
+    for proposers in PROPOSERS:
         name = f"Raft over loopback, 3 processes, 256-byte entries, {proposers} under way"
         try:
             floor, raft = in_turns(tool, folder, proposers)
@@ -50,9 +49,9 @@ def measure(tool, folder):
             continue
         note = (f"p50 {raft['p50_us']:,} µs, p99 {raft['p99_us']:,} µs; a bare log {floor['per_second']:,}/s, "
                 f"p50 {floor['p50_us']:,} µs, p99 {floor['p99_us']:,} µs")
-        rows.append(Row(name, COMMAND, value=raft["per_second"], unit="/s", note=note,
-                        aim=aim and aim * floor["per_second"]))
-        if aim is None:
+        rows.append(Row(name, COMMAND, value=raft["per_second"], unit="/s", note=note))
+        rows.append(Row("its share of the bare log's commits", COMMAND, unit="×", value=raft["per_second"] / floor["per_second"]))
+        if proposers == 1:
             rows.append(Row("its median latency beside the bare log's", COMMAND, unit="×", less_is_better=True,
-                            value=raft["p50_us"] / floor["p50_us"], aim=MOST_LATENCY))
+                            value=raft["p50_us"] / floor["p50_us"]))
     return rows

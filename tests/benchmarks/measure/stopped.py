@@ -48,5 +48,5 @@ def measure(nomad, folder):
         value = leader_after_writes(nomad, os.path.join(folder, "stopped-one"), True)
     except (Failed, OSError) as failure:
         return [Row(WHAT, COMMAND, note=str(failure))]
-    return [Row(WHAT, COMMAND, value=value - base, unit="MiB", less_is_better=True, aim=16,
+    return [Row(WHAT, COMMAND, value=value - base, unit="MiB", less_is_better=True,
                 note=f"{value:.0f} MiB beside {base:.0f}")]

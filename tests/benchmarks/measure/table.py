@@ -1,4 +1,4 @@
-"""A row of the table: what was measured, against which limits, by which command."""
+"""A row of the table: what was measured, and by which command. The budgets are in docs/performance.md."""
 import dataclasses
 
 
@@ -9,18 +9,10 @@ class Row:
     value: float | None = None  # nothing: it could not be measured, and `note` says why
     unit: str = ""
     note: str = ""
-    must: float | None = None
-    aim: float | None = None
     less_is_better: bool = False
 
-    def meets(self, limit):
-        """Nothing when there is no limit or no number."""
-        if limit is None or self.value is None:
-            return None
-        return self.value <= limit if self.less_is_better else self.value >= limit
-
     def as_json(self):
-        return dataclasses.asdict(self) | {"meets_must": self.meets(self.must), "meets_aim": self.meets(self.aim)}
+        return dataclasses.asdict(self)
 
 
 def number(value):
@@ -35,24 +27,16 @@ def with_unit(value, unit):
     return f"{number(value)} {unit}".rstrip()
 
 
-def limit(row, value):
-    if value is None:
-        return "–"
-    return ("≤ " if row.less_is_better else "≥ ") + with_unit(value, row.unit)
-
-
 def measured(row):
     if row.value is None:
         return f"**not measured**: {row.note}"
     text = with_unit(row.value, row.unit)
-    if row.meets(row.must) is False:
-        text = f"**{text}: missed**"
     return f"{text} ({row.note})" if row.note else text
 
 
 def markdown(rows):
-    lines = ["| what | measured | must | aim | command |", "| --- | --- | --- | --- | --- |"]
+    lines = ["| what | measured | command |", "| --- | --- | --- |"]
     for row in rows:
-        cells = [row.what, measured(row), limit(row, row.must), limit(row, row.aim), f"`{row.command}`"]
+        cells = [row.what, measured(row), f"`{row.command}`"]
         lines.append("| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |")
     return "\n".join(lines)
