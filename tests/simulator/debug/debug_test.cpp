@@ -1,6 +1,4 @@
 // The debugger, driven by script as its users may.
-#include <array>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -11,6 +9,7 @@
 #include "simulator/debug/channel.hpp"
 #include "simulator/debug/node_state.hpp"
 #include "simulator/debug/request.hpp"
+#include "tests/simulator/program.hpp"
 
 namespace simulator::debug {
 namespace {
@@ -28,14 +27,8 @@ struct Output {
 };
 
 Output shell(const std::string& line) {
-  Output out;
-  std::FILE* const pipe = popen(("(" + line + ") 2>&1").c_str(), "r");
-  if (pipe == nullptr) return out;
-  std::array<char, 4096> buffer{};
-  while (const std::size_t got = fread(buffer.data(), 1, buffer.size(), pipe)) out.text.append(buffer.data(), got);
-  const int status = pclose(pipe);
-  out.code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-  return out;
+  const simulator::Output out = run_program("(" + line + ")");
+  return {.code = out.code, .text = out.text};
 }
 
 Output told(const std::vector<std::string>& commands, const std::string& subject = "first-election.yaml --seed 3") {
