@@ -1,0 +1,229 @@
+"""Runs ctest and judges what it skipped and what it had to retry. tests/README.md has the rules.
+
+    python3 scripts/run_tests.py BUILD_DIR [ctest arguments]
+
+The last line is the summary in ctest's form. A test with a skip that tests/allowed_skips.toml does not allow counts as failed.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import enum
+import functools
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tomllib
+from xml.etree import ElementTree
+
+ROOT = pathlib.Path(__file__).resolve().parents[1]
+ALLOWED_SKIPS = "tests/allowed_skips.toml"
+RETRY_LABEL = "processes"
+# The versions whose answers are recorded for the doubles in tests/e2e.
+PROGRAMS = {"consul": "1.7.3", "vault": "2.0.1"}
+# ctest keeps 1 KiB of a passed test's output by default, and a skip can be reported anywhere in it.
+MAX_OUTPUT_BYTES = 1 << 28
+MAX_REPEATED_LINES = 200
+
+REPORTED_SKIP = re.compile(r"^SKIPPED \[(.*?)\] (.*)$", re.MULTILINE)  # written by tests/e2e/skips.py
+GTEST_SKIP = re.compile(r"^\S+:\d+: Skipped\n(.*)$", re.MULTILINE)
+UNITTEST_SKIP_COUNT = re.compile(r"^OK \(.*\bskipped=(\d+)", re.MULTILINE)
+
+
+class Status(enum.Enum):
+    PASSED = enum.auto()
+    SKIPPED = enum.auto()
+    FAILED = enum.auto()
+
+
+@dataclasses.dataclass(frozen=True)
+class Result:
+    """One run of one ctest test."""
+    test: str
+    status: Status
+    output: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Skip:
+    test: str
+    case: str  # empty if the whole test was skipped
+    reason: str
+
+
+@dataclasses.dataclass(frozen=True)
+class AllowedSkip:
+    """An entry of the list; the list's header explains the fields."""
+    reason: str
+    when: str
+    why: str
+    tests: str = ".*"
+
+
+def read_allowed_skips() -> list[AllowedSkip]:
+    with open(ROOT / ALLOWED_SKIPS, "rb") as file:
+        return [AllowedSkip(**entry) for entry in tomllib.load(file).get("skip", [])]
+
+
+def provide_programs(prefix: pathlib.Path) -> None:
+    """Sets CONSUL_BIN and VAULT_BIN, unless they are set or there is no micromamba.
+
+    A failed installation does not stop the run: the tests that need the programs skip, and the list does not allow that."""
+    micromamba = shutil.which("micromamba")
+    if micromamba is None:
+        return
+    for name, version in PROGRAMS.items():
+        variable, folder = f"{name.upper()}_BIN", prefix / f"{name}-{version}"
+        if os.environ.get(variable):
+            continue
+        complete = folder / "installed"
+        if not complete.exists():
+            print(f"Installing {name} {version} from conda-forge into {folder}", flush=True)
+            shutil.rmtree(folder, ignore_errors=True)
+            command = [micromamba, "create", "--quiet", "--yes", "--prefix", str(folder), "--override-channels",
+                       "--channel", "conda-forge", f"{name}={version}"]
+            if subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode != 0:
+                print(f"micromamba could not install {name}; set {variable} to use another copy", flush=True)
+                continue
+            complete.touch()
+        os.environ[variable] = str(folder / "bin" / name)
+
+
+def retryable_tests(build: pathlib.Path) -> dict[str, int]:
+    """The tests that may be retried, with the numbers by which ctest selects them."""
+    listed = subprocess.run(["ctest", "--test-dir", str(build), "--show-only=json-v1"], check=True, stdout=subprocess.PIPE)
+    return {test["name"]: number for number, test in enumerate(json.loads(listed.stdout)["tests"], 1)
+            if any(one["name"] == "LABELS" and RETRY_LABEL in one["value"] for one in test.get("properties", []))}
+
+
+def result_of(case: ElementTree.Element) -> Result:
+    output = case.findtext("system-out", "")
+    skipped = case.find("skipped")
+    status = Status.FAILED
+    if case.get("status") == "run":
+        status = Status.PASSED
+    elif case.get("status") == "disabled":
+        status, output = Status.SKIPPED, "SKIPPED [] the test is disabled"
+    # ctest also writes <skipped> for a program that it cannot find. GoogleTest skips the cases of a suite whose set-up failed.
+    elif skipped is not None and skipped.get("message", "").startswith("SKIP_") and "[  FAILED  ]" not in output:
+        status = Status.SKIPPED
+    return Result(case.attrib["name"], status, output)
+
+
+def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tuple[int, list[Result]]:
+    """ctest's exit code and results. Its output goes to ours."""
+    report = build / "Testing" / report_name
+    report.unlink(missing_ok=True)
+    code = subprocess.run(["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", *arguments,
+                           "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
+                           "--test-output-size-failed", str(MAX_OUTPUT_BYTES)], check=False).returncode
+    return code, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
+
+
+def skips_of(result: Result) -> list[Skip]:
+    if result.status is Status.FAILED:
+        return []
+    found = [Skip(result.test, case, reason) for case, reason in REPORTED_SKIP.findall(result.output)]
+    if sum(map(int, UNITTEST_SKIP_COUNT.findall(result.output))) > len(found):
+        found.append(Skip(result.test, "", "unittest skipped cases without reporting them: call skips.main()"))
+    found += [Skip(result.test, "", reason or "no reason given") for reason in GTEST_SKIP.findall(result.output)]
+    if result.status is Status.SKIPPED and not found:
+        found.append(Skip(result.test, "", "no reason given"))
+    return found
+
+
+@functools.cache
+def holds(condition: str, *arguments: str) -> bool:
+    return subprocess.run(["sh", "-c", condition, "sh", *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                          check=False).returncode == 0
+
+
+def judge(skip: Skip, allowed: list[AllowedSkip]) -> tuple[bool, str]:
+    """Whether the skip is allowed on this machine, and why."""
+    refusal = f"It is not in {ALLOWED_SKIPS}."
+    for entry in allowed:
+        match = re.fullmatch(entry.reason, skip.reason)
+        if match and re.fullmatch(entry.tests, skip.test):
+            if holds(entry.when, *match.groups("")):
+                return True, entry.why
+            refusal = f"The condition in {ALLOWED_SKIPS} is false on this machine: {entry.when}"
+    return False, refusal
+
+
+def print_skips(skips: list[Skip], allowed: list[AllowedSkip]) -> set[str]:
+    """Prints the skips by reason, the refused ones last. Returns the tests that have a refused one."""
+    groups: dict[tuple[bool, str, str], dict[str, list[str]]] = collections.defaultdict(dict)
+    for skip in skips:
+        is_allowed, why = judge(skip, allowed)
+        groups[not is_allowed, skip.reason, why].setdefault(skip.test, []).append(skip.case)
+    refused: set[str] = set()
+    for (is_refused, reason, why), tests in sorted(groups.items()):
+        print(f"\nSkipped, {'NOT ALLOWED' if is_refused else 'allowed'}: {reason}\n  {why}")
+        for test, cases in sorted(tests.items()):
+            print(f"    {test}: {', '.join(filter(None, cases))}" if any(cases) else f"    {test}")
+        if is_refused:
+            refused.update(tests)
+    return refused
+
+
+def print_retry(first: Result, second: Result) -> None:
+    lines, half = first.output.splitlines(), MAX_REPEATED_LINES // 2
+    if len(lines) > MAX_REPEATED_LINES:
+        lines[half:-half] = [f"[{len(lines) - MAX_REPEATED_LINES} more lines are in ctest's output above]"]
+    print(f"\nRetried, and {second.status.name.lower()}: {first.test}\n  The output of its first run:")
+    for line in lines:
+        print(f"  | {line}")
+
+
+def retry(build: pathlib.Path, failures: list[Result], numbers: dict[str, int]) -> dict[str, Result]:
+    """Runs the failed tests once more, one at a time. A test that does not pass then has failed, even if it skips."""
+    print(f"\nRetrying {len(failures)} failed test(s) with the label `{RETRY_LABEL}`, one at a time\n", flush=True)
+    selection = ",".join(["0,0,0", *(str(numbers[failure.test]) for failure in failures)])
+    _, results = run_ctest(build, "retry.xml", ["-j", "1", "-I", selection])
+    passed = {result.test: result for result in results if result.status is Status.PASSED}
+    return {failure.test: passed.get(failure.test, failure) for failure in failures}
+
+
+def main(build: pathlib.Path, arguments: list[str]) -> int:
+    allowed = read_allowed_skips()
+    retryable = retryable_tests(build)
+    provide_programs(build / "programs")
+    # Many tests spend most of their time waiting for their processes.
+    code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
+    failures = [result for result in first if result.status is Status.FAILED]
+    if code != 0 and not failures:
+        return code  # ctest itself failed, and has said why
+    if not first:
+        if {"-N", "--print-labels"} & {*arguments} or any(one.startswith(("--show-only", "--help")) for one in arguments):
+            return 0
+        print("ctest reported no results")
+        return 1
+
+    # After a final failure no retry can make the run pass.
+    may_retry = failures and all(failure.test in retryable for failure in failures)
+    second = retry(build, failures, retryable) if may_retry else {}
+    results = [second.get(result.test, result) for result in first]
+
+    for failure in failures:
+        if failure.test in second:
+            print_retry(failure, second[failure.test])
+    skips = [skip for result in results for skip in skips_of(result)]
+    refused = print_skips(skips, allowed)
+    failed = sorted(refused | {result.test for result in results if result.status is Status.FAILED})
+    if failed:
+        print("\nFailed:", *(test + (" (skip not allowed)" if test in refused else "") for test in failed), sep="\n    ")
+    whole = sum(result.status is Status.SKIPPED for result in results)
+    print(f"\nTests skipped: {whole}, skipped in part: {len({skip.test for skip in skips}) - whole}, retried: {len(second)}")
+    print(f"{100 * (len(results) - len(failed)) // len(results)}% tests passed, {len(failed)} tests failed out of {len(results)}")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    sys.exit(main(pathlib.Path(sys.argv[1]).resolve(), sys.argv[2:]))
