@@ -18,12 +18,12 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / "e2e")]
 import machines  # noqa: E402
 import output  # noqa: E402
 import page  # noqa: E402
+import skips  # noqa: E402
 import support  # noqa: E402
-from namespaces import isolate  # noqa: E402
+from namespaces import isolate_or_skip  # noqa: E402
 
 PROGRAMS = {"nomad": "NOMAD_BIN", "nomad-sim": "NOMAD_SIM_BIN"}
-VAULT = os.environ.get("VAULT_BIN") or shutil.which("vault")  # not of the project, and rarely there
-SKIPPED = 77
+VAULT = os.environ.get("VAULT_BIN") or shutil.which("vault")
 # What only looks is typed again until it shows what the page does: nodes register, jobs start, leaders are elected.
 LOOKS = re.compile(r"^(scripts/run )?(nomad (\w+ )?status|nomad service |nomad server members|nomad alloc (logs|checks)|curl |"
                    r"nomad operator .*(list-peers|health))")
@@ -111,17 +111,12 @@ def main() -> int:
     # What goes on where another page ends is typed there (tls_under_load_test.py).
     steps = [step for step in page.steps(path) if not step.after]
     if not any(isinstance(step, page.Command) for step in steps):
-        print("nothing to type")
-        return 0
+        print(f"{path} has no commands to type")
+        return 1
     if not VAULT and any(isinstance(step, page.Command) and step.text.startswith("vault ") for step in steps):
-        print("skipped: the page types \"vault\", and there is no such program here: set VAULT_BIN")
-        return SKIPPED
-    if not isolate():
-        print("skipped: the machines of a page are namespaces, which only root can make")
-        return SKIPPED
-    if not machines.make_network():
-        print("skipped: the system has no bridges to connect machines by")
-        return SKIPPED
+        skips.skip_all("needs the program vault")
+    isolate_or_skip()
+    machines.make_network()
     folder = pathlib.Path(tempfile.mkdtemp(prefix="nomad-docs-"))
     try:
         reader = Reader(path, folder)

@@ -10,6 +10,8 @@ import signal
 import subprocess
 import time
 
+import skips
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 _MARK = "\x01"
 # What an administrator writes to; nothing of it reaches the real machine.
@@ -117,9 +119,8 @@ class Machine:
         return self._foreground.wait(60)
 
 
-def make_network() -> bool:
-    """What the machines are connected by, in the test's own namespace. False where the kernel has no such thing."""
+def make_network() -> None:
+    """What the machines are connected by, in the test's own namespace. Skips the test where the kernel has no bridges."""
     if subprocess.run(["ip", "link", "add", "office", "type", "bridge"], check=False).returncode != 0:
-        return False
+        skips.skip_all("needs network bridges")
     subprocess.run(["ip", "link", "set", "office", "up"], check=True)
-    return True

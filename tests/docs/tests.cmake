@@ -9,13 +9,16 @@ if(TARGET nomad AND TARGET nomad-sim)
   add_test(NAME docs.tables COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tables_test.py)
   set_tests_properties(docs.tables PROPERTIES ENVIRONMENT
     "MANUAL_TABLES_BIN=$<TARGET_FILE:manual_tables>;NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>;PYTHONDONTWRITEBYTECODE=1")
-  file(GLOB_RECURSE docs_pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/docs/*.md)
   add_test(NAME docs.tls_under_load COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tls_under_load_test.py)
-  set_tests_properties(docs.tls_under_load PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT "${docs_environment}")
-  foreach(page IN LISTS docs_pages ITEMS README.md)
-    string(REGEX REPLACE "\\.md$" "" name ${page})
-    add_test(NAME ${name}.examples COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/examples_test.py
-      ${PROJECT_SOURCE_DIR}/${page})
-    set_tests_properties(${name}.examples PROPERTIES TIMEOUT 300 COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT "${docs_environment}")
-  endforeach()
+  set_tests_properties(docs.tls_under_load PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
+    ENVIRONMENT "${docs_environment}")
+
+  # Each page with examples is a test. ctest looks for them when it starts, so editing a page does not run CMake again.
+  file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/docs_pages.cmake CONTENT "
+set(root [[${PROJECT_SOURCE_DIR}]])
+set(python [[${Python3_EXECUTABLE}]])
+set(environment [[${docs_environment}]])
+include([[${CMAKE_CURRENT_LIST_DIR}/pages.cmake]])
+")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/docs_pages.cmake)
 endif()

@@ -16,7 +16,7 @@ import examples_test  # noqa: E402
 import machines  # noqa: E402
 import page  # noqa: E402
 import support  # noqa: E402
-from namespaces import isolate  # noqa: E402
+from namespaces import isolate_or_skip  # noqa: E402
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "tls.md"
 ACL_PAGE = PAGE.with_name("acl.md")
@@ -118,9 +118,8 @@ class Load:
 
 
 def main() -> int:
-    if not isolate() or not machines.make_network():
-        print("skipped: the machines of a page are namespaces, which only root can make")
-        return examples_test.SKIPPED
+    isolate_or_skip()
+    machines.make_network()
     folder = pathlib.Path(tempfile.mkdtemp(prefix="nomad-docs-"))
     try:
         reader = examples_test.Reader(PAGE, folder)

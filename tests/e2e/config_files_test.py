@@ -15,8 +15,8 @@ import os
 import pathlib
 import re
 import subprocess
-import unittest
 
+import skips
 import support
 from hosts import HostsTest, ip
 from namespaces import isolate
@@ -84,4 +84,4 @@ class ConfigFilesTest(HostsTest):
 
 if __name__ == "__main__":
     isolate()
-    unittest.main()
+    skips.main()

@@ -83,7 +83,7 @@ class RealConsul(Consul):
         self.log = os.path.join(folder, "consul.log")
         settings = os.path.join(folder, "consul.json")
         with open(settings, "w", encoding="utf-8") as file:
-            json.dump({"ports": ports, "node_name": "box"}, file)
+            json.dump({"ports": ports, "node_name": "box", "disable_update_check": True}, file)
         self.command = [self.program, "agent", "-bind", "127.0.0.1", "-config-file", settings,
                         *(["-server", "-bootstrap-expect=1", "-data-dir", os.path.join(folder, "consul")] if keeps
                           else ["-dev"])]

@@ -11,6 +11,7 @@ import unittest
 from typing import Any
 
 import consul_double
+import skips
 import support
 from consul_double import Consul, ConsulDouble, RealConsul
 from support import wait_until
@@ -219,7 +220,7 @@ class DoubleTest(Matters):
         agent.running("web")
 
 
-@unittest.skipUnless(RealConsul.program, "there is no program \"consul\" here: set CONSUL_BIN to test with the real one")
+@unittest.skipUnless(RealConsul.program, "needs the program consul")
 class RealTest(Matters):
     def real(self, keeps: bool = False) -> RealConsul:
         consul = RealConsul(self.folder, keeps).start()
@@ -264,4 +265,4 @@ class RealTest(Matters):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

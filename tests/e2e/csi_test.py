@@ -8,6 +8,7 @@ from pathlib import Path
 
 import docker_engine
 import namespaces
+import skips
 import support
 import volumes
 from cluster import Cluster
@@ -215,4 +216,4 @@ class CsiTest(volumes.TestCase):
 
 if __name__ == "__main__":
     namespaces.isolate()
-    unittest.main()
+    skips.main()

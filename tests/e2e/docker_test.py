@@ -7,6 +7,7 @@ import urllib.request
 from typing import Any
 
 import docker_engine
+import skips
 import support
 from host_network import fetch, left_of_networks
 from support import wait_until
@@ -231,4 +232,4 @@ plugin "docker" {{
 
 if __name__ == "__main__":
     docker_engine.isolate()
-    unittest.main()
+    skips.main()

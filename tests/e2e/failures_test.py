@@ -14,6 +14,7 @@ import unittest
 from typing import Any
 
 import docker_engine
+import skips
 import support
 from support import wait_until
 
@@ -173,4 +174,4 @@ job "{name}" {{
 
 if __name__ == "__main__":
     docker_engine.isolate()
-    unittest.main()
+    skips.main()

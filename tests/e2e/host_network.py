@@ -7,16 +7,17 @@ import re
 import subprocess
 import urllib.request
 
-from namespaces import isolate
+import skips
+from namespaces import isolate_or_skip
 
 ADDRESSES = "/run/cni/nomad"
 
 
-def own_host() -> bool:
-    """Called first thing in a test's `__main__`. False where namespaces or plugins are missing."""
+def own_host() -> None:
+    """Called first thing in a test's `__main__`. Skips the test where namespaces or plugins are missing."""
+    isolate_or_skip()
     if not os.path.exists("/usr/lib/cni/bridge") and not os.path.exists("/opt/cni/bin/bridge"):
-        return False
-    return isolate()
+        skips.skip_all("needs the CNI plugins")
 
 
 def _said(*command: str) -> list[str]:

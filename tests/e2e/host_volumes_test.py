@@ -3,10 +3,10 @@
 import json
 import re
 import signal
-import unittest
 from concurrent import futures
 from pathlib import Path
 
+import skips
 import volumes
 from cluster import Cluster
 from support import wait_until
@@ -161,4 +161,4 @@ class HostVolumesTest(volumes.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

@@ -55,7 +55,7 @@ class Host(support.Agent):
 class HostsTest(support.TestCase):
     def setUp(self):
         if os.geteuid() != 0:
-            self.skipTest("hosts are namespaces, which only root can make")
+            self.skipTest("needs root, for namespaces")
         super().setUp()
         ip("link add hosts address 02:07:00:00:00:01 type bridge")
         self.addCleanup(ip, "link delete hosts")

@@ -15,6 +15,7 @@ import tarfile
 import unittest
 from typing import Any
 
+import skips
 import support
 from support import wait_until
 
@@ -48,7 +49,7 @@ class InspectionTest(support.TestCase):
                              ("heap?server_id=nobody", 500)):
             self.assertEqual(agent.get("/v1/agent/pprof/" + path).status, status, path)
 
-    @unittest.skipUnless(os.environ.get("NOMAD_E2E_PPROF"), "NOMAD_E2E_PPROF is not set: Go takes minutes to build pprof")
+    @unittest.skipUnless(os.environ.get("NOMAD_E2E_PPROF"), "NOMAD_E2E_PPROF is not set")
     def test_pprof_finds_this_programs_functions(self) -> None:
         path = os.path.join(self.folder, "cpu.prof")
         with open(path, "wb") as file:
@@ -136,4 +137,4 @@ class InspectionTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

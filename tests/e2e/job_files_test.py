@@ -2,7 +2,7 @@
 
 The lines of a file's head that hold a colon:
 
-    needs: docker exec        what the machine must have; otherwise the file is passed over, with the reason
+    needs: docker exec        what the machine must have; otherwise the file is skipped, with the reason
     ends: running 2           running, complete, failed (so many allocations), or unplaced
     log TASK: REGEX           a line of the task's standard output
     event TASK: REGEX         one of its events, "Type: message"; `not event TASK: ...` for none
@@ -29,6 +29,7 @@ import urllib.request
 import zipfile
 
 import docker_engine
+import skips
 import support
 
 FOLDER = os.path.join(support.ROOT, "tests", "e2e", "jobs")
@@ -113,13 +114,15 @@ def make_repository(folder, write):
 
 
 def make_jar(folder, write):
-    if not shutil.which("javac"):
+    if not shutil.which("java"):
         return
     write("java/Hello.java", "public class Hello { public static void main(String[] a) { "
                              "System.out.println(\"Hello from Java, heap \" + System.getProperty(\"heap\")); } }\n")
     where = os.path.join(folder, "java")
-    subprocess.run(["javac", "--release", "11", "Hello.java"], cwd=where, check=True)
-    subprocess.run(["jar", "cfe", "../hello.jar", "Hello", "Hello.class"], cwd=where, check=True)
+    # Debian's runtime package has the modules of javac and jar, but not their commands.
+    subprocess.run(["java", "-m", "jdk.compiler/com.sun.tools.javac.Main", "Hello.java"], cwd=where, check=True)
+    subprocess.run(["java", "-m", "jdk.jartool/sun.tools.jar.Main", "cfe", "../hello.jar", "Hello", "Hello.class"], cwd=where,
+                   check=True)
 
 
 # Images under the names that people use, each busybox with a program that behaves as far as these jobs look.
@@ -180,17 +183,17 @@ class JobFiles(support.TestCase):
 
     def missing(self, needs):
         """Why the machine cannot run a job that needs these."""
-        root = os.geteuid() == 0
+        root = None if os.geteuid() == 0 else "needs root"
         reasons = {
-            "root": None if root else "no root",
-            "exec": None if root else "no root",
-            "java": None if root and shutil.which("javac") else "no root, or no JDK",
-            "git": None if shutil.which("git") else "no git",
+            "root": root,
+            "exec": root,
+            "java": root or (None if shutil.which("java") else "needs the program java"),
+            "git": None if shutil.which("git") else "needs the program git",
             "docker": docker_engine.missing(),
             "memory": None if os.path.isdir("/sys/fs/cgroup/memory") or os.path.exists(
-                "/sys/fs/cgroup/cgroup.controllers") else "no memory controller",
+                "/sys/fs/cgroup/cgroup.controllers") else "needs the cgroup controller memory",
         }
-        return "; ".join(filter(None, (reasons[need] for need in needs)))
+        return next(filter(None, (reasons[need] for need in needs)), "")
 
     def test_each_does_what_it_says(self):
         every = [Wanted(path) for path in sorted(glob.glob(os.path.join(FOLDER, "*.nomad.hcl")))]
@@ -209,7 +212,7 @@ class JobFiles(support.TestCase):
         for wanted in every:
             reason = self.missing(wanted.one("needs").split())
             if reason:
-                print(f"{wanted.name} is passed over: {reason}", flush=True)
+                skips.report(wanted.name, reason)
             else:
                 can.append(wanted)
         with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:

@@ -2,9 +2,9 @@
 
 import json
 import os
-import unittest
 import urllib.parse
 
+import skips
 from hosts import HostsTest
 from namespaces import isolate
 from support import wait_until
@@ -103,4 +103,4 @@ class JoiningTest(HostsTest):
 
 if __name__ == "__main__":
     isolate()
-    unittest.main()
+    skips.main()

@@ -14,6 +14,7 @@ from typing import Any
 
 import docker_engine
 import namespaces
+import skips
 import support
 from support import wait_until
 
@@ -310,4 +311,4 @@ class KilledBesideDockerTest(KilledAgents):
 
 if __name__ == "__main__":
     namespaces.isolate()
-    unittest.main()
+    skips.main()

@@ -6,6 +6,8 @@ import os
 import subprocess
 import sys
 
+import skips
+
 _MARK = "NOMAD_TEST_ISOLATED"
 
 
@@ -20,3 +22,9 @@ def isolate() -> bool:
     os.environ[_MARK] = "1"
     os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
                           sys.executable, *sys.argv])
+
+
+def isolate_or_skip() -> None:
+    """The same for a test that can do nothing without its namespaces."""
+    if not isolate():
+        skips.skip_all("needs root, for namespaces")

@@ -16,6 +16,7 @@ from typing import Any
 
 import consul_double
 import docker_engine
+import skips
 import support
 from host_network import fetch, left_of_networks, own_host
 from network_test import BRIDGE, SERVER
@@ -72,6 +73,8 @@ class NetworkKillsTest(support.TestCase):
         self.engine = None if docker_engine.missing() else docker_engine.Engine()
         if self.engine:
             self.addCleanup(self.engine.close)
+        else:
+            skips.report("containers", docker_engine.missing())
         self.server = self.beside()
         self.client = self.agent("client", f"""
 client {{
@@ -186,6 +189,6 @@ END""")
 
 
 if __name__ == "__main__":
-    if own_host() and machines.make_network():
-        unittest.main()
-    print("skipped: only root with CNI plugins can make networks")
+    own_host()
+    machines.make_network()
+    unittest.main()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 import unittest
 from typing import Any
 
@@ -177,7 +176,5 @@ class NetworkTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if not own_host():
-        print(json.dumps({"skipped": "only root with CNI plugins can make networks"}))
-        sys.exit(0)
+    own_host()
     unittest.main()

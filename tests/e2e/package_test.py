@@ -11,6 +11,7 @@ import sys
 import tempfile
 import unittest
 
+import skips
 from bare_machine import BareMachine
 from support import NOMAD, ROOT, wait_until
 
@@ -98,7 +99,7 @@ class Reader(examples_test.Reader):
         return self._terminal
 
 
-@unittest.skipIf(os.geteuid() != 0, "only root can start a machine of its own")
+@unittest.skipIf(os.geteuid() != 0, "needs root, for systemd-nspawn")
 class PackageTest(unittest.TestCase):
     """The tests of a class go by their names: each begins where the one before it ended."""
 
@@ -232,4 +233,4 @@ class PackageTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

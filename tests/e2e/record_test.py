@@ -29,14 +29,10 @@ class RecordTest(support.TestCase):
         file = os.path.join(self.folder, "journal")
         self.recorded(file)
         self.assertGreater(os.path.getsize(file), 1000)
-        if not os.access(support.SIMULATOR, os.X_OK):
-            self.skipTest("nomad-sim is not built (NOMAD_SIM_BIN)")
         done = self.replay(file)
         self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_damaged_recording_is_found(self):
-        if not os.access(support.SIMULATOR, os.X_OK):
-            self.skipTest("nomad-sim is not built (NOMAD_SIM_BIN)")
         file = os.path.join(self.folder, "journal")
         self.recorded(file)
         with open(file, "rb") as whole:
@@ -58,8 +54,6 @@ class RecordTest(support.TestCase):
         self.assertEqual(self.replay(file).returncode, 2)
 
     def test_ring_keeps_the_last_and_its_state_is_followed(self):
-        if not os.access(support.SIMULATOR, os.X_OK):
-            self.skipTest("nomad-sim is not built (NOMAD_SIM_BIN)")
         file = os.path.join(self.folder, "journal")
         agent = self.dev_agent(flags=["-record", file, "-record-size", "1"])
 
@@ -100,8 +94,6 @@ class RecordTest(support.TestCase):
         self.assertEqual(found, ["bare.rec", "bare.rec.prev"])
 
     def test_three_servers_and_a_killed_leader(self):
-        if not os.access(support.SIMULATOR, os.X_OK):
-            self.skipTest("nomad-sim is not built (NOMAD_SIM_BIN)")
         def file_of(name):
             return os.path.join(self.folder, name + ".rec")
         cluster = Cluster(self, clients=1, flags=lambda name: ["-record", file_of(name)])

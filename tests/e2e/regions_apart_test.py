@@ -3,8 +3,8 @@
 import concurrent.futures
 import statistics
 import time
-import unittest
 
+import skips
 import support
 from hosts import HostsTest, ip
 from namespaces import isolate
@@ -62,4 +62,4 @@ server {{
 
 if __name__ == "__main__":
     isolate()
-    unittest.main()
+    skips.main()

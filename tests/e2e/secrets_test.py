@@ -85,8 +85,6 @@ template {
         self.use()
         code, output, errors = self.target.nomad("operator", "debug", "-duration=1s", "-interval=1s",
                                                  f"-output={self.folder}/bundle", timeout=120)
-        if code != 0 and "debug" in errors and not os.path.exists(f"{self.folder}/bundle"):
-            self.skipTest("there is no `nomad operator debug` yet")
         self.assertEqual(code, 0, output + errors)
         seen = 0
         for where, _, names in os.walk(f"{self.folder}/bundle"):

@@ -8,6 +8,7 @@ import socket
 import threading
 import unittest
 
+import skips
 import support
 from support import wait_until
 
@@ -52,7 +53,7 @@ class SettingsTest(support.TestCase):
         lines = [json.loads(line) for line in agent.output().splitlines()]
         self.assertIn("warn", [line["@level"] for line in lines if "ui has no effect" in line["@message"]])
 
-    @unittest.skipUnless(os.geteuid() == 0, "the agent gets a /dev of its own, which takes root")
+    @unittest.skipUnless(os.geteuid() == 0, "needs root, for mounts")
     def test_syslog(self):
         dev = os.path.join(self.folder, "own-dev")
         os.mkdir(dev)
@@ -64,7 +65,7 @@ class SettingsTest(support.TestCase):
             line = next(line for line in iter(lambda: syslog.recv(65536).decode(), "") if "entering leader state" in line)
         self.assertRegex(line, rf"^<{19 * 8 + 5}>.* nomad\[{agent.process.pid}\]: nomad.raft: entering leader state")
 
-    @unittest.skipUnless(len(os.sched_getaffinity(0)) > 1, "it takes two cores")
+    @unittest.skipUnless(len(os.sched_getaffinity(0)) > 1, "needs two cores")
     def test_reserved_cores(self):
         kept, free = sorted(os.sched_getaffinity(0))[:2]
         agent = self.dev_agent(f'client {{ reservable_cores = "{kept},{free}" reserved {{ cores = "{kept}" }} }}')
@@ -108,4 +109,4 @@ class SettingsTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

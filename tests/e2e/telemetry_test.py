@@ -14,6 +14,7 @@ import urllib.parse
 import urllib.request
 from typing import Any
 
+import skips
 import support
 from support import wait_until
 
@@ -191,4 +192,4 @@ class PrometheusTest(TelemetryCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

@@ -11,7 +11,8 @@ if(TARGET nomad)
     endif()
     list(APPEND e2e_environment FAILING_READ_BIN=$<TARGET_FILE:failing_read>)
     add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} ${file} -v)
-    set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 300 COST 100 ENVIRONMENT "${e2e_environment}")
+    set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 300 COST 100 SKIP_RETURN_CODE 77 LABELS processes
+      ENVIRONMENT "${e2e_environment}")
   endforeach()
   set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900)  # it installs a Debian first
 endif()

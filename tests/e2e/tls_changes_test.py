@@ -6,8 +6,8 @@ import os
 import shutil
 import signal
 import threading
-import unittest
 
+import skips
 from certificates import Authority, tls_block
 from support import TestCase, wait_until
 
@@ -125,8 +125,9 @@ class TlsChangesTest(TestCase):
         self.servers[0].node_is("plain", "ready")
 
     def test_an_agent_of_the_first_release_stays_until_all_have_tls(self):
-        if not os.access(OLD, os.X_OK):
-            self.skipTest("OLD_NOMAD_BIN names no program")
+        if not OLD:
+            self.skipTest("OLD_NOMAD_BIN is not set")
+        self.assertTrue(os.access(OLD, os.X_OK), "OLD_NOMAD_BIN must name a program")
         self.cluster(3, "")
         # A client and a server that know nothing of TLS.
         old = [self.agent("c-old"), self.servers[2]]
@@ -153,4 +154,4 @@ class TlsChangesTest(TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

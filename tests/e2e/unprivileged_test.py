@@ -9,6 +9,7 @@ import subprocess
 import unittest
 from typing import Any
 
+import skips
 from certificates import Authority, tls_block
 from support import NOMAD, TestCase, wait_until
 
@@ -48,7 +49,7 @@ def open_to_others(folder: str) -> list[str]:
     return found
 
 
-@unittest.skipIf(os.geteuid() != 0, "only root can start programs as another user")
+@unittest.skipIf(os.geteuid() != 0, "needs root, to start programs as another user")
 class UnprivilegedTest(TestCase):
     def setUp(self) -> None:
         super().setUp()
@@ -118,4 +119,4 @@ class UnprivilegedTest(TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

@@ -8,6 +8,7 @@ import time
 import unittest
 from typing import Any
 
+import skips
 import support
 import vault_double
 from support import wait_until
@@ -176,7 +177,7 @@ class DoubleTest(Matters):
         self.assertEqual(agent.allocs("later"), [])
 
 
-@unittest.skipUnless(RealVault.program, "there is no program \"vault\" here: set VAULT_BIN to test with the real one")
+@unittest.skipUnless(RealVault.program, "needs the program vault")
 class RealTest(Matters):
     def setUp(self) -> None:
         super().setUp()
@@ -223,4 +224,4 @@ class RealTest(Matters):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()

@@ -8,7 +8,7 @@ import urllib.request
 import support
 from support import wait_until
 
-needs_root = unittest.skipUnless(os.geteuid() == 0, "only root mounts volumes")
+needs_root = unittest.skipUnless(os.geteuid() == 0, "needs root, for mounts")
 
 
 def writer(name, volume, count=1, node=None):

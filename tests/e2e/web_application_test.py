@@ -11,7 +11,7 @@ import time
 import unittest
 
 import support
-from namespaces import isolate
+from namespaces import isolate_or_skip
 from support import wait_until
 
 sys.path.insert(0, os.path.join(support.ROOT, "tests", "docs"))
@@ -228,7 +228,6 @@ class WebApplicationTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if not isolate() or not machines.make_network():
-        print("skipped: only root can make machines with networks of their own")
-        sys.exit(0)
+    isolate_or_skip()
+    machines.make_network()
     unittest.main()

@@ -5,11 +5,9 @@ OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test i
 
 from __future__ import annotations
 
-import sys
-import unittest
 from typing import Callable
 
-from commands_test import OTHER, QUIET, Comparison, Side, isolate, support, wait_until
+from commands_test import OTHER, QUIET, Comparison, Side, main, support, wait_until
 
 GUARDED = QUIET + """
 acl {
@@ -233,7 +231,4 @@ class AtOwnAgents(AclCommands):
 del AclCommands  # of itself it is no test
 
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

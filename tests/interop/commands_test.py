@@ -11,14 +11,14 @@ import re
 import shlex
 import subprocess
 import sys
-import unittest
 from typing import Any, Callable
 from unittest import mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "e2e"))
+import skips  # noqa: E402
 import support  # noqa: E402
 from deployments_test import CAREFUL, NO_RETRIES  # noqa: E402
-from namespaces import isolate  # noqa: E402
+from namespaces import isolate_or_skip  # noqa: E402
 from support import wait_until  # noqa: E402
 
 OTHER = os.environ.get("OTHER_NOMAD_BIN", "")
@@ -129,8 +129,6 @@ class Comparison(support.TestCase):
     """What a test of commands needs; it fills `sides`."""
 
     def setUp(self) -> None:
-        if not os.access(OTHER, os.X_OK):
-            self.skipTest("OTHER_NOMAD_BIN names no program")
         super().setUp()
         self.sides: list[Side] = []
         self.differing: list[str] = []
@@ -437,8 +435,15 @@ class CommandsTest(Comparison):
         self.are_the_same()
 
 
+def main() -> None:
+    """Runs the cases of any file that compares with HashiCorp's Nomad."""
+    if not OTHER:
+        skips.skip_all("OTHER_NOMAD_BIN is not set")
+    if not os.access(OTHER, os.X_OK):
+        sys.exit(f"OTHER_NOMAD_BIN names no program: {OTHER}")
+    isolate_or_skip()
+    skips.main()
+
+
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

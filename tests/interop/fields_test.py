@@ -6,11 +6,9 @@ from __future__ import annotations
 
 import json
 import re
-import sys
-import unittest
 from typing import Any, Iterator
 
-from commands_test import CAREFUL, LAUNCHED, OTHER, Comparison, Side, isolate, support
+from commands_test import CAREFUL, LAUNCHED, OTHER, Comparison, Side, main, support
 
 SERVICE = """network {
       port "http" {}
@@ -182,7 +180,4 @@ class FieldsTest(Comparison):
 
 
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

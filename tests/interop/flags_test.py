@@ -7,11 +7,9 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import sys
-import unittest
 from typing import Iterator
 
-from commands_test import OTHER, isolate, support
+from commands_test import OTHER, main, support
 
 # Nomad does not list these. Most are older names.
 UNLISTED = ["alloc-status", "check", "client-config", "debug", "eval-status", "exec", "fs", "init", "inspect", "logs",
@@ -47,8 +45,6 @@ class FlagsTest(support.TestCase):
         return re.search(rf"not defined: {flag}(\s|$)", answer) is not None
 
     def test_no_command_and_no_flag_is_missing(self) -> None:
-        if not os.access(OTHER, os.X_OK):
-            self.skipTest("OTHER_NOMAD_BIN names no program")
         theirs = [one for start in ["", *UNLISTED] for one in self.their_commands(start.split())]
         self.assertGreater(len(theirs), 200)
         missing = []
@@ -67,7 +63,4 @@ class FlagsTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

@@ -5,10 +5,8 @@ OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test i
 from __future__ import annotations
 
 import copy
-import sys
-import unittest
 
-from commands_test import OTHER, Comparison, Side, isolate, support
+from commands_test import OTHER, Comparison, Side, main, support
 
 # Each block leaves fields to their defaults. Nothing is placed: the job is launched once a year.
 PARTIAL_BLOCKS = """
@@ -70,7 +68,4 @@ class JobsTest(Comparison):
 
 
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

@@ -4,10 +4,9 @@ OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test i
 
 from __future__ import annotations
 
-import unittest
 from typing import Any
 
-from commands_test import OTHER, QUIET, Side, isolate, os, support, sys, wait_until
+from commands_test import OTHER, QUIET, Side, main, support, wait_until
 
 ACL = QUIET + """
 acl {
@@ -128,8 +127,6 @@ class Guarded(Side):
 
 class RightsTest(support.TestCase):
     def test_the_same_callers_are_refused(self) -> None:
-        if not os.access(OTHER, os.X_OK):
-            self.skipTest("OTHER_NOMAD_BIN names no program")
         sides = [Guarded(self, "ours", support.NOMAD, ACL), Guarded(self, "theirs", OTHER, ACL)]
         for side in sides:
             side.prepare()
@@ -148,7 +145,4 @@ class RightsTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if not isolate():
-        print("only root can make the namespaces that this test runs in")
-        sys.exit(0)
-    unittest.main()
+    main()

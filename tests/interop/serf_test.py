@@ -161,7 +161,6 @@ class Theirs(Process):
         return self.command("keys", f"-{operation}={key}")
 
 
-@unittest.skipUnless(SERF, "Debian's package serf is not installed (scripts/setup installs it)")
 class OnePool(unittest.TestCase):
     keys = ()
     compress = True
@@ -361,4 +360,6 @@ class OnePoolEncrypted(OnePool):
 
 
 if __name__ == "__main__":
+    if not SERF:
+        sys.exit("serf is not installed: run scripts/setup")
     unittest.main()

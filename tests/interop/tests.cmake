@@ -3,7 +3,7 @@ add_executable(gossip_member ${CMAKE_CURRENT_LIST_DIR}/gossip_member.cpp)
 target_link_libraries(gossip_member PRIVATE core_gossip io_real_loop Boost::json)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME interop.serf COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/serf_test.py -v)
-set_tests_properties(interop.serf PROPERTIES TIMEOUT 600 COST 200
+set_tests_properties(interop.serf PROPERTIES TIMEOUT 600 COST 200 LABELS processes
   ENVIRONMENT "GOSSIP_MEMBER_BIN=$<TARGET_FILE:gossip_member>;PYTHONDONTWRITEBYTECODE=1")
 
 # Our commands beside those of HashiCorp's Nomad, where OTHER_NOMAD_BIN names one.
@@ -12,5 +12,5 @@ if(TARGET nomad)
     add_test(NAME interop.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/${part}_test.py -v)
   endforeach()
   set_tests_properties(interop.acl interop.commands interop.fields interop.flags interop.jobs interop.rights PROPERTIES TIMEOUT 600 COST 100
-    ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
+    SKIP_RETURN_CODE 77 LABELS processes ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
 endif()

@@ -10,7 +10,6 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SKIPPED = 77
 ROW = re.compile(r"^\| `(nomad[a-z-]*\.service)` \|.*\| ([0-9.]+) \|$", re.MULTILINE)
 
 
@@ -25,8 +24,8 @@ def exposure(unit: pathlib.Path) -> str:
 
 def main() -> int:
     if shutil.which("systemd-analyze") is None:
-        print("skipped: there is no systemd-analyze")
-        return SKIPPED
+        print("systemd-analyze is not installed: run scripts/setup")
+        return 1
     found = {}
     with tempfile.TemporaryDirectory() as folder:
         for source in sorted((ROOT / "packaging" / "debian").glob("nomad.*.service")):
