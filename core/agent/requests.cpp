@@ -171,13 +171,17 @@ std::optional<Address> Agent::Impl::some_server(std::size_t attempt) const {
 }
 
 void Agent::Impl::to_leader(Now now, ApiRequest& request, world::Effects& effects) {
-  if (request.hops >= max_hops) return answer(request.caller, api::failure(500, "No cluster leader"), effects);
+  const auto leader = server_ ? server_->leader_address() : std::nullopt;
+  const bool must_forward = !server_ || (leader && !server_->is_leader());
+  // The limit applies to forwarding only. During a leadership transfer a request can go from a client to a follower,
+  // the old leader and the new one, and must still wait there until that server is ready.
+  if (must_forward && request.hops >= max_hops)
+    return answer(request.caller, api::failure(500, "No cluster leader"), effects);
   if (!server_) {
     if (const auto to = some_server(0)) return forward(now, request, *to, false, effects);
     return answer(request.caller, api::failure(500, "No known servers"), effects);
   }
-  const auto leader = server_->leader_address();
-  if (leader && !server_->is_leader()) return forward(now, request, *leader, true, effects);
+  if (must_forward) return forward(now, request, *leader, true, effects);
   if (held_.size() >= max_waiting_requests)
     return answer(request.caller, api::failure(500, "No cluster leader"), effects);
   const Instant until = request.asked + hold_timeout;

@@ -123,6 +123,30 @@ TEST_F(Leadership, ThatIsHandedOverLetsNewWritesWaitForTheNextLeader) {
   EXPECT_EQ(transfer->status, 200) << transfer->body;
 }
 
+// The longest way: from a client to a follower, to the old leader, to the new one, which is not ready yet.
+TEST_F(Leadership, ThatIsHandedOverFailsNoRequestOfAClient) {
+  io_sim::Timings timings = Servers::timings();
+  timings.disk_sync = io_sim::Distribution::constant(20ms);
+  start(3, timings);
+  const NodeId client = start_client(follower());
+  run(5s);
+  // Each server leads once, so the client's server is a follower in two of the rounds.
+  for (int round = 0; round < 3; ++round) {
+    const NodeId old = *leader();
+    std::vector<std::shared_ptr<Reply>> replies{ask(old, "PUT", transfer_to((old + 1) % 3))};
+    for (int number = 0; number < 20; ++number) {
+      replies.push_back(ask(client, "PUT", "/v1/jobs", job_of("j" + std::to_string(number), 10)));
+      replies.push_back(ask(client, "GET", "/v1/nodes"));
+      run(4ms);
+    }
+    for (const auto& reply : replies) {
+      ASSERT_TRUE(wait_for([&] { return reply->over; }));
+      EXPECT_EQ(reply->status, 200) << "round " << round << ": " << reply->body;
+    }
+    run(2s);
+  }
+}
+
 TEST_F(Leadership, OfAFrozenServerKeepsNoClientFromRegistering) {
   start(3);
   const NodeId frozen = *leader(), asked = follower();
