@@ -19,16 +19,30 @@ namespace fs = std::filesystem;
 
 class SecretsFolderTest : public HostTest {
  protected:
+  // The agent uses a tmpfs only where other processes see its mounts. The sandbox becomes a shared mount, so that this
+  // holds whatever kind of mount /tmp is on. It is made private first, to leave the peer group of that mount.
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root mounts";
+    if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
+    ASSERT_EQ(::mount(sandbox.root.c_str(), sandbox.root.c_str(), nullptr, MS_BIND, nullptr), 0);
+    ASSERT_TRUE(set_propagation(MS_PRIVATE));
+    ASSERT_TRUE(set_propagation(MS_SHARED));
+  }
+  void TearDown() override { ::umount2(sandbox.root.c_str(), MNT_DETACH); }
+  bool set_propagation(unsigned long kind) const {
+    return ::mount(nullptr, sandbox.root.c_str(), nullptr, kind, nullptr) == 0;
   }
   void make(Agent& agent, const std::map<std::string, SecretsFolder>& wanted = {}) const {
     agent.carry_out(MakeAllocDir{alloc_id, {"web"}, "", wanted});
     EXPECT_EQ(agent.wait_for<AllocDirMade>().error, "");
   }
   fs::path secrets() const { return alloc_root() / "web/secrets"; }
-  /// Of the file system that it lies in; 0: on a disk.
+  /// The size of the folder's own tmpfs, or 0 if it has none. The sandbox itself may be on a tmpfs.
   std::uint64_t megabytes_of_memory() const {
+    struct stat folder{};
+    struct stat parent{};
+    EXPECT_EQ(::stat(secrets().c_str(), &folder), 0);
+    EXPECT_EQ(::stat(secrets().parent_path().c_str(), &parent), 0);
+    if (folder.st_dev == parent.st_dev) return 0;
     struct statfs system{};
     EXPECT_EQ(::statfs(secrets().c_str(), &system), 0);
     return system.f_type == TMPFS_MAGIC ? system.f_blocks * static_cast<std::uint64_t>(system.f_bsize) >> 20 : 0;
@@ -82,6 +96,15 @@ TEST_F(SecretsFolderTest, OfAnEarlierReleaseStaysOnTheDisk) {
   make(agent);
   EXPECT_EQ(megabytes_of_memory(), 0u);
   EXPECT_EQ(read(), "secret");
+}
+
+// As in many containers. A container engine outside would find the empty folder beneath the tmpfs.
+TEST_F(SecretsFolderTest, StaysOnTheDiskInAPrivateBindMount) {
+  ASSERT_TRUE(set_propagation(MS_PRIVATE));
+  Agent agent(sandbox.config());
+  make(agent);
+  EXPECT_EQ(megabytes_of_memory(), 0u);
+  EXPECT_EQ(mode(), 0700u);
 }
 
 TEST_F(SecretsFolderTest, GoesWithItsAllocation) {
