@@ -21,7 +21,8 @@ class Docker : public testing::Test {
   static void TearDownTestSuite() { engine.reset(); }
 
   void SetUp() override {
-    if (!engine->missing().empty()) GTEST_SKIP() << "no dockerd: " << engine->missing();
+    if (!engine->missing().empty()) GTEST_SKIP() << engine->missing();
+    ASSERT_NE(engine->image, "") << "docker_engine.py could not start the engine";
     std::string name = "/tmp/nomad-engine-XXXXXX";
     ASSERT_NE(::mkdtemp(name.data()), nullptr);
     folder = name;

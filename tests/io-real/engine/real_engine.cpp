@@ -54,7 +54,7 @@ RealEngine::RealEngine() {
     const auto* const found = told.find_pointer(pointer, none);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string{};
   };
-  missing_ = error ? "docker_engine.py did not start" : text("/missing");
+  missing_ = text("/missing");
   endpoint = "unix://" + text("/socket");
   image = text("/image");
 }

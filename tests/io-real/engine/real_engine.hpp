@@ -22,7 +22,7 @@ class RealEngine {
   RealEngine(const RealEngine&) = delete;
   RealEngine& operator=(const RealEngine&) = delete;
 
-  /// Why there is none; "" where there is.
+  /// What the machine lacks to run one, or "". An engine that failed to start lacks nothing, and has no `image`.
   const std::string& missing() const { return missing_; }
   /// "stop", "start", "kill", "registry-stop", "registry-start"
   void tell(const std::string& order);

@@ -138,8 +138,9 @@ TEST_F(FetchTest, FilesAreGivenToTheOwner) {
 }
 
 TEST_F(FetchTest, AFullDiskIsTold) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
   const SmallDisk disk(config.alloc_dir, "512k");
-  if (!disk) GTEST_SKIP() << "no disk can be mounted here";
+  ASSERT_TRUE(disk) << "the tmpfs could not be mounted";
   fs::create_directories(task() / "local");
   EXPECT_TRUE(fetch("/large").ends_with("write: no space left on device"));
   EXPECT_EQ(files(), "");
@@ -147,8 +148,9 @@ TEST_F(FetchTest, AFullDiskIsTold) {
 }
 
 TEST_F(FetchTest, TheDestinationMayLieOnAnotherDisk) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
   const SmallDisk disk(task() / "secrets", "512k");
-  if (!disk) GTEST_SKIP() << "no disk can be mounted here";
+  ASSERT_TRUE(disk) << "the tmpfs could not be mounted";
   auto artifact = order("/archive/good.tar");
   artifact.destination = "web/secrets";
   EXPECT_EQ(fetch(artifact).error, "");

@@ -1,1 +1,1 @@
-nomad_test(tests_io_real_fetch io-real/fetch LINK io_real_fetch io_real_host)
+nomad_test(tests_io_real_fetch io-real/fetch LINK io_real_fetch io_real_host LABELS processes)

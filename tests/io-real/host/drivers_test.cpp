@@ -25,7 +25,7 @@ class DriversTest : public HostTest {
     agent.emplace(sandbox.config());
     make_alloc_dir(*agent);
   }
-  // Skips the test when the host lacks what the driver runs.
+  // scripts/setup installs what the drivers run, so a driver that is not healthy is a failure.
   void use(const std::string& name) {
     driver = core::drivers::find_row(name)->make({.alloc_dir = sandbox.config().alloc_dir});
     agent->carry_out(FingerprintHost{HostToken{1}, driver->probes()});
@@ -34,7 +34,7 @@ class DriversTest : public HostTest {
     core::drivers::Out out{effects, news};
     driver->begin({}, agent->wait_for<HostFingerprinted>(), out);
     const auto& found = std::get<core::drivers::Found>(news.at(0));
-    if (!found.healthy) GTEST_SKIP() << "the host has no " << name << ": " << found.health_description;
+    ASSERT_TRUE(found.healthy) << "driver " << name << ": " << found.health_description;
     attributes = found.attributes;
   }
   void start(const std::string& config, std::int64_t memory_mb = 256) {
@@ -69,16 +69,14 @@ class DriversTest : public HostTest {
 };
 
 TEST_F(DriversTest, ExecRunsAProgramOfTheHosts) {
-  use("exec");
-  if (IsSkipped()) return;
+  ASSERT_NO_FATAL_FAILURE(use("exec"));
   start(R"({"command": "sh", "args": ["-c", "id -un; pwd"]})");
   EXPECT_EQ(agent->wait_for<TaskExited>().exit_code, 0);
   EXPECT_EQ(log("web.stdout.0"), "nobody\n/\n");
 }
 
 TEST_F(DriversTest, JavaRunsAClass) {
-  use("java");
-  if (IsSkipped()) return;
+  ASSERT_NO_FATAL_FAILURE(use("java"));
   EXPECT_FALSE(attributes.at("driver.java.version").empty());
   // One of Java's own that has a main method.
   start(R"({"class": "sun.security.tools.keytool.Main", "args": ["-help"], "jvm_options": ["-Xmx64m"]})");
@@ -87,8 +85,7 @@ TEST_F(DriversTest, JavaRunsAClass) {
 }
 
 TEST_F(DriversTest, QemuStartsAMachineThatListensToItsMonitor) {
-  use("qemu");
-  if (IsSkipped()) return;
+  ASSERT_NO_FATAL_FAILURE(use("qemu"));
   EXPECT_FALSE(attributes.at("driver.qemu.version").empty());
   std::ofstream(alloc_root() / "web/local/disk.img") << std::string(1024 * 1024, '\0');
   start(R"({"image_path": "local/disk.img", "graceful_shutdown": true,

@@ -80,7 +80,7 @@ TEST(Fingerprint, AContainerOffersItsOwnMemoryAndProcessors) {
   }
   int status = 0;
   ::waitpid(child, &status, 0);
-  if (WEXITSTATUS(status) == 2) GTEST_SKIP() << "no mounts may be made here";
+  ASSERT_NE(WEXITSTATUS(status), 2) << "the files could not be mounted over those of /proc";
   EXPECT_EQ(status, 0);
 }
 

@@ -8,6 +8,7 @@
 #include "io-real/host/limits.hpp"
 #include "io-real/host/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -64,16 +65,12 @@ class LimitsTest : public HostTest {
  protected:
   void SetUp() override {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root, for control groups";
-  }
-  static bool has_controller(const std::string& name) {
-    const auto mounts = find_cgroup_mounts();
-    const auto unified = ' ' + read_line(mounts.unified + "/cgroup.controllers") + ' ';
-    return mounts.controllers.contains(name) || unified.find(' ' + name + ' ') != std::string::npos;
+    if (!tests::can_write_cgroups()) GTEST_SKIP() << "needs writable control groups";
   }
 };
 
 TEST_F(LimitsTest, EndATaskThatTakesTooMuchMemory) {
-  if (!has_controller("memory")) GTEST_SKIP() << "the host has no memory controller";
+  if (!tests::has_cgroup_controller("memory")) GTEST_SKIP() << "needs the cgroup controller memory";
   auto task = shell_task("exec tail /dev/zero");  // it looks for the end of a line that has none
   task.limits.memory_mb = 32;
   const auto exited = run(task);
@@ -83,7 +80,8 @@ TEST_F(LimitsTest, EndATaskThatTakesTooMuchMemory) {
 }
 
 TEST_F(LimitsTest, HoldATaskToItsShareAndItsCores) {
-  if (!has_controller("cpu") || !has_controller("cpuset")) GTEST_SKIP() << "the host lacks a controller";
+  for (const char* const name : {"cpu", "cpuset"})
+    if (!tests::has_cgroup_controller(name)) GTEST_SKIP() << "needs the cgroup controller " << name;
   Agent agent(sandbox.config());
   make_alloc_dir(agent);
   Signpost signpost(sandbox.root / "signpost");

@@ -1,6 +1,5 @@
 // Tasks as one agent sees them, from start to end.
 #include <fcntl.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,6 +12,7 @@
 #include "io-real/host/process.hpp"
 #include "io-real/host/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -213,7 +213,7 @@ TEST_F(TaskTest, IsRefusedWhenItsNameWouldLeadElsewhere) {
 }
 
 TEST_F(TaskTest, RunsAsItsUserWhoOwnsItsSecrets) {
-  if (::geteuid() != 0 || ::getpwnam("nobody") == nullptr) GTEST_SKIP() << "needs root and a user nobody";
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, to start programs as another user";
   auto task = shell_task("id -un; echo x > secrets/x && cat secrets/x");
   task.user = "nobody";
   EXPECT_EQ(run(task).exit_code, 0) << log("web.stderr.0");
@@ -334,10 +334,12 @@ INSTANTIATE_TEST_SUITE_P(Cgroups, TaskTree, testing::Bool(),
 
 // As systemd does, or a container engine, when a task is one of them.
 TEST_F(TaskTest, TakesTheGroupsThatItMadeWithIt) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for control groups";
+  if (!tests::can_write_cgroups()) GTEST_SKIP() << "needs writable control groups";
   const auto config = sandbox.config();
   const auto mounts = find_cgroup_mounts();
   const auto own = make_cgroup(cgroup_candidates(mounts, config.cgroup_parent, {alloc_id, "web"}));
-  if (own.empty()) GTEST_SKIP() << "no control groups may be made here";
+  ASSERT_NE(own, "");
   Agent agent(config);
   make_alloc_dir(agent);
   agent.carry_out(shell_task("set -e; mkdir -p " + own + "/inner/deep " + own + "/other; sleep 1000 & echo $! > " +
@@ -349,9 +351,12 @@ TEST_F(TaskTest, TakesTheGroupsThatItMadeWithIt) {
 
 // The hybrid layout has both kinds; here the older one by itself.
 TEST_F(TaskTest, AreKilledByTheFreezerWhereThereIsNothingNewer) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for control groups";
+  if (!tests::can_write_cgroups("freezer")) GTEST_SKIP() << "needs the cgroup controller freezer";
   const auto mounts = find_cgroup_mounts();
+  ASSERT_NE(mounts.freezer, "");
   const auto folder = make_cgroup({mounts.freezer + "/" + sandbox.config().cgroup_parent + "/one"});
-  if (mounts.freezer.empty() || folder.empty()) GTEST_SKIP() << "no freezer that may be written to";
+  ASSERT_NE(folder, "");
   Agent agent(sandbox.config());
   make_alloc_dir(agent);
   Signpost signpost(sandbox.root / "signpost");

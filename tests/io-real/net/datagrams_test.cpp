@@ -16,6 +16,7 @@
 #include "io-real/net/resolver.hpp"
 #include "tests/io-real/answers.hpp"
 #include "tests/io-real/loopback.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace {
 
@@ -94,8 +95,8 @@ TEST_F(DatagramsTest, ToNobodyAreLostWithoutAWord) {
 }
 
 TEST_F(DatagramsTest, ASocketOnAllAddressesSpeaksIPv4) {
+  if (!tests::has_ipv6_loopback()) GTEST_SKIP() << "needs IPv6";
   const Address everywhere{std::string(16, '\0'), 0};
-  if (!Datagrams::open(context, everywhere, [](world::Event) {}, intake)) GTEST_SKIP() << "no IPv6 here";
   const auto a = open(everywhere, at_a);
   const auto b = open(loopback, at_b);
   a->carry_out({b->address(), "ping"});

@@ -17,6 +17,7 @@
 
 #include "io-real/net/streams.hpp"
 #include "tests/io-real/loopback.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace {
 
@@ -283,10 +284,9 @@ TEST_F(StreamsTest, StoppingSendsWhatIsQueuedAndReportsNothing) {
 }
 
 TEST_F(StreamsTest, IPv6Works) {
+  if (!tests::has_ipv6_loopback()) GTEST_SKIP() << "needs IPv6";
   Streams::Config config;
   config.rpc = Address{std::string(15, '\0') + '\1', 0};
-  if (const auto probe = Streams::open(context, config, [](world::Event) {}, std::make_shared<Intake>()); !probe)
-    GTEST_SKIP() << probe.error();
   Side server(context, config);
   Side client(context, {});
   const auto accepted = connect(server, client);

@@ -1,0 +1,36 @@
+// What the machine has, for tests that must skip without it. None of this asks the code under test, so a fault in
+// that code cannot become a skip. tests/allowed_skips.toml checks the same facts.
+#pragma once
+
+#include <unistd.h>
+
+#include <fstream>
+#include <string>
+
+namespace tests {
+
+inline bool has_ipv6_loopback() {
+  std::ifstream addresses("/proc/net/if_inet6");
+  for (std::string word; addresses >> word;)
+    if (word == "00000000000000000000000000000001") return true;
+  return false;
+}
+
+/// `hierarchy` is a folder of /sys/fs/cgroup, or "." for that folder itself.
+inline bool can_write_cgroups(const std::string& hierarchy) {
+  return ::access(("/sys/fs/cgroup/" + hierarchy + "/cgroup.procs").c_str(), W_OK) == 0;
+}
+
+inline bool can_write_cgroups() {
+  return can_write_cgroups(".") || can_write_cgroups("unified") || can_write_cgroups("freezer");
+}
+
+/// In cgroup v1 or v2.
+inline bool has_cgroup_controller(const std::string& name) {
+  std::ifstream controllers("/sys/fs/cgroup/cgroup.controllers");
+  for (std::string word; controllers >> word;)
+    if (word == name) return true;
+  return can_write_cgroups(name);
+}
+
+}  // namespace tests
