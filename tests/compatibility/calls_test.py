@@ -1,5 +1,5 @@
 """Programs that were written against an earlier release go on working: its commands, flags, exit codes, routes, fields and
-the keys of its scenarios are there (291b285-calls.json, written by `keep.py`)."""
+the keys of its scenarios are there (RELEASE-calls.json, written by `keep.py`)."""
 
 from __future__ import annotations
 
@@ -9,13 +9,14 @@ import re
 import unittest
 from typing import Any
 
+import features
 import keep
+import kept
 import namespaces
 import support
+from kept import CLIENT, HERE, SERVER
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-CLIENT = "client {\n  enabled = true\n}\n"
-SERVER = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n"
+RELEASES = ("291b285", "520e35f")
 
 
 def lacking(wanted: Any, found: Any, place: str) -> list[str]:
@@ -30,20 +31,38 @@ def lacking(wanted: Any, found: Any, place: str) -> list[str]:
     return out
 
 
-class CallsTest(support.TestCase):
+class CallsTest(kept.TestCase):
     def setUp(self) -> None:
         super().setUp()
-        with open(os.path.join(HERE, "291b285-calls.json"), encoding="utf-8") as file:
-            self.calls = json.load(file)
+        self.calls = {}
+        for release in RELEASES:
+            with open(os.path.join(HERE, f"{release}-calls.json"), encoding="utf-8") as file:
+                self.calls[release] = json.load(file)
 
     def test_commands_and_flags(self) -> None:
         now = keep.commands()
-        for command, flags in self.calls["commands"].items():
-            self.assertIn(command, now)
-            self.assertLessEqual(set(flags), set(now[command]), command)
+        for release, calls in self.calls.items():
+            for command, flags in calls["commands"].items():
+                self.assertIn(command, now.keys(), release)
+                self.assertEqual(set(flags) - set(now[command]), set(), f"{command} of {release}")
 
     def test_scenario_keys(self) -> None:
-        self.assertLessEqual(set(self.calls["scenarios"]), set(keep.scenario_keys()))
+        now = set(keep.scenario_keys())
+        for release, calls in self.calls.items():
+            self.assertEqual(set(calls["scenarios"]) - now, set(), release)
+
+    def test_every_route_is_still_there(self) -> None:
+        self.assertEqual(set(self.calls["520e35f"]["all_routes"]) - set(keep.all_routes()), set())
+
+    def test_fields_and_outputs_of_later_features(self) -> None:
+        calls = self.calls["520e35f"]
+        agent, ids = features.start_agent(self)
+        answers, outputs = features.answers(agent, ids), features.outputs(self, agent, ids)
+        self.assertEqual([one for path, fields in calls["feature_routes"].items()
+                          for one in lacking(fields, keep.skeleton(answers[path]), path)], [])
+        # A table may get more columns at its end.
+        self.assertEqual([f"{command}: {label}" for command, labels in calls["outputs"].items() for label in labels
+                          if not any(f"{now} | ".startswith(f"{label} | ") for now in outputs[command])], [])
 
     def test_routes_fields_and_exit_codes(self) -> None:
         agent = self.agent("one", SERVER + CLIENT).start().answers()
@@ -52,9 +71,10 @@ class CallsTest(support.TestCase):
         agent.running("steady")
         answers = {re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", "ID", path): keep.skeleton(agent.read(path))
                    for path in keep.routes(agent)}
-        self.assertEqual(answers.keys(), self.calls["routes"].keys())
-        problems = [one for path, fields in self.calls["routes"].items() for one in lacking(fields, answers[path], path)]
-        self.assertEqual(problems, [])
+        for release, calls in self.calls.items():
+            self.assertEqual(answers.keys(), calls["routes"].keys())
+            problems = [one for path, fields in calls["routes"].items() for one in lacking(fields, answers[path], path)]
+            self.assertEqual(problems, [], release)
 
         same = self.write("same.nomad", support.job("steady"))
         larger = self.write("larger.nomad", support.job("steady", count=2))
@@ -68,6 +88,5 @@ class CallsTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if namespaces.isolate():
-        unittest.main()
-    print("needs root: passed over")
+    namespaces.isolate_or_skip()
+    unittest.main()

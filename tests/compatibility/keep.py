@@ -2,9 +2,8 @@
 
     NOMAD_BIN=... NOMAD_SIM_BIN=... PYTHONPATH=tests/e2e python3 tests/compatibility/keep.py RELEASE
 
-writes RELEASE-cluster.tar.xz (three servers with sealed gossip, and jobs) and RELEASE-calls.json (commands with their
-flags, routes with the fields of their answers, keys of scenarios) beside this file. As root: it runs in namespaces of its
-own.
+writes RELEASE-cluster.tar.xz, RELEASE-tasks.tar.xz and RELEASE-calls.json beside this file (README.md). The list of all
+routes comes from the manual of this checkout, which must be the release's. As root: it runs in namespaces of its own.
 """
 
 from __future__ import annotations
@@ -17,6 +16,9 @@ import sys
 import tempfile
 from typing import Any
 
+import features
+import kept
+import kept_tasks
 import namespaces
 import support
 
@@ -62,6 +64,14 @@ def routes(agent: Any) -> list[str]:
             "/v1/operator/autopilot/health", f"/v1/client/fs/ls/{alloc}"]
 
 
+def all_routes() -> list[str]:
+    """Every route as `METHOD PATH`, from the manual's table, which `tests/docs/tables_test.py` keeps equal to the program's."""
+    with open(os.path.join(support.ROOT, "docs", "compatibility.md"), encoding="utf-8") as file:
+        table = file.read().split("<!-- table: routes -->")[1].split("<!-- end of table -->")[0]
+    return [f"{method} {path}" for path, methods in re.findall(r"^\| `(/[^`]*)` \|(.*)", table, re.M)
+            for method in re.findall(r"\b(?:GET|PUT|DELETE)\b", methods)]
+
+
 def commands() -> dict[str, list[str]]:
     """Every command of the program with its flags, from its own help."""
     found: dict[str, list[str]] = {}
@@ -91,7 +101,16 @@ def scenario_keys() -> list[str]:
     return keys
 
 
-class Keep(support.TestCase):
+class KeepTasks(kept_tasks.TestCase):
+    def runTest(self) -> None:
+        self.leave_tasks(self.client())
+        with open(os.path.join(self.kept, "container.json"), "w", encoding="utf-8") as file:
+            container = self.only_container()
+            json.dump({key: container[key] for key in ("Id", "Name", "Config", "HostConfig")}, file, indent=1)
+        subprocess.run(["tar", "-cJf", os.path.join(HERE, f"{sys.argv[1]}-tasks.tar.xz"), "-C", self.kept, "."], check=True)
+
+
+class Keep(kept.TestCase):
     def runTest(self) -> None:
         release = sys.argv[1]
         servers = []
@@ -110,8 +129,12 @@ class Keep(support.TestCase):
         leader.running("steady")
         answers = {re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", "ID", path): skeleton(leader.read(path))
                    for path in routes(leader)}
+        agent, ids = features.start_agent(self)
+        calls = {"commands": commands(), "routes": answers, "scenarios": scenario_keys(), "all_routes": all_routes(),
+                 "feature_routes": {path: skeleton(answer) for path, answer in features.answers(agent, ids).items()},
+                 "outputs": features.outputs(self, agent, ids)}
         with open(os.path.join(HERE, f"{release}-calls.json"), "w", encoding="utf-8") as file:
-            json.dump({"commands": commands(), "routes": answers, "scenarios": scenario_keys()}, file, indent=1)
+            json.dump(calls, file, indent=1)
             file.write("\n")
         out = os.path.join(self.folder, "out")
         with open(os.path.join(out, "jobs.json"), "w", encoding="utf-8") as file:
@@ -130,4 +153,4 @@ if __name__ == "__main__":
     tempfile.tempdir = "/tmp"
     import unittest
 
-    sys.exit(not unittest.TextTestRunner().run(Keep()).wasSuccessful())
+    sys.exit(not unittest.TextTestRunner().run(unittest.TestSuite([Keep(), KeepTasks()])).wasSuccessful())

@@ -2,95 +2,168 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import subprocess
 import unittest
 from typing import Any
 
+import kept
 import namespaces
 import support
+from kept import ACL, CLIENT, SERVER
 from support import wait_until
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-ONE_SERVER = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n"
-# Of a job's row these depend on what has happened since.
-CHANGING = {"JobSummary", "ModifyIndex", "Status"}
 
-
-class KeptTest(support.TestCase):
-    def unpack(self, name: str) -> str:
-        folder = os.path.join(self.folder, "kept")
-        os.mkdir(folder)
-        subprocess.run(["tar", "-xJf", os.path.join(HERE, f"{name}.tar.xz"), "-C", folder], check=True)
-        return folder
-
-    def at_kept_ports(self, agent: Any, first: int, config: str) -> Any:
-        """The servers of a data folder know each other by the ports that they had."""
-        agent.http, agent.rpc, agent.serf = first, first + 1, first + 2
-        agent.configure(config)
-        return agent.start()
-
-    def assert_jobs(self, agent: Any, folder: str, file: str = "jobs.json") -> None:
-        """Every job is as it was, and each field that its row had is there."""
-        with open(os.path.join(folder, file), encoding="utf-8") as kept:
-            before = {job["ID"]: job for job in json.load(kept)}
-        after = {job["ID"]: job for job in agent.read("/v1/jobs")}
-        self.assertEqual(before.keys(), after.keys())
-        for name, was in before.items():
-            self.assertLessEqual(was.keys(), after[name].keys())
-            for field in was.keys() - CHANGING:
-                self.assertEqual(was[field], after[name][field], f"{field} of {name}")
-
-    def test_a_data_folder_of_the_first_release(self) -> None:
-        folder = self.unpack("291b285")
-        agent = self.agent("one", data=os.path.join(folder, "data"))
-        self.at_kept_ports(agent, 4646, ONE_SERVER + "client {\n  enabled = true\n}\n").answers()
+class KeptTest(kept.TestCase):
+    def assert_common_data(self, agent: Any) -> None:
+        """What the data folders of all releases have: job versions, the node, ended tasks and one that was running."""
         wait_until(agent.leader, "the server leads")
-        self.assert_jobs(agent, folder)
+        self.assert_jobs(agent)
         versions = agent.read("/v1/job/kept-1/versions")["Versions"]
         self.assertEqual([version["Meta"]["round"] for version in versions], ["3", "2", "1"])
-        with open(os.path.join(folder, "node.txt"), encoding="utf-8") as kept:
-            self.assertIn(agent.node_is("one", "ready")["ID"], kept.read())
+        self.assertIn(agent.node_is("one", "ready")["ID"], self.read_kept("node.txt"))
         self.assertEqual([agent.logs(alloc) for alloc in agent.in_state("ended", "complete", 2)], ["done\n"] * 2)
-        alloc, = agent.running("runs")
-        wait_until(lambda: [event["Type"] for event in self.task_state(agent, alloc, "t")["Events"]] ==
-                   ["Received", "Task Setup", "Started", "Failed Restoring Task", "Started"],
-                   "its machine is gone, so it was started anew")
 
-    def test_three_servers_with_sealed_gossip(self) -> None:
-        folder = self.unpack("291b285-cluster")
-        servers = []
-        for i in range(3):
-            with open(os.path.join(folder, f"server{i}.hcl"), encoding="utf-8") as config:
-                agent = self.agent(f"server{i}", data=os.path.join(folder, f"server{i}"))
-                servers.append(self.at_kept_ports(agent, 5000 + 10 * i, config.read()))
+    def assert_answers(self, agent: Any) -> None:
+        """The API answers what it answered then: ACLs, variables, keys, the namespace, the pool, a job's source."""
+        lines = [line.split("\t") for line in self.read_kept("answers.tsv").splitlines()]
+        self.assertEqual(len(lines), 9)
+        self.assertEqual([one for path, was in lines for one in kept.differences(json.loads(was), agent.read(path), path)], [])
+
+    def assert_three_servers(self, release: str) -> None:
+        self.unpack(f"{release}-cluster")
+        servers = [self.kept_agent(f"server{i}", self.read_kept(f"server{i}.hcl"), f"server{i}", 5000 + 10 * i).start()
+                   for i in range(3)]
         for server in servers:
             server.answers()
         wait_until(lambda: len({server.leader() for server in servers}) == 1 and servers[0].leader(), "one leads")
         for server in servers:
             wait_until(lambda server=server: set(server.member_states().values()) == {"alive"}
                        and len(server.member_states()) == 3, "they hear each other")
-            self.assert_jobs(server, folder)
+            self.assert_jobs(server)
+
+    def replay(self, release: str) -> str:
+        self.unpack(release)
+        done = subprocess.run([support.SIMULATOR, "replay", os.path.join(self.kept, "day.rec")], check=False, text=True,
+                              cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertRegex(done.stdout, r"STATEHASH and MONO hold over \d+ observations")
+        return done.stdout
+
+
+class SecondReleaseTest(KeptTest):
+    def opened(self) -> Any:
+        self.unpack("520e35f")
+        agent = self.kept_agent("one", SERVER + CLIENT + ACL).start().answers()
+        agent.token = self.read_kept("token.txt").strip()
+        wait_until(agent.leader, "the server leads")
+        return agent
+
+    def test_its_data_folder(self) -> None:
+        agent = self.opened()
+        self.assert_common_data(agent)
+        self.assert_answers(agent)
+        alloc, = agent.running("runs")
+        wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
+        self.assertEqual(len(agent.allocs("stopped", "complete")), 1)
+
+    def test_its_tokens_allow_what_they_allowed(self) -> None:
+        agent = self.opened()
+        accessor, = (token["AccessorID"] for token in agent.read("/v1/acl/tokens") if token["Name"] == "one")
+        reader = agent.read(f"/v1/acl/token/{accessor}")["SecretID"]
+        for agent.token, allowed in ((reader, 200), ("", 403)):
+            self.assertEqual(agent.get("/v1/jobs?namespace=shop").status, allowed)
+            self.assertEqual(agent.get("/v1/job/web").status, 403)
+        code, _, errors = agent.nomad("acl", "bootstrap")
+        self.assertEqual(code, 1)
+        self.assertIn("bootstrap already done", errors)
+
+    def test_its_host_volume_is_used_and_deleted(self) -> None:
+        agent = self.opened()
+        listed, = agent.read("/v1/volumes?type=host")
+        volume = agent.read(f"/v1/volume/host/{listed['ID']}")
+        self.assertEqual((volume["Name"], volume["PluginID"], volume["State"]), ("data", "mkdir", "ready"))
+        self.assertIn(volume["NodeID"], self.read_kept("node.txt"))
+        self.run_job(agent, "user", script="true", kind="batch", group='volume "v" {\n type = "host"\n source = "data"\n}')
+        agent.in_state("user", "complete")
+        self.assertTrue(os.path.isdir(volume["HostPath"]))
+        self.command(agent, "job", "stop", "-purge", "-detach", "user")
+        wait_until(lambda: agent.nomad("volume", "delete", "-type", "host", volume["ID"])[0] == 0, "the volume is deleted")
+        self.assertFalse(os.path.exists(volume["HostPath"]))
+
+    def test_its_periodic_and_parameterized_jobs_are_launched_again(self) -> None:
+        agent = self.opened()
+        self.assertEqual(agent.read("/v1/job/yearly")["Periodic"]["Specs"], ["0 0 29 2 *"])
+        dispatched, = agent.read("/v1/jobs?prefix=asked/")
+        self.assertIn(b"payload\n", base64.b64decode(agent.read(f"/v1/job/{dispatched['ID']}")["Payload"]))
+        for parent, route in (("yearly", "periodic/force"), ("asked", "dispatch")):
+            answer = agent.request("PUT", f"/v1/job/{parent}/{route}", {})
+            self.assertEqual(answer.status, 200, answer.text())
+            agent.in_state(agent.read(f"/v1/evaluation/{answer.json()['EvalID']}")["JobID"], "complete")
+
+    def test_its_canary_still_waits_and_is_promoted(self) -> None:
+        agent = self.opened()
+        allocs = {alloc["JobVersion"]: alloc for alloc in agent.running("web", 2)}
+        deployment = agent.read("/v1/job/web/deployment")
+        group = deployment["TaskGroups"]["g"]
+        self.assertEqual((deployment["Status"], group["Promoted"], group["PlacedCanaries"]),
+                         ("running", False, [allocs[1]["ID"]]))
+        for alloc in allocs.values():
+            wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
+            self.assertEqual(self.command(agent, "alloc", "fs", alloc["ID"], "t/local/word"), "second")
+        self.command(agent, "deployment", "promote", "-detach", deployment["ID"])
+        wait_until(lambda: agent.read(f"/v1/deployment/{deployment['ID']}")["Status"] == "successful", "the deployment ends")
+        self.assertEqual(agent.running("web")[0]["ID"], allocs[1]["ID"])
+        wait_until(lambda: [service["AllocID"] for service in agent.read("/v1/service/web")] == [allocs[1]["ID"]],
+                   "only the canary's service is registered")
+
+    def test_three_servers_with_sealed_gossip(self) -> None:
+        self.assert_three_servers("520e35f")
 
     def test_an_archive_is_restored(self) -> None:
-        folder = self.unpack("291b285")
-        agent = self.agent("two", ONE_SERVER).start().answers()
+        self.unpack("520e35f")
+        agent = self.agent("two", SERVER + ACL).start().answers()
         wait_until(agent.leader, "the server leads")
-        code, output, errors = agent.nomad("operator", "snapshot", "restore", os.path.join(folder, "state.snap"))
-        self.assertEqual(code, 0, output + errors)
-        self.assert_jobs(agent, folder)
+        agent.token = json.loads(self.command(agent, "acl", "bootstrap", "-json"))["SecretID"]
+        self.command(agent, "operator", "snapshot", "restore", os.path.join(self.kept, "state.snap"))
+        agent.token = self.read_kept("token.txt").strip()
+        self.assert_jobs(agent)
+        self.assert_answers(agent)
+        self.assertEqual([volume["Name"] for volume in agent.read("/v1/volumes?type=host")], ["data"])
+        self.assertFalse(agent.read("/v1/job/web/deployment")["TaskGroups"]["g"]["Promoted"])
+
+    def test_a_recording_is_replayed_or_named_as_of_this_release(self) -> None:
+        # A program that decides differently must have another version than 0.2.0, or it reports a difference.
+        self.assertRegex(self.replay("520e35f"), r"SAME as recorded|release 0\.2\.0 recorded it")
+
+
+class FirstReleaseTest(KeptTest):
+    def test_its_data_folder(self) -> None:
+        self.unpack("291b285")
+        agent = self.kept_agent("one", SERVER + CLIENT).start().answers()
+        self.assert_common_data(agent)
+        alloc, = agent.running("runs")
+        wait_until(lambda: self.events(agent, alloc, "t") ==
+                   ["Received", "Task Setup", "Started", "Failed Restoring Task", "Started"],
+                   "its machine is gone, so it was started anew")
+
+    def test_three_servers_with_sealed_gossip(self) -> None:
+        self.assert_three_servers("291b285")
+
+    def test_an_archive_is_restored(self) -> None:
+        self.unpack("291b285")
+        agent = self.agent("two", SERVER).start().answers()
+        wait_until(agent.leader, "the server leads")
+        self.command(agent, "operator", "snapshot", "restore", os.path.join(self.kept, "state.snap"))
+        self.assert_jobs(agent)
 
     def test_a_recording_is_checked_though_it_would_be_decided_otherwise(self) -> None:
-        folder = self.unpack("291b285")
-        done = subprocess.run([support.SIMULATOR, "replay", os.path.join(folder, "day.rec")], check=False, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("the first release recorded it", done.stdout)
-        self.assertRegex(done.stdout, r"STATEHASH and MONO hold over \d+ observations")
+        self.assertIn("the first release recorded it", self.replay("291b285"))
 
     def test_a_task_that_the_first_release_started_goes_on(self) -> None:
-        agent = self.agent("three", ONE_SERVER + "client {\n  enabled = true\n}\n").start().answers()
+        agent = self.agent("three", SERVER + CLIENT).start().answers()
         self.run_job(agent, "steady")
         alloc, = agent.running("steady")
         process = agent.task_process(alloc)
@@ -108,6 +181,5 @@ class KeptTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    if namespaces.isolate():
-        unittest.main()
-    print("needs root: passed over")
+    namespaces.isolate_or_skip()
+    unittest.main()

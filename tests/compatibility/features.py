@@ -1,0 +1,102 @@
+"""The routes and commands of the features that came after the first release, on an agent that has one object of each kind."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+import kept
+import support
+from support import wait_until
+
+CLIENT = 'client {\n  enabled = true\n  network_interface = "lo"\n}\n'
+GROUP = """
+    update {
+      min_healthy_time = "100ms"
+    }
+    scaling {
+      max = 2
+    }
+    network {
+      port "http" {}
+    }
+    service {
+      name     = "web"
+      provider = "nomad"
+      port     = "http"
+    }
+"""
+ACTION = 'action "greet" {\n command = "/bin/true"\n}'
+VOLUME = """
+type      = "host"
+name      = "data"
+plugin_id = "mkdir"
+capability {
+  access_mode     = "single-node-writer"
+  attachment_mode = "file-system"
+}
+"""
+# A name in braces stands for the ID of that object.
+ROUTES = """
+jobs/statuses job/web job/web/deployments job/web/deployment job/web/submission?version=0 job/web/actions job/web/services
+job/web/scale node/pools node/pool/default node/pool/default/nodes node/pool/default/jobs node/{node} allocation/{alloc}
+allocation/{alloc}/services services service/web evaluations/count deployments deployment/{deployment}
+deployment/allocations/{deployment} client/fs/stat/{alloc}?path=alloc client/stats client/identity client/metadata
+agent/schedulers/config metrics operator/scheduler/configuration operator/keyring/keys scaling/policies scaling/policy/{scaling}
+namespaces namespace/shop vars var/word acl/policies acl/policy/reader acl/tokens acl/token/self acl/roles
+acl/role/{role} acl/role/name/readers acl/auth-methods acl/auth-method/people acl/binding-rules acl/binding-rule/{rule}
+volumes?type=host volume/host/{volume}
+""".split()
+COMMANDS = """
+job status, job status web, job history web, job deployments web, job allocs web, node status, node status {node},
+alloc status {alloc}, eval list, deployment list, deployment status {deployment}, server members, operator raft list-peers,
+namespace list, namespace status shop, node pool list, node pool info default, service list, service info web,
+scaling policy list, var list -out=table, var get -out=table word, acl policy list, acl token list, acl token self,
+acl role list, acl auth-method list, acl binding-rule list, volume status -type=host, volume status -type=host {volume},
+operator root keyring list
+""".replace("\n", " ").strip().split(", ")
+
+
+def start_agent(test: kept.TestCase) -> tuple[Any, dict[str, str]]:
+    """The agent, and the IDs of its objects."""
+    agent = test.agent("features", kept.SERVER + CLIENT + kept.ACL).start().answers()
+    wait_until(agent.leader, "the server leads")
+    agent.token = json.loads(test.command(agent, "acl", "bootstrap", "-json"))["SecretID"]
+    agent.node_is("features", "ready")
+    for path, body in {
+        "namespace/shop": {"Name": "shop"},
+        "var/word": {"Path": "word", "Items": {"value": "one"}},
+        "acl/policy/reader": {"Name": "reader", "Rules": 'namespace "shop" { policy = "read" }'},
+        "acl/role": {"Name": "readers", "Policies": [{"Name": "reader"}]},
+        "acl/auth-method": {"Name": "people", "Type": "JWT", "TokenLocality": "local", "MaxTokenTTL": "10m",
+                            "Config": {"JWKSURL": f"{agent.address}/.well-known/jwks.json"}},
+        "acl/binding-rule": {"AuthMethod": "people", "BindType": "role", "BindName": "readers"},
+    }.items():
+        answer = agent.request("PUT", f"/v1/{path}", body)
+        test.assertEqual(answer.status, 200, f"{path}: {answer.text()}")
+    test.command(agent, "volume", "create", "-", stdin=VOLUME)
+    test.run_job(agent, "web", support.job("web", group=GROUP, task=ACTION))
+    wait_until(lambda: agent.read("/v1/deployments")[0]["Status"] == "successful", "the deployment ends")
+    wait_until(lambda: agent.read("/v1/service/web"), "the service is registered")
+    lists = {"node": "nodes", "alloc": "allocations", "deployment": "deployments", "scaling": "scaling/policies",
+             "role": "acl/roles", "rule": "acl/binding-rules", "volume": "volumes?type=host"}
+    return agent, {name: agent.read(f"/v1/{path}")[0]["ID"] for name, path in lists.items()}
+
+
+def answers(agent: Any, ids: dict[str, str]) -> dict[str, Any]:
+    return {f"/v1/{route}": agent.read(f"/v1/{route.format(**ids)}") for route in ROUTES}
+
+
+def labels(output: str) -> list[str]:
+    """What scripts look for in a command's output: the names before `=`, and the column names of tables."""
+    found = set(re.findall(r"^([A-Z][A-Za-z ]*?) += ", output, re.MULTILINE))
+    for line in output.splitlines():
+        columns = re.split(r"  +", line.strip())
+        if len(columns) > 1 and all(re.fullmatch(r"[A-Z][A-Za-z /]*", column) for column in columns):
+            found.add(" | ".join(columns))
+    return sorted(found)
+
+
+def outputs(test: kept.TestCase, agent: Any, ids: dict[str, str]) -> dict[str, list[str]]:
+    return {command: labels(test.command(agent, *command.format(**ids).split())) for command in COMMANDS}
