@@ -26,7 +26,7 @@ PROGRAMS = {"nomad": "NOMAD_BIN", "nomad-sim": "NOMAD_SIM_BIN"}
 VAULT = os.environ.get("VAULT_BIN") or shutil.which("vault")
 # What only looks is typed again until it shows what the page does: nodes register, jobs start, leaders are elected.
 LOOKS = re.compile(r"^(scripts/run )?(nomad (\w+ )?status|nomad service |nomad server members|nomad alloc (logs|checks)|curl |"
-                   r"nomad operator .*(list-peers|health))")
+                   r"grep |nomad operator .*(list-peers|health))")
 GOES_ON = re.compile(r"^(scripts/run( nomad agent .*)?|nomad agent .*)$")
 PATIENCE = float(os.environ.get("DOCS_PATIENCE", "60"))
 
