@@ -55,6 +55,8 @@ EOF
   }
 }
 """
+# The interface is named because the machine may have no default route.
+SERVER_AND_CLIENT = 'server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true network_interface = "lo" }\n'
 
 
 def settings(consul: Consul, more: str = "") -> str:
@@ -155,8 +157,7 @@ class DoubleTest(Matters):
         for name in ("_nomad-task-of-another-client-x", "by-hand"):
             body = {"ID": name, "Name": "other", "Meta": {"nomad-node": "another@192.0.2.7:4646"}}
             consul_double.ask(self.consul.address, "PUT", consul_double.REGISTER, json.dumps(body))
-        agent = self.agent("one", "server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true }\n"
-                           + settings(self.consul)).start().answers()
+        agent = self.agent("one", SERVER_AND_CLIENT + settings(self.consul)).start().answers()
         agent.node_is("one", "ready")
         self.run_job(agent, "web", group=GROUP)
         self.lists(2, "it is registered")
@@ -241,8 +242,7 @@ class RealTest(Matters):
         kills = int(os.environ.get("CONSUL_KILLS", "6"))
         chance = random.Random(kills)
         consul = self.real(keeps=True)
-        agent = self.agent("one", "server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true }\n"
-                           + settings(consul)).start().answers()
+        agent = self.agent("one", SERVER_AND_CLIENT + settings(consul)).start().answers()
         agent.node_is("one", "ready")
         count = 0
         for number in range(kills):
