@@ -10,7 +10,7 @@ import unittest
 import urllib.parse
 
 import support
-from namespaces import isolate
+from namespaces import isolate_or_skip
 from support import wait_until
 
 FIRST, SECOND, OTHER = "127.0.7.1", "127.0.7.2", "127.0.7.9"
@@ -173,5 +173,5 @@ class CloudJoinTest(support.TestCase):
 
 
 if __name__ == "__main__":
-    isolate()
+    isolate_or_skip()
     unittest.main()
