@@ -1,15 +1,15 @@
 // The nodes of a PersistentMap: a B+tree whose nodes are counted, shared between versions of the map, and
-// written in place only by one who holds the sole reference.
+// written in place only by one who holds the sole reference. Keys are strings; the type of the values is erased, so the
+// tree is compiled once for all tables.
 //
 // Invariants: all leaves are at height 0 and equally deep; every node but the root holds at least
-// min_entries; separators[i] is above every key of children[i] and not above any key of children[i + 1].
+// min_entries; separator i is above every key of child i and not above any key of child i + 1.
 #pragma once
 
+#include <array>
 #include <atomic>
-#include <concepts>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <new>
 #include <string>
 #include <string_view>
@@ -17,52 +17,9 @@
 
 namespace core::state::detail {
 
-/// Up to `N` items in place, in order. The caller minds the bounds.
-template <class T, std::size_t N>
-class FixedVector {
- public:
-  FixedVector() = default;
-  FixedVector(const FixedVector& other) : size_(other.size_) {
-    std::uninitialized_copy_n(other.data(), other.size_, data());
-  }
-  FixedVector& operator=(const FixedVector&) = delete;
-  ~FixedVector() { std::destroy_n(data(), size_); }
-
-  std::size_t size() const { return size_; }
-  T& operator[](std::size_t i) { return data()[i]; }
-  const T& operator[](std::size_t i) const { return data()[i]; }
-
-  void insert(std::size_t at, T item) {
-    if (at == size_) {
-      std::construct_at(data() + size_, std::move(item));
-    } else {
-      std::construct_at(data() + size_, std::move(data()[size_ - 1]));
-      for (std::size_t i = size_ - 1; i > at; --i) data()[i] = std::move(data()[i - 1]);
-      data()[at] = std::move(item);
-    }
-    ++size_;
-  }
-  T take(std::size_t at) {
-    T taken = std::move(data()[at]);
-    for (std::size_t i = at; i + 1 < size_; ++i) data()[i] = std::move(data()[i + 1]);
-    --size_;
-    std::destroy_at(data() + size_);
-    return taken;
-  }
-  /// Moves the items from `from` on to the end of `into`.
-  void move_tail(std::size_t from, FixedVector& into) {
-    for (std::size_t i = from; i < size_; ++i) into.insert(into.size_, std::move(data()[i]));
-    std::destroy_n(data() + from, size_ - from);
-    size_ = from;
-  }
-
- private:
-  T* data() { return std::launder(reinterpret_cast<T*>(storage_)); }
-  const T* data() const { return std::launder(reinterpret_cast<const T*>(storage_)); }
-
-  std::size_t size_ = 0;
-  alignas(T) std::byte storage_[N * sizeof(T)];
-};
+// 16 entries: a copied path costs little, and a million rows are six levels deep.
+inline constexpr std::size_t max_entries = 16;
+inline constexpr std::size_t min_entries = max_entries / 2;
 
 /// The front of a text as a number that orders as the texts do, as far as it goes. Searches mostly end on these, side
 /// by side in the node, without a look at keys that lie all over the memory.
@@ -76,182 +33,89 @@ inline std::uint64_t hint_of(std::string_view key) {
   for (std::size_t i = 0; i < bytes; ++i) out = out << 8 | (i < key.size() ? static_cast<unsigned char>(key[i]) : 0U);
   return out;
 }
-/// Of other keys nothing is known in advance.
-template <class K>
-std::uint64_t hint_of(const K&)
-  requires(!std::convertible_to<const K&, std::string_view>)
-{
-  return 0;
-}
 
-// 16 entries: a copied path costs little, and a million rows are six levels deep.
-inline constexpr std::size_t max_entries = 16;
-inline constexpr std::size_t min_entries = max_entries / 2;
-
-template <class K, class V>
-struct Leaf;
-template <class K, class V>
-struct Inner;
-
-template <class K, class V>
-struct TreeNode {
-  explicit TreeNode(std::uint8_t level) : height(level) {}
-  // A copy is a new node: nobody refers to it yet.
-  TreeNode(const TreeNode& other) : height(other.height) {}
-  TreeNode& operator=(const TreeNode&) = delete;
-
-  std::atomic<std::uint32_t> references{0};
-  const std::uint8_t height;  // 0: a leaf
-
-  Leaf<K, V>& leaf() { return static_cast<Leaf<K, V>&>(*this); }
-  const Leaf<K, V>& leaf() const { return static_cast<const Leaf<K, V>&>(*this); }
-  Inner<K, V>& inner() { return static_cast<Inner<K, V>&>(*this); }
-  const Inner<K, V>& inner() const { return static_cast<const Inner<K, V>&>(*this); }
-  /// Entries of a leaf, children of an inner node.
-  std::size_t size() const { return height == 0 ? leaf().entries.size() : inner().children.size(); }
+/// What the tree knows of its entries. An entry begins with its key, a std::string.
+struct EntryType {
+  std::size_t size;
+  void (*copy)(void* to, const void* from, std::size_t count);
+  /// Moves entries to uninitialised memory and destroys the originals. The ranges may overlap.
+  void (*relocate)(void* to, void* from, std::size_t count) noexcept;
+  void (*destroy)(void* at, std::size_t count) noexcept;
 };
 
+template <class Entry>
+struct EntryOperations {
+  static void copy(void* to, const void* from, std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i)
+      ::new (static_cast<Entry*>(to) + i) Entry(static_cast<const Entry*>(from)[i]);
+  }
+  static void relocate(void* to, void* from, std::size_t count) noexcept {
+    for (std::size_t step = 0; step < count; ++step) {
+      const std::size_t i = to < from ? step : count - 1 - step;
+      Entry& source = static_cast<Entry*>(from)[i];
+      ::new (static_cast<Entry*>(to) + i) Entry(std::move(source));
+      source.~Entry();  // NOLINT(bugprone-use-after-move): a moved-from value has to be destroyed
+    }
+  }
+  static void destroy(void* at, std::size_t count) noexcept {
+    for (std::size_t i = 0; i < count; ++i) static_cast<Entry*>(at)[i].~Entry();
+  }
+  static constexpr EntryType type{sizeof(Entry), &copy, &relocate, &destroy};
+};
+
+struct Node;
+
 /// Counts a reference to a node; the last one frees it. Counts are atomic: versions are let go on any thread.
-template <class K, class V>
 class NodePtr {
  public:
-  using Node = TreeNode<K, V>;
-
   NodePtr() = default;
-  explicit NodePtr(Node* node) : node_(node) { retain(); }
-  NodePtr(const NodePtr& other) : node_(other.node_) { retain(); }
+  explicit NodePtr(Node* node);
+  NodePtr(const NodePtr& other) : NodePtr(other.node_) {}
   NodePtr(NodePtr&& other) noexcept : node_(std::exchange(other.node_, nullptr)) {}
   NodePtr& operator=(NodePtr other) noexcept {
     std::swap(node_, other.node_);
     return *this;
   }
-  ~NodePtr() { release(); }
+  ~NodePtr();
 
   const Node* get() const { return node_; }
   explicit operator bool() const { return node_ != nullptr; }
 
   /// The node, for writing: itself when nobody else refers to it, else a copy put in its place.
-  Node& own() {
-    // Acquire: what other holders read before they let go happened before what we write now.
-    if (node_->references.load(std::memory_order_acquire) != 1)
-      *this = node_->height == 0 ? NodePtr(new Leaf<K, V>(node_->leaf())) : NodePtr(new Inner<K, V>(node_->inner()));
-    return *node_;
-  }
+  Node& own();
 
  private:
-  void retain() {
-    if (node_ != nullptr) node_->references.fetch_add(1, std::memory_order_relaxed);
-  }
-  void release() {
-    if (node_ == nullptr || node_->references.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
-    if (node_->height == 0)
-      delete &node_->leaf();
-    else
-      delete &node_->inner();
-  }
-
   Node* node_ = nullptr;
 };
 
-template <class K, class V>
-struct Entry {
-  K key;
-  V value;
+/// A node is followed in memory by room for max_entries items, each of which begins with a key: the entries of a leaf,
+/// the separators of an inner node. An inner node has its children behind those.
+struct Node {
+  /// An empty node. `entries` is not used above the leaves.
+  static NodePtr make(std::uint8_t height, const EntryType& entries);
+
+  std::atomic<std::uint32_t> references{0};
+  std::uint8_t height = 0;  // 0: a leaf
+  std::uint8_t items = 0;
+  std::uint16_t item_size = 0;
+  const EntryType* type = nullptr;
+  std::array<std::uint64_t, max_entries> hints;  // of the items' keys
+
+  /// Entries of a leaf; children of an inner node, which are one more than its separators.
+  std::size_t size() const { return height == 0 ? items : items + 1U; }
+  const void* item(std::size_t i) const { return reinterpret_cast<const std::byte*>(this + 1) + i * item_size; }
+  void* item(std::size_t i) { return reinterpret_cast<std::byte*>(this + 1) + i * item_size; }
+  const std::string& key(std::size_t i) const { return *std::launder(static_cast<const std::string*>(item(i))); }
+  /// Room for max_entries; those past size() are null.
+  const NodePtr* children() const { return std::launder(static_cast<const NodePtr*>(item(max_entries))); }
+  NodePtr* children() { return std::launder(static_cast<NodePtr*>(item(max_entries))); }
+
+  /// Makes room at `at` for an item with this hint. The caller constructs it there.
+  void* open(std::size_t at, std::uint64_t hint);
+  /// Destroys an item and closes the gap.
+  void remove(std::size_t at);
+  /// Moves `count` items from `from` on to position `to` of another node of this height.
+  void move_items(std::size_t from, std::size_t count, Node& into, std::size_t to);
 };
-
-template <class K>
-const K& key_of(const K& key) {
-  return key;
-}
-template <class K, class V>
-const K& key_of(const Entry<K, V>& entry) {
-  return entry.key;
-}
-
-/// Keys, or entries by their keys, with the hint of each beside them. Items are changed here; only what is no key may
-/// be written through a reference.
-template <class T, std::size_t N>
-class HintedVector {
- public:
-  std::size_t size() const { return items_.size(); }
-  T& operator[](std::size_t i) { return items_[i]; }
-  const T& operator[](std::size_t i) const { return items_[i]; }
-  std::uint64_t hint(std::size_t i) const { return hints_[i]; }
-
-  void insert(std::size_t at, T item) {
-    hints_.insert(at, hint_of(key_of(item)));
-    items_.insert(at, std::move(item));
-  }
-  T take(std::size_t at) {
-    hints_.take(at);
-    return items_.take(at);
-  }
-  /// Puts another item in the place of one, which is given back.
-  T exchange(std::size_t at, T item) {
-    hints_[at] = hint_of(key_of(item));
-    return std::exchange(items_[at], std::move(item));
-  }
-  void move_tail(std::size_t from, HintedVector& into) {
-    hints_.move_tail(from, into.hints_);
-    items_.move_tail(from, into.items_);
-  }
-
- private:
-  FixedVector<std::uint64_t, N> hints_;
-  FixedVector<T, N> items_;
-};
-
-template <class K, class V>
-struct Leaf : TreeNode<K, V> {
-  Leaf() : TreeNode<K, V>(0) {}
-  HintedVector<Entry<K, V>, max_entries> entries;
-};
-
-template <class K, class V>
-struct Inner : TreeNode<K, V> {
-  explicit Inner(std::uint8_t level) : TreeNode<K, V>(level) {}
-  FixedVector<NodePtr<K, V>, max_entries> children;
-  HintedVector<K, max_entries> separators;  // one fewer than children, once whole
-};
-
-/// Evens out children `left` and `left + 1` of `parent` after one of them has become too small: one node of
-/// both when they fit, else an entry moved over.
-template <class K, class V>
-void rebalance(Inner<K, V>& parent, std::size_t left) {
-  auto& a = parent.children[left].own();
-  auto& b = parent.children[left + 1].own();
-  if (a.size() + b.size() <= max_entries) {
-    if (a.height == 0) {
-      b.leaf().entries.move_tail(0, a.leaf().entries);
-    } else {
-      a.inner().separators.insert(a.inner().separators.size(), parent.separators[left]);
-      b.inner().separators.move_tail(0, a.inner().separators);
-      b.inner().children.move_tail(0, a.inner().children);
-    }
-    parent.separators.take(left);
-    parent.children.take(left + 1);
-    return;
-  }
-  const bool to_left = a.size() < b.size();
-  if (a.height == 0) {
-    auto& x = a.leaf().entries;
-    auto& y = b.leaf().entries;
-    if (to_left)
-      x.insert(x.size(), y.take(0));
-    else
-      y.insert(0, x.take(x.size() - 1));
-    parent.separators.exchange(left, y[0].key);
-    return;
-  }
-  auto& x = a.inner();
-  auto& y = b.inner();
-  if (to_left) {
-    x.children.insert(x.children.size(), y.children.take(0));
-    x.separators.insert(x.separators.size(), parent.separators.exchange(left, y.separators.take(0)));
-  } else {
-    y.children.insert(0, x.children.take(x.children.size() - 1));
-    y.separators.insert(0, parent.separators.exchange(left, x.separators.take(x.separators.size() - 1)));
-  }
-}
 
 }  // namespace core::state::detail

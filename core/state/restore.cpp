@@ -1,6 +1,5 @@
 #include "core/state/restore.hpp"
 
-#include <concepts>
 #include <map>
 #include <utility>
 #include <variant>
@@ -52,7 +51,7 @@ void State::dump(const std::function<bool(const Record&)>& visit) const {
   while (head.table_indexes.size() > table_count_without_services && head.table_indexes.back() == 0)
     head.table_indexes.pop_back();
   if (level_.level > 1 && !visit(level_)) return;
-  if (!visit(head) || !for_each_plain_table([&]<class Of>(Of) { return dump_rows<Of>(tables_, visit); })) return;
+  if (!visit(head) || !PlainTables::for_each([&]<class Of>(Of) { return dump_rows<Of>(tables_, visit); })) return;
   JobNumbers numbers;
   for (auto it = tables_.allocs().begin(); !it.at_end(); ++it) {
     AllocRecord record;
@@ -74,15 +73,11 @@ void State::dump(const std::function<bool(const Record&)>& visit) const {
 }
 
 template <class RowRecord>
-  requires is_plain_record<RowRecord>
+  requires PlainTables::has_record<RowRecord>
 std::string Restore::on(const RowRecord& record) {
   const auto& [row] = record;
   if (row == nullptr) return absent;
-  const auto value = row;
-  for_each_plain_table([&]<class Of>(Of) {
-    if constexpr (std::same_as<typename Of::Record, RowRecord>) state_.tables_.template put<Of>(value);
-    return true;
-  });
+  state_.tables_.put<PlainTables::TableOf<RowRecord>>(row);
   return {};
 }
 

@@ -22,7 +22,7 @@ class Restore {
 
  private:
   template <class RowRecord>
-    requires is_plain_record<RowRecord>
+    requires PlainTables::has_record<RowRecord>
   std::string on(const RowRecord& record);
   std::string on(const SnapshotLevel& record);
   std::string on(const SnapshotHead& record);

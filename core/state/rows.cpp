@@ -15,21 +15,13 @@ namespace {
 /// Calls use(table, value) for the row of a record, when its table is one of those that are written so.
 template <class Use>
 bool for_whole_row(const Record& record, Use&& use) {
-  bool used = false;
-  std::visit(
-      [&]<class Of>(const Of& one) {
-        const auto try_table = [&]<class Table>(Table table) {
-          if constexpr (std::same_as<typename Table::Record, Of>) {
-            const auto& [value] = static_cast<const typename Table::Record&>(one);  // Clang looks at it for others, too
-            if (value == nullptr) return;
-            use(table, *value);
-            used = true;
-          }
-        };
-        std::apply([&](auto... table) { (try_table(table), ...); }, WholeTables{});
-      },
-      record);
-  return used;
+  return !WholeTables::for_each([&]<class Of>(Of table) {
+    const auto* const held = std::get_if<typename Of::Record>(&record);
+    if (held == nullptr) return true;
+    const auto& [value] = *held;
+    if (value != nullptr) use(table, *value);
+    return value == nullptr;
+  });
 }
 
 /// The leader adds an RSA key to a root key while operators may rotate or delete it, and each writes the row as it has

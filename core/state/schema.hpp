@@ -7,9 +7,9 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
-#include <tuple>
 
 #include <boost/describe/enum.hpp>
+#include <boost/mp11/algorithm.hpp>
 
 #include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
@@ -216,26 +216,29 @@ struct CsiVolumes {
   static std::string key(const Value& volume) { return pair_key(volume.namespace_, volume.id); }
 };
 
+template <class... Of>
+struct TableList {
+  /// Calls visit(table) for each table, in order, until it returns false. False: it did.
+  template <class Visit>
+  static bool for_each(Visit&& visit) {
+    return (visit(Of{}) && ...);
+  }
+  template <class Record>
+  static constexpr bool has_record = (std::same_as<Record, typename Of::Record> || ...);
+  /// The table that has this record.
+  template <class Record>
+  using TableOf =
+      boost::mp11::mp_at<TableList, boost::mp11::mp_find<boost::mp11::mp_list<typename Of::Record...>, Record>>;
+};
+
 /// In the order in which snapshots have them.
 using PlainTables =
-    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
-               ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
-               BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes>;
+    TableList<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
+              ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
+              BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes>;
 
 /// Those whose rows are written and deleted as they are, by PutRows and DeleteRows.
 using WholeTables =
-    std::tuple<Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods, BindingRules, RootKeys>;
-
-/// Calls visit(table) for each plain table, in order, until it returns false. False: it did.
-template <class Visit>
-bool for_each_plain_table(Visit&& visit) {
-  return std::apply([&](auto... table) { return (visit(table) && ...); }, PlainTables{});
-}
-
-/// The record of a plain table, whose one member is the row.
-template <class Record>
-inline constexpr bool is_plain_record = []<class... Tables>(std::tuple<Tables...>*) {
-  return (std::same_as<Record, typename Tables::Record> || ...);
-}(static_cast<PlainTables*>(nullptr));
+    TableList<Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods, BindingRules, RootKeys>;
 
 }  // namespace core::state

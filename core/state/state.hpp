@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/function_ref.hpp"
 #include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
 #include "core/model/node.hpp"
@@ -91,7 +92,7 @@ class State {
 
   /// Visitors return false to stop. Order: by id (jobs: by namespace, then id; versions: newest first).
   template <class T>
-  using Visit = std::function<bool(const Ref<T>&)>;
+  using Visit = base::FunctionRef<bool(const Ref<T>&)>;
   void nodes(std::string_view id_prefix, const Visit<model::Node>& visit) const;
   /// `namespace_` "*" is every namespace.
   void jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const;

@@ -60,6 +60,13 @@ std::string version_key(std::string_view job_key, std::uint64_t version) {
   return pair_key(job_key, fmt::format("{:016x}", ~version));
 }
 
+Tables::Tables() = default;
+Tables::Tables(const Tables& other) = default;
+Tables::Tables(Tables&& other) noexcept = default;
+Tables& Tables::operator=(const Tables& other) = default;
+Tables& Tables::operator=(Tables&& other) noexcept = default;
+Tables::~Tables() = default;
+
 JobUse Tables::job_use(std::string_view job_key) const {
   const JobUse* use = job_use_.find(job_key);
   return use != nullptr ? *use : JobUse{};
@@ -210,7 +217,7 @@ std::uint64_t Tables::hash_with(std::uint64_t sum, std::uint64_t autopilot, std:
 
 std::uint64_t Tables::recomputed_hash() const {
   std::uint64_t sum = 0;
-  for_each_plain_table([&]<class Of>(Of) {
+  PlainTables::for_each([&]<class Of>(Of) {
     for (auto it = rows<Of>().begin(); !it.at_end(); ++it)
       sum += row_hash(Of::id, it->key, describe::hash_of(*it->value.value));
     return true;

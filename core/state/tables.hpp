@@ -8,7 +8,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -65,16 +64,24 @@ class Tables {
     friend bool operator==(const AllocRow&, const AllocRow&) = default;
   };
   template <class T>
-  using Rows = PersistentMap<std::string, Row<T>>;
+  using Rows = PersistentMap<Row<T>>;
   template <class T>
-  using Index = PersistentMap<std::string, Ref<T>>;
+  using Index = PersistentMap<Ref<T>>;
+
+  // Compiled once, in tables.cpp.
+  Tables();
+  Tables(const Tables& other);
+  Tables(Tables&& other) noexcept;
+  Tables& operator=(const Tables& other);
+  Tables& operator=(Tables&& other) noexcept;
+  ~Tables();
 
   /// The rows of a plain table (schema.hpp): rows<Jobs>().
   template <class Of>
   const Rows<typename Of::Value>& rows() const {
-    return std::get<Kept<Of>>(plain_).rows;
+    return static_cast<const Kept<Of>&>(plain_).rows;
   }
-  const PersistentMap<std::string, AllocRow>& allocs() const { return allocs_; }
+  const PersistentMap<AllocRow>& allocs() const { return allocs_; }
   const std::string& cluster_id() const { return cluster_id_; }
   /// Null until a leader has set one.
   const Ref<model::AutopilotConfig>& autopilot() const { return autopilot_; }
@@ -116,8 +123,10 @@ class Tables {
   struct Kept {
     Rows<typename Of::Value> rows;
   };
+  template <class List>
+  struct AllKept;
   template <class... Of>
-  static std::tuple<Kept<Of>...> kept(std::tuple<Of...>*);
+  struct AllKept<TableList<Of...>> : Kept<Of>... {};
   enum class Direction { add, remove };
   void index(const Ref<model::Evaluation>& eval);
   void unindex(const model::Evaluation& eval);
@@ -142,8 +151,8 @@ class Tables {
   template <class Map>
   void remove(Map& map, std::string_view key);
 
-  decltype(kept(static_cast<PlainTables*>(nullptr))) plain_;
-  PersistentMap<std::string, AllocRow> allocs_;
+  AllKept<PlainTables> plain_;
+  PersistentMap<AllocRow> allocs_;
   std::string cluster_id_;
   Ref<model::AutopilotConfig> autopilot_;
   std::uint64_t autopilot_hash_ = 0;
@@ -158,7 +167,7 @@ class Tables {
   Index<model::Deployment> deployments_by_job_;
   Index<model::AclToken> tokens_by_secret_;
   Index<model::DynamicHostVolume> host_volumes_by_node_;
-  PersistentMap<std::string, JobUse> job_use_;
+  PersistentMap<JobUse> job_use_;
 
   std::array<std::uint64_t, table_count> indexes_{};
   std::uint64_t sum_ = 0;  // of all rows' hashes, wrapping: independent of the order they came in
@@ -188,7 +197,7 @@ void Tables::remove(Map& map, std::string_view key) {
 
 template <class Of>
 void Tables::put(Ref<typename Of::Value> value) {
-  auto& rows = std::get<Kept<Of>>(plain_).rows;
+  auto& rows = static_cast<Kept<Of>&>(plain_).rows;
   std::string key = Of::key(*value);
   if constexpr (requires { index(value); }) {
     if (const auto* old = rows.find(key)) unindex(*old->value);
@@ -200,7 +209,7 @@ void Tables::put(Ref<typename Of::Value> value) {
 
 template <class Of>
 void Tables::erase(std::string_view key) {
-  auto& rows = std::get<Kept<Of>>(plain_).rows;
+  auto& rows = static_cast<Kept<Of>&>(plain_).rows;
   if constexpr (requires(const typename Of::Value& value) { unindex(value); })
     if (const auto* old = rows.find(key)) unindex(*old->value);
   remove(rows, key);

@@ -14,7 +14,7 @@ namespace {
 using namespace core;
 using namespace core::state;
 
-using Map = PersistentMap<std::string, std::uint64_t>;
+using Map = PersistentMap<std::uint64_t>;
 
 std::vector<std::string> uuids(std::size_t count) {
   Rng rng(1);

@@ -16,7 +16,7 @@
 namespace core::state {
 namespace {
 
-using Map = PersistentMap<std::string, int>;
+using Map = PersistentMap<int>;
 using Model = std::map<std::string, int, std::less<>>;
 
 std::string key_of(int number) {

@@ -1,0 +1,271 @@
+#include "core/state/persistent_tree.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/base/check.hpp"
+
+namespace core::state::detail {
+namespace {
+
+struct SoughtKey {
+  explicit SoughtKey(std::string_view key) : text(key), hint(hint_of(key)) {}
+  std::string_view text;
+  std::uint64_t hint;
+};
+
+/// Which child holds the key: the number of separators that are not above it.
+std::size_t child_for(const Node& node, const SoughtKey& key) {
+  std::size_t low = 0;
+  for (std::size_t high = node.items; low < high;) {
+    const std::size_t middle = (low + high) / 2;
+    if (key.hint != node.hints[middle] ? key.hint < node.hints[middle] : key.text < node.key(middle))
+      high = middle;
+    else
+      low = middle + 1;
+  }
+  return low;
+}
+
+/// The number of entries that are below the key.
+std::size_t lower_entry(const Node& leaf, const SoughtKey& key) {
+  std::size_t low = 0;
+  for (std::size_t high = leaf.items; low < high;) {
+    const std::size_t middle = (low + high) / 2;
+    if (key.hint != leaf.hints[middle] ? leaf.hints[middle] < key.hint : leaf.key(middle) < key.text)
+      low = middle + 1;
+    else
+      high = middle;
+  }
+  return low;
+}
+
+bool has_key_at(const Node& leaf, std::size_t at, const SoughtKey& key) {
+  return at < leaf.items && leaf.hints[at] == key.hint && leaf.key(at) == key.text;
+}
+
+void insert_separator(Node& inner, std::size_t at, std::string separator) {
+  void* const room = inner.open(at, hint_of(separator));
+  ::new (room) std::string(std::move(separator));
+}
+
+/// Puts a child at `at` of `count` children, and moves the later ones up.
+void insert_child(Node& inner, std::size_t count, std::size_t at, NodePtr child) {
+  std::move_backward(inner.children() + at, inner.children() + count, inner.children() + count + 1);
+  inner.children()[at] = std::move(child);
+}
+
+NodePtr take_child(Node& inner, std::size_t count, std::size_t at) {
+  NodePtr taken = std::move(inner.children()[at]);
+  std::move(inner.children() + at + 1, inner.children() + count, inner.children() + at);
+  return taken;
+}
+
+/// The upper half of a node that was full, on its way to the parent.
+struct Split {
+  std::string separator;
+  NodePtr right;
+};
+
+std::optional<Split> open_in_leaf(Node& leaf, const SoughtKey& key, Tree::Slot& slot) {
+  const std::size_t at = lower_entry(leaf, key);
+  if (has_key_at(leaf, at, key)) {
+    slot = {leaf.item(at), false};
+    return std::nullopt;
+  }
+  if (leaf.items < max_entries) {
+    slot = {leaf.open(at, key.hint), true};
+    return std::nullopt;
+  }
+  Split split{leaf.key(min_entries), Node::make(0, *leaf.type)};
+  Node& right = split.right.own();
+  leaf.move_items(min_entries, max_entries - min_entries, right, 0);
+  slot = {at <= min_entries ? leaf.open(at, key.hint) : right.open(at - min_entries, key.hint), true};
+  return split;
+}
+
+/// Adds the upper half of child `at` behind it.
+void adopt(Node& inner, std::size_t at, Split split) {
+  insert_child(inner, inner.size(), at + 1, std::move(split.right));
+  insert_separator(inner, at, std::move(split.separator));
+}
+
+std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, Tree::Slot& slot) {
+  Node& node = place.own();
+  if (node.height == 0) return open_in_leaf(node, key, slot);
+  const std::size_t at = child_for(node, key);
+  std::optional<Split> below = open_below(node.children()[at], key, slot);
+  if (!below) return std::nullopt;
+  if (node.size() < max_entries) {
+    adopt(node, at, std::move(*below));
+    return std::nullopt;
+  }
+  // The separator between the halves goes up, to the parent.
+  Split split{node.key(min_entries - 1), Node::make(node.height, *node.type)};
+  Node& right = split.right.own();
+  std::move(node.children() + min_entries, node.children() + max_entries, right.children());
+  node.move_items(min_entries, node.items - min_entries, right, 0);
+  node.remove(min_entries - 1);
+  if (at < min_entries)
+    adopt(node, at, std::move(*below));
+  else
+    adopt(right, at - min_entries, std::move(*below));
+  return split;
+}
+
+/// Makes one node of children `left` and `left + 1`.
+void merge_children(Node& parent, std::size_t left, Node& a, Node& b) {
+  const std::size_t children = parent.size();
+  if (a.height == 0) {
+    parent.remove(left);
+  } else {
+    std::move(b.children(), b.children() + b.size(), a.children() + a.size());
+    parent.move_items(left, 1, a, a.items);
+  }
+  b.move_items(0, b.items, a, a.items);
+  take_child(parent, children, left + 1);
+}
+
+/// Evens out children `left` and `left + 1` of `parent` after one of them has become too small: one node of
+/// both when they fit, else an entry moved over.
+void rebalance(Node& parent, std::size_t left) {
+  Node& a = parent.children()[left].own();
+  Node& b = parent.children()[left + 1].own();
+  if (a.size() + b.size() <= max_entries) return merge_children(parent, left, a, b);
+  const bool to_left = a.size() < b.size();
+  if (a.height == 0) {
+    if (to_left)
+      b.move_items(0, 1, a, a.items);
+    else
+      a.move_items(a.items - 1U, 1, b, 0);
+    parent.remove(left);
+    insert_separator(parent, left, b.key(0));
+  } else if (to_left) {
+    a.children()[a.size()] = take_child(b, b.size(), 0);
+    parent.move_items(left, 1, a, a.items);
+    b.move_items(0, 1, parent, left);
+  } else {
+    insert_child(b, b.size(), 0, std::move(a.children()[a.size() - 1]));
+    parent.move_items(left, 1, b, 0);
+    a.move_items(a.items - 1U, 1, parent, left);
+  }
+}
+
+/// The key is in the subtree.
+void erase_below(NodePtr& place, const SoughtKey& key) {
+  Node& node = place.own();
+  if (node.height == 0) return node.remove(lower_entry(node, key));
+  const std::size_t at = child_for(node, key);
+  erase_below(node.children()[at], key);
+  if (node.children()[at].get()->size() < min_entries) rebalance(node, at > 0 ? at - 1 : 0);
+}
+
+/// Returns the number of entries below the node.
+std::size_t check_node(const Node& node, bool is_root, const std::string* low, const std::string* high) {
+  check(is_root || node.size() >= min_entries, "a node is at least half full");
+  check(node.size() <= max_entries, "a node is not overfull");
+  for (std::size_t i = 0; i < node.items; ++i) {
+    check(node.hints[i] == hint_of(node.key(i)), "a hint is of its key");
+    check(i == 0 || node.key(i - 1) < node.key(i), "keys ascend");
+    check(low == nullptr || node.key(i) >= *low, "no key is below its separator");
+    check(high == nullptr || node.key(i) < *high, "every key is below the next separator");
+  }
+  if (node.height == 0) return node.items;
+  std::size_t counted = 0;
+  for (std::size_t i = 0; i < max_entries; ++i) {
+    const Node* const child = node.children()[i].get();
+    check((child != nullptr) == (i < node.size()), "a separator between two children");
+    if (child == nullptr) continue;
+    check(child->height + 1 == node.height, "leaves are equally deep");
+    counted += check_node(*child, false, i == 0 ? low : &node.key(i - 1), i == node.items ? high : &node.key(i));
+  }
+  return counted;
+}
+
+}  // namespace
+
+void Cursor::push(const Node* node, std::size_t position) {
+  nodes_[depth_] = node;
+  position_[depth_++] = position;
+}
+
+void Cursor::descend_first(const Node* node) {
+  for (; node->height > 0; node = node->children()[0].get()) push(node, 0);
+  push(node, 0);
+}
+
+void Cursor::skip(std::size_t above) {
+  depth_ -= above;
+  while (depth_ > 0 && ++position_[depth_ - 1] == nodes_[depth_ - 1]->size()) --depth_;
+  if (depth_ == 0) return;
+  const Node* top = nodes_[depth_ - 1];
+  if (top->height > 0) descend_first(top->children()[position_[depth_ - 1]].get());
+}
+
+bool Cursor::skip_shared(Cursor& a, Cursor& b) {
+  std::size_t shared = 0;
+  for (std::size_t up = 1; up <= a.depth_ && up <= b.depth_; ++up) {
+    if (a.position_[a.depth_ - up] != 0 || b.position_[b.depth_ - up] != 0) break;
+    if (a.nodes_[a.depth_ - up] == b.nodes_[b.depth_ - up]) shared = up;
+  }
+  if (shared == 0) return false;
+  a.skip(shared);
+  b.skip(shared);
+  return true;
+}
+
+const void* Tree::find(std::string_view key) const {
+  if (!root_) return nullptr;
+  const SoughtKey sought(key);
+  const Node* node = root_.get();
+  while (node->height > 0) node = node->children()[child_for(*node, sought)].get();
+  const std::size_t at = lower_entry(*node, sought);
+  return has_key_at(*node, at, sought) ? node->item(at) : nullptr;
+}
+
+Cursor Tree::lower_bound(std::string_view key) const {
+  Cursor cursor;
+  if (!root_) return cursor;
+  const SoughtKey sought(key);
+  const Node* node = root_.get();
+  while (node->height > 0) {
+    const std::size_t at = child_for(*node, sought);
+    cursor.push(node, at);
+    node = node->children()[at].get();
+  }
+  const std::size_t at = lower_entry(*node, sought);
+  const bool is_past_the_leaf = at == node->items;
+  cursor.push(node, is_past_the_leaf ? at - 1 : at);
+  if (is_past_the_leaf) cursor.skip(0);
+  return cursor;
+}
+
+Tree::Slot Tree::slot_for(std::string_view key, const EntryType& type) {
+  if (!root_) root_ = Node::make(0, type);
+  Slot slot{};
+  if (std::optional<Split> split = open_below(root_, SoughtKey(key), slot)) {
+    NodePtr top = Node::make(static_cast<std::uint8_t>(root_.get()->height + 1), type);
+    top.own().children()[0] = std::move(root_);
+    adopt(top.own(), 0, std::move(*split));
+    root_ = std::move(top);
+  }
+  if (slot.is_new) ++size_;
+  return slot;
+}
+
+bool Tree::erase(std::string_view key) {
+  if (find(key) == nullptr) return false;
+  erase_below(root_, SoughtKey(key));
+  --size_;
+  const Node& root = *root_.get();
+  if (root.items == 0) root_ = root.height == 0 ? NodePtr() : root.children()[0];
+  return true;
+}
+
+void Tree::check_invariants() const {
+  check((root_ ? check_node(*root_.get(), true, nullptr, nullptr) : 0) == size_, "a map counts its entries");
+}
+
+}  // namespace core::state::detail
