@@ -26,9 +26,9 @@ endif()
 option(NOMAD_MUTANTS "Compile the known bugs of simulator/mutants in, behind a run-time switch (tests only)" OFF)
 set(NOMAD_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= wants them")
 
-# Compiled together, sources read their headers once and share what they instantiate: less than half of the time. So names in
+# A library's sources are compiled as one unit: they read their headers once and share what they instantiate. So names in
 # unnamed namespaces are to be unique within a library. -DCMAKE_UNITY_BUILD=OFF compiles each source alone.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "Sources that are compiled together when CMAKE_UNITY_BUILD is on")
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0 CACHE STRING "Sources that are compiled together when CMAKE_UNITY_BUILD is on; 0 for all")
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -68,7 +68,7 @@ if(NOMAD_SANITIZE)
   add_compile_options(-fsanitize=${NOMAD_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${NOMAD_SANITIZE})
 endif()
-add_compile_definitions(NOMAD_VERSION="${PROJECT_VERSION}")
+add_compile_definitions(NOMAD_VERSION="${PROJECT_VERSION}" NOMAD_OWN_BUILD)
 
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS json url container)
@@ -110,18 +110,30 @@ foreach(folder IN LISTS folders)
 endforeach()
 
 include(precompiled.cmake)
+nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 
 # What runs once a command, a start or a request is optimised less: it compiles a sixth faster. What the simulator and a busy
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
-  foreach(folder agent core/acl core/agent core/api core/artifact core/client core/consul core/cron core/drivers core/hcl core/jobspec
-      core/template core/vault io-real/discover io-real/engine io-real/fetch io-real/host io-real/loop io-real/migrate io-real/net/http)
-    nomad_targets_of(${folder} targets)
-    foreach(target IN LISTS targets)
-      target_compile_options(${target} PRIVATE -O1)
-    endforeach()
+  nomad_targets_of(targets agent core/acl core/agent core/api core/artifact core/client core/consul core/cron core/drivers core/hcl
+    core/jobspec core/template core/vault io-real/discover io-real/engine io-real/fetch io-real/host io-real/loop io-real/migrate
+    io-real/net/http)
+  foreach(target IN LISTS targets)
+    target_compile_options(${target} PRIVATE -O1)
   endforeach()
 endif()
+# The Clang build with the known bugs is for the tests alone. What a simulated run hardly calls is not optimised there, which
+# more than halves Clang's time for it.
+if(NOMAD_PROGRAMS AND NOMAD_MUTANTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl core/jobspec
+    core/telemetry core/template core/vault core/wire/csi io-real)
+  list(APPEND targets simulator_scenario)
+  foreach(target IN LISTS targets)
+    target_compile_options(${target} PRIVATE -O0)
+  endforeach()
+  nomad_precompile(headers_of_libraries_unoptimised TARGETS ${targets} OPTIONS -O0)
+endif()
+nomad_precompile(headers_of_libraries TARGETS ${all_targets})
 
 if(NOMAD_TESTS)
   enable_testing()

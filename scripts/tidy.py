@@ -23,7 +23,7 @@ TOOL = "clang-tidy-19"
 # What the build says to Clang, too (CMakeLists.txt).
 WARNINGS = ["-Wall", "-Wextra", "-Wno-missing-field-initializers", "-Wno-missing-designated-field-initializers",
             "-Wno-deprecated-declarations", "-Wno-ignored-gch"]
-FILES_AT_ONCE = 24
+FILES_AT_ONCE = 160
 REMEMBERED = 20_000
 INCLUDE = re.compile(r'^\s*#\s*include\s*["<]([^">]+)[">]', re.MULTILINE)
 FINDING = re.compile(r"^(/[^:]+):(\d+):\d+: (?:warning|error): ")

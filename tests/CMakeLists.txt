@@ -24,7 +24,7 @@ function(nomad_test name folder)
     target_link_libraries(tests_pch PRIVATE tests_support)
     if(NOMAD_PRECOMPILE)
       target_precompile_headers(tests_pch PRIVATE <gtest/gtest.h> <rapidcheck.h> <rapidcheck/gtest.h> <rapidcheck/state.h>
-        ${model_headers})
+        ${library_headers})
     endif()
   endif()
   if(NOMAD_PRECOMPILE)

@@ -19,7 +19,7 @@ namespace {
 // As HashiCorp's Nomad names them: what one program has set up, the other finds.
 constexpr const char* auth_path = "jwt-nomad";
 constexpr const char* workloads = "nomad-workloads";  // the role, and its policy
-constexpr std::uint16_t missing = 404;
+constexpr std::uint16_t status_not_found = 404;
 
 struct VaultSetupFlags {
   std::string jwks_url = "http://localhost:4646/.well-known/jwks.json", ca_file, kv_path = "secret";
@@ -62,7 +62,7 @@ class Vault {
   std::optional<bool> has(Call& call, const std::string& path) {
     const auto found = ask("GET", path);
     // Vault answers 400 for what is below an auth method that there is none of.
-    if (found || found.error().status == missing || found.error().status == 400) return found.has_value();
+    if (found || found.error().status == status_not_found || found.error().status == 400) return found.has_value();
     call.error("Error asking Vault: " + found.error().text);
     return std::nullopt;
   }

@@ -14,7 +14,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr Duration plugin_patience = 1min;
-constexpr std::uint64_t plugin_output = 256 * 1024;
+constexpr std::uint64_t max_plugin_output = 256 * 1024;
 constexpr const char* interface_name = "eth0";
 
 std::string text_of(const json::object& object, std::string_view key) {
@@ -157,7 +157,7 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
           .input = input(command, network, plugin, attachment),
           .inside = {},
           .timeout = plugin_patience,
-          .output_limit = plugin_output};
+          .output_limit = max_plugin_output};
 }
 
 std::expected<std::string, std::string> cni_answer(CniCommand command, const std::string& type,

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
-std::optional<std::int64_t> number_in(const boost::json::object& claims, std::string_view name) {
+std::optional<std::int64_t> claimed_number(const boost::json::object& claims, std::string_view name) {
   const boost::json::value* const found = claims.if_contains(name);
   return found != nullptr && found->is_int64() ? std::optional(found->get_int64()) : std::nullopt;
 }
@@ -32,7 +32,7 @@ void Client::Impl::restore_identity(Now now, std::string identity) {
   // Another node's is there when this one was made of a copied folder.
   const auto* const node = token->claims.if_contains("nomad_node_id");
   if (node == nullptr || *node != boost::json::value(node_.id)) return;
-  const auto begins = number_in(token->claims, "iat");
+  const auto begins = claimed_number(token->claims, "iat");
   take_identity(now, std::move(identity), begins ? now.wall - WallTime{*begins * second} : Duration{});
 }
 
@@ -49,8 +49,8 @@ void Client::Impl::take_identity(Now now, std::string identity, Duration age) {
   identity_counts_ = !identity_.empty();
   renew_identity_at_ = Instant::never();
   const auto token = crypto::parse_token(identity_);
-  const auto ends = token ? number_in(token->claims, "exp") : std::nullopt;
-  const auto begins = token ? number_in(token->claims, "iat") : std::nullopt;
+  const auto ends = token ? claimed_number(token->claims, "exp") : std::nullopt;
+  const auto begins = token ? claimed_number(token->claims, "iat") : std::nullopt;
   // Not by the moments themselves: the servers' clock may differ from this machine's.
   if (ends && begins) renew_identity_at_ = now.instant + (Duration{(*ends - *begins) * second} * 2 / 3 - age);
 }

@@ -61,7 +61,7 @@ std::vector<Cells> lines_of(Pieces pieces) {
   return out;
 }
 
-void indent(std::span<Cells> lines) {
+void indent_lines(std::span<Cells> lines) {
   std::vector<int> opened;  // for each level, how many brackets its line left open
   for (const Cells& line : lines) {
     if (line.lead[0].is(TokenKind::newline)) continue;
@@ -142,7 +142,7 @@ void align(std::span<Cells> lines, const Cell& cell, const Before& before) {
 std::string formatted(const Source& source) {
   std::vector<Piece> pieces = read_pieces(source);
   std::vector<Cells> lines = lines_of(pieces);
-  indent(lines);
+  indent_lines(lines);
   for (const Cells& line : lines) {
     space(line.lead);
     space(line.assignment);

@@ -14,14 +14,20 @@ namespace tests {
 /// How to make and copy values of a type that is only known at run time.
 struct ValueType {
   const core::describe::Type* type;
-  std::shared_ptr<void> (*make)();
-  std::shared_ptr<void> (*copy)(const void*);
+  void* (*create)();
+  void* (*clone)(const void*);
+  void (*destroy)(void*);
+
+  std::shared_ptr<void> make() const { return {create(), destroy}; }
+  std::shared_ptr<void> copy(const void* from) const { return {clone(from), destroy}; }
 };
 
+// Without std::make_shared<T>, which would be dozens of functions for each of several hundred types.
 template <class T>
 ValueType value_type() {
-  return {&core::describe::type_of<T>(), []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
-          [](const void* from) -> std::shared_ptr<void> { return std::make_shared<T>(*static_cast<const T*>(from)); }};
+  return {&core::describe::type_of<T>(), []() -> void* { return new T(); },
+          [](const void* from) -> void* { return new T(*static_cast<const T*>(from)); },
+          [](void* at) { delete static_cast<T*>(at); }};
 }
 
 /// A value and what it is. RapidCheck shows it by its canonical text.

@@ -10,7 +10,7 @@
 namespace core::client {
 namespace {
 
-constexpr Duration patience = 10s;
+constexpr Duration lookup_timeout = 10s;
 constexpr std::uint64_t longest_file = 64 * 1024;
 
 std::vector<std::string> words_of(std::string_view line) {
@@ -84,7 +84,7 @@ class NameFiles final : public Step {
                                               .env = {},
                                               .input = {},
                                               .inside = {},
-                                              .timeout = patience,
+                                              .timeout = lookup_timeout,
                                               .output_limit = longest_file});
     }
     end_if_done(turn);

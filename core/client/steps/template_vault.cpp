@@ -39,7 +39,7 @@ Value value_of(const json::value& value) {
   return value.is_string() ? Value(std::string(value.get_string())) : Value();
 }
 
-Value texts_of(const json::object& object, std::string_view name) {
+Value text_list_of(const json::object& object, std::string_view name) {
   std::vector<std::string> out;
   if (const json::value* const found = object.if_contains(name); found != nullptr && found->is_array())
     for (const json::value& one : found->get_array())
@@ -57,7 +57,7 @@ Value secret_of(const json::object& answer) {
                   {"Renewable", Value(vault::truth_in(answer, "renewable"))},
                   {"Data", data != nullptr && data->is_object() ? value_of(*data)
                                                                 : Value(templates::types::map, templates::Map{})},
-                  {"Warnings", texts_of(answer, "warnings")}},
+                  {"Warnings", text_list_of(answer, "warnings")}},
                  {},
                  {}}};
 }

@@ -51,7 +51,7 @@ CallResult indent(Arguments arguments, Budget& budget) {
   return Value(std::move(out));
 }
 
-CallResult join(Arguments arguments, Budget& budget) {
+CallResult join_strings(Arguments arguments, Budget& budget) {
   if (arguments.size() == 1) return call_error("at least one list is required");
   const std::string& separator = arguments[0].as_string();
   std::string out;
@@ -223,7 +223,7 @@ void add_string_functions(Functions& out) {
   out["chomp"] = {{text}, {}, chomp};
   out["dirname"] = {{{"path", ParameterKind::string}}, {}, dir_name};
   out["indent"] = {{{"spaces", ParameterKind::number}, text}, {}, indent};
-  out["join"] = {{{"separator", ParameterKind::string}}, Parameter{"lists", ParameterKind::list}, join};
+  out["join"] = {{{"separator", ParameterKind::string}}, Parameter{"lists", ParameterKind::list}, join_strings};
   out["lower"] = {{text}, {}, each_letter<templates::lower>};
   out["regex_replace"] = {
       {text, {"pattern", ParameterKind::string}, {"replace", ParameterKind::string}}, {}, replace_pattern};

@@ -8,3 +8,4 @@ target_link_libraries(io_real_http PUBLIC io_real_net PRIVATE io_real_asio_ssl B
 # Beast asserts things about a peer's bytes that do not hold: 1.81 aborts if the last chunk of an empty body arrives in pieces.
 # Without its assertions it reads such a body correctly. tests/fuzz builds the readers the same way, under the sanitizers.
 target_compile_definitions(io_real_http PRIVATE BOOST_DISABLE_ASSERTS)
+set_target_properties(io_real_http PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # it has Boost's assertions compiled in

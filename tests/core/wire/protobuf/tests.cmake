@@ -15,6 +15,11 @@ add_library(tests_wire_generated OBJECT ${generated_sources})
 target_include_directories(tests_wire_generated SYSTEM PUBLIC ${generated} ${Protobuf_INCLUDE_DIRS})
 target_compile_options(tests_wire_generated PRIVATE -O0 -g0 -w)
 set_target_properties(tests_wire_generated PROPERTIES UNITY_BUILD OFF) # each has the same names for itself
+if(NOMAD_PRECOMPILE)
+  target_precompile_headers(tests_wire_generated PRIVATE <google/protobuf/descriptor.h> <google/protobuf/extension_set.h>
+    <google/protobuf/map_entry.h> <google/protobuf/map_field_inl.h> <google/protobuf/message.h>
+    <google/protobuf/reflection_ops.h> <google/protobuf/wire_format.h>)
+endif()
 target_link_libraries(tests_wire_generated PUBLIC protobuf::libprotobuf)
 
 nomad_test(tests_core_wire_protobuf core/wire/protobuf LINK tests_wire_types tests_wire_generated)
