@@ -412,4 +412,6 @@ void Agent::Impl::filter_logs(std::size_t from, world::Effects& effects) {
                 effects.end());
 }
 
+NOMAD_COMPILE_HERE(Config)
+
 }  // namespace core::agent

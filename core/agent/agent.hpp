@@ -14,6 +14,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/api/acl_settings.hpp"
+#include "core/base/compiled_once.hpp"
 #include "core/client/client.hpp"
 #include "core/consul/registration.hpp"
 #include "core/jobspec/vault.hpp"
@@ -69,6 +70,8 @@ struct Config {
   api::AclSettings acl;
   /// What /v1/agent/self shows as the configuration.
   boost::json::value shown;
+
+  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (node_name, region, datacenter, version, dev, server, client, leave_on_interrupt,

@@ -21,6 +21,7 @@
 #include "core/agent/request_rates.hpp"
 #include "core/agent/transport.hpp"
 #include "core/api/api.hpp"
+#include "core/base/variant.hpp"
 #include "core/consul/consul.hpp"
 #include "core/consul/discovery.hpp"
 #include "core/telemetry/publisher.hpp"
@@ -338,12 +339,13 @@ class Agent::Impl {
   // What was asked of the server or of the host and is not answered yet, each with what is to be done then.
   struct Awaited {
     Caller caller;  // nobody where the agent asked for itself
-    std::variant<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>, Then<server::SnapshotSaved>,
-                 Then<server::KeysDone>, Then<server::Joined>, Then<const world::AllocFileRead>,
-                 Then<const world::AllocDirListed>, Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
-                 Then<const world::ProcessInspected>, Then<const client::MetadataKept>,
-                 Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>>
-        then;
+    struct ThenKinds : base::Alternatives<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>,
+                                          Then<server::SnapshotSaved>, Then<server::KeysDone>, Then<server::Joined>,
+                                          Then<const world::AllocFileRead>, Then<const world::AllocDirListed>,
+                                          Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
+                                          Then<const world::ProcessInspected>, Then<const client::MetadataKept>,
+                                          Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>> {};
+    base::Variant<ThenKinds> then;
     Then<const server::Refused> refused{};  // empty: the caller is told the error
   };
   using Ticket = std::variant<server::Tag, world::HostToken>;

@@ -17,9 +17,9 @@
 
 #include "core/api/acl_settings.hpp"
 #include "core/api/identity.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/jobspec/vault.hpp"
 #include "core/model/node.hpp"
 #include "core/server/job_limits.hpp"
@@ -413,12 +413,13 @@ struct PlanJob {
       answer;
 };
 
-using Outcome = base::CompiledOnce<
-    std::variant<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
-                 MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
-                 TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure, AskIdentity,
-                 ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode, CollectAllocs,
-                 ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion>>;
+struct OutcomeKinds
+    : base::Alternatives<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
+                         MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
+                         TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure,
+                         AskIdentity, ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata,
+                         CallNode, CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion> {};
+using Outcome = base::Variant<OutcomeKinds>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.
@@ -443,4 +444,4 @@ Answer failure(std::uint16_t status, std::string text);
 
 }  // namespace core::api
 
-extern template class core::base::CompiledOnce<core::api::Outcome::Variant>;
+extern template class core::base::Variant<core::api::OutcomeKinds>;

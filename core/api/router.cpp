@@ -11,7 +11,6 @@
 #include "core/api/catalogue.hpp"
 #include "core/api/cross_site.hpp"
 #include "core/api/route.hpp"
-#include "core/base/compiled_once_members.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::api {
@@ -201,4 +200,4 @@ Outcome route(const View& view, const Request& request, Now now, Instant first_a
 
 }  // namespace core::api
 
-template class core::base::CompiledOnce<core::api::Outcome::Variant>;
+template class core::base::Variant<core::api::OutcomeKinds>;

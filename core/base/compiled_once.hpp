@@ -1,32 +1,34 @@
-// A std::variant whose moving, ending and copying is compiled once. That code visits all alternatives: wherever a
-// std::variant of forty is used, it takes the compiler seconds.
+// What `extern template` does for a template, for a large plain struct: its constructors, assignments and destructor
+// are compiled in one source. Otherwise each source that copies a Job instantiates the containers of all its parts.
+//
+//   struct Job {                      // in the header
+//     std::string id;
+//     NOMAD_COMPILED_ONCE(Job)
+//   };
+//   NOMAD_COMPILE_HERE(Job)           // in one source, in the struct's namespace
+//
+// Within this project such a struct is no aggregate, and `Job{}` does not zero it: give each number, enumeration and
+// Duration a default value. Other projects, which do not define NOMAD_OWN_BUILD, see the plain aggregate. Its layout
+// is the same, and its implicit members do what ours do.
 #pragma once
 
-#include <variant>
-
-namespace core::base {
-
-enum class Copies { no, yes };
-
-///   using Event = base::CompiledOnce<std::variant<Begun, ...>>;
-///   extern template class base::CompiledOnce<Event::Variant>;
-///
-/// and, in one source that includes compiled_once_members.hpp:
-///
-///   template class base::CompiledOnce<Event::Variant>;
-template <class V, Copies copies = Copies::no>
-class CompiledOnce : public V {
- public:
-  using Variant = V;
-  using V::V;
-  CompiledOnce();
-  CompiledOnce(const CompiledOnce& other)
-    requires(copies == Copies::yes);
-  CompiledOnce(CompiledOnce&& other) noexcept;
-  CompiledOnce& operator=(const CompiledOnce& other)
-    requires(copies == Copies::yes);
-  CompiledOnce& operator=(CompiledOnce&& other) noexcept;
-  ~CompiledOnce();
-};
-
-}  // namespace core::base
+// NOLINTBEGIN(bugprone-macro-parentheses): the argument is the name of a type
+#ifdef NOMAD_OWN_BUILD
+#define NOMAD_COMPILED_ONCE(T) \
+  T();                         \
+  T(const T&);                 \
+  T(T&&) noexcept;             \
+  T& operator=(const T&);      \
+  T& operator=(T&&) noexcept;  \
+  ~T();
+#define NOMAD_COMPILE_HERE(T)              \
+  T::T() = default;                        \
+  T::T(const T&) = default;                \
+  T::T(T&&) noexcept = default;            \
+  T& T::operator=(const T&) = default;     \
+  T& T::operator=(T&&) noexcept = default; \
+  T::~T() = default;
+#else
+#define NOMAD_COMPILED_ONCE(T)
+#endif
+// NOLINTEND(bugprone-macro-parentheses)

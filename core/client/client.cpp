@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/compiled_once_members.hpp"
 #include "core/client/impl.hpp"
 #include "core/client/node.hpp"
 
@@ -297,6 +296,8 @@ Duration Client::Impl::retry(Duration base) {
   return config_.dev ? Duration{1s} : base + rng_.between(Duration{}, base);
 }
 
+NOMAD_COMPILE_HERE(Config)
+
 }  // namespace core::client
 
-template class core::base::CompiledOnce<core::client::Event::Variant>;
+template class core::base::Variant<core::client::EventKinds>;

@@ -14,6 +14,7 @@
 
 #include "core/base/compiled_once.hpp"
 #include "core/base/rng.hpp"
+#include "core/base/variant.hpp"
 #include "core/client/counts.hpp"
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
@@ -115,6 +116,8 @@ struct Config {
   world::FetchLimits artifacts{.time = 30min, .bytes = 100'000'000'000, .files = 4096, .retries = 3};
   TemplateSettings templates;
   PlacementSettings placement;
+
+  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -181,14 +184,16 @@ struct VolumeAnswered {
 struct VolumePluginsChanged {};
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
-using Event = base::CompiledOnce<std::variant<
-    Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
-    ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
-    world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
-    world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
-    world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
-    world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
-    world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged>>;
+struct EventKinds
+    : base::Alternatives<
+          Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
+          ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
+          world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
+          world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
+          world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
+          world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
+          world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged> {};
+using Event = base::Variant<EventKinds>;
 
 /// Of the MeasureHost that the client asks for itself. The agent counts its own from 1 on.
 inline constexpr world::HostToken own_measurement{0};
@@ -271,4 +276,4 @@ class Client {
 
 }  // namespace core::client
 
-extern template class core::base::CompiledOnce<core::client::Event::Variant>;
+extern template class core::base::Variant<core::client::EventKinds>;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/base/variant.hpp"
 #include "core/client/counts.hpp"
 #include "core/client/restart_policy.hpp"
 #include "core/client/stored.hpp"
@@ -86,9 +87,10 @@ class TaskRunner {
   /// The servers have said what the node is to run, so that a restored task may start.
   struct ServersContacted {};
   struct Woken {};
-  using Event =
-      std::variant<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost, KillRequested, SetupFailed,
-                   Noted, ServersContacted, Woken, Prepared, PrepareFailed, RestartRequested, FailRequested>;
+  struct EventKinds : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost,
+                                         KillRequested, SetupFailed, Noted, ServersContacted, Woken, Prepared,
+                                         PrepareFailed, RestartRequested, FailRequested> {};
+  using Event = base::Variant<EventKinds, base::Copies::yes>;
 
   /// Write stored() to the disk; Persisted comes back.
   struct Persist {};
@@ -114,8 +116,9 @@ class TaskRunner {
   struct NotRestarting {
     std::string reason;
   };
-  using Effect = std::variant<Persist, Start, Recover, SendSignal, KillNow, Emitted, Restarting, NotRestarting, Prepare,
-                              StopPreparing>;
+  struct EffectKinds : base::Alternatives<Persist, Start, Recover, SendSignal, KillNow, Emitted, Restarting,
+                                          NotRestarting, Prepare, StopPreparing> {};
+  using Effect = base::Variant<EffectKinds, base::Copies::yes>;
   using Effects = std::vector<Effect>;
 
   TaskRunner(Config config, Rng rng);

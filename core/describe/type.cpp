@@ -22,7 +22,71 @@ constexpr std::array initialisms{
 char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
+// "Job" out of "... signature_with() [with T = core::model::Job]". The same text under GCC and Clang.
+std::string short_name(std::string_view signature) {
+  signature.remove_prefix(signature.find("T = ") + 4);
+  signature = signature.substr(0, signature.find_first_of(";]"));
+  const auto colon = signature.rfind(':');
+  return std::string(colon == std::string_view::npos ? signature : signature.substr(colon + 1));
+}
+
 }  // namespace
+
+namespace detail {
+
+// Never freed: type_of() keeps the reference, and other threads may read a table while the process exits.
+Type& new_type(Kind kind, std::size_t size) { return *new Type{kind, {}, size}; }
+
+Type& new_structure(const char* signature, std::size_t size, std::initializer_list<Member> members,
+                    const JsonRule* rules, std::size_t rule_count) {
+  Type& type = new_type(Kind::structure, size);
+  type.name = short_name(signature);
+  type.fields.reserve(members.size());
+  for (const Member& member : members) {
+    Field field{member.name, json_name(member.name), member.type, static_cast<std::size_t>(member.offset)};
+    for (const JsonRule& rule : std::span(rules, rule_count)) {
+      if (rule.field != field.name) continue;
+      if (!rule.name.empty()) field.json_name = rule.name;
+      field.omit_empty = rule.omit_empty;
+      field.empty_not_null = rule.empty_not_null;
+    }
+    type.fields.push_back(std::move(field));
+  }
+  return type;
+}
+
+Type& new_enumeration(const char* signature, std::size_t size, std::initializer_list<NamedValue> values) {
+  Type& type = new_type(Kind::enumeration, size);
+  type.name = short_name(signature);
+  for (const NamedValue& value : values) type.enumerators.push_back({hyphened(value.name), value.value});
+  return type;
+}
+
+Type& new_variant(std::size_t size, std::initializer_list<TypeRef> alternatives) {
+  Type& type = new_type(Kind::variant, size);
+  type.alternatives = alternatives;
+  return type;
+}
+
+}  // namespace detail
+
+template const Type& type_of<bool>();
+template const Type& type_of<std::int32_t>();
+template const Type& type_of<std::int64_t>();
+template const Type& type_of<std::uint16_t>();
+template const Type& type_of<std::uint32_t>();
+template const Type& type_of<std::uint64_t>();
+template const Type& type_of<double>();
+template const Type& type_of<std::string>();
+template const Type& type_of<Bytes>();
+template const Type& type_of<Duration>();
+template const Type& type_of<WallTime>();
+template const Type& type_of<boost::json::value>();
+template const Type& type_of<std::vector<std::string>>();
+template const Type& type_of<std::map<std::string, std::string>>();
+template const Type& type_of<std::optional<bool>>();
+template const Type& type_of<std::optional<std::string>>();
+template const Type& type_of<std::optional<Duration>>();
 
 const Field* Type::field(std::string_view cpp_name) const {
   const auto found = std::find_if(fields.begin(), fields.end(), [&](const Field& f) { return f.name == cpp_name; });

@@ -5,16 +5,18 @@
 // a new facility costs no type anything.
 //
 // Understood: bool, integers, double, std::string, Bytes, Duration, WallTime, base::Strong, described enums
-// and structs, std::optional, std::vector and what is like one, std::map with text or integer keys, std::variant of
-// structs, std::shared_ptr<const T> (an immutable value that may be absent), boost::json::value.
+// and structs, std::optional, std::vector and what is like one, std::map with text or integer keys, std::variant and
+// base::Variant of structs, std::shared_ptr<const T> (an immutable value that may be absent), boost::json::value.
 #pragma once
 
 #include <array>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <memory>
+#include <new>
 #include <optional>
 #include <span>
 #include <string>
@@ -24,15 +26,13 @@
 #include <variant>
 #include <vector>
 
-#include <boost/describe/bases.hpp>
 #include <boost/describe/enumerators.hpp>
 #include <boost/describe/members.hpp>
 #include <boost/json/value.hpp>
-#include <boost/mp11/algorithm.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 
 namespace core::describe {
 
@@ -122,7 +122,7 @@ struct Type {
   std::size_t (*index)(const void*) = nullptr;
   const void* (*alternative)(const void*) = nullptr;
   void* (*emplace_alternative)(void*, std::size_t) = nullptr;
-  // any type: back to the value it is born with
+  // back to the default value; null for enumerations, variants, and structures without a parse()
   void (*reset)(void*) = nullptr;
   // a structure with a text() of its own, and one that is read back from it by a static parse()
   std::string (*own_text)(const void*) = nullptr;
@@ -143,6 +143,27 @@ const Type& type_of();
 
 namespace detail {
 
+// Each function template here is instantiated for hundreds of types. So they only collect constants and the few
+// operations that need the type; the functions of type.cpp make the tables.
+
+struct Member {
+  const char* name;
+  TypeRef type;
+  std::ptrdiff_t offset;
+};
+struct NamedValue {
+  const char* name;
+  std::int64_t value;
+};
+
+/// A table that lasts as long as the process.
+Type& new_type(Kind kind, std::size_t size);
+/// `signature` is that of a function template with the type as its argument T.
+Type& new_structure(const char* signature, std::size_t size, std::initializer_list<Member> members,
+                    const JsonRule* rules, std::size_t rule_count);
+Type& new_enumeration(const char* signature, std::size_t size, std::initializer_list<NamedValue> values);
+Type& new_variant(std::size_t size, std::initializer_list<TypeRef> alternatives);
+
 // std::vector, and what else holds its items side by side and is added to at its end.
 template <class T>
 concept List = requires(T& list, const T& held) {
@@ -150,76 +171,135 @@ concept List = requires(T& list, const T& held) {
   { held.data() } -> std::same_as<const typename T::value_type*>;
   { held.size() } -> std::same_as<std::size_t>;
 };
+
 template <class T>
-inline constexpr bool is_map = false;
+void assign_default(void* at) {
+  *static_cast<T*>(at) = T{};
+}
+
+template <class T>
+constexpr Kind scalar_kind() {
+  if constexpr (std::same_as<T, bool>) return Kind::boolean;
+  if constexpr (std::same_as<T, double>) return Kind::floating;
+  if constexpr (std::same_as<T, std::string>) return Kind::text;
+  if constexpr (std::same_as<T, Bytes>) return Kind::bytes;
+  if constexpr (std::same_as<T, Duration>) return Kind::duration;
+  if constexpr (std::same_as<T, WallTime>) return Kind::wall_time;
+  if constexpr (std::same_as<T, boost::json::value>) return Kind::json;
+  if constexpr (base::is_strong<T>) {
+    static_assert(sizeof(T) == sizeof(typename T::Representation));
+    return std::is_signed_v<typename T::Representation> ? Kind::integer : Kind::natural;
+  }
+  return std::is_signed_v<T> ? Kind::integer : Kind::natural;
+}
+
+template <class T>
+concept Scalar = std::is_integral_v<T> || base::is_strong<T> || std::same_as<T, double> ||
+                 std::same_as<T, std::string> || std::same_as<T, Bytes> || std::same_as<T, Duration> ||
+                 std::same_as<T, WallTime> || std::same_as<T, boost::json::value>;
+
+template <class T>
+struct ListOperations {
+  static std::size_t size(const void* at) { return static_cast<const T*>(at)->size(); }
+  static const void* item(const void* at, std::size_t i) { return static_cast<const T*>(at)->data() + i; }
+  static void* append(void* at) { return &static_cast<T*>(at)->emplace_back(); }
+  static void reset(void* at) {
+    static_cast<T*>(at)->~T();
+    ::new (at) T();
+  }
+};
+
+template <class T>
+const char* signature_with() {
+  return __PRETTY_FUNCTION__;
+}
+
+template <class T, template <class...> class Descriptors, class... D>
+Type& make_enumeration(Descriptors<D...>*) {
+  return new_enumeration(signature_with<T>(), sizeof(T), {{D::name, static_cast<std::int64_t>(D::value)}...});
+}
+
+template <class T, class M>
+M member_type(M T::*);
+
+template <class T, template <class...> class Descriptors, class... D>
+Type& make_structure(Descriptors<D...>*) {
+  // A pointer to a data member is its offset (Itanium C++ ABI, 2.3.1).
+  Type& type = new_structure(signature_with<T>(), sizeof(T),
+                             {{D::name, &type_of<std::remove_cv_t<decltype(member_type(D::pointer))>>,
+                               __builtin_bit_cast(std::ptrdiff_t, D::pointer)}...},
+                             JsonRules<T>::rules.data(), JsonRules<T>::rules.size());
+  if constexpr (requires(const T& value) {
+                  { value.text() } -> std::same_as<std::string>;
+                })
+    type.own_text = [](const void* at) { return static_cast<const T*>(at)->text(); };
+  if constexpr (requires(std::string_view text) {
+                  { T::parse(text) } -> std::same_as<std::optional<T>>;
+                }) {
+    type.reset = &assign_default<T>;
+    type.own_parse = [](std::string_view text, void* at) {
+      std::optional<T> parsed = T::parse(text);
+      if (parsed) *static_cast<T*>(at) = std::move(*parsed);
+      return parsed.has_value();
+    };
+  }
+  return type;
+}
+
+template <class T>
+Type& make_type(T*) {
+  if constexpr (std::is_enum_v<T>) {
+    return make_enumeration<T>(static_cast<boost::describe::describe_enumerators<T>*>(nullptr));
+  } else if constexpr (Scalar<T>) {
+    Type& type = new_type(scalar_kind<T>(), sizeof(T));
+    type.reset = &assign_default<T>;
+    return type;
+  } else if constexpr (List<T>) {
+    Type& type = new_type(Kind::list, sizeof(T));
+    type.element = &type_of<typename T::value_type>;
+    type.list_size = &ListOperations<T>::size;
+    type.list_at = &ListOperations<T>::item;
+    type.list_append = &ListOperations<T>::append;
+    type.reset = &ListOperations<T>::reset;
+    return type;
+  } else {
+    return make_structure<T>(static_cast<boost::describe::describe_members<T, boost::describe::mod_public>*>(nullptr));
+  }
+}
+
 template <class K, class V>
-inline constexpr bool is_map<std::map<K, V>> = true;
-template <class T>
-inline constexpr bool is_optional = false;
-template <class T>
-inline constexpr bool is_optional<std::optional<T>> = true;
-template <class T>
-inline constexpr bool is_shared = false;
-template <class T>
-inline constexpr bool is_shared<std::shared_ptr<const T>> = true;
-template <class T>
-inline constexpr bool is_variant = false;
-template <class... T>
-inline constexpr bool is_variant<std::variant<T...>> = true;
-template <class T, base::Copies copies>
-inline constexpr bool is_variant<base::CompiledOnce<T, copies>> = true;
-
-// "core::model::Job" out of what the compiler calls this function. The same text under GCC and Clang.
-template <class T>
-std::string short_name() {
-  std::string_view all = __PRETTY_FUNCTION__;
-  const auto from = all.find("T = ");
-  all.remove_prefix(from + 4);
-  const auto end = all.find_first_of(";]");
-  all = all.substr(0, end);
-  const auto colon = all.rfind(':');
-  return std::string(colon == std::string_view::npos ? all : all.substr(colon + 1));
-}
-
-template <class T>
-void fill_list(Type& type) {
-  using Item = typename T::value_type;
-  type.kind = Kind::list;
-  type.element = &type_of<Item>;
-  type.list_size = [](const void* at) { return static_cast<const T*>(at)->size(); };
-  type.list_at = [](const void* at, std::size_t i) -> const void* { return static_cast<const T*>(at)->data() + i; };
-  type.list_append = [](void* at) -> void* { return &static_cast<T*>(at)->emplace_back(); };
-}
-
-template <class T>
-void fill_map(Type& type) {
-  type.kind = Kind::map;
-  type.element = &type_of<typename T::mapped_type>;
-  type.key = &type_of<typename T::key_type>;
+Type& make_type(std::map<K, V>*) {
+  using T = std::map<K, V>;
+  Type& type = new_type(Kind::map, sizeof(T));
+  type.element = &type_of<V>;
+  type.key = &type_of<K>;
   type.map_size = [](const void* at) { return static_cast<const T*>(at)->size(); };
   type.map_each = [](const void* at, void* context, void (*visit)(void*, const void*, const void*)) {
-    for (const auto& [key, value] : *static_cast<const T*>(at)) visit(context, &key, &value);
+    for (const auto& entry : *static_cast<const T*>(at)) visit(context, &entry.first, &entry.second);
   };
-  type.map_at = [](void* at, const void* key) -> void* {
-    return &(*static_cast<T*>(at))[*static_cast<const typename T::key_type*>(key)];
-  };
+  type.map_at = [](void* at, const void* key) -> void* { return &(*static_cast<T*>(at))[*static_cast<const K*>(key)]; };
+  type.reset = [](void* at) { static_cast<T*>(at)->clear(); };
+  return type;
 }
 
-template <class T>
-void fill_optional(Type& type) {
-  type.kind = Kind::optional;
-  type.element = &type_of<typename T::value_type>;
+template <class Item>
+Type& make_type(std::optional<Item>*) {
+  using T = std::optional<Item>;
+  Type& type = new_type(Kind::optional, sizeof(T));
+  type.element = &type_of<Item>;
   type.get = [](const void* at) -> const void* {
     const auto& held = *static_cast<const T*>(at);
     return held ? &*held : nullptr;
   };
   type.emplace = [](void* at) -> void* { return &static_cast<T*>(at)->emplace(); };
+  type.reset = [](void* at) { static_cast<T*>(at)->reset(); };
+  return type;
 }
 
-template <class T>
-void fill_shared(Type& type) {
-  using Item = std::remove_const_t<typename T::element_type>;
-  type.kind = Kind::shared;
+template <class Item>
+Type& make_type(std::shared_ptr<const Item>*) {
+  using T = std::shared_ptr<const Item>;
+  Type& type = new_type(Kind::shared, sizeof(T));
   type.element = &type_of<Item>;
   type.get = [](const void* at) -> const void* { return static_cast<const T*>(at)->get(); };
   type.emplace = [](void* at) -> void* {
@@ -228,103 +308,39 @@ void fill_shared(Type& type) {
     *static_cast<T*>(at) = std::move(made);
     return inside;
   };
+  type.reset = [](void* at) { static_cast<T*>(at)->reset(); };
+  return type;
 }
 
-template <class T, class... A>
-void fill_variant(Type& type, const std::variant<A...>*) {
-  type.kind = Kind::variant;
-  type.alternatives = {&type_of<A>...};
+template <class... A>
+Type& make_type(std::variant<A...>*) {
+  using T = std::variant<A...>;
+  Type& type = new_variant(sizeof(T), {&type_of<A>...});
   type.index = [](const void* at) { return static_cast<const T*>(at)->index(); };
   type.alternative = [](const void* at) -> const void* {
     return std::visit([](const auto& held) -> const void* { return &held; }, *static_cast<const T*>(at));
   };
   type.emplace_alternative = [](void* at, std::size_t index) -> void* {
     void* inside = nullptr;
-    boost::mp11::mp_with_index<sizeof...(A)>(index,
-                                             [&](auto i) { inside = &static_cast<T*>(at)->template emplace<i>(); });
+    std::size_t i = 0;
+    ((i++ == index ? static_cast<void>(inside = &static_cast<T*>(at)->template emplace<A>()) : void()), ...);
     return inside;
   };
+  return type;
 }
 
-template <class T>
-void fill_enumeration(Type& type) {
-  type.kind = Kind::enumeration;
-  type.name = short_name<T>();
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<T>>(
-      [&](auto d) { type.enumerators.push_back({hyphened(d.name), static_cast<std::int64_t>(d.value)}); });
+template <class... A>
+Type& new_variant_of(std::size_t size, const base::Alternatives<A...>*) {
+  return new_variant(size, {&type_of<A>...});
 }
 
-template <class T>
-void fill_structure(Type& type) {
-  type.kind = Kind::structure;
-  type.name = short_name<T>();
-  static const T sample{};
-  boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto d) {
-    using Member = std::remove_cvref_t<decltype(sample.*d.pointer)>;
-    const auto offset = static_cast<std::size_t>(reinterpret_cast<const char*>(&(sample.*d.pointer)) -
-                                                 reinterpret_cast<const char*>(&sample));
-    Field field{d.name, json_name(d.name), &type_of<Member>, offset};
-    for (const JsonRule& rule : JsonRules<T>::rules) {
-      if (rule.field != field.name) continue;
-      if (!rule.name.empty()) field.json_name = rule.name;
-      field.omit_empty = rule.omit_empty;
-      field.empty_not_null = rule.empty_not_null;
-    }
-    type.fields.push_back(std::move(field));
-  });
-  if constexpr (requires(const T& value) {
-                  { value.text() } -> std::same_as<std::string>;
-                })
-    type.own_text = [](const void* at) { return static_cast<const T*>(at)->text(); };
-  if constexpr (requires(std::string_view text) {
-                  { T::parse(text) } -> std::same_as<std::optional<T>>;
-                })
-    type.own_parse = [](std::string_view text, void* at) {
-      std::optional<T> parsed = T::parse(text);
-      if (parsed) *static_cast<T*>(at) = std::move(*parsed);
-      return parsed.has_value();
-    };
-}
-
-template <class T>
-Type make_type() {
-  Type type{Kind::boolean, {}};
-  type.size = sizeof(T);
-  type.reset = [](void* at) { *static_cast<T*>(at) = T{}; };
-  if constexpr (std::same_as<T, bool>) {
-    type.kind = Kind::boolean;
-  } else if constexpr (std::is_enum_v<T>) {
-    fill_enumeration<T>(type);
-  } else if constexpr (base::is_strong<T>) {
-    static_assert(sizeof(T) == sizeof(typename T::Representation));
-    type.kind = std::is_signed_v<typename T::Representation> ? Kind::integer : Kind::natural;
-  } else if constexpr (std::is_integral_v<T>) {
-    type.kind = std::is_signed_v<T> ? Kind::integer : Kind::natural;
-  } else if constexpr (std::same_as<T, double>) {
-    type.kind = Kind::floating;
-  } else if constexpr (std::same_as<T, std::string>) {
-    type.kind = Kind::text;
-  } else if constexpr (std::same_as<T, Bytes>) {
-    type.kind = Kind::bytes;
-  } else if constexpr (std::same_as<T, Duration>) {
-    type.kind = Kind::duration;
-  } else if constexpr (std::same_as<T, WallTime>) {
-    type.kind = Kind::wall_time;
-  } else if constexpr (std::same_as<T, boost::json::value>) {
-    type.kind = Kind::json;
-  } else if constexpr (List<T>) {
-    fill_list<T>(type);
-  } else if constexpr (is_map<T>) {
-    fill_map<T>(type);
-  } else if constexpr (is_optional<T>) {
-    fill_optional<T>(type);
-  } else if constexpr (is_shared<T>) {
-    fill_shared<T>(type);
-  } else if constexpr (is_variant<T>) {
-    fill_variant<T>(type, static_cast<const T*>(nullptr));
-  } else {
-    fill_structure<T>(type);
-  }
+template <class Kinds, base::Copies copies>
+Type& make_type(base::Variant<Kinds, copies>*) {
+  using T = base::Variant<Kinds, copies>;
+  Type& type = new_variant_of(sizeof(T), static_cast<const Kinds*>(nullptr));
+  type.index = [](const void* at) { return static_cast<const T*>(at)->index(); };
+  type.alternative = [](const void* at) { return static_cast<const T*>(at)->address(); };
+  type.emplace_alternative = [](void* at, std::size_t index) { return static_cast<T*>(at)->emplace_default(index); };
   return type;
 }
 
@@ -333,9 +349,28 @@ Type make_type() {
 /// The table of `T`.
 template <class T>
 const Type& type_of() {
-  static const Type type = detail::make_type<T>();
+  static const Type& type = detail::make_type(static_cast<T*>(nullptr));
   return type;
 }
+
+// The tables that most structs need are made once, in type.cpp.
+extern template const Type& type_of<bool>();
+extern template const Type& type_of<std::int32_t>();
+extern template const Type& type_of<std::int64_t>();
+extern template const Type& type_of<std::uint16_t>();
+extern template const Type& type_of<std::uint32_t>();
+extern template const Type& type_of<std::uint64_t>();
+extern template const Type& type_of<double>();
+extern template const Type& type_of<std::string>();
+extern template const Type& type_of<Bytes>();
+extern template const Type& type_of<Duration>();
+extern template const Type& type_of<WallTime>();
+extern template const Type& type_of<boost::json::value>();
+extern template const Type& type_of<std::vector<std::string>>();
+extern template const Type& type_of<std::map<std::string, std::string>>();
+extern template const Type& type_of<std::optional<bool>>();
+extern template const Type& type_of<std::optional<std::string>>();
+extern template const Type& type_of<std::optional<Duration>>();
 
 }  // namespace core::describe
 

@@ -19,6 +19,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/describe/type.hpp"
 #include "core/model/allocation.hpp"
 #include "core/world/world.hpp"
@@ -113,9 +114,10 @@ struct Found {
   std::map<std::string, std::string> attributes;  // "driver.docker.version"
 };
 /// What a driver tells the client, beside what the host tells it directly.
-using News =
-    std::variant<Found, Said, NotStarted, world::TaskStarted, world::TaskExited, world::TaskLost, world::ProgramRan,
-                 NetworkHeld, world::SessionOutput, world::SessionEnded, world::TaskMeasured>;
+struct NewsKinds : base::Alternatives<Found, Said, NotStarted, world::TaskStarted, world::TaskExited, world::TaskLost,
+                                      world::ProgramRan, NetworkHeld, world::SessionOutput, world::SessionEnded,
+                                      world::TaskMeasured> {};
+using News = base::Variant<NewsKinds, base::Copies::yes>;
 
 /// To a session that is open.
 using SessionWord = std::variant<world::SendToSession, world::ResizeSession, world::CloseSession>;

@@ -13,6 +13,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
+#include "core/base/compiled_once.hpp"
 #include "core/model/resources.hpp"
 #include "core/model/service.hpp"
 #include "core/model/task.hpp"
@@ -114,6 +115,8 @@ struct TaskGroup {
   bool prevent_reschedule_on_lost = false;
 
   const Task* find_task(std::string_view task_name) const;
+
+  NOMAD_COMPILED_ONCE(TaskGroup)
 };
 BOOST_DESCRIBE_STRUCT(TaskGroup, (),
                       (name, count, update, migrate, constraints, scaling, restart_policy, tasks, ephemeral_disk, meta,
@@ -227,6 +230,8 @@ struct Job {
   const TaskGroup* find_group(std::string_view group) const;
   bool is_periodic() const { return periodic.has_value(); }
   bool is_parameterized() const { return parameterized_job.has_value() && !dispatched; }
+
+  NOMAD_COMPILED_ONCE(Job)
 };
 BOOST_DESCRIBE_STRUCT(Job, (),
                       (region, namespace_, id, parent_id, name, type, priority, all_at_once, datacenters, node_pool,
@@ -260,6 +265,8 @@ struct JobSummary {
   std::optional<JobChildrenSummary> children;
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+
+  NOMAD_COMPILED_ONCE(JobSummary)
 };
 BOOST_DESCRIBE_STRUCT(JobSummary, (), (job_id, namespace_, summary, children, create_index, modify_index))
 

@@ -10,6 +10,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
+#include "core/base/compiled_once.hpp"
 #include "core/model/csi_info.hpp"
 #include "core/model/resources.hpp"
 
@@ -59,6 +60,8 @@ struct NodeResources {
   std::vector<NodeNetwork> node_networks;
   std::int32_t min_dynamic_port = 20000;
   std::int32_t max_dynamic_port = 32000;
+
+  NOMAD_COMPILED_ONCE(NodeResources)
 };
 BOOST_DESCRIBE_STRUCT(NodeResources, (),
                       (cpu, memory, disk, networks, node_networks, min_dynamic_port, max_dynamic_port))
@@ -185,6 +188,8 @@ struct Node {
   bool ready() const {
     return status == NodeStatus::ready && scheduling_eligibility == Eligibility::eligible && !drain_strategy;
   }
+
+  NOMAD_COMPILED_ONCE(Node)
 };
 BOOST_DESCRIBE_STRUCT(Node, (),
                       (id, secret_id, datacenter, name, http_addr, tls_enabled, attributes, node_resources,

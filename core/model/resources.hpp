@@ -9,6 +9,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include "core/base/compiled_once.hpp"
 #include "core/describe/type.hpp"
 
 namespace core::model {
@@ -73,6 +74,8 @@ struct NetworkResource {
   std::vector<Port> reserved_ports;
   std::vector<Port> dynamic_ports;
   std::optional<CniConfig> cni;
+
+  NOMAD_COMPILED_ONCE(NetworkResource)
 };
 BOOST_DESCRIBE_STRUCT(NetworkResource, (),
                       (mode, device, cidr, ip, hostname, mbits, dns, reserved_ports, dynamic_ports, cni))
@@ -104,6 +107,8 @@ struct Resources {
   std::vector<RequestedDevice> devices;
   std::optional<NumaResource> numa;
   std::int32_t secrets_mb = 0;  // of the task's secrets folder
+
+  NOMAD_COMPILED_ONCE(Resources)
 };
 BOOST_DESCRIBE_STRUCT(Resources, (),
                       (cpu, cores, memory_mb, memory_max_mb, disk_mb, iops, networks, devices, numa, secrets_mb))
@@ -162,6 +167,8 @@ struct AllocatedResources {
   std::map<std::string, AllocatedTaskResources> tasks;
   std::map<std::string, std::optional<TaskLifecycle>> task_lifecycles;
   AllocatedSharedResources shared;
+
+  NOMAD_COMPILED_ONCE(AllocatedResources)
 };
 BOOST_DESCRIBE_STRUCT(AllocatedResources, (), (tasks, task_lifecycles, shared))
 

@@ -11,6 +11,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include "core/base/compiled_once.hpp"
 #include "core/model/resources.hpp"
 #include "core/model/service.hpp"
 
@@ -83,6 +84,8 @@ struct Template {
   std::optional<WaitConfig> wait;
   bool err_missing_key = false;
   bool once = false;  // rendered for the task's start and never again
+
+  NOMAD_COMPILED_ONCE(Template)
 };
 BOOST_DESCRIBE_STRUCT(Template, (),
                       (source_path, dest_path, embedded_tmpl, change_mode, change_script, change_signal, splay, perms,
@@ -208,6 +211,8 @@ struct Task {
   std::optional<CsiPluginConfig> csi_plugin_config;
   std::vector<Action> actions;
   std::optional<TaskSchedule> schedule;
+
+  NOMAD_COMPILED_ONCE(Task)
 };
 BOOST_DESCRIBE_STRUCT(Task, (),
                       (name, driver, user, config, env, services, vault, templates, constraints, affinities, resources,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "core/base/compiled_once.hpp"
 #include "core/model/csi_info.hpp"
 #include "core/model/job.hpp"
 
@@ -42,6 +43,8 @@ struct DynamicHostVolume {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::uint64_t modify_index = 0;
   std::int64_t modify_time = 0;
+
+  NOMAD_COMPILED_ONCE(DynamicHostVolume)
 };
 BOOST_DESCRIBE_STRUCT(DynamicHostVolume, (),
                       (namespace_, id, name, plugin_id, node_pool, node_id, constraints, requested_capacity_min_bytes,
@@ -119,6 +122,8 @@ struct CsiVolume {
 
   /// The ID by which the storage provider knows it.
   const std::string& remote_id() const { return external_id.empty() ? id : external_id; }
+
+  NOMAD_COMPILED_ONCE(CsiVolume)
 };
 BOOST_DESCRIBE_STRUCT(CsiVolume, (),
                       (id, name, external_id, namespace_, requested_topologies, topologies, mount_options, secrets,

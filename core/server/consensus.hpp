@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/base/variant.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/raft/event.hpp"
 #include "core/raft/raft.hpp"
@@ -85,9 +86,11 @@ class Consensus {
   struct Broken {
     std::string reason;
   };
-  using Output =
-      std::variant<Applied, ConfigurationCommitted, ProposalFailed, ReadReady, ReadRefused, Send, LeadershipChanged,
-                   TransferEnded, ConfigurationChanged, TermReached, StateReplaced, Broken>;
+  struct OutputKinds
+      : base::Alternatives<Applied, ConfigurationCommitted, ProposalFailed, ReadReady, ReadRefused, Send,
+                           LeadershipChanged, TransferEnded, ConfigurationChanged, TermReached, StateReplaced, Broken> {
+  };
+  using Output = base::Variant<OutputKinds, base::Copies::yes>;
 
   Consensus(Config config, Rng rng);
 

@@ -39,7 +39,7 @@ raft::Payload in_a_newer_entry(std::string bytes, std::uint8_t level, const std:
 
 std::expected<DecodedCommand, Unreadable> decode_bytes(std::string_view bytes) {
   // Born as something small, for all that it is read over.
-  auto decoded = std::make_shared<state::LogEntry>(state::Command(std::in_place_type<state::DeleteEvals>));
+  auto decoded = std::make_shared<state::LogEntry>(state::Command(state::DeleteEvals{}));
   const auto read = wire::protobuf::codec_of<state::LogEntry>().decode(bytes, decoded.get());
   if (!read) return std::unexpected(Unreadable{read.error().text()});
   return DecodedCommand{{decoded, &decoded->command}, {}};

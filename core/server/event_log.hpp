@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/state/command.hpp"
 #include "core/state/csi_plugins.hpp"
 #include "core/state/state.hpp"
@@ -30,13 +31,14 @@ struct VolumeOfPlugin {
 
 /// A row as a command has left it.
 struct Change {
-  std::variant<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,
-               state::Ref<model::Allocation>, state::Ref<model::Deployment>, state::Ref<OfferedService>,
-               state::Ref<model::NodePool>, state::Ref<model::AclPolicy>, state::Ref<model::AclToken>,
-               state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>,
-               state::Ref<model::Variable>, state::Ref<model::DynamicHostVolume>, state::Ref<VolumeOfPlugin>,
-               state::Ref<state::CsiPlugin>>
-      row;
+  struct RowKinds
+      : base::Alternatives<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,
+                           state::Ref<model::Allocation>, state::Ref<model::Deployment>, state::Ref<OfferedService>,
+                           state::Ref<model::NodePool>, state::Ref<model::AclPolicy>, state::Ref<model::AclToken>,
+                           state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>,
+                           state::Ref<model::Variable>, state::Ref<model::DynamicHostVolume>,
+                           state::Ref<VolumeOfPlugin>, state::Ref<state::CsiPlugin>> {};
+  base::Variant<RowKinds, base::Copies::yes> row;
   bool deleted = false;     // it is as it was before
   std::string_view type{};  // where it is another than that of the command
 };

@@ -2,7 +2,6 @@
 // own work.
 #include <utility>
 
-#include "core/base/compiled_once_members.hpp"
 #include "core/server/impl.hpp"
 #include "core/state/watch.hpp"
 
@@ -133,5 +132,5 @@ void Server::Impl::settle(Now now, const Proposal& proposal, const Outcome& outc
 
 }  // namespace core::server
 
-template class core::base::CompiledOnce<core::server::Event::Variant>;
-template class core::base::CompiledOnce<core::server::Output::Variant>;
+template class core::base::Variant<core::server::EventKinds>;
+template class core::base::Variant<core::server::OutputKinds>;

@@ -429,4 +429,6 @@ void Server::Impl::leadership_lost_in_transfer(Now now, Effects& effects) {
                         : fmt::format("this server lost its leadership, and server \"{}\" was elected", *leader)});
 }
 
+NOMAD_COMPILE_HERE(Config)
+
 }  // namespace core::server

@@ -19,6 +19,7 @@
 #include "core/base/compiled_once.hpp"
 #include "core/base/metric.hpp"
 #include "core/base/rng.hpp"
+#include "core/base/variant.hpp"
 #include "core/gossip/gossip.hpp"
 #include "core/model/autopilot.hpp"
 #include "core/raft/raft.hpp"
@@ -78,6 +79,8 @@ struct Config {
   IntroductionConfig introduction;
   JobLimits jobs;
   ReplicationConfig replication;
+
+  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, version, revision, bootstrap_expect, dev, rpc_advertise,
@@ -182,12 +185,14 @@ struct Stalled {
   Duration time{};
 };
 
-using Event = base::CompiledOnce<
-    std::variant<world::Woken, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
-                 world::StreamReceived, world::StreamClosed, world::DiskBatchDone, world::DirectoryRead,
-                 world::Computed, Asked, RaftReceived, Answered, PeerLost, AskerLost, WriteRequested, ReadRequested,
-                 PlanRequested, JoinRequested, LeaveRequested, ForceLeaveRequested, KeysRequested, RemovePeerRequested,
-                 TransferRequested, SnapshotRequested, RestoreRequested, SettingsChanged, Stalled>>;
+struct EventKinds
+    : base::Alternatives<world::Woken, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
+                         world::StreamReceived, world::StreamClosed, world::DiskBatchDone, world::DirectoryRead,
+                         world::Computed, Asked, RaftReceived, Answered, PeerLost, AskerLost, WriteRequested,
+                         ReadRequested, PlanRequested, JoinRequested, LeaveRequested, ForceLeaveRequested,
+                         KeysRequested, RemovePeerRequested, TransferRequested, SnapshotRequested, RestoreRequested,
+                         SettingsChanged, Stalled> {};
+using Event = base::Variant<EventKinds>;
 
 // --- effects, beside those on the world ---
 struct Call {
@@ -253,8 +258,9 @@ struct Broken {
 /// A graceful leave is done.
 struct Left {};
 
-using Output = base::CompiledOnce<std::variant<Call, Tell, Reply, Committed, Refused, ReadReady, SnapshotSaved, Planned,
-                                               Joined, KeysDone, Broken, Left, RegionCall>>;
+struct OutputKinds : base::Alternatives<Call, Tell, Reply, Committed, Refused, ReadReady, SnapshotSaved, Planned,
+                                        Joined, KeysDone, Broken, Left, RegionCall> {};
+using Output = base::Variant<OutputKinds>;
 
 struct Effects {
   world::Effects& world;
@@ -314,5 +320,5 @@ class Server {
 
 }  // namespace core::server
 
-extern template class core::base::CompiledOnce<core::server::Event::Variant>;
-extern template class core::base::CompiledOnce<core::server::Output::Variant>;
+extern template class core::base::Variant<core::server::EventKinds>;
+extern template class core::base::Variant<core::server::OutputKinds>;

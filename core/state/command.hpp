@@ -14,7 +14,7 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
+#include "core/base/variant.hpp"
 #include "core/model/acl.hpp"
 #include "core/model/autopilot.hpp"
 #include "core/model/deployment.hpp"
@@ -265,14 +265,15 @@ BOOST_DESCRIBE_STRUCT(DeleteRows, (), (rows, time))
 BOOST_DESCRIBE_STRUCT(BootstrapAcl, (), (token, reset_index, time))
 BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time))
 
-using Command = base::CompiledOnce<
-    std::variant<RegisterNode, DeregisterNodes, UpdateNodeStatus, UpdateNodeEligibility, RegisterJob, DeregisterJob,
-                 UpdateEvals, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient, UpdateDesiredTransition,
-                 SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment,
-                 SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool,
-                 PutRows, DeleteRows, BootstrapAcl, ChangeVariable, PutHostVolume, DeleteHostVolume,
-                 DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume, ChangeCsiClaim>,
-    base::Copies::yes>;
+struct CommandKinds
+    : base::Alternatives<RegisterNode, DeregisterNodes, UpdateNodeStatus, UpdateNodeEligibility, RegisterJob,
+                         DeregisterJob, UpdateEvals, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient,
+                         UpdateDesiredTransition, SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot,
+                         UpdateDeployment, PromoteDeployment, SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig,
+                         TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows, BootstrapAcl, ChangeVariable,
+                         PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume,
+                         ChangeCsiClaim> {};
+using Command = base::Variant<CommandKinds, base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.
 struct LogEntry {
@@ -296,4 +297,4 @@ extern template const Type& type_of<state::Command>();
 extern template const Type& type_of<state::LogEntry>();
 }  // namespace core::describe
 
-extern template class core::base::CompiledOnce<core::state::Command::Variant, core::base::Copies::yes>;
+extern template class core::base::Variant<core::state::CommandKinds, core::base::Copies::yes>;

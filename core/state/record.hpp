@@ -12,6 +12,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include "core/base/variant.hpp"
 #include "core/describe/type.hpp"
 #include "core/model/acl.hpp"
 #include "core/model/autopilot.hpp"
@@ -157,12 +158,14 @@ BOOST_DESCRIBE_STRUCT(HostVolumeRecord, (), (volume))
 BOOST_DESCRIBE_STRUCT(HostVolumeClaimRecord, (), (claim))
 BOOST_DESCRIBE_STRUCT(CsiVolumeRecord, (), (volume))
 
-using Record =
-    std::variant<SnapshotHead, NodeRecord, JobRecord, JobVersionRecord, JobSummaryRecord, EvalRecord, DeploymentRecord,
-                 EmbeddedJob, AllocRecord, AutopilotRecord, RestorePartRecord, SnapshotLevel, PeriodicLaunchRecord,
-                 SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord, NamespaceRecord, AclPolicyRecord,
-                 AclRoleRecord, AclTokenRecord, OneTimeTokenRecord, AuthMethodRecord, BindingRuleRecord, VariableRecord,
-                 RootKeyRecord, JobSourceRecord, HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord>;
+struct RecordKinds
+    : base::Alternatives<SnapshotHead, NodeRecord, JobRecord, JobVersionRecord, JobSummaryRecord, EvalRecord,
+                         DeploymentRecord, EmbeddedJob, AllocRecord, AutopilotRecord, RestorePartRecord, SnapshotLevel,
+                         PeriodicLaunchRecord, SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord,
+                         NamespaceRecord, AclPolicyRecord, AclRoleRecord, AclTokenRecord, OneTimeTokenRecord,
+                         AuthMethodRecord, BindingRuleRecord, VariableRecord, RootKeyRecord, JobSourceRecord,
+                         HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord> {};
+using Record = base::Variant<RecordKinds, base::Copies::yes>;
 
 /// A record as it is encoded.
 struct SnapshotEntry {
@@ -176,3 +179,5 @@ BOOST_DESCRIBE_STRUCT(SnapshotEntry, (), (record))
 namespace core::describe {
 extern template const Type& type_of<state::SnapshotEntry>();
 }  // namespace core::describe
+
+extern template class core::base::Variant<core::state::RecordKinds, core::base::Copies::yes>;

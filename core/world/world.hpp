@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/describe/type.hpp"
 #include "core/world/calls.hpp"
 #include "core/world/disk.hpp"
@@ -21,27 +21,28 @@
 namespace core::world {
 
 /// What happened. The order of the alternatives is part of the recording format: add at the end only.
-using Event = base::CompiledOnce<
-    std::variant<Woken, DatagramReceived, StreamAccepted, StreamConnected, StreamReceived, StreamClosed, NameResolved,
-                 DiskBatchDone, DirectoryRead, HostFingerprinted, AllocDirMade, TaskStarted, TaskStartFailed,
-                 TaskExited, TaskLost, AllocFileRead, AllocDirListed, ApiRequested, ApiCancelled, Signalled, Reloaded,
-                 Computed, ConnectionRefused, ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan,
-                 EngineAnswered, HttpAnswered, TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved,
-                 SessionOutput, SessionEnded, HostMeasured, TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed,
-                 ProcessInspected, MetricsDumpRequested, ReloadEnded>,
-    base::Copies::yes>;
+struct EventKinds
+    : base::Alternatives<Woken, DatagramReceived, StreamAccepted, StreamConnected, StreamReceived, StreamClosed,
+                         NameResolved, DiskBatchDone, DirectoryRead, HostFingerprinted, AllocDirMade, TaskStarted,
+                         TaskStartFailed, TaskExited, TaskLost, AllocFileRead, AllocDirListed, ApiRequested,
+                         ApiCancelled, Signalled, Reloaded, Computed, ConnectionRefused, ArtifactFetched,
+                         TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, TcpConnected,
+                         NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
+                         TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected,
+                         MetricsDumpRequested, ReloadEnded> {};
+using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
-using Effect = base::CompiledOnce<
-    std::variant<SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory,
-                 FingerprintHost, MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask,
-                 ReadAllocFile, ListAllocDir, ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact,
-                 WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall, CollectContainerLogs,
-                 CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace, OpenSession, SendToSession,
-                 ResizeSession, CloseSession, MeasureHost, MeasureTask, SendToEngine, OpenTlsStream, OpenTaskSocket,
-                 CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection, EndInspection, ReloadConfig,
-                 DiscoverServers>,
-    base::Copies::yes>;
+struct EffectKinds
+    : base::Alternatives<SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory,
+                         FingerprintHost, MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask,
+                         ReadAllocFile, ListAllocDir, ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact,
+                         WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall,
+                         CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace,
+                         OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
+                         SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess,
+                         ContinueInspection, EndInspection, ReloadConfig, DiscoverServers> {};
+using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;
 
@@ -53,5 +54,5 @@ extern template const Type& type_of<world::Event>();
 extern template const Type& type_of<world::Effect>();
 }  // namespace core::describe
 
-extern template class core::base::CompiledOnce<core::world::Event::Variant, core::base::Copies::yes>;
-extern template class core::base::CompiledOnce<core::world::Effect::Variant, core::base::Copies::yes>;
+extern template class core::base::Variant<core::world::EventKinds, core::base::Copies::yes>;
+extern template class core::base::Variant<core::world::EffectKinds, core::base::Copies::yes>;

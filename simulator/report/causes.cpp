@@ -65,7 +65,7 @@ std::string plain_words(std::uint8_t kind) {
                                           "has inspected its own process",
                                           "is asked to print its metrics",
                                           "has finished a reload"};
-  static_assert(std::size(words) == std::variant_size_v<world::Event::Variant>);
+  static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }
 

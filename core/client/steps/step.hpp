@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/base/variant.hpp"
 #include "core/client/catalogue.hpp"
 #include "core/client/client.hpp"
 #include "core/client/counts.hpp"
@@ -35,9 +36,10 @@ struct VolumesChanged {};
 
 struct Volumes;
 /// An answer of the host to a piece of work, or of the servers.
-using WorkAnswer =
-    std::variant<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, ServicesHeard,
-                 world::NetworkNamespaceMade, world::NetworkNamespaceRemoved, world::HttpAnswered, VolumesChanged>;
+struct WorkAnswerKinds : base::Alternatives<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead,
+                                            world::ProgramRan, ServicesHeard, world::NetworkNamespaceMade,
+                                            world::NetworkNamespaceRemoved, world::HttpAnswered, VolumesChanged> {};
+using WorkAnswer = base::Variant<WorkAnswerKinds, base::Copies::yes>;
 
 /// Whose a piece of work is.
 class WorkNumbers {

@@ -7,9 +7,9 @@ namespace core::describe {
 
 template <>
 const Type& type_of<drivers::docker::TaskConfig>() {
-  static const Type type = [] {
+  static const Type& type = []() -> const Type& {
     static const drivers::docker::TaskConfig sample{};
-    Type whole = detail::make_type<drivers::docker::TaskConfig>();
+    Type& whole = detail::make_type(static_cast<drivers::docker::TaskConfig*>(nullptr));
     const auto add = [&]<class Part>(const Part& part) {
       const auto offset = reinterpret_cast<const char*>(&part) - reinterpret_cast<const char*>(&sample);
       for (Field field : type_of<Part>().fields) {

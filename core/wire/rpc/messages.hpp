@@ -16,7 +16,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
+#include "core/base/variant.hpp"
 #include "core/model/acl.hpp"
 #include "core/model/allocation.hpp"
 #include "core/model/node.hpp"
@@ -181,11 +181,11 @@ struct Failure {
   std::string message;
 };
 
-using Body = base::CompiledOnce<
-    std::variant<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs, AllocsWanted,
-                 Allocs, AllocsUpdate, Done, ApiForward, ApiReply, Cancel, RaftPeersWanted, RaftPeers, RaftCarried,
-                 Failure, ApiMore, TokenWanted, TokenFound, NewConnectionWanted, CsiClaimWanted, CsiClaimGranted>,
-    base::Copies::yes>;
+struct BodyKinds : base::Alternatives<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted,
+                                      NodeAllocs, AllocsWanted, Allocs, AllocsUpdate, Done, ApiForward, ApiReply,
+                                      Cancel, RaftPeersWanted, RaftPeers, RaftCarried, Failure, ApiMore, TokenWanted,
+                                      TokenFound, NewConnectionWanted, CsiClaimWanted, CsiClaimGranted> {};
+using Body = base::Variant<BodyKinds, base::Copies::yes>;
 
 struct Envelope {
   CallId call;  // 0 where there is nothing to answer
@@ -227,4 +227,4 @@ extern template const Type& type_of<wire::rpc::Body>();
 extern template const Type& type_of<wire::rpc::Envelope>();
 }  // namespace core::describe
 
-extern template class core::base::CompiledOnce<core::wire::rpc::Body::Variant, core::base::Copies::yes>;
+extern template class core::base::Variant<core::wire::rpc::BodyKinds, core::base::Copies::yes>;

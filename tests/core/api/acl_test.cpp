@@ -244,7 +244,7 @@ TEST_F(Acl, ListsShowTheNamespacesThatTheCallerMaySee) {
     job.namespace_ = in;
     job.id = job.name = std::string("of-") + in;
     job.type = "service";
-    job.task_groups.push_back({.name = "g"});
+    job.task_groups.emplace_back().name = "g";
     EXPECT_EQ(apply(state::RegisterJob{job, {}, {}, now.wall}).error, "");
   }
   EXPECT_EQ(read("/v1/jobs?namespace=*").as_array().size(), 2U);

@@ -155,7 +155,9 @@ TEST_F(Lists, NamesThatAreNoTextGiveValidJson) {
             "caf\xef\xbf\xbd.txt");
   // What a program said before it ended stands in its allocation's events.
   state::UpdateAllocsFromClient report{{*view.held.alloc("3f71a3a0-9580-12c0-35db-b8290c6f6d12")}, {}, now.wall};
-  report.allocs[0].task_states["web"].events.push_back({.type = "Terminated", .message = "no \xfe"});
+  model::TaskEvent& event = report.allocs[0].task_states["web"].events.emplace_back();
+  event.type = "Terminated";
+  event.message = "no \xfe";
   EXPECT_EQ(apply(report).error, "");
   boost::system::error_code error;
   json::parse(get("/v1/allocation/3f71a3a0-9580-12c0-35db-b8290c6f6d12").body, error);

@@ -229,13 +229,14 @@ model::Job checked_job(std::optional<model::CheckRestart> restart) {
   service.name = "web";
   service.provider = "nomad";
   service.port_label = "8080";
-  service.checks = {{.name = "alive",
-                     .type = "http",
-                     .path = "/health",
-                     .interval = 2s,
-                     .timeout = 1s,
-                     .check_restart = restart,
-                     .on_update = "require_healthy"}};
+  model::ServiceCheck& alive = service.checks.emplace_back();
+  alive.name = "alive";
+  alive.type = "http";
+  alive.path = "/health";
+  alive.interval = 2s;
+  alive.timeout = 1s;
+  alive.check_restart = restart;
+  alive.on_update = "require_healthy";
   task.services = {service};
   model::Job job = Rig::job_of({task});
   job.task_groups[0].restart_policy = {.attempts = 1, .interval = 10min, .delay = 1s, .mode = "fail"};
@@ -383,14 +384,20 @@ TEST(AllocHealth, SaysWhyNot) {
     if (!verdict || verdict->healthy) return std::string(verdict ? "healthy" : "unclear");
     return verdict->reasons.at("t");
   };
+  const auto state_of = [](model::TaskRunState run_state, bool failed = false) {
+    model::TaskState out;
+    out.state = run_state;
+    out.failed = failed;
+    return out;
+  };
   using enum model::TaskRunState;
-  EXPECT_EQ(reason({.state = dead, .failed = true}, "success", ""), "Unhealthy because of failed task");
-  EXPECT_EQ(reason({.state = dead}, "success", ""), "Unhealthy because of dead task");
-  EXPECT_EQ(reason({.state = pending}, "success", ""), "Task not running by healthy_deadline of 1m0s");
-  EXPECT_EQ(reason({.state = running}, "pending", ""),
+  EXPECT_EQ(reason(state_of(dead, true), "success", ""), "Unhealthy because of failed task");
+  EXPECT_EQ(reason(state_of(dead), "success", ""), "Unhealthy because of dead task");
+  EXPECT_EQ(reason(state_of(pending), "success", ""), "Task not running by healthy_deadline of 1m0s");
+  EXPECT_EQ(reason(state_of(running), "pending", ""),
             "Task not running for min_healthy_time of 10s by healthy_deadline of 1m0s");
-  EXPECT_EQ(reason({.state = running}, "failure", "healthiness"), "Services not healthy by deadline: web");
-  EXPECT_EQ(reason({.state = running}, "failure", "readiness"), "healthy");
+  EXPECT_EQ(reason(state_of(running), "failure", "healthiness"), "Services not healthy by deadline: web");
+  EXPECT_EQ(reason(state_of(running), "failure", "readiness"), "healthy");
 }
 
 TEST(AllocHealth, IsNotLookedAtWherePeopleSayIt) {

@@ -92,7 +92,7 @@ TEST(Placement, SaysWhatNoNodeHas) {
   driver.task_groups[0].tasks[0].driver = "docker";
   EXPECT_GE(filtered(driver).at("missing drivers"), 1);
   auto network = make_job("bridged", 1);
-  network.task_groups[0].networks.push_back({.mode = "cni/lan"});
+  network.task_groups[0].networks.emplace_back().mode = "cni/lan";
   EXPECT_EQ(filtered(network).at("missing network"), 2);
 }
 

@@ -297,7 +297,7 @@ TEST(Reconcile, RunsABatchAgainThatADrainHasCutShort) {
   model::Allocation ended = *world.state.alloc(id);
   ended.client_status = ClientStatus::complete;
   ended.task_states["server"].state = model::TaskRunState::dead;
-  ended.task_states["server"].events.push_back({.type = "Killing"});
+  ended.task_states["server"].events.emplace_back().type = "Killing";
   world.apply(core::state::UpdateAllocsFromClient{{ended}, {}, world.now});
   world.apply(core::state::UpdateNodeEligibility{"n0", model::Eligibility::eligible, {}, {}, world.now});
   world.process(world.new_eval("sums", EvalTrigger::node_update));

@@ -11,7 +11,11 @@ constexpr const char* alone = "single-node-single-writer";
 
 model::DynamicHostVolume add_node_with_volume(World& world, const std::string& node_id,
                                               const std::string& name = "data") {
-  model::DynamicHostVolume volume{.namespace_ = "default", .id = "on-" + node_id, .name = name, .node_id = node_id};
+  model::DynamicHostVolume volume;
+  volume.namespace_ = "default";
+  volume.id = "on-" + node_id;
+  volume.name = name;
+  volume.node_id = node_id;
   volume.requested_capabilities = {{"file-system", alone}, {"file-system", "single-node-writer"}};
   model::Node node = make_node(node_id);
   node.host_volumes[name] = {name, "/srv", false, volume.id};
@@ -30,7 +34,10 @@ model::Job job_with_volume(const std::string& id, std::int32_t count, model::Vol
 }
 
 void add_csi_volume(World& world, const std::string& id, const std::string& mode) {
-  model::CsiVolume volume{.id = id, .namespace_ = "default", .plugin_id = "disks"};
+  model::CsiVolume volume;
+  volume.id = id;
+  volume.namespace_ = "default";
+  volume.plugin_id = "disks";
   volume.requested_capabilities.push_back({"file-system", mode});
   world.apply(state::PutCsiVolume{volume, world.now});
 }

@@ -61,7 +61,9 @@ state::RegisterJob registration(std::string_view text) {
   auto job = jobspec::parse_job(text, "job.nomad");
   EXPECT_TRUE(job) << text;
   jobspec::canonicalize(*job);
-  return {*job, {}, model::Evaluation{.id = "e"}, WallTime{1}};
+  model::Evaluation eval;
+  eval.id = "e";
+  return {*job, {}, eval, WallTime{1}};
 }
 
 TEST(Entries, AFieldThatAJobUsesIsNeverDroppedForAnOlderServer) {
@@ -86,8 +88,11 @@ TEST(Entries, AJobThatUsesNothingNewIsTakenByOlderServers) {
 }
 
 TEST(Entries, WhatAgentsNoteDownGoesWithoutWhatOlderServersDoNotKnow) {
-  state::RegisterNode command{.node = {.id = "n"}};
-  command.node.node_resources.networks = {{.device = "eth0", .cni = model::CniConfig{{{"key", "value"}}}}};
+  state::RegisterNode command;
+  command.node.id = "n";
+  model::NetworkResource& network = command.node.node_resources.networks.emplace_back();
+  network.device = "eth0";
+  network.cni = model::CniConfig{{{"key", "value"}}};
   for (const Wish wish : {Wish::of_a_user, Wish::of_a_server}) {
     const auto encoded = encode_command({command}, 1, wish, "1.7.0");
     ASSERT_TRUE(encoded);

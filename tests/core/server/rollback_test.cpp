@@ -27,7 +27,7 @@ struct Rollback : testing::Test {
 // Its allocations would stay, and what they offer would not.
 TEST_F(Rollback, TakesBackAChangeThatWasMadeInPlace) {
   model::Job changed = make_job("web", 2);
-  changed.task_groups[0].services.push_back({.name = "front"});
+  changed.task_groups[0].services.emplace_back().name = "front";
   const core::server::Rollback found = after(changed);
   ASSERT_NE(found.job, nullptr) << found.description;
   EXPECT_TRUE(found.job->task_groups[0].services.empty());

@@ -33,7 +33,7 @@ model::Job any_job(const Numbers& n) {
   if (n[1] % 5 == 4) job.id += "/child", job.parent_id = "j0";
   if (n[1] % 5 == 0) job.parameterized_job.emplace();
   if (n[1] % 5 == 3) job.type = "system";
-  if (n[3] % 3 == 0) job.task_groups.push_back({.name = "db"});
+  if (n[3] % 3 == 0) job.task_groups.emplace_back().name = "db";
   job.stable = n[4] % 4 == 0;
   return job;
 }

@@ -1,0 +1,18 @@
+// Compiled as another project would, without NOMAD_OWN_BUILD: jobs are aggregates there, commands are read with the
+// functions of std::variant, and both can be handed to the libraries.
+#include <type_traits>
+#include <variant>
+
+#include "core/state/state.hpp"
+
+static_assert(std::is_aggregate_v<core::model::Job> && std::is_aggregate_v<core::model::Allocation>);
+
+int main() {
+  using namespace core;
+  const model::Job job{.namespace_ = "default", .id = "web", .task_groups = {{.name = "g", .tasks = {{.name = "t"}}}}};
+  const state::Command command = state::RegisterJob{.job = job};
+  state::State state;
+  if (std::get_if<state::RegisterJob>(&command) == nullptr || !state.apply(1, command).error.empty()) return 1;
+  const model::Job stored = *state.job("default", "web");
+  return stored.task_groups.at(0).tasks.at(0).name == "t" ? 0 : 1;
+}
