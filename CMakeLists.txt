@@ -1,6 +1,6 @@
 # Compilers, warnings, packages; then the folders in dependency order.
 cmake_minimum_required(VERSION 3.25)
-project(nomad VERSION 0.2.0 LANGUAGES CXX)
+project(nomad VERSION 0.3.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
