@@ -192,7 +192,7 @@ def retry(build: pathlib.Path, failures: list[Result], numbers: dict[str, int]) 
 def main(build: pathlib.Path, arguments: list[str]) -> int:
     allowed = read_allowed_skips()
     retryable = retryable_tests(build)
-    provide_programs(build / "programs")
+    provide_programs(build.parent / "programs")
     # Many tests spend most of their time waiting for their processes.
     code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
     failures = [result for result in first if result.status is Status.FAILED]

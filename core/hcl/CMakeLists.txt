@@ -11,3 +11,8 @@ target_sources(core_hcl
 target_link_libraries(core_hcl PUBLIC core_base PRIVATE core_template fmt::fmt Boost::json PkgConfig::re2 OpenSSL::Crypto PkgConfig::fyaml)
 # It alone includes Boost.Multiprecision.
 set_source_files_properties(number.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Its tests run input up to the limits, which takes minutes under sanitizers without optimisation.
+if(NOMAD_SANITIZE)
+  target_compile_options(core_hcl PRIVATE -O1)
+  set_target_properties(core_hcl PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+endif()
