@@ -4,6 +4,7 @@ their owner's alone."""
 from __future__ import annotations
 
 import os
+import shutil
 import stat
 import subprocess
 import unittest
@@ -54,12 +55,15 @@ class UnprivilegedTest(TestCase):
     def setUp(self) -> None:
         super().setUp()
         os.chmod(self.folder, 0o755)
+        # Other users cannot reach a checkout in root's home folder.
+        self.program = shutil.copy(NOMAD, self.folder)
+        os.chmod(self.program, 0o755)
 
     def start(self, agent: Any) -> Any:
         for path, folders, files in os.walk(self.folder):
             for name in (".", *folders, *files):
                 os.chown(os.path.join(path, name), NOBODY, NOBODY)
-        return agent.start(through=AS_NOBODY)
+        return agent.start(through=AS_NOBODY, program=self.program)
 
     def server(self) -> Any:
         server = self.agent("server")
