@@ -27,6 +27,8 @@ BLOCKS = """
     min_healthy_time = "200ms"
   }
 """
+# A task that fails must not become healthy first, however long a busy machine takes to report its exit.
+SLOW_TO_TRUST = BLOCKS.replace('"200ms"', '"1h"', 1).replace('"10s"', '"2h"').replace('"20s"', '"3h"')
 GROUP = """
 shutdown_delay = "1s"
 network {
@@ -93,8 +95,8 @@ class Visitors(threading.Thread):
 
 
 class ChangesUnderTrafficTest(support.TestCase):
-    def change(self, release: int, script: str) -> str:
-        text = support.job("web", f"echo release {release}; {script}", count=4, more=SPREAD + BLOCKS, group=GROUP)
+    def change(self, release: int, script: str, blocks: str = BLOCKS) -> str:
+        text = support.job("web", f"echo release {release}; {script}", count=4, more=SPREAD + blocks, group=GROUP)
         return self.write("web.nomad.hcl", text)
 
     def replace_leader(self) -> None:
@@ -146,7 +148,7 @@ class ChangesUnderTrafficTest(support.TestCase):
         wait_until(lambda: self.versions() == [1] * 4, "the others follow", timeout=60)
         wait_until(lambda: self.ask("/v1/job/web/deployment")["Status"] == "successful", "the deployment is over")
 
-        self.run_by_cli("job", "run", "-detach", self.change(3, "exit 1"))
+        self.run_by_cli("job", "run", "-detach", self.change(3, "exit 1", SLOW_TO_TRUST))
         self.replace_leader()
         wait_until(lambda: self.versions() == [3] * 4, "the version before runs again", timeout=60)
 
