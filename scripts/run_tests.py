@@ -192,6 +192,7 @@ def retry(build: pathlib.Path, failures: list[Result], numbers: dict[str, int]) 
 def main(build: pathlib.Path, arguments: list[str]) -> int:
     allowed = read_allowed_skips()
     retryable = retryable_tests(build)
+    os.environ["PYTHONDONTWRITEBYTECODE"] = "1"  # C++ tests start Python, too, and must not write to the checkout
     provide_programs(build.parent / "programs")
     # Many tests spend most of their time waiting for their processes.
     code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
