@@ -120,7 +120,8 @@ class ChangesUnderTrafficTest(support.TestCase):
     def test_nobody_notices(self) -> None:
         self.cluster = Cluster(self, clients=4)
         self.run_by_cli("job", "run", "-detach", self.change(1, SERVE))
-        wait_until(lambda: self.ask("/v1/job/web/deployment")["Status"] == "successful", "the first version runs")
+        # There is no deployment until the job has been evaluated.
+        wait_until(lambda: (self.ask("/v1/job/web/deployment") or {}).get("Status") == "successful", "the first version runs")
         visitors = Visitors(self.cluster.servers)
         visitors.start()
 
