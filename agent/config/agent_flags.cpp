@@ -1,9 +1,11 @@
 #include "agent/config/agent_flags.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
+#include <concepts>
 #include <cstdlib>
-#include <iterator>
+#include <type_traits>
 
 #include <boost/json/array.hpp>
 
@@ -33,98 +35,150 @@ enum class Form { text, boolean, integer, duration, repeated, comma_list, pairs 
 
 struct FlagKey {
   const char* name;
-  const char* path;
+  std::string path;
   Form form;
   const char* value_name;
   const char* help;
 };
 
-constexpr FlagKey keys[] = {
-    {"bind", "BindAddr", Form::text, "addr", "The address the agent binds all of its listeners to."},
-    {"data-dir", "DataDir", Form::text, "path", "The directory for the agent's state; an absolute path."},
-    {"plugin-dir", "PluginDir", Form::text, "path", "Has no effect: no external drivers are loaded."},
-    {"dc", "Datacenter", Form::text, "datacenter", "The datacenter of the agent. Default \"dc1\"."},
-    {"region", "Region", Form::text, "region", "The region of the agent. Default \"global\"."},
-    {"node", "Name", Form::text, "name", "The name of the agent. Default: the host's name."},
-    {"log-level", "LogLevel", Form::text, "level", "TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
-    {"log-json", "LogJson", Form::boolean, "", "Write log lines as JSON."},
-    {"log-include-location", "LogIncludeLocation", Form::boolean, "", "Has no effect: log lines name their module."},
-    {"server", "Server.Enabled", Form::boolean, "", "Run as a server."},
-    {"client", "Client.Enabled", Form::boolean, "", "Run as a client."},
-    {"bootstrap-expect", "Server.BootstrapExpect", Form::integer, "number",
-     "How many servers to wait for before the first leader is elected. 0 joins a cluster that is there."},
-    {"encrypt", "Server.Encrypt", Form::text, "key", "The gossip encryption key, in base64."},
-    {"raft-protocol", "Server.RaftProtocol", Form::integer, "number", "The Raft protocol version; only 3."},
-    {"rejoin", "Server.RejoinAfterLeave", Form::boolean, "", "Rejoin the cluster after having left it."},
-    {"join", "Server.ServerJoin.StartJoin", Form::repeated, "address",
-     "A server to join at start; may be repeated. Failing to join any is fatal."},
-    {"retry-join", "Server.ServerJoin.RetryJoin", Form::repeated, "address",
-     "As -join, but tried again until it works."},
-    {"retry-max", "Server.ServerJoin.RetryMax", Form::integer, "number", "Tries of -retry-join; 0: no limit."},
-    {"retry-interval", "Server.ServerJoin.RetryInterval", Form::duration, "duration",
-     "Time between tries of -retry-join. Default 30s."},
-    {"state-dir", "Client.StateDir", Form::text, "path", "Where the client keeps its state."},
-    {"alloc-dir", "Client.AllocDir", Form::text, "path", "Where allocations have their directories."},
-    {"alloc-mounts-dir", "Client.AllocMountsDir", Form::text, "path", "Has no effect: no external drivers are loaded."},
-    {"host-volumes-dir", "Client.HostVolumesDir", Form::text, "path", "Where dynamic host volumes are created."},
-    {"host-volume-plugin-dir", "Client.HostVolumePluginDir", Form::text, "path", "Where their plugins are."},
-    {"preferred-address-family", "Client.PreferredAddressFamily", Form::text, "family",
-     "ipv4 or ipv6, for tasks' ports."},
-    {"node-class", "Client.NodeClass", Form::text, "class", "The class of the node, for constraints."},
-    {"node-pool", "Client.NodePool", Form::text, "pool", "The pool the node belongs to. Default \"default\"."},
-    {"servers", "Client.Servers", Form::comma_list, "addresses", "Servers to register with, separated by commas."},
-    {"client-intro-token", "Client.IntroToken", Form::text, "token",
-     "The token that introduces this client to the servers."},
-    {"meta", "Client.Meta", Form::pairs, "key=value", "Metadata of the node; may be repeated."},
-    {"network-interface", "Client.NetworkInterface", Form::text, "name", "The interface tasks' ports are on."},
-    {"network-speed", "Client.NetworkSpeed", Form::integer, "mbits", "Its speed, where it cannot be found."},
-    {"acl-enabled", "Acl.Enabled", Form::boolean, "", "Require tokens."},
-    {"acl-replication-token", "Acl.ReplicationToken", Form::text, "token",
-     "A management token of the authoritative region."},
-    {"consul-address", "Consul.Address", Form::text, "addr", "The address of Consul's agent on this machine."},
-    {"consul-token", "Consul.Token", Form::text, "token", "The token that Consul asks for."},
-    {"consul-auth", "Consul.Auth", Form::text, "user:password", "For a proxy before Consul."},
-    {"consul-ssl", "Consul.Ssl", Form::boolean, "", "Speak TLS with Consul."},
-    {"consul-verify-ssl", "Consul.VerifySsl", Form::boolean, "", "Verify Consul's certificate."},
-    {"consul-ca-file", "Consul.CaFile", Form::text, "path", "The authority that signs Consul's certificate."},
-    {"consul-cert-file", "Consul.CertFile", Form::text, "path", "The certificate shown to Consul."},
-    {"consul-key-file", "Consul.KeyFile", Form::text, "path", "Its key."},
-    {"consul-auto-advertise", "Consul.AutoAdvertise", Form::boolean, "", "Register the agent with Consul."},
-    {"consul-checks-use-advertise", "Consul.ChecksUseAdvertise", Form::boolean, "",
-     "Let Consul check the advertised addresses."},
-    {"consul-server-auto-join", "Consul.ServerAutoJoin", Form::boolean, "", "Join the servers that Consul knows."},
-    {"consul-client-auto-join", "Consul.ClientAutoJoin", Form::boolean, "", "Use the servers that Consul knows."},
-    {"consul-server-service-name", "Consul.ServerServiceName", Form::text, "name",
-     "Servers' name in Consul. Default \"nomad\"."},
-    {"consul-client-service-name", "Consul.ClientServiceName", Form::text, "name",
-     "Clients' name in Consul. Default \"nomad-client\"."},
-    {"consul-server-http-check-name", "Consul.ServerHttpCheckName", Form::text, "name",
-     "The name of servers' HTTP check."},
-    {"consul-server-rpc-check-name", "Consul.ServerRpcCheckName", Form::text, "name",
-     "The name of servers' RPC check."},
-    {"consul-server-serf-check-name", "Consul.ServerSerfCheckName", Form::text, "name",
-     "The name of servers' gossip check."},
-    {"consul-client-http-check-name", "Consul.ClientHttpCheckName", Form::text, "name",
-     "The name of clients' HTTP check."},
-    {"consul-server-failures-before-warning", "Consul.ServerFailuresBeforeWarning", Form::integer, "number",
-     "Failures in a row before a server's check is a warning."},
-    {"consul-server-failures-before-critical", "Consul.ServerFailuresBeforeCritical", Form::integer, "number",
-     "Failures in a row before a server's check is critical."},
-    {"consul-client-failures-before-warning", "Consul.ClientFailuresBeforeWarning", Form::integer, "number",
-     "Failures in a row before a client's check is a warning."},
-    {"consul-client-failures-before-critical", "Consul.ClientFailuresBeforeCritical", Form::integer, "number",
-     "Failures in a row before a client's check is critical."},
-    {"vault-enabled", "Vaults.Enabled", Form::boolean, "", "Use Vault."},
-    {"vault-address", "Vaults.Addr", Form::text, "addr", "The URL of the Vault servers."},
-    {"vault-namespace", "Vaults.Namespace", Form::text, "name", "The namespace there."},
-    {"vault-create-from-role", "Vaults.Role", Form::text, "role", "The role of tasks whose job names none."},
-    {"vault-ca-file", "Vaults.TLSCaFile", Form::text, "path", "The authority that signs Vault's certificate."},
-    {"vault-ca-path", "Vaults.TLSCaPath", Form::text, "path", "A folder of such authorities."},
-    {"vault-cert-file", "Vaults.TLSCertFile", Form::text, "path", "The certificate shown to Vault."},
-    {"vault-key-file", "Vaults.TLSKeyFile", Form::text, "path", "Its key."},
-    {"vault-tls-skip-verify", "Vaults.TLSSkipVerify", Form::boolean, "", "Do not verify Vault's certificate."},
-    {"vault-tls-server-name", "Vaults.TLSServerName", Form::text, "name", "The name in Vault's certificate."},
-};
+std::string json_name_at(const core::describe::Type& type, std::ptrdiff_t offset) {
+  const auto field = std::ranges::find(type.fields, static_cast<std::size_t>(offset), &core::describe::Field::offset);
+  core::check(field != type.fields.end(), "a flag sets a described field");
+  return field->json_name;
+}
+
+auto member_for(std::type_identity<ServerConfig>) { return &AgentConfig::server; }
+auto member_for(std::type_identity<ClientConfig>) { return &AgentConfig::client; }
+auto member_for(std::type_identity<AclConfig>) { return &AgentConfig::acl; }
+auto member_for(std::type_identity<ConsulConfig>) { return &AgentConfig::consul; }
+auto member_for(std::type_identity<VaultConfig>) { return &AgentConfig::vault; }
+auto member_for(std::type_identity<ServerJoin>) { return &ServerConfig::server_join; }
+
+/// The key of a setting in a Fragment. Flags name their settings by member, so a flag without one does not compile.
+template <class Block, class Value>
+std::string path_of(Value Block::* member) {
+  // A pointer to a data member is its offset, as in core/describe/type.hpp.
+  const std::string name = json_name_at(core::describe::type_of<Block>(), std::bit_cast<std::ptrdiff_t>(member));
+  if constexpr (std::same_as<Block, AgentConfig>)
+    return name;
+  else
+    return path_of(member_for(std::type_identity<Block>{})) + '.' + name;
+}
+
+const std::vector<FlagKey>& flag_keys() {
+  static const std::vector<FlagKey> keys{
+      {"bind", path_of(&AgentConfig::bind_addr), Form::text, "addr",
+       "The address the agent binds all of its listeners to."},
+      {"data-dir", path_of(&AgentConfig::data_dir), Form::text, "path",
+       "The directory for the agent's state; an absolute path."},
+      {"plugin-dir", path_of(&AgentConfig::plugin_dir), Form::text, "path",
+       "Has no effect: no external drivers are loaded."},
+      {"dc", path_of(&AgentConfig::datacenter), Form::text, "datacenter",
+       "The datacenter of the agent. Default \"dc1\"."},
+      {"region", path_of(&AgentConfig::region), Form::text, "region", "The region of the agent. Default \"global\"."},
+      {"node", path_of(&AgentConfig::name), Form::text, "name", "The name of the agent. Default: the host's name."},
+      {"log-level", path_of(&AgentConfig::log_level), Form::text, "level",
+       "TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
+      {"log-json", path_of(&AgentConfig::log_json), Form::boolean, "", "Write log lines as JSON."},
+      {"log-include-location", path_of(&AgentConfig::log_include_location), Form::boolean, "",
+       "Has no effect: log lines name their module."},
+      {"server", path_of(&ServerConfig::enabled), Form::boolean, "", "Run as a server."},
+      {"client", path_of(&ClientConfig::enabled), Form::boolean, "", "Run as a client."},
+      {"bootstrap-expect", path_of(&ServerConfig::bootstrap_expect), Form::integer, "number",
+       "How many servers to wait for before the first leader is elected. 0 joins a cluster that is there."},
+      {"encrypt", path_of(&ServerConfig::encrypt), Form::text, "key", "The gossip encryption key, in base64."},
+      {"raft-protocol", path_of(&ServerConfig::raft_protocol), Form::integer, "number",
+       "The Raft protocol version; only 3."},
+      {"rejoin", path_of(&ServerConfig::rejoin_after_leave), Form::boolean, "",
+       "Rejoin the cluster after having left it."},
+      {"join", path_of(&ServerJoin::start_join), Form::repeated, "address",
+       "A server to join at start; may be repeated. Failing to join any is fatal."},
+      {"retry-join", path_of(&ServerJoin::retry_join), Form::repeated, "address",
+       "As -join, but tried again until it works."},
+      {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number", "Tries of -retry-join; 0: no limit."},
+      {"retry-interval", path_of(&ServerJoin::retry_interval), Form::duration, "duration",
+       "Time between tries of -retry-join. Default 30s."},
+      {"state-dir", path_of(&ClientConfig::state_dir), Form::text, "path", "Where the client keeps its state."},
+      {"alloc-dir", path_of(&ClientConfig::alloc_dir), Form::text, "path", "Where allocations have their directories."},
+      {"alloc-mounts-dir", path_of(&ClientConfig::alloc_mounts_dir), Form::text, "path",
+       "Has no effect: no external drivers are loaded."},
+      {"host-volumes-dir", path_of(&ClientConfig::host_volumes_dir), Form::text, "path",
+       "Where dynamic host volumes are created."},
+      {"host-volume-plugin-dir", path_of(&ClientConfig::host_volume_plugin_dir), Form::text, "path",
+       "Where their plugins are."},
+      {"preferred-address-family", path_of(&ClientConfig::preferred_address_family), Form::text, "family",
+       "ipv4 or ipv6, for tasks' ports."},
+      {"node-class", path_of(&ClientConfig::node_class), Form::text, "class",
+       "The class of the node, for constraints."},
+      {"node-pool", path_of(&ClientConfig::node_pool), Form::text, "pool",
+       "The pool the node belongs to. Default \"default\"."},
+      {"servers", path_of(&ClientConfig::servers), Form::comma_list, "addresses",
+       "Servers to register with, separated by commas."},
+      {"client-intro-token", path_of(&ClientConfig::intro_token), Form::text, "token",
+       "The token that introduces this client to the servers."},
+      {"meta", path_of(&ClientConfig::meta), Form::pairs, "key=value", "Metadata of the node; may be repeated."},
+      {"network-interface", path_of(&ClientConfig::network_interface), Form::text, "name",
+       "The interface tasks' ports are on."},
+      {"network-speed", path_of(&ClientConfig::network_speed), Form::integer, "mbits",
+       "Its speed, where it cannot be found."},
+      {"acl-enabled", path_of(&AclConfig::enabled), Form::boolean, "", "Require tokens."},
+      {"acl-replication-token", path_of(&AclConfig::replication_token), Form::text, "token",
+       "A management token of the authoritative region."},
+      {"consul-address", path_of(&ConsulConfig::address), Form::text, "addr",
+       "The address of Consul's agent on this machine."},
+      {"consul-token", path_of(&ConsulConfig::token), Form::text, "token", "The token that Consul asks for."},
+      {"consul-auth", path_of(&ConsulConfig::auth), Form::text, "user:password", "For a proxy before Consul."},
+      {"consul-ssl", path_of(&ConsulConfig::ssl), Form::boolean, "", "Speak TLS with Consul."},
+      {"consul-verify-ssl", path_of(&ConsulConfig::verify_ssl), Form::boolean, "", "Verify Consul's certificate."},
+      {"consul-ca-file", path_of(&ConsulConfig::ca_file), Form::text, "path",
+       "The authority that signs Consul's certificate."},
+      {"consul-cert-file", path_of(&ConsulConfig::cert_file), Form::text, "path", "The certificate shown to Consul."},
+      {"consul-key-file", path_of(&ConsulConfig::key_file), Form::text, "path", "Its key."},
+      {"consul-auto-advertise", path_of(&ConsulConfig::auto_advertise), Form::boolean, "",
+       "Register the agent with Consul."},
+      {"consul-checks-use-advertise", path_of(&ConsulConfig::checks_use_advertise), Form::boolean, "",
+       "Let Consul check the advertised addresses."},
+      {"consul-server-auto-join", path_of(&ConsulConfig::server_auto_join), Form::boolean, "",
+       "Join the servers that Consul knows."},
+      {"consul-client-auto-join", path_of(&ConsulConfig::client_auto_join), Form::boolean, "",
+       "Use the servers that Consul knows."},
+      {"consul-server-service-name", path_of(&ConsulConfig::server_service_name), Form::text, "name",
+       "Servers' name in Consul. Default \"nomad\"."},
+      {"consul-client-service-name", path_of(&ConsulConfig::client_service_name), Form::text, "name",
+       "Clients' name in Consul. Default \"nomad-client\"."},
+      {"consul-server-http-check-name", path_of(&ConsulConfig::server_http_check_name), Form::text, "name",
+       "The name of servers' HTTP check."},
+      {"consul-server-rpc-check-name", path_of(&ConsulConfig::server_rpc_check_name), Form::text, "name",
+       "The name of servers' RPC check."},
+      {"consul-server-serf-check-name", path_of(&ConsulConfig::server_serf_check_name), Form::text, "name",
+       "The name of servers' gossip check."},
+      {"consul-client-http-check-name", path_of(&ConsulConfig::client_http_check_name), Form::text, "name",
+       "The name of clients' HTTP check."},
+      {"consul-server-failures-before-warning", path_of(&ConsulConfig::server_failures_before_warning), Form::integer,
+       "number", "Failures in a row before a server's check is a warning."},
+      {"consul-server-failures-before-critical", path_of(&ConsulConfig::server_failures_before_critical), Form::integer,
+       "number", "Failures in a row before a server's check is critical."},
+      {"consul-client-failures-before-warning", path_of(&ConsulConfig::client_failures_before_warning), Form::integer,
+       "number", "Failures in a row before a client's check is a warning."},
+      {"consul-client-failures-before-critical", path_of(&ConsulConfig::client_failures_before_critical), Form::integer,
+       "number", "Failures in a row before a client's check is critical."},
+      {"vault-enabled", path_of(&VaultConfig::enabled), Form::boolean, "", "Use Vault."},
+      {"vault-address", path_of(&VaultConfig::address), Form::text, "addr", "The URL of the Vault servers."},
+      {"vault-namespace", path_of(&VaultConfig::namespace_), Form::text, "name", "The namespace there."},
+      {"vault-create-from-role", path_of(&VaultConfig::create_from_role), Form::text, "role",
+       "The role of tasks whose job names none."},
+      {"vault-ca-file", path_of(&VaultConfig::ca_file), Form::text, "path",
+       "The authority that signs Vault's certificate."},
+      {"vault-ca-path", path_of(&VaultConfig::ca_path), Form::text, "path", "A folder of such authorities."},
+      {"vault-cert-file", path_of(&VaultConfig::cert_file), Form::text, "path", "The certificate shown to Vault."},
+      {"vault-key-file", path_of(&VaultConfig::key_file), Form::text, "path", "Its key."},
+      {"vault-tls-skip-verify", path_of(&VaultConfig::tls_skip_verify), Form::boolean, "",
+       "Do not verify Vault's certificate."},
+      {"vault-tls-server-name", path_of(&VaultConfig::tls_server_name), Form::text, "name",
+       "The name in Vault's certificate."},
+  };
+  return keys;
+}
 
 // One flag's value under its key.
 Result take(const FlagKey& key, Fragment& fragment, std::string_view value) {
@@ -224,15 +278,15 @@ Flags agent_flags(AgentFlags& into) {
             number(into.record.most_mb, 1 << 20));
   flags.add("record-minutes", "number", "Keep about so many minutes of -record. Default: as many as there is room for.",
             number(into.record.minutes, 1 << 20));
-  for (const FlagKey& key : keys)
+  for (const FlagKey& key : flag_keys())
     flags.add(key.name, key.value_name, key.help,
               [&key, &into](std::string_view value) { return take(key, into.fragment, value); });
   return flags;
 }
 
 std::string_view flag_for(std::string_view path) {
-  const auto* found = std::ranges::find(keys, path, &FlagKey::path);
-  return found == std::end(keys) ? std::string_view{} : found->name;
+  const auto found = std::ranges::find(flag_keys(), path, &FlagKey::path);
+  return found == flag_keys().end() ? std::string_view{} : found->name;
 }
 
 std::expected<AgentFlags, FlagError> parse_agent_flags(std::span<const std::string> arguments) {
