@@ -31,10 +31,24 @@ class Host {
     /// How many descriptors a task may have open before it asks for more (its soft limit); 0: as many as the agent.
     std::uint64_t task_open_files = 0;
     std::string cgroup_parent;  // "" takes Nomad's: "nomad.slice" of cgroup2, "nomad" of v1
-    /// Of the agent's environment, what tasks must not see (client-internals.md §10).
-    std::vector<std::string> env_denylist{
-        "CONSUL_TOKEN",      "CONSUL_HTTP_TOKEN",     "VAULT_TOKEN",       "NOMAD_LICENSE",
-        "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "GOOGLE_APPLICATION_CREDENTIALS"};
+    /// Variables of the agent's environment that tasks must not see. Nomad 2.0 withholds the same.
+    std::vector<std::string> env_denylist{"AWS_ACCESS_KEY_ID",
+                                          "AWS_METADATA_URL",
+                                          "AWS_SECRET_ACCESS_KEY",
+                                          "AWS_SESSION_TOKEN",
+                                          "CONSUL_HTTP_TOKEN",
+                                          "CONSUL_HTTP_TOKEN_FILE",
+                                          "CONSUL_LICENSE",
+                                          "CONSUL_LICENSE_PATH",
+                                          "CONSUL_TOKEN",
+                                          "GOOGLE_APPLICATION_CREDENTIALS",
+                                          "GOOGLE_OAUTH_ACCESS_TOKEN",
+                                          "NOMAD_LICENSE",
+                                          "NOMAD_LICENSE_PATH",
+                                          "NOMAD_TOKEN",
+                                          "VAULT_LICENSE",
+                                          "VAULT_LICENSE_PATH",
+                                          "VAULT_TOKEN"};
   };
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;

@@ -150,6 +150,9 @@ TEST(RotatedLog, StaysInItsFolderWhenTheTaskPutsALinkInItsPlace) {
 
 TEST(Environment, LeavesOutWhatIsPrivateToTheAgent) {
   std::vector<std::string> texts{"PATH=/bin", "VAULT_TOKEN=secret", "NOTHING", "=odd", "EMPTY="};
+  for (const std::string name :
+       {"NOMAD_TOKEN", "CONSUL_HTTP_TOKEN_FILE", "GOOGLE_OAUTH_ACCESS_TOKEN", "VAULT_LICENSE_PATH"})
+    texts.push_back(name + "=secret");
   std::vector<char*> env;
   for (auto& text : texts) env.push_back(text.data());
   env.push_back(nullptr);
