@@ -43,7 +43,7 @@ def flags_by_folder() -> dict[str, tuple[str, ...]]:
         if "_verify_interface_header_sets" in entry["file"] or source.name.startswith("cmake_pch"):
             continue
         words = shlex.split(entry["command"])
-        flags = [w for w in words if w.startswith(("-D", "-I", "-std="))]
+        flags = [w for w in words if w.startswith(("-D", "-U", "-I", "-std="))]
         for name in ("-isystem", "-include"):
             flags += [f for i, w in enumerate(words) if w == name for f in (name, words[i + 1])]
         sources = [source]
