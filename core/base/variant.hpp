@@ -68,6 +68,8 @@ using Moved = T&&;
 template <class First, class... Others>
 struct Alternatives {
   using Default = First;
+  template <std::size_t index>
+  using At = std::variant_alternative_t<index, std::variant<First, Others...>>;
   static constexpr std::size_t count = 1 + sizeof...(Others);
   static constexpr std::size_t size = detail::largest({sizeof(First), sizeof(Others)...});
   static constexpr std::size_t alignment = detail::largest({alignof(First), alignof(Others)...});
@@ -237,6 +239,29 @@ template <class T, class Kinds, core::base::Copies copies>
 T&& get(core::base::Variant<Kinds, copies>&& variant) {
   return static_cast<T&&>(std::get<T>(variant));
 }
+
+template <size_t index, class Kinds, core::base::Copies copies>
+auto* get_if(core::base::Variant<Kinds, copies>* variant) {
+  return std::get_if<typename Kinds::template At<index>>(variant);
+}
+
+template <size_t index, class Kinds, core::base::Copies copies>
+const auto* get_if(const core::base::Variant<Kinds, copies>* variant) {
+  return std::get_if<typename Kinds::template At<index>>(variant);
+}
+
+template <size_t index, class Kinds, core::base::Copies copies>
+auto& get(core::base::Variant<Kinds, copies>& variant) {
+  return std::get<typename Kinds::template At<index>>(variant);
+}
+
+template <size_t index, class Kinds, core::base::Copies copies>
+const auto& get(const core::base::Variant<Kinds, copies>& variant) {
+  return std::get<typename Kinds::template At<index>>(variant);
+}
+
+template <class Kinds, core::base::Copies copies>
+struct variant_size<core::base::Variant<Kinds, copies>> : integral_constant<size_t, Kinds::count> {};
 
 template <class Visitor, class Kinds, core::base::Copies copies>
 decltype(auto) visit(Visitor&& visitor, core::base::Variant<Kinds, copies>& variant) {

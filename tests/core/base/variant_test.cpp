@@ -84,6 +84,15 @@ TEST(Variant, GivesTheVisitorTheValueCategoryOfTheVariant) {
   EXPECT_EQ(std::visit(category, Sample()), "rvalue");
 }
 
+TEST(Variant, IsReadByIndex) {
+  static_assert(std::variant_size_v<Sample> == 3);
+  Sample sample = Text{"a"};
+  std::get<1>(sample).text += "b";
+  EXPECT_EQ(std::get<1>(std::as_const(sample)).text, "ab");
+  EXPECT_EQ(std::get_if<1>(&sample), std::get_if<Text>(&sample));
+  EXPECT_EQ(std::get_if<2>(&std::as_const(sample)), nullptr);
+}
+
 TEST(Variant, MovesWhatCannotBeCopied) {
   Owner first = std::make_unique<int>(7);
   Owner second;
