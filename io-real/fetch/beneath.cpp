@@ -23,16 +23,14 @@ std::optional<std::vector<std::string>> components_of(std::string_view path) {
   return components;
 }
 
-Fd make_folders(int root, const std::vector<std::string>& components, std::vector<std::string>* made) {
+Fd make_folders(int root, const std::vector<std::string>& components) {
   constexpr int folder = O_RDONLY | O_DIRECTORY;
   Fd at = open_below(root, ".", folder);
   std::string path;
   for (const auto& name : components) {
     if (!at) return at;
     path += path.empty() ? name : '/' + name;
-    const bool is_new = ::mkdirat(at.get(), name.c_str(), 0755) == 0;
-    if (!is_new && errno != EEXIST) return Fd();
-    if (is_new && made != nullptr) made->push_back(path);
+    if (::mkdirat(at.get(), name.c_str(), 0755) != 0 && errno != EEXIST) return Fd();
     // From the root each time: a link on the way may go up, as long as it stays below.
     at = open_below(root, path, folder);
   }

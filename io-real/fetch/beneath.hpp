@@ -16,9 +16,9 @@ std::optional<std::vector<std::string>> components_of(std::string_view path);
 
 using host::open_below;
 
-/// Opens a folder below `root` and makes what of it is not there, with mode 0755; each path that it makes is added to
-/// `made`. Empty with errno set.
-host::Fd make_folders(int root, const std::vector<std::string>& components, std::vector<std::string>* made = nullptr);
+/// For the confined process, in its own workplace: opens a folder below `root` and makes what of it is not there, with
+/// mode 0755. Empty with errno set.
+host::Fd make_folders(int root, const std::vector<std::string>& components);
 
 /// Why a walk failed, in words: EXDEV says that a link leads out.
 std::string walk_error(std::string_view path, int error);

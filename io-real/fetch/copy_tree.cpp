@@ -8,9 +8,9 @@
 #include <cerrno>
 #include <climits>
 
-#include "io-real/fetch/folder_names.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -48,7 +48,7 @@ bool copy(int from, int to, const std::string& name) {
   const Fd target(::openat(to, name.c_str(), flags | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!target || (!is_folder && !copy_bytes(source, target))) return false;
   if (is_folder)
-    for (const auto& one : names_in(source.get()))
+    for (const auto& one : host::names_in(source.get()))
       if (!copy(source.get(), target.get(), one)) return false;
   const timespec times[2] = {status.st_atim, status.st_mtim};
   return ::fchown(target.get(), status.st_uid, status.st_gid) == 0 &&

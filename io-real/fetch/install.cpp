@@ -11,9 +11,9 @@
 
 #include "io-real/fetch/beneath.hpp"
 #include "io-real/fetch/copy_tree.hpp"
-#include "io-real/fetch/folder_names.hpp"
 #include "io-real/fetch/worker.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 using core::artifact::Source;
 using host::errno_text;
 using host::Fd;
+using host::Folder;
 
 std::string joined(const std::vector<std::string>& path) {
   std::string text = ".";
@@ -45,7 +46,7 @@ class Move {
   Move& operator=(const Move&) = delete;
 
   /// The folder at `path`, made if need be.
-  Fd folder(const std::vector<std::string>& path);
+  Folder folder(const std::vector<std::string>& path);
   /// `name` of `from` becomes `to_name` of the folder `to`, whose path is `path`.
   std::string place(int from, const std::string& name, int to, const std::string& path, const std::string& to_name);
   void keep() { done_ = true; }
@@ -67,13 +68,12 @@ class Move {
   bool done_ = false;
 };
 
-Fd Move::folder(const std::vector<std::string>& path) {
+Folder Move::folder(const std::vector<std::string>& path) {
   const std::size_t before = made_.size();
-  Fd folder = make_folders(destination_.alloc.get(), path, &made_);
+  Folder folder = destination_.alloc.make_folders(fs::path(joined(path)).lexically_normal(), &made_);
   const int error = errno;
   for (std::size_t i = before; ::geteuid() == 0 && i < made_.size(); ++i)
-    if (const Fd made = open_below(destination_.alloc.get(), made_[i], O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
-        [[maybe_unused]]
+    if (const Fd made = destination_.alloc.open(made_[i], O_RDONLY | O_DIRECTORY | O_NOFOLLOW)) [[maybe_unused]]
       const int given = ::fchown(made.get(), destination_.owner.uid, destination_.owner.gid);
   errno = error;
   return folder;
@@ -91,10 +91,13 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
     const Fd inner_from = open_folder(from, name);
     const Fd inner_to = open_folder(to, to_name);
     if (!inner_from || !inner_to) return errno_text(where, errno);
-    for (const auto& one : names_in(inner_from.get()))
+    for (const auto& one : host::names_in(inner_from.get()))
       if (auto error = place(inner_from.get(), one, inner_to.get(), where, one); !error.empty()) return error;
     return "";
   }
+  // Links that are there already rely on it: `dir/..` must not come to mean something else (take_over.cpp).
+  if (is_there && S_ISDIR(old.st_mode) && S_ISLNK(fresh.st_mode))
+    return where + ": the artifact would replace a directory with a symlink";
   Step step{path, to_name, is_there ? fresh_name() : ""};
   if (is_there && ::renameat(to, to_name.c_str(), aside_.get(), step.replaced.c_str()) != 0)
     return errno_text(where, errno);
@@ -109,13 +112,14 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
 
 void Move::undo() {
   for (auto step = steps_.rbegin(); step != steps_.rend(); ++step) {
-    const Fd folder = open_below(destination_.alloc.get(), step->folder, O_RDONLY | O_DIRECTORY);
+    const Folder folder = destination_.alloc.folder(step->folder);
     if (!folder) continue;
     ::renameat(folder.get(), step->name.c_str(), aside_.get(), fresh_name().c_str());
     if (!step->replaced.empty()) ::renameat(aside_.get(), step->replaced.c_str(), folder.get(), step->name.c_str());
   }
-  for (auto path = made_.rbegin(); path != made_.rend(); ++path)
-    ::unlinkat(destination_.alloc.get(), path->c_str(), AT_REMOVEDIR);
+  for (auto made = made_.rbegin(); made != made_.rend(); ++made)
+    if (const fs::path path(*made); const Folder parent = destination_.alloc.folder(path.parent_path()))
+      ::unlinkat(parent.get(), path.filename().c_str(), AT_REMOVEDIR);
 }
 
 bool on_one_mount(int one, int other) {
@@ -131,32 +135,30 @@ bool on_one_mount(int one, int other) {
 // A folder beside the destination, for what has to be copied there first. It goes with this object.
 class Landing {
  public:
-  explicit Landing(const Fd& beside)
-      : path_("/proc/self/fd/" + std::to_string(beside.get()) + "/.artifact-" + std::to_string(::getpid())) {
-    ::mkdir(path_.c_str(), 0700);
-    folder_.reset(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  explicit Landing(const Folder& beside) : beside_(beside), name_(".artifact-" + std::to_string(::getpid())) {
+    ::mkdirat(beside_.get(), name_.c_str(), 0700);
+    folder_ = open_folder(beside_.get(), name_);
   }
-  ~Landing() {
-    std::error_code ignored;
-    fs::remove_all(path_, ignored);
-  }
+  ~Landing() { beside_.remove(name_); }
   Landing(const Landing&) = delete;
   Landing& operator=(const Landing&) = delete;
   const Fd& folder() const { return folder_; }
 
  private:
-  std::string path_;
+  const Folder& beside_;
+  std::string name_;
   Fd folder_;
 };
 
 // Into the folder `there`, if the destination is one already, or else as a whole into `parent`.
-std::string move_from(const Destination& destination, const Fd& from, const Fd& parent, const Fd& there, Move& move) {
+std::string move_from(const Destination& destination, const Fd& from, const Folder& parent, const Folder& there,
+                      Move& move) {
   if (!there) {
     const std::vector<std::string> path(destination.path.begin(), destination.path.end() - 1);
     return move.place(from.get(), result_name, parent.get(), joined(path), destination.path.back());
   }
   const Fd result = open_folder(from.get(), result_name);
-  for (const auto& name : names_in(result.get()))
+  for (const auto& name : host::names_in(result.get()))
     if (auto error = move.place(result.get(), name, there.get(), joined(destination.path), name); !error.empty())
       return error;
   return "";
@@ -171,7 +173,7 @@ Fd make_aside(const Fd& folder) {
 // Only a folder can take a folder, and only a file's place a file.
 std::string check_place(const Destination& destination, Source::Result result) {
   struct stat status{};
-  const Fd there = open_below(destination.alloc.get(), joined(destination.path), O_PATH);
+  const Fd there = destination.alloc.open(joined(destination.path), O_PATH);
   if (!there || ::fstat(there.get(), &status) != 0)
     return errno == EXDEV ? walk_error(joined(destination.path), errno) : "";
   const bool is_folder = S_ISDIR(status.st_mode);
@@ -200,15 +202,14 @@ std::expected<Destination, std::string> Destination::open(const Order& order) {
     return std::unexpected("artifact destination path escapes alloc directory");
   auto owner = find_owner(artifact.owner);
   if (!owner) return std::unexpected(owner.error());
-  const fs::path folder = fs::path(order.alloc_dir) / artifact.key.alloc_id;
-  Fd alloc(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!alloc) return std::unexpected(errno_text(folder.string(), errno));
+  Folder alloc = Folder::of_task(order.alloc_dir, artifact.key.alloc_id, artifact.key.task);
+  if (!alloc) return std::unexpected(errno_text(order.alloc_dir + '/' + artifact.key.alloc_id, errno));
   return Destination{std::move(alloc), std::move(*path), *owner, order.unpacked_bytes};
 }
 
 // The agent notes on its disk that the artifact is there: by then it is.
-std::string settle(const Destination& destination) {
-  return ::syncfs(destination.alloc.get()) == 0 ? "" : errno_text("sync the artifact", errno);
+std::string settle(const Folder& place) {
+  return ::syncfs(place.get()) == 0 ? "" : errno_text("sync the artifact", errno);
 }
 
 std::string install(const Destination& destination, const std::string& workplace, Source::Result result) {
@@ -221,15 +222,15 @@ std::string install(const Destination& destination, const std::string& workplace
   auto parent_path = destination.path;
   if (!parent_path.empty()) parent_path.pop_back();
   Move move(destination, make_aside(from));
-  const Fd parent = move.folder(parent_path);
-  if (!parent) return walk_error(joined(parent_path), errno);
   // Also by way of a link, as long as it stays within.
-  const Fd there = open_below(destination.alloc.get(), joined(destination.path), O_RDONLY | O_DIRECTORY);
-  const Fd& beside = there ? there : parent;
+  const Folder there = destination.alloc.folder(joined(destination.path));
+  const Folder parent = there ? Folder() : move.folder(parent_path);
+  const Folder& beside = there ? there : parent;
+  if (!beside) return walk_error(joined(parent_path), errno);
   if (on_one_mount(from.get(), beside.get())) {
     if (auto error = move_from(destination, from, parent, there, move); !error.empty()) return error;
     move.keep();
-    return settle(destination);
+    return settle(beside);
   }
   const Landing landing(beside);
   if (auto error = copy_tree(from.get(), landing.folder().get(), result_name); !error.empty()) return error;
@@ -237,7 +238,7 @@ std::string install(const Destination& destination, const std::string& workplace
   if (auto error = move_from(destination, landing.folder(), parent, there, second); !error.empty()) return error;
   move.keep();
   second.keep();
-  return settle(destination);
+  return settle(beside);
 }
 
 }  // namespace io_real::fetch

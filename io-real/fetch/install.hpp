@@ -9,12 +9,13 @@
 #include "io-real/fetch/order.hpp"
 #include "io-real/fetch/take_over.hpp"
 #include "io-real/host/fd.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::fetch {
 
 /// Where an order's artifact goes. Opened before the download begins, so that what cannot work is told at once.
 struct Destination {
-  host::Fd alloc;                 // the allocation's folder; nothing is reached but below it
+  host::Folder alloc;             // the allocation's folder, bounded by the task
   std::vector<std::string> path;  // from there
   Owner owner;
   std::uint64_t max_bytes = 0;

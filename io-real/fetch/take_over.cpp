@@ -1,6 +1,7 @@
 #include "io-real/fetch/take_over.hpp"
 
 #include <fcntl.h>
+#include <linux/openat2.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,9 +11,9 @@
 #include <string_view>
 
 #include "io-real/fetch/beneath.hpp"
-#include "io-real/fetch/folder_names.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -34,6 +35,14 @@ bool stays_within(std::string_view path, std::string_view target) {
     if (depth < 0) return false;
   }
   return true;
+}
+
+// The part of a link's target up to its last "..", from the artifact's top; empty if it has none.
+std::string way_up(std::string_view path, std::string_view target) {
+  const std::string whole = '/' + std::string(target) + '/';
+  const auto last = whole.rfind("/../");
+  if (last == std::string::npos) return "";
+  return "./" + std::string(path.substr(0, path.rfind('/') + 1)) + whole.substr(0, last + 3);
 }
 
 class TakeOver {
@@ -82,7 +91,7 @@ std::string TakeOver::visit(int folder, const std::string& name, const std::stri
 std::string TakeOver::visit_folder(int folder, const std::string& name, const std::string& path) {
   const Fd inner(::openat(folder, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!inner) return errno_text(path, errno);
-  for (const auto& one : names_in(inner.get()))
+  for (const auto& one : host::names_in(inner.get()))
     if (auto error = visit(inner.get(), one, path.empty() ? one : path + '/' + one); !error.empty()) return error;
   return "";
 }
@@ -94,7 +103,11 @@ std::string TakeOver::check_link(int folder, const std::string& name, const std:
   const std::string_view text(target, static_cast<std::size_t>(size));
   const bool leads_on = root_ && open_below(root_.get(), path, O_PATH);
   const bool leads_out = !leads_on && (!root_ || errno == EXDEV || !stays_within(path, text));
-  if (!leads_out) return "";
+  // "a/.." stays inside only while `a` is a directory. Another artifact may bring a link of that name, before or later.
+  const std::string up = way_up(path, text);
+  const bool goes_up_safely = up.empty() || (root_ && host::open_within(root_.get(), up, O_PATH | O_DIRECTORY, 0,
+                                                                        RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS));
+  if (!leads_out && goes_up_safely) return "";
   return "artifact includes symlink that resolves outside of sandbox: " + path + " -> " + std::string(text);
 }
 

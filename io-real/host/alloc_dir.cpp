@@ -9,6 +9,7 @@
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 #include "io-real/host/recover.hpp"
 #include "io-real/host/secrets_folder.hpp"
 
@@ -18,8 +19,9 @@ namespace {
 namespace fs = std::filesystem;
 
 enum class Owner { agent, nobody };
-struct Folder {
-  fs::path path;
+
+struct Planned {
+  fs::path path;  // from the allocation's folder
   mode_t mode;
   Owner owner;
 };
@@ -27,48 +29,50 @@ struct Folder {
 // Nomad gives what tasks write to to "nobody", so that any user a task runs as is a stranger there alike.
 constexpr uid_t nobody = 65534;
 
-std::string make_folder(const Folder& folder) {
-  if (::mkdir(folder.path.c_str(), 0700) != 0 && errno != EEXIST)
-    return errno_text("mkdir " + folder.path.string(), errno);
-  const Fd made(::open(folder.path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (!made) return errno_text("open " + folder.path.string(), errno);
+// `shown` names it in errors.
+std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown) {
+  const Folder parent = root.exact_folder(wanted.path.parent_path());
+  const std::string name = wanted.path.filename();
+  if (!parent || (::mkdirat(parent.get(), name.c_str(), 0700) != 0 && errno != EEXIST))
+    return errno_text("mkdir " + shown, errno);
+  const Folder made = parent.exact_folder(name);
+  if (!made) return errno_text("open " + shown, errno);
   // Not in mkdir, where the umask would take rights away.
-  if (::fchmod(made.get(), folder.mode) != 0) return errno_text("chmod " + folder.path.string(), errno);
-  if (folder.owner == Owner::nobody && ::geteuid() == 0 && ::fchown(made.get(), nobody, nobody) != 0)
-    return errno_text("chown " + folder.path.string(), errno);
+  if (::fchmod(made.get(), wanted.mode) != 0) return errno_text("chmod " + shown, errno);
+  if (wanted.owner == Owner::nobody && ::geteuid() == 0 && ::fchown(made.get(), nobody, nobody) != 0)
+    return errno_text("chown " + shown, errno);
   return "";
 }
 
-std::vector<Folder> folders_of(const fs::path& root, const std::vector<std::string>& tasks) {
+std::vector<Planned> folders_of(const std::vector<std::string>& tasks) {
   constexpr mode_t open_to_all = 0777;
-  const fs::path shared = root / "alloc";
-  std::vector<Folder> folders{{root, 0755, Owner::agent},
-                              {shared, open_to_all, Owner::nobody},
-                              {shared / "data", open_to_all, Owner::nobody},
-                              {shared / "logs", open_to_all, Owner::nobody},
-                              {shared / "tmp", open_to_all, Owner::nobody}};
-  for (const auto& task : tasks) {
-    folders.push_back({root / task, open_to_all, Owner::nobody});
-    folders.push_back({root / task / "local", open_to_all, Owner::nobody});
-    folders.push_back({root / task / "tmp", open_to_all | S_ISVTX, Owner::nobody});
-    folders.push_back({root / task / "private", 0700, Owner::agent});
+  std::vector<Planned> folders{{"alloc", open_to_all, Owner::nobody},
+                               {"alloc/data", open_to_all, Owner::nobody},
+                               {"alloc/logs", open_to_all, Owner::nobody},
+                               {"alloc/tmp", open_to_all, Owner::nobody}};
+  for (const fs::path task : tasks) {
+    folders.push_back({task, open_to_all, Owner::nobody});
+    folders.push_back({task / "local", open_to_all, Owner::nobody});
+    folders.push_back({task / "tmp", open_to_all | S_ISVTX, Owner::nobody});
+    folders.push_back({task / "private", 0700, Owner::agent});
   }
   return folders;
 }
 
 // Takes the place of the empty folder that was made there. What is no folder stays where it is: a task may have put a
 // link there.
-std::string move_folder(const fs::path& from, const fs::path& to) {
-  const Fd folder(::open(from.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (!folder || ::rename(from.c_str(), to.c_str()) == 0) return "";
+std::string move_folder(const Folder& from, const Folder& to, const std::string& parent, const char* name) {
+  const Folder old_parent = from.exact_folder(parent);
+  const Folder new_parent = to.exact_folder(parent);
+  if (!old_parent.exact_folder(name) || ::renameat(old_parent.get(), name, new_parent.get(), name) == 0) return "";
   // Not empty: it came here before an earlier life of the agent could hear of it.
-  return errno == ENOTEMPTY || errno == EEXIST ? "" : errno_text("rename " + from.string(), errno);
+  return errno == ENOTEMPTY || errno == EEXIST ? "" : errno_text("rename " + parent + '/' + name, errno);
 }
 
-std::string move_data(const fs::path& from, const fs::path& to, const std::vector<std::string>& tasks) {
-  if (auto failed = move_folder(from / "alloc" / "data", to / "alloc" / "data"); !failed.empty()) return failed;
+std::string move_data(const Folder& from, const Folder& to, const std::vector<std::string>& tasks) {
+  if (auto failed = move_folder(from, to, "alloc", "data"); !failed.empty()) return failed;
   for (const auto& task : tasks)
-    if (auto failed = move_folder(from / task / "local", to / task / "local"); !failed.empty()) return failed;
+    if (auto failed = move_folder(from, to, task, "local"); !failed.empty()) return failed;
   return "";
 }
 
@@ -81,18 +85,22 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
   std::error_code error;
   fs::create_directories(alloc_dir, error);
   if (error) return "mkdir " + alloc_dir.string() + ": " + error.message();
-  for (const auto& folder : folders_of(alloc_dir / make.alloc_id, make.tasks))
-    if (auto failed = make_folder(folder); !failed.empty()) return failed;
+  const fs::path path = alloc_dir / make.alloc_id;
+  if (auto failed = make_folder(Folder::at(alloc_dir), {make.alloc_id, 0755, Owner::agent}, path); !failed.empty())
+    return failed;
+  const Folder root = Folder::of_allocation(alloc_dir, make.alloc_id);
+  for (const Planned& folder : folders_of(make.tasks))
+    if (auto failed = make_folder(root, folder, path / folder.path); !failed.empty()) return failed;
   for (const auto& task : make.tasks) {
     const auto wanted = make.secrets.find(task);
-    const auto path = alloc_dir / make.alloc_id / task / "secrets";
     const auto failed =
-        make_secrets_folder(path, wanted == make.secrets.end() ? core::world::SecretsFolder{} : wanted->second);
+        make_secrets_folder(root.exact_folder(task), path / task / "secrets",
+                            wanted == make.secrets.end() ? core::world::SecretsFolder{} : wanted->second);
     if (!failed.empty()) return failed;
   }
   if (make.data_from.empty()) return "";
   if (!is_plain_name(make.data_from)) return "the earlier allocation's id cannot name a folder";
-  return move_data(alloc_dir / make.data_from, alloc_dir / make.alloc_id, make.tasks);
+  return move_data(Folder::of_allocation(alloc_dir, make.data_from), root, make.tasks);
 }
 
 void remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, const std::string& alloc_id) {
@@ -105,7 +113,7 @@ void remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, cons
     if (end_leftover(task / "record")) fs::remove_all(task, ignored);
   fs::remove(records, ignored);
   unmount_secrets(alloc_dir / alloc_id);
-  fs::remove_all(alloc_dir / alloc_id, ignored);
+  Folder::at(alloc_dir).remove(alloc_id);
 }
 
 }  // namespace io_real::host

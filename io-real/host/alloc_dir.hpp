@@ -11,7 +11,8 @@ namespace io_real::host {
 /// Makes what of the allocation's folders is not there yet. "" or the error, which names the folder.
 std::string make_alloc_dir(const std::filesystem::path& alloc_dir, const core::world::MakeAllocDir& make);
 
-/// Removes the allocation's folders and its tasks' records. Links are removed, not followed.
+/// Removes the allocation's folders and its tasks' records. Links are removed, not followed. What a task has
+/// mounted there stays, with the folders that lead to it.
 void remove_alloc_dir(const std::filesystem::path& alloc_dir, const std::filesystem::path& state_dir,
                       const std::string& alloc_id);
 

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::host {
 namespace {
@@ -22,18 +24,12 @@ using core::world::AllocDirListed;
 using core::world::AllocFile;
 using core::world::AllocFileRead;
 
-std::string real_path(const Fd& file) {
-  char target[PATH_MAX];
-  const auto link = "/proc/self/fd/" + std::to_string(file.get());
-  const auto length = ::readlink(link.c_str(), target, sizeof target);
-  return length < 0 ? "" : std::string(target, static_cast<std::size_t>(length));
-}
-
 // `<task>/secrets/...` and `<task>/private/...`; the shared folder `alloc` may have folders of these names.
 bool is_secret(const fs::path& inside) {
   auto part = inside.begin();
   if (part == inside.end() || *part == "alloc" || ++part == inside.end()) return false;
-  return *part == "secrets" || *part == "private";
+  // In any letter case: the file system may ignore it.
+  return ::strcasecmp(part->c_str(), "secrets") == 0 || ::strcasecmp(part->c_str(), "private") == 0;
 }
 
 // What it arrived at, not what was asked for, tells whether it is a secret: a link may point there.
@@ -42,19 +38,22 @@ std::expected<Fd, std::string> open_inside(const fs::path& alloc_dir, const std:
   if (!is_plain_name(alloc_id)) return std::unexpected("unknown allocation");
   if (asked.size() >= PATH_MAX || asked.find('\0') != std::string::npos)
     return std::unexpected("the path is too long or holds a NUL");
-  const Fd root(::open((alloc_dir / alloc_id).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  const Folder root = Folder::of_allocation(alloc_dir, alloc_id);
   if (!root) return std::unexpected(errno_text("open " + alloc_id, errno));
   std::string path = asked.substr(std::min(asked.find_first_not_of('/'), asked.size()));
   if (path.empty()) path = ".";
 
-  Fd file = open_beneath(root, path, flags);
+  Fd file = root.open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | flags);
   if (!file && errno == EXDEV) return std::unexpected("Path escapes the alloc directory");
   if (!file) return std::unexpected(errno_text("open " + asked, errno));
-  const auto base = real_path(root);
-  const auto arrived = real_path(file);
-  if (arrived != base && !arrived.starts_with(base + '/')) return std::unexpected("Path escapes the alloc directory");
-  if (is_secret(fs::path(arrived.substr(std::min(base.size() + 1, arrived.size())))))
-    return std::unexpected("Reading secret file prohibited: " + asked);
+  const std::string arrived = root.path_of(file);
+  struct stat top{};
+  struct stat status{};
+  const bool is_top = ::fstat(root.get(), &top) == 0 && ::fstat(file.get(), &status) == 0 &&
+                      top.st_dev == status.st_dev && top.st_ino == status.st_ino;
+  // A path too long to be known could be any.
+  if (arrived.empty() && !is_top) return std::unexpected("Path escapes the alloc directory");
+  if (is_secret(arrived)) return std::unexpected("Reading secret file prohibited: " + asked);
   return file;
 }
 

@@ -62,9 +62,8 @@ bool replace_file(const std::string& path, std::string_view bytes, bool durable)
   return directory && (::fsync(directory.get()) == 0 || disk::cannot_sync_folders(errno));
 }
 
-namespace {
-
 Fd open_within(int root, const std::string& path, int flags, mode_t mode, std::uint64_t resolve) {
+  if (path.contains('\0')) return errno = EINVAL, Fd();
   open_how how{};
   how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
   how.mode = mode;
@@ -78,18 +77,8 @@ Fd open_within(int root, const std::string& path, int flags, mode_t mode, std::u
   return file;
 }
 
-}  // namespace
-
 Fd open_below(int root, const std::string& path, int flags, mode_t mode) {
   return open_within(root, path, flags, mode, RESOLVE_BENEATH);
-}
-
-Fd open_beneath(const Fd& root, const std::string& path, int flags) {
-  return open_below(root.get(), path, O_RDONLY | O_NONBLOCK | O_NOCTTY | flags);
-}
-
-Fd open_in_root(const Fd& root, const std::string& path, int flags) {
-  return open_within(root.get(), path, flags, 0, RESOLVE_IN_ROOT);
 }
 
 std::vector<std::filesystem::path> paths_in(const std::filesystem::path& folder) {

@@ -4,6 +4,7 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -37,12 +38,8 @@ bool replace_file(const std::string& path, std::string_view bytes, bool durable)
 /// made.
 Fd open_below(int root, const std::string& path, int flags, mode_t mode = 0);
 
-/// The same to read, without waiting for whoever writes to a pipe.
-Fd open_beneath(const Fd& root, const std::string& path, int flags = 0);
-
-/// What `path` means to whoever has the folder `root` as its root: links and ".." stay in it. `flags` as open(2) has
-/// them.
-Fd open_in_root(const Fd& root, const std::string& path, int flags);
+/// The same with any `resolve` flags of openat2(2). Work below an allocation uses Folder (folder.hpp) instead of these.
+Fd open_within(int root, const std::string& path, int flags, mode_t mode, std::uint64_t resolve);
 
 /// What is in a folder, as far as it can be listed.
 std::vector<std::filesystem::path> paths_in(const std::filesystem::path& folder);

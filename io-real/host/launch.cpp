@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 #include "io-real/host/limits.hpp"
 #include "io-real/host/privileges.hpp"
 #include "io-real/host/process.hpp"
@@ -69,24 +70,23 @@ namespace {
 // Artifacts often lose their x bit on the way; Nomad gives it back to what a task executes from its own folder. There
 // the task can put links, and swap them at any time, so the rights are those of a file that was opened beneath it.
 std::string made_executable(const fs::path& task_dir, const fs::path& path) {
-  const Fd root(::open(task_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  const Fd file = open_beneath(root, path.lexically_relative(task_dir));
+  const Fd file = Folder::at(task_dir).open_to_read(path.lexically_relative(task_dir));
   struct stat status{};
   if (file && ::fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0111)
-    ::fchmod(file.get(), (status.st_mode & 07777) | 0111);
+    ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
   return path.string();
 }
 
 // The secrets folder is closed to all but its owner, who therefore has to be the one the task runs as. So is the token
 // for Vault in it. What an earlier run of the task has put in its place, a link to another file say, stays as it is.
 void hand_over_secrets(const fs::path& task_dir, const TaskUser& user) {
-  const Fd secrets(::open((task_dir / "secrets").c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
   if (!secrets) return;
   const auto hand_over = [&](const Fd& what) {
     [[maybe_unused]] const int done = ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid));
   };
-  hand_over(secrets);
-  const Fd token(::openat(secrets.get(), "vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  hand_over(secrets.fd());
+  const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   struct stat status{};
   if (token && ::fstat(token.get(), &status) == 0 && S_ISREG(status.st_mode) && status.st_nlink == 1 &&
       status.st_uid == ::geteuid())

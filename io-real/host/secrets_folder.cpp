@@ -22,10 +22,6 @@ using core::world::SecretsFolder;
 
 constexpr const char* size_file = ".in-memory";
 
-Fd open_folder(const Fd& in, const std::string& name) {
-  return Fd(::openat(in.get(), name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-}
-
 bool is_mount(const Fd& folder) {
   struct statx status{};
   return ::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) == 0 &&
@@ -86,22 +82,20 @@ std::optional<SecretsFolder> wanted_by(const Fd& folder) {
 
 template <class Visit>
 void each_secrets_folder(const fs::path& alloc, Visit visit) {
-  const Fd root(::open(alloc.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (!root) return;
-  for (const fs::path& path : paths_in(alloc)) {
-    if (path.filename() == "alloc") continue;  // what tasks share
-    const Fd task = open_folder(root, path.filename());
-    if (!task) continue;
-    if (const Fd folder = open_folder(task, "secrets")) visit(folder);
+  const Folder root = Folder::at(alloc.parent_path()).exact_folder(alloc.filename());
+  for (const std::string& name : root.names()) {
+    if (name == "alloc") continue;  // what tasks share
+    if (const Folder folder = root.exact_folder(name + "/secrets")) visit(folder.fd());
   }
 }
 
 }  // namespace
 
-std::string make_secrets_folder(const fs::path& path, const SecretsFolder& wanted) {
-  const bool is_new = ::mkdir(path.c_str(), 0700) == 0;
+std::string make_secrets_folder(const Folder& task, const fs::path& path, const SecretsFolder& wanted) {
+  const bool is_new = ::mkdirat(task.get(), "secrets", 0700) == 0;
   if (!is_new && errno != EEXIST) return errno_text("mkdir " + path.string(), errno);
-  const Fd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const Folder opened = task.exact_folder("secrets");
+  const Fd& folder = opened.fd();
   if (!folder) return errno_text("open " + path.string(), errno);
   if (!is_new) return "";
   if (::geteuid() == 0 && is_seen_by_others(path)) {

@@ -9,11 +9,13 @@
 #include <string>
 
 #include "core/world/host.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::host {
 
-/// Makes the folder where it is not there yet. "" or the error, which names it.
-std::string make_secrets_folder(const std::filesystem::path& path, const core::world::SecretsFolder& wanted);
+/// Makes the folder where it is not there yet. "" or the error, which names it by `path`.
+std::string make_secrets_folder(const Folder& task, const std::filesystem::path& path,
+                                const core::world::SecretsFolder& wanted);
 
 /// Mounts anew what a start of the machine has taken from the allocations' folders for secrets, which are empty then.
 void restore_secrets_folders(const std::filesystem::path& alloc_dir);

@@ -14,6 +14,7 @@
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 #include "io-real/host/users.hpp"
 
 namespace io_real::host {
@@ -25,19 +26,8 @@ std::string why(const std::string& what, const std::string& path, int error) {
   return error == EXDEV ? "Path escapes the alloc directory: " + path : errno_text(what + ' ' + path, error);
 }
 
-Fd open_alloc(const fs::path& alloc_dir, const std::string& alloc_id) {
-  if (!is_plain_name(alloc_id)) return errno = EINVAL, Fd();
-  return Fd(::open((alloc_dir / alloc_id).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-}
-
-// The folder `path`, made if it is not there.
-Fd open_folder(const Fd& root, const fs::path& path) {
-  Fd found = open_beneath(root, path.empty() ? "." : path.string(), O_DIRECTORY);
-  if (found || errno != ENOENT || path.empty()) return found;
-  const Fd parent = open_folder(root, path.parent_path());
-  if (!parent) return {};
-  if (::mkdirat(parent.get(), path.filename().c_str(), 0755) != 0 && errno != EEXIST) return {};
-  return open_beneath(root, path.string(), O_DIRECTORY);
+Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
+  return Folder::of_task(alloc_dir, key.alloc_id, key.task);
 }
 
 // False: there is no such user here, or the agent may not give files away.
@@ -47,7 +37,7 @@ bool give_to(const Fd& file, const std::string& name) {
 }
 
 // Under another name first, so that nobody ever reads half of it.
-bool replace(const Fd& folder, const std::string& name, const core::world::WriteTaskFile& write) {
+bool replace(const Folder& folder, const std::string& name, const core::world::WriteTaskFile& write) {
   const std::string fresh = '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
   ::unlinkat(folder.get(), fresh.c_str(), 0);
   const Fd file(::openat(folder.get(), fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
@@ -59,7 +49,8 @@ bool replace(const Fd& folder, const std::string& name, const core::world::Write
   const bool has_owner =
       !is_closed || (::fstat(folder.get(), &owner) == 0 && ::fchown(file.get(), owner.st_uid, owner.st_gid) == 0) ||
       errno == EPERM;
-  const mode_t mode = give_to(file, write.owner) ? 0600 : write.mode & 07777;
+  // Never setuid or setgid: the file is root's, in folders that all users of the host can enter.
+  const mode_t mode = give_to(file, write.owner) ? 0600 : write.mode & 01777;
   const bool written = write_all(file.get(), write.bytes) && has_owner &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
                        ::fchmod(file.get(), mode) == 0 &&
@@ -75,8 +66,7 @@ bool replace(const Fd& folder, const std::string& name, const core::world::Write
 core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const core::world::WriteTaskFile& write) {
   core::world::TaskFileWritten answer{.token = write.token, .error = ""};
   const auto path = fs::path(write.path).lexically_normal();
-  const Fd root = open_alloc(alloc_dir, write.key.alloc_id);
-  const Fd folder = root ? open_folder(root, path.parent_path()) : Fd();
+  const Folder folder = folder_of(alloc_dir, write.key).make_folders(path.parent_path());
   const std::string name = path.filename().string();
   if (folder && !is_plain_name(name))
     answer.error = errno_text("write " + write.path, EISDIR);
@@ -87,10 +77,8 @@ core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const co
 
 core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::world::ReadTaskFile& read) {
   core::world::TaskFileRead answer{.token = read.token, .bytes = "", .error = ""};
-  const Fd root = open_alloc(alloc_dir, read.key.alloc_id);
   const Fd file = read.on_host ? Fd(::open(read.path.c_str(), O_PATH | O_CLOEXEC))
-                  : root       ? open_beneath(root, read.path)
-                               : Fd();
+                               : folder_of(alloc_dir, read.key).open(read.path, O_PATH);
   struct stat status{};
   if (!file || ::fstat(file.get(), &status) != 0)
     answer.error = why("open", read.path, errno);
@@ -124,8 +112,8 @@ void wait_until_read(const Fd& socket) {
 }  // namespace
 
 bool write_to_task_socket(const fs::path& alloc_dir, const core::world::SignalTask& signal) {
-  const Fd root = open_alloc(alloc_dir, signal.key.alloc_id);
-  const Fd place = root ? open_in_root(root, signal.key.task + '/' + signal.socket, O_PATH | O_NOFOLLOW) : Fd();
+  const Fd place =
+      folder_of(alloc_dir, signal.key).exact_folder(signal.key.task).open_as_root(signal.socket, O_PATH | O_NOFOLLOW);
   const Fd socket(place ? ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1);
   // Not by its own path, which may be too long for an address.
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = ""};

@@ -1,5 +1,5 @@
-// Files that the agent writes and reads for a task. Whatever links the task has put there, none leads out of the
-// allocation's folder.
+// Files that the agent writes and reads for a task. Whatever links the task has put there, none leads out of its
+// own folder and the shared one.
 #pragma once
 
 #include <filesystem>

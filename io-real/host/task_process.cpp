@@ -84,7 +84,7 @@ void Child::take_network() {
 void Child::take_root() {
   if (!spec_.isolation) return;
   std::vector<std::string> warnings;
-  if (const auto failed = enter_task_root(*spec_.isolation, warnings); !failed.empty()) fail(failed);
+  if (const auto failed = enter_task_root(*spec_.isolation, spec_.user, warnings); !failed.empty()) fail(failed);
   for (const auto& warning : warnings) say({.error = 0, .failed = false, .what = warning});
   command_ = find_command_in_root(spec_.command);
   errno = 0;

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view heading = "nomad task 1";
 constexpr std::string_view last_line = "whole";
-constexpr std::size_t max_record_bytes = 16 * 1024;
+constexpr std::size_t max_record_bytes = 1024 * 1024;
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
@@ -65,20 +65,54 @@ bool parse_end(std::string_view text, std::optional<TaskEnd>& end) {
   return true;
 }
 
+// Undoes add_text(). Nothing if an escape is incomplete.
+std::optional<std::string> unescaped(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '\\') {
+      out += text[i];
+      continue;
+    }
+    if (++i == text.size() || (text[i] != 'n' && text[i] != '\\')) return std::nullopt;
+    out += text[i] == 'n' ? '\n' : '\\';
+  }
+  return out;
+}
+
+// The one writer of lines with text. Text with a line break is escaped, under a name that ends in a backslash. Other
+// text stands as it is, so earlier releases read the record.
+void add_text(std::string& record, std::string_view name, std::string_view text) {
+  const bool escapes = text.contains('\n');
+  record.append("\n").append(name).append(escapes ? "\\ " : " ");
+  for (const char c : text) {
+    if (escapes && (c == '\n' || c == '\\')) record += '\\';
+    record += c == '\n' ? 'n' : c;
+  }
+}
+
 bool parse_line(std::string_view line, TaskRecord& record) {
   const auto space = line.find(' ');
   if (space == std::string_view::npos) return false;
-  const auto name = line.substr(0, space);
-  const auto value = line.substr(space + 1);
+  auto name = line.substr(0, space);
+  std::optional<std::string> text(line.substr(space + 1));
+  if (name.ends_with('\\')) {
+    name.remove_suffix(1);
+    text = unescaped(*text);
+  }
+  if (!text) return false;
+  const std::string& value = *text;
+  if (name == "user") return parse_user(value, record.user.emplace());
+  if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
+  if (name == "end") return parse_end(value, record.end);
+  // Release 0.2.0 wrote the job's `work_dir` unescaped. The lines below stand before it, so here they are the job's
+  // text.
+  if (!record.directory.empty()) return record.directory += '\n' + std::string(line), true;
   if (name == "boot") return record.boot_id = value, !value.empty();
   if (name == "supervisor") return parse_process(value, record.supervisor);
   if (name == "task") return parse_process(value, record.task);
   if (name == "cgroup") return record.cgroup = value, true;
   if (name == "limits") return record.limit_groups.emplace_back(value), true;
   if (name == "directory") return record.directory = value, true;
-  if (name == "user") return parse_user(value, record.user.emplace());
-  if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
-  if (name == "end") return parse_end(value, record.end);
   return false;
 }
 
@@ -132,12 +166,12 @@ std::filesystem::path record_path(const std::filesystem::path& state_dir, const 
 
 std::string format_record(const TaskRecord& record) {
   std::string text(heading);
-  text += "\nboot " + record.boot_id;
+  add_text(text, "boot", record.boot_id);
   text += "\nsupervisor " + describe(record.supervisor);
   text += "\ntask " + describe(record.task);
-  text += "\ncgroup " + record.cgroup;
-  for (const auto& folder : record.limit_groups) text += "\nlimits " + folder;
-  if (!record.directory.empty()) text += "\ndirectory " + record.directory;
+  add_text(text, "cgroup", record.cgroup);
+  for (const auto& folder : record.limit_groups) add_text(text, "limits", folder);
+  if (!record.directory.empty()) add_text(text, "directory", record.directory);
   if (const auto& user = record.user) {
     std::vector<std::uint64_t> numbers{user->uid, user->gid};
     numbers.insert(numbers.end(), user->groups.begin(), user->groups.end());

@@ -15,6 +15,8 @@
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
+#include "io-real/host/host_view.hpp"
 #include "io-real/host/mounting.hpp"
 #include "io-real/host/mounts.hpp"
 
@@ -27,7 +29,7 @@ constexpr std::uint64_t plain = MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
 constexpr std::uint64_t inert = plain | MOUNT_ATTR_NOEXEC;
 // Of the task's folder, closed to it. Overlayfs works there; it must be empty when a mount begins.
 constexpr const char* private_folder = "private";
-constexpr const char* work_folder = "private/overlay";
+constexpr const char* work_name = "overlay";
 
 Fd open_path(const std::string& path, int flags = 0) { return Fd(::open(path.c_str(), O_PATH | O_CLOEXEC | flags)); }
 std::string within_root(const fs::path& target) { return target.lexically_normal().relative_path().string(); }
@@ -40,7 +42,8 @@ bool lies_in(const fs::path& path, const fs::path& folder) {
 
 class TaskRoot {
  public:
-  TaskRoot(const IsolationSpec& spec, std::vector<std::string>& warnings) : spec_(spec), warnings_(warnings) {}
+  TaskRoot(const IsolationSpec& spec, const std::optional<TaskUser>& user, std::vector<std::string>& warnings)
+      : spec_(spec), view_(user), warnings_(warnings) {}
 
   bool enter() {
     return take_volumes() && leave_host() && make_root() && add_host_paths() && add_own_folders() && add_devices() &&
@@ -64,7 +67,12 @@ class TaskRoot {
   bool add_link(const std::string& target, const std::string& text);
   bool add_file(const std::string& target, const Fd& source);
   bool add_folder(const HostPath& path, const Fd& source, const struct stat& status);
+  Folder make_work_folder();
+  Fd make_view(const Fd& source);
   Fd make_overlay(const std::string& target, const Fd& source);
+  bool add_read_only(const std::string& target, const Fd& source, const Fd& view);
+  bool cover_closed(const std::string& target, const Fd& source) const;
+  Fd open_source(const std::string& source) const;
   bool add_submounts(const HostPath& path);
   bool hide_allocations(const HostPath& path) const;
   bool add_own_folders();
@@ -80,16 +88,18 @@ class TaskRoot {
   bool protect(const std::string& target) const;
 
   const IsolationSpec& spec_;
+  HostView view_;
   std::vector<std::string>& warnings_;
   std::string step_;
   std::vector<Volume> volumes_;
-  Fd task_;  // the task's folder as the host has it
-  Fd root_;  // the same, mounted: what the task will see
+  std::size_t work_folders_ = 0;
+  Folder task_;  // the task's folder as the host has it
+  Folder root_;  // the same, mounted: what the task will see
 };
 
 // What lies at `target` in the root, made if it is not there.
 Fd TaskRoot::point(const fs::path& target, bool folder) const {
-  Fd found = open_in_root(root_, target.empty() ? "." : target.string(), O_PATH);
+  Fd found = root_.open_as_root(target.empty() ? "." : target.string(), O_PATH);
   if (found || errno != ENOENT || target.empty()) return found;
   const Fd parent = point(target.parent_path(), true);
   if (!parent) return {};
@@ -98,7 +108,7 @@ Fd TaskRoot::point(const fs::path& target, bool folder) const {
     ::mkdirat(parent.get(), name.c_str(), 0755);
   else
     Fd(::openat(parent.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
-  return open_in_root(root_, target.string(), O_PATH);
+  return root_.open_as_root(target.string(), O_PATH);
 }
 
 bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) const {
@@ -107,13 +117,22 @@ bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) cons
   return at && put_mount(mount, at);
 }
 
+// Files that the agent wrote into the allocation's folder, such as resolv.conf, lie where a task or an artifact can put
+// a link in their place. Other sources are the operator's.
+Fd TaskRoot::open_source(const std::string& source) const {
+  const fs::path allocation = fs::path(spec_.task_dir).parent_path().lexically_normal();
+  const fs::path path = fs::path(source).lexically_normal();
+  if (!lies_in(path, allocation)) return open_path(source);
+  return Folder::at(allocation).open_exact(path.lexically_relative(allocation));
+}
+
 // Volumes are taken before the namespace is cut off from the host's, so that those that are to share mounts with it do.
 bool TaskRoot::take_volumes() {
   begin("unshare");
   if (::unshare(CLONE_NEWNS | CLONE_NEWCGROUP | (spec_.host_ipc ? 0 : CLONE_NEWIPC)) != 0) return false;
   for (const auto& mount : spec_.mounts) {
     begin("mount " + mount.source + " at " + mount.target);
-    const Fd source = open_path(mount.source);
+    const Fd source = open_source(mount.source);
     struct stat status{};
     if (!source || ::fstat(source.get(), &status) != 0) return false;
     Volume volume{clone_mount(source, true), S_ISDIR(status.st_mode)};
@@ -135,14 +154,15 @@ bool TaskRoot::leave_host() {
 
 bool TaskRoot::make_root() {
   begin("mount " + spec_.task_dir);
-  std::error_code ignored;
-  fs::remove_all(fs::path(spec_.task_dir) / work_folder, ignored);
-  task_ = open_path(spec_.task_dir, O_DIRECTORY | O_NOFOLLOW);
+  task_ = Folder(open_path(spec_.task_dir, O_DIRECTORY | O_NOFOLLOW));
   if (!task_) return false;
   ::mkdirat(task_.get(), private_folder, 0700);
-  ::mkdirat(task_.get(), work_folder, 0700);
-  root_ = clone_mount(task_, false);
-  return root_ && change_mount(root_, plain, MS_PRIVATE, false) && put_mount(root_, task_);
+  if (const Folder own = task_.exact_folder(private_folder)) {
+    own.remove(work_name);
+    ::mkdirat(own.get(), work_name, 0700);
+  }
+  root_ = Folder(clone_mount(task_.fd(), false));
+  return root_ && change_mount(root_.fd(), plain, MS_PRIVATE, false) && put_mount(root_.fd(), task_.fd());
 }
 
 bool TaskRoot::add_host_paths() {
@@ -160,6 +180,7 @@ bool TaskRoot::add_host_path(const HostPath& path) {
   const Fd source = open_path(path.source);
   if (!source) return errno == ENOENT;
   if (::fstat(source.get(), &status) != 0) return false;
+  if (!view_.may_read(status)) return true;
   return S_ISDIR(status.st_mode) ? add_folder(path, source, status) : add_file(within_root(path.target), source);
 }
 
@@ -194,19 +215,47 @@ bool TaskRoot::add_file(const std::string& target, const Fd& source) {
 
 bool TaskRoot::add_folder(const HostPath& path, const Fd& source, const struct stat& status) {
   const std::string target = within_root(path.target);
-  const bool is_new = !open_in_root(root_, target, O_PATH);
+  const bool is_new = !root_.open_as_root(target, O_PATH);
   const Fd at = point(target, true);
   if (!at) return false;
   // The upper folder's owner and rights are what the task sees.
   if (is_new && (::fchownat(at.get(), "", status.st_uid, status.st_gid, AT_EMPTY_PATH) != 0 ||
                  ::chmod(link_to(at).c_str(), status.st_mode & 07777) != 0))
     return false;
-  if (const Fd overlay = make_overlay(target, source))
-    return put_mount(overlay, at) && add_submounts(path) && hide_allocations(path);
-  warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));
-  const Fd bound = clone_mount(source, true);
-  return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, true) && put_mount(bound, at) &&
-         hide_allocations(path);
+  const Fd view = make_view(source);
+  Fd overlay = view ? make_overlay(target, view) : Fd();
+  const bool is_over_view = static_cast<bool>(overlay);
+  // The kernel stacks two overlays at the most, and the host's own files may lie on one.
+  if (!overlay) overlay = make_overlay(target, source);
+  if (!overlay) warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));
+  const bool added = overlay ? put_mount(overlay, at) && (is_over_view || cover_closed(target, source))
+                             : add_read_only(target, source, view);
+  return added && add_submounts(path) && hide_allocations(path);
+}
+
+bool TaskRoot::add_read_only(const std::string& target, const Fd& source, const Fd& view) {
+  const Fd bound = clone_mount(view ? view : source, false);
+  return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target) &&
+         (view || cover_closed(target, source));
+}
+
+bool TaskRoot::cover_closed(const std::string& target, const Fd& source) const {
+  return std::ranges::all_of(view_.closed_below(source), [&](const fs::path& path) { return cover(target / path); });
+}
+
+Folder TaskRoot::make_work_folder() {
+  const Folder all = task_.exact_folder(fs::path(private_folder) / work_name);
+  const std::string name = std::to_string(++work_folders_);
+  if (all) ::mkdirat(all.get(), name.c_str(), 0755);
+  return all.exact_folder(name);
+}
+
+// It is attached in the task's private folder: older kernels take no detached mount as a layer.
+Fd TaskRoot::make_view(const Fd& source) {
+  const Folder empty = make_work_folder();
+  const Folder place = make_work_folder();
+  Fd view = empty && place ? view_.mount_of(source, empty.fd()) : Fd();
+  return view && put_mount(view, place.fd()) ? std::move(view) : Fd();
 }
 
 // Where the folders of all allocations lie in what the task sees of the host, it does not see them.
@@ -222,18 +271,14 @@ Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
   });
   // An upper folder within another one's would be written to by both.
   if (above != spec_.host_paths.end()) return errno = ENOTSUP, Fd();
-  std::string work_name = target;
-  std::ranges::replace(work_name, '/', '-');
-  work_name = std::string(work_folder) + '/' + work_name;
-  ::mkdirat(task_.get(), work_name.c_str(), 0700);
-  const Fd work = open_beneath(task_, work_name, O_DIRECTORY);
-  const Fd upper = open_beneath(task_, target, O_DIRECTORY | O_NOFOLLOW);
+  const Folder work = make_work_folder();
+  const Folder upper = task_.exact_folder(target);
   if (!work || !upper) return {};
   // Volatile: the end of a task would otherwise wait until all that anybody wrote to the disk is synced.
   return make_mount("overlay",
                     {{"lowerdir", link_to(source).c_str()},
-                     {"upperdir", link_to(upper).c_str()},
-                     {"workdir", link_to(work).c_str()},
+                     {"upperdir", link_to(upper.fd()).c_str()},
+                     {"workdir", link_to(work.fd()).c_str()},
                      {"volatile", nullptr}},
                     plain);
 }
@@ -250,10 +295,10 @@ bool TaskRoot::add_submounts(const HostPath& path) {
     const Fd source = open_path(point);
     struct stat status{};
     if (!source || ::fstat(source.get(), &status) != 0) continue;
-    const Fd bound = clone_mount(source, false);
     const auto target = within_root(fs::path(path.target) / point.lexically_relative(real));
-    if (!bound || !change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) ||
-        !put(bound, target, S_ISDIR(status.st_mode)))
+    // Nothing is mounted on or below what the task cannot read.
+    if (!view_.may_read(status) || !root_.open_as_root(target, O_PATH)) continue;
+    if (!(S_ISDIR(status.st_mode) ? add_read_only(target, source, make_view(source)) : add_file(target, source)))
       return false;
   }
   return true;
@@ -270,9 +315,9 @@ bool TaskRoot::add_own_folders() {
 
 // They lie in memory, which is mounted in the host's folder and not in its clone.
 bool TaskRoot::add_secrets() {
-  const Fd secrets = open_beneath(task_, "secrets", O_DIRECTORY | O_NOFOLLOW);
+  const Folder secrets = task_.exact_folder("secrets");
   if (!secrets) return true;  // the task has put something else there
-  const Fd bound = clone_mount(secrets, false);
+  const Fd bound = clone_mount(secrets.fd(), false);
   return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "secrets");
 }
 
@@ -304,9 +349,9 @@ bool TaskRoot::add_devices() {
 
 // Hides a file or folder that is there.
 bool TaskRoot::cover(const std::string& target) const {
-  const Fd at = open_in_root(root_, target, O_PATH);
+  const Fd at = root_.open_as_root(target, O_PATH);
   struct stat status{};
-  if (!at || ::fstat(at.get(), &status) != 0) return errno == ENOENT;
+  if (!at || ::fstat(at.get(), &status) != 0) return errno == ENOENT || errno == EACCES;
   const Fd nothing = S_ISDIR(status.st_mode)
                          ? make_mount("tmpfs", {{"mode", "755"}, {"size", "4k"}}, inert | MOUNT_ATTR_RDONLY)
                          : clone_mount(open_path("/dev/null"), false);
@@ -314,7 +359,7 @@ bool TaskRoot::cover(const std::string& target) const {
 }
 
 bool TaskRoot::protect(const std::string& target) const {
-  const Fd at = open_in_root(root_, target, O_PATH);
+  const Fd at = root_.open_as_root(target, O_PATH);
   if (!at) return errno == ENOENT;
   const Fd bound = clone_mount(at, true);
   return bound && change_mount(bound, inert | MOUNT_ATTR_RDONLY, 0, true) && put_mount(bound, at);
@@ -355,16 +400,14 @@ bool TaskRoot::change_root() {
 
 // A path of the job's: links like /proc/self/fd/3, which lead to whatever this process still holds of the host, are not
 // followed.
-Fd open_in_own_root(const std::string& path, int flags) {
-  const Fd root(::open("/", O_PATH | O_DIRECTORY | O_CLOEXEC));
-  return root ? open_in_root(root, path, flags) : Fd();
-}
+Fd open_in_own_root(const std::string& path, int flags) { return Folder::at("/").open_as_root(path, flags); }
 
 }  // namespace
 
-std::string enter_task_root(const IsolationSpec& spec, std::vector<std::string>& warnings) {
+std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                            std::vector<std::string>& warnings) {
   const mode_t before = ::umask(0);
-  TaskRoot root(spec, warnings);
+  TaskRoot root(spec, user, warnings);
   const bool entered = root.enter();
   const int error = errno;
   ::umask(before);
@@ -386,7 +429,7 @@ std::string find_command_in_root(const std::string& command) {
     struct stat status{};
     if (!file || ::fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
     // Artifacts often lose their x bit on the way.
-    if ((status.st_mode & 0111) != 0111) ::fchmod(file.get(), (status.st_mode & 07777) | 0111);
+    if ((status.st_mode & 0111) != 0111) ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
     return path;
   }
   return "";

@@ -2,12 +2,14 @@
 //
 // Nothing is copied. The host's folders are mounted such that the task can write to them without changing the host:
 // overlayfs keeps what it writes in the task's folder ("etc" there is what it changed of /etc), and restarts find it
-// again. Where the kernel cannot do that, they are read-only.
+// again. Where the kernel cannot do that, they are read-only. The task reads of them only what its user could read on
+// the host (host_view.hpp).
 //
 // All mounts are in a mount namespace that no other process is in. They are gone when the task's last process is, in
 // whatever way it or its supervisor ends, and the host never sees them.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,7 +20,8 @@ namespace io_real::host {
 /// The calling process leaves the host's root for its own, with new mount and cgroup namespaces, and an IPC namespace
 /// if the task is to have one. It has to be the first process of its PID namespace unless it shares the host's.
 /// "" or what failed, with errno set. `warnings` gets what the task has to do without.
-std::string enter_task_root(const IsolationSpec& spec, std::vector<std::string>& warnings);
+std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                            std::vector<std::string>& warnings);
 
 /// Makes `path` of the root the working directory. False with errno set; ELOOP or EXDEV: it would lead out.
 bool enter_folder_in_root(const std::string& path);

@@ -11,22 +11,20 @@
 #include <fmt/format.h>
 
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 
 namespace io_real::host {
 namespace {
 
 struct Place {
-  Fd folder;
+  Folder folder;
   std::string name;
 };
 
-// By its folder, which no link leads out of the allocation's.
-Place place_of(const std::filesystem::path& alloc_dir, const std::string& alloc_id, const std::string& path) {
+Place place_of(const std::filesystem::path& alloc_dir, const core::world::TaskKey& key, const std::string& path) {
   const std::filesystem::path wanted(path);
-  if (!is_plain_name(alloc_id) || !is_plain_name(wanted.filename().string())) return errno = EINVAL, Place{};
-  const Fd root(::open((alloc_dir / alloc_id).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!root) return {};
-  return {open_beneath(root, wanted.parent_path().string(), O_DIRECTORY), wanted.filename().string()};
+  if (!is_plain_name(wanted.filename().string())) return errno = EINVAL, Place{};
+  return {Folder::of_task(alloc_dir, key.alloc_id, key.task).folder(wanted.parent_path()), wanted.filename().string()};
 }
 
 }  // namespace
@@ -36,7 +34,7 @@ std::expected<Fd, std::string> open_task_socket(const std::filesystem::path& all
   const auto failed = [&](const char* what) {
     return std::unexpected(errno_text(fmt::format("{} {}", what, wanted.path), errno));
   };
-  const Place place = place_of(alloc_dir, wanted.key.alloc_id, wanted.path);
+  const Place place = place_of(alloc_dir, wanted.key, wanted.path);
   if (!place.folder) return failed("open");
   if (::unlinkat(place.folder.get(), place.name.c_str(), 0) != 0 && errno != ENOENT) return failed("unlink");
   Fd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -48,13 +46,17 @@ std::expected<Fd, std::string> open_task_socket(const std::filesystem::path& all
   short_path.copy(address.sun_path, sizeof address.sun_path - 1);
   if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) return failed("bind");
   // Any user: it is the folder that keeps others out, and who the task runs as may not be known yet.
-  if (::fchmodat(place.folder.get(), place.name.c_str(), 0666, 0) != 0) return failed("chmod");
+  const Fd bound = place.folder.open_exact(place.name);
+  struct stat status{};
+  if (!bound || ::fstat(bound.get(), &status) != 0) return failed("open");
+  if (!S_ISSOCK(status.st_mode)) return errno = ENOTSOCK, failed("chmod");
+  if (::chmod(link_to(bound).c_str(), 0666) != 0) return failed("chmod");
   if (::listen(socket.get(), SOMAXCONN) != 0) return failed("listen");
   return socket;
 }
 
 void remove_task_socket(const std::filesystem::path& alloc_dir, const core::world::CloseTaskSocket& gone) {
-  const Place place = place_of(alloc_dir, gone.key.alloc_id, gone.path);
+  const Place place = place_of(alloc_dir, gone.key, gone.path);
   if (place.folder) ::unlinkat(place.folder.get(), place.name.c_str(), 0);
 }
 

@@ -15,6 +15,7 @@
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/folder.hpp"
 #include "io-real/migrate/remote_files.hpp"
 
 namespace io_real::migrate {
@@ -33,7 +34,8 @@ mode_t mode_of(const std::string& text) {
   for (std::size_t i = 0; i < 9; ++i)
     if (text[text.size() - 9 + i] != '-') mode |= 0400u >> i;
   const auto says = [&](char letter) { return text.substr(0, text.size() - 9).find(letter) != std::string::npos; };
-  return mode | (says('u') ? S_ISUID : 0) | (says('g') ? S_ISGID : 0) | (says('t') ? S_ISVTX : 0);
+  // No setuid or setgid programs. On a directory the setgid bit only passes its group on.
+  return mode | (says('d') && says('g') ? S_ISGID : 0) | (says('t') ? S_ISVTX : 0);
 }
 
 // Errors are whole sentences; nothing when all went well.
@@ -79,7 +81,6 @@ class Copy {
     return failed.empty() ? finished(into, copy, path, file) : failed;
   }
 
-  // The owner first: a change of it takes the set-user bits away.
   static std::string finished(const Fd& into, const Fd& copy, const std::string& path, const RemoteFile& file) {
     if (std::string error = owned(into, path, file, AT_SYMLINK_NOFOLLOW); !error.empty()) return error;
     return ::fchmod(copy.get(), mode_of(file.mode)) == 0 ? "" : errno_text(path, errno);
@@ -102,13 +103,13 @@ std::string wait_for_end(const RemoteFiles& from) {
   }
 }
 
-std::string copy_data(const std::vector<std::string>& folders, const std::string& root, const RemoteFiles& from) {
+std::string copy_data(const std::vector<std::string>& folders, const host::Folder& root, const RemoteFiles& from) {
   if (std::string error = wait_for_end(from); !error.empty()) return error;
   Copy copy(from);
   for (const std::string& path : folders) {
-    const Fd into(::open((root + '/' + path).c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    const host::Folder into = root.exact_folder(path);
     if (!into) return errno_text(path, errno);
-    if (std::string error = copy.folder(into, path); !error.empty()) return error;
+    if (std::string error = copy.folder(into.fd(), path); !error.empty()) return error;
     // The agent notes on its disk that the data is there.
     if (::syncfs(into.get()) != 0) return errno_text("sync " + path, errno);
   }
@@ -116,14 +117,11 @@ std::string copy_data(const std::vector<std::string>& folders, const std::string
 }
 
 // Half of a database is worse than none.
-void clear(const std::vector<std::string>& folders, const std::string& root) {
-  std::error_code ignored;
-  for (const std::string& path : folders)
-    for (std::filesystem::directory_iterator at(root + '/' + path, ignored), end; !ignored && at != end;
-         at.increment(ignored)) {
-      std::error_code of_this;
-      std::filesystem::remove_all(at->path(), of_this);
-    }
+void clear(const std::vector<std::string>& folders, const host::Folder& root) {
+  for (const std::string& path : folders) {
+    const host::Folder folder = root.exact_folder(path);
+    for (const std::string& name : folder.names()) folder.remove(name);
+  }
 }
 
 }  // namespace
@@ -131,7 +129,7 @@ void clear(const std::vector<std::string>& folders, const std::string& root) {
 int migrate_main(int argc, char** argv) {
   constexpr int first_task = 6;
   if (argc < first_task) return 2;
-  const std::string root = std::string(argv[3]) + '/' + argv[5];
+  const host::Folder root = host::Folder::of_allocation(argv[3], argv[5]);
   std::vector<std::string> folders{"alloc/data"};
   for (int i = first_task; i < argc; ++i) folders.push_back(std::string(argv[i]) + "/local");
   const std::string error = copy_data(folders, root, RemoteFiles(argv[2], argv[4]));

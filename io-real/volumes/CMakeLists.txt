@@ -3,4 +3,4 @@ add_library(io_real_volumes STATIC)
 target_sources(io_real_volumes
   PRIVATE grpc.cpp volumes.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES grpc.hpp volumes.hpp)
-target_link_libraries(io_real_volumes PUBLIC core_world PRIVATE io_real_fetch fmt::fmt)
+target_link_libraries(io_real_volumes PUBLIC core_world PRIVATE io_real_fetch io_real_host fmt::fmt)

@@ -10,6 +10,7 @@
 #include <iterator>
 #include <span>
 #include <vector>
+#include "io-real/host/folder.hpp"
 #include "io-real/volumes/grpc.hpp"
 
 namespace io_real::volumes {
@@ -57,6 +58,13 @@ void prune(const std::string& top, std::span<const std::string> paths) {
   }
 }
 
+// What is mounted in it is not the volume's, and stays.
+Result remove_volume(const fs::path& path) {
+  const host::Folder parent = host::Folder::at(path.parent_path());
+  const bool is_gone = parent ? parent.remove(path.filename()) : errno == ENOENT;
+  return is_gone ? Result() : failed("remove", path);
+}
+
 Result carry_out(std::string_view what, const std::string& path, std::span<const std::string> more) {
   if (what == "plugins") return list_plugins(path);
   if (what == "stat") return ::access(path.c_str(), F_OK) == 0 ? Result() : failed("stat", path);
@@ -65,9 +73,8 @@ Result carry_out(std::string_view what, const std::string& path, std::span<const
   if (what == "mkdir" && more.size() == 3)
     return make_volume(path, static_cast<mode_t>(std::stoll(more[0])), static_cast<uid_t>(std::stoll(more[1])),
                        static_cast<gid_t>(std::stoll(more[2])));
-  if (what == "remove")
-    fs::remove_all(path);
-  else if (what == "folders")
+  if (what == "remove") return remove_volume(path);
+  if (what == "folders")
     make_folders(path, more);
   else if (what == "prune")
     prune(path, more);

@@ -45,6 +45,21 @@ TEST(TaskRecord, ReadsThoseOfEarlierReleases) {
   EXPECT_EQ(record->groups(), std::vector<std::string>{"/a"});
 }
 
+RC_GTEST_PROP(TaskRecordProperty, TextAddsNoLines, (const std::string& before, const std::string& after)) {
+  auto record = some_record();
+  record.directory = before + "\ncgroup /\ntask 1 1\n" + after;
+  record.cgroup = after + "\nwhole\n" + before;
+  RC_ASSERT(parse_record(format_record(record)) == record);
+}
+
+TEST(TaskRecord, LinesOfAnUnescapedDirectoryStayText) {
+  const auto record = parse_record(
+      "nomad task 1\nboot 3b7f\nsupervisor 101 5000\ntask 102 5001\ncgroup /a\ndirectory /x\ntask 1 1\nwhole\n");
+  ASSERT_TRUE(record.has_value());
+  EXPECT_EQ(record->task, some_record().task);
+  EXPECT_EQ(record->directory, "/x\ntask 1 1");
+}
+
 TEST(TaskRecord, RefusesWhatWasCutShort) {
   const auto text = format_record(some_record());
   for (std::size_t length = 0; length < text.size(); ++length)
