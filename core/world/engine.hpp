@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include <boost/describe/class.hpp>
 
@@ -17,6 +18,15 @@ namespace core::world {
 
 using EngineCallId = base::Strong<struct EngineCallIdTag>;
 
+/// A path in an allocation's folder that the engine is to mount.
+struct GivenPath {
+  std::string path;     // from the allocation's folder
+  bool exact = false;   // no link may be on the way; otherwise links may lead into the task's folder and the shared one
+  std::string refusal;  // the message if it is not so
+};
+/// The status of an answer that the shell gives in place of the engine, with a GivenPath's refusal as its body.
+inline constexpr std::uint16_t path_refused = 1;
+
 /// Effect: ask the engine. Answered by EngineAnswered, in pieces where `in_pieces` is set: one at least.
 struct CallEngine {
   EngineCallId call;
@@ -25,11 +35,13 @@ struct CallEngine {
   std::string target;  // path and query
   std::map<std::string, std::string> headers;
   std::string body;
-  std::string body_file;  // a path of the host; sent in place of `body`
+  std::string body_file;  // sent in place of `body`: a path of the host, or with `task` one in its allocation
   bool in_pieces = false;
   Duration patience{};      // with silence, before and within the answer; zero: any
   bool when_there = false;  // waits, for ever, until somebody listens at the endpoint, and asks then
   bool both_ways = false;   // after the answer's head the connection is a stream of bytes each way (SendToEngine)
+  TaskKey task{};
+  std::vector<GivenPath> paths{};  // of that task, checked immediately before the call is sent
 };
 /// Event: the answer, or its next piece. With `error` it is the last word, and status and body are what had come.
 struct EngineAnswered {
@@ -62,9 +74,10 @@ struct CollectContainerLogs {
   std::uint64_t log_max_file_bytes = 10 * 1024 * 1024;
 };
 
+BOOST_DESCRIBE_STRUCT(GivenPath, (), (path, exact, refusal))
 BOOST_DESCRIBE_STRUCT(CallEngine, (),
                       (call, endpoint, method, target, headers, body, body_file, in_pieces, patience, when_there,
-                       both_ways))
+                       both_ways, task, paths))
 BOOST_DESCRIBE_STRUCT(EngineAnswered, (), (call, status, body, more, error))
 BOOST_DESCRIBE_STRUCT(SendToEngine, (), (call, bytes, ends))
 BOOST_DESCRIBE_STRUCT(EndEngineCall, (), (call))

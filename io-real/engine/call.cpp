@@ -17,6 +17,7 @@
 #include <boost/asio/write.hpp>
 
 #include "io-real/engine/endpoint.hpp"
+#include "io-real/engine/given_paths.hpp"
 #include "io-real/engine/socket_watch.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/net/go_error.hpp"
@@ -52,8 +53,9 @@ std::string request_head(const world::CallEngine& what, std::uint64_t body_bytes
 
 class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
  public:
-  Impl(asio::io_context& loop, world::CallEngine what, Tell tell)
+  Impl(asio::io_context& loop, std::filesystem::path alloc_dir, world::CallEngine what, Tell tell)
       : loop_(loop),
+        alloc_dir_(std::move(alloc_dir)),
         what_(std::move(what)),
         tell_(std::move(tell)),
         socket_(loop),
@@ -89,6 +91,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   void finish(std::string error);
 
   asio::io_context& loop_;
+  std::filesystem::path alloc_dir_;
   world::CallEngine what_;
   Tell tell_;
   Endpoint endpoint_;
@@ -190,9 +193,14 @@ void Call::Impl::try_again_in(std::chrono::nanoseconds pause) {
 
 void Call::Impl::send() {
   heard();
+  if (std::string why = refusal_of_paths(alloc_dir_, what_); !why.empty()) {
+    end();
+    return tell_({what_.call, world::path_refused, std::move(why), false, ""});
+  }
   std::uint64_t body_bytes = what_.body.size();
   if (!what_.body_file.empty()) {
-    file_.reset(::open(what_.body_file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    file_ = open_body_file(alloc_dir_, what_);
+    if (!file_ && errno == EXDEV) return finish("open " + what_.body_file + ": a link leads out of the task's folder");
     struct stat status{};
     if (!file_ || ::fstat(file_.get(), &status) != 0)
       return finish("open " + what_.body_file + ": " + net::go_error(errno));
@@ -307,8 +315,8 @@ void Call::Impl::finish(std::string error) {
   tell_({what_.call, reader_.status(), std::move(body_), false, std::move(error)});
 }
 
-Call::Call(asio::io_context& loop, world::CallEngine what, Tell tell)
-    : impl_(std::make_shared<Impl>(loop, std::move(what), std::move(tell))) {
+Call::Call(asio::io_context& loop, std::filesystem::path alloc_dir, world::CallEngine what, Tell tell)
+    : impl_(std::make_shared<Impl>(loop, std::move(alloc_dir), std::move(what), std::move(tell))) {
   impl_->begin();
 }
 Call::~Call() { impl_->end(); }

@@ -1,6 +1,7 @@
 // One request to a container engine, over a connection of its own.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 
@@ -17,7 +18,7 @@ class Call {
   /// Called on the loop's thread, never from within `begin`. An answer without `more` is the last.
   using Tell = std::function<void(core::world::EngineAnswered)>;
 
-  Call(boost::asio::io_context& loop, core::world::CallEngine what, Tell tell);
+  Call(boost::asio::io_context& loop, std::filesystem::path alloc_dir, core::world::CallEngine what, Tell tell);
   /// Hangs up. Nothing is told any more.
   ~Call();
   /// For a call that goes both ways. Of what comes, so many pieces are told before the first is answered by an empty

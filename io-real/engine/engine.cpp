@@ -20,7 +20,7 @@ class Engine::Impl {
       : loop_(loop), config_(std::move(config)), deliver_(std::move(deliver)) {}
 
   void call(const world::CallEngine& what) {
-    calls_[what.call] = std::make_unique<Call>(loop_, what, [this](world::EngineAnswered answer) {
+    calls_[what.call] = std::make_unique<Call>(loop_, config_.alloc_dir, what, [this](world::EngineAnswered answer) {
       // Freed first: what is told may lead to a call of the same number. Its handler is still on its way out of it.
       if (!answer.more) forget(calls_, answer.call);
       deliver_(std::move(answer));

@@ -55,37 +55,15 @@ void Containers::start(Turn& turn, Plan plan) {
 }
 
 void Containers::prepare(Turn& turn, Life& life) {
-  const Creation& creation = life.plan.creation;
-  if (!creation.guarded.empty() && !life.paths_seen) return look_at_paths(turn, life);
-  if (!creation.profiles.empty()) return read_profile(turn, life);
+  if (!life.plan.creation.profiles.empty()) return read_profile(turn, life);
   images_.want(turn, life.plan.key, life.plan.image);
 }
 
-// Links that lead out of the allocation's folder would show the task files of the host.
-void Containers::look_at_paths(Turn& turn, Life& life) {
-  std::vector<std::string> argv{"realpath", "-m", "-z", "--", life.plan.creation.root};
-  for (const GuardedPath& guarded : life.plan.creation.guarded) argv.push_back(guarded.path);
-  programs_.run(
-      turn, std::move(argv), "", [this, key = life.plan.key, number = life.number](Turn& now, const auto& ran) {
-        Life* const found = find(key);
-        if (found == nullptr || found->number != number) return;
-        if (const std::string why = failure(ran); !why.empty()) return refuse(now, *found, why, true);
-        std::string_view rest = ran.output;
-        const auto next = [&rest] {
-          const std::string_view path = rest.substr(0, rest.find('\0'));
-          rest.remove_prefix(std::min(rest.size(), path.size() + 1));
-          return std::string(path);
-        };
-        const std::string root = next();
-        for (const GuardedPath& each : found->plan.creation.guarded) {
-          const std::string real = next();
-          if (root.empty() || (real != root && !real.starts_with(root + '/')))
-            return refuse(now, *found,
-                          fmt::format("volumes are not enabled; cannot mount host path: \"{}\"", each.written), false);
-        }
-        found->paths_seen = true;
-        found->stage == Stage::prepares ? prepare(now, *found) : create(now, *found);
-      });
+// The engine looks at the paths when it creates the container, and again when it starts it.
+world::CallEngine Containers::with_paths(world::CallEngine call, const Life& life) {
+  call.task = life.plan.key;
+  call.paths = life.plan.creation.paths;
+  return call;
 }
 
 void Containers::read_profile(Turn& turn, Life& life) {
@@ -113,7 +91,6 @@ void Containers::on_image(Turn& turn, const Images::Result& result) {
   life->stop_signal = result.stop_signal;
   life->fetched = result.fetched;
   life->stage = Stage::creates;
-  life->paths_seen = false;
   create(turn, *life);
 }
 
@@ -124,13 +101,12 @@ void Containers::create(Turn& turn, Life& life) {
     return ask(turn, life, api_.request("DELETE", fmt::format("/containers/{}?force=1&v=1", old)),
                &Containers::on_predecessor_gone);
   }
-  // Again right before: an image takes its time, and tasks beside it can put links into folders that they share.
-  if (!life.plan.creation.guarded.empty() && !std::exchange(life.paths_seen, false)) return look_at_paths(turn, life);
   boost::json::object& body = life.plan.creation.body;
   body["Image"] = life.plan.image.name.text();
   // Told to later lives of the agent, which remove the image in the end.
   if (life.fetched) body["Labels"].get_object()[fetched_label] = "true";
-  ask(turn, life, api_.request("POST", "/containers/create?name=" + escaped(container_name(life.plan.key)), body),
+  const std::string name = escaped(container_name(life.plan.key));
+  ask(turn, life, with_paths(api_.request("POST", "/containers/create?name=" + name, body), life),
       &Containers::on_created);
 }
 
@@ -145,6 +121,7 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
     return launch(turn, life);
   }
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
+  if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   const std::string why = reason(answer);
   // Podman says it as an error of its own.
   if (answer.status == 409 || why.find("name is already in use") != std::string::npos)
@@ -178,13 +155,14 @@ void Containers::on_name_taken(Turn& turn, Life& life, const Answer& answer) {
 }
 
 void Containers::launch(Turn& turn, Life& life) {
-  ask(turn, life, api_.request("POST", target(life, "/start")), &Containers::on_launched);
+  ask(turn, life, with_paths(api_.request("POST", target(life, "/start")), life), &Containers::on_launched);
 }
 
 void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   constexpr std::uint16_t runs_already = 304;
   if (succeeded(answer) || answer.status == runs_already) return run(turn, life);
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
+  if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   if (life.attempts < max_attempts && (answer.status == 409 || answer.status == 404)) {
     // The engine is about to remove it, or has: another one usually works.
     life.predecessor = std::exchange(life.id, {});

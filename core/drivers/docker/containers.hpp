@@ -56,7 +56,7 @@ class Containers {
 
  private:
   enum class Stage {
-    prepares,  // what its job names on the host is looked at, and its image brought
+    prepares,  // its seccomp profiles are read, and its image brought
     creates,
     runs,
     adrift,  // it ran, or may have: the engine has to say
@@ -89,7 +89,6 @@ class Containers {
     bool exit_told = false;
     bool forgotten = false;
     bool waits_for_network = false;
-    bool paths_seen = false;  // no link leads them out of the allocation's folder
     bool joins_network = false;
     bool is_new_network = false;
   };
@@ -104,7 +103,7 @@ class Containers {
 
   // before it runs
   void prepare(Turn& turn, Life& life);
-  void look_at_paths(Turn& turn, Life& life);
+  static world::CallEngine with_paths(world::CallEngine call, const Life& life);
   void read_profile(Turn& turn, Life& life);
   void create(Turn& turn, Life& life);
   void on_predecessor_gone(Turn& turn, Life& life, const Answer& answer);

@@ -11,6 +11,7 @@
 
 #include "core/drivers/docker/config.hpp"
 #include "core/drivers/driver.hpp"
+#include "core/world/engine.hpp"
 
 namespace core::drivers::docker {
 
@@ -29,17 +30,10 @@ struct HostFacts {
   bool cgroup_v1 = false;
 };
 
-/// A path of the host that a task names and that must stay within its allocation's folder, links included.
-struct GuardedPath {
-  std::string path;
-  std::string written;  // in the job
-};
-
 struct Creation {
-  boost::json::object body;           // of POST /containers/create
-  std::string root;                   // the allocation's folder on the host
-  std::vector<GuardedPath> guarded;   // to be looked at on the host first
-  std::vector<std::string> profiles;  // seccomp profiles: files whose text takes the place of their path
+  boost::json::object body;             // of POST /containers/create
+  std::vector<world::GivenPath> paths;  // of the allocation's folder that the engine is to mount
+  std::vector<std::string> profiles;    // seccomp profiles: files whose text takes the place of their path
   /// What the container that has the group's network is made of, where the task joins one.
   std::optional<boost::json::object> group_network;
   bool network_is_held = false;  // that container is there already, for tasks of other drivers, too

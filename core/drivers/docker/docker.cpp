@@ -182,9 +182,8 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
                 .login_may_fail = config->auth_soft_fail,
                 .pull_timeout = config->image_pull_timeout.value_or(config_.image_pull_timeout)};
   if (!config->load.empty()) {
-    const std::string folder = clean_path(fmt::format("{}/{}", order.alloc_dir, order.task.name));
-    plan.image.archive = clean_path(fmt::format("{}/local/{}", folder, config->load));
-    if (!plan.image.archive.starts_with(folder + '/'))
+    plan.image.archive = clean_path(fmt::format("{}/local/{}", order.task.name, config->load));
+    if (!plan.image.archive.starts_with(order.task.name + '/'))
       return refuse(fmt::format("unable to open image archive: \"{}\" leads out of the task's folder", config->load));
   }
   if (creation->group_network) {

@@ -47,6 +47,7 @@ void Images::bring(Turn& turn, const world::TaskKey& key) {
   world::CallEngine load = api_.request("POST", "/images/load?quiet=1");
   load.headers["Content-Type"] = "application/x-tar";
   load.body_file = wish.archive;
+  load.task = key;
   ask(turn, key, std::move(load), &Images::on_loaded);
 }
 

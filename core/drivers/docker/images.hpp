@@ -22,7 +22,7 @@ class Images {
   struct Wish {
     ImageName name;
     bool fresh = false;   // the registry is asked though it is there
-    std::string archive;  // a file of the host that has it
+    std::string archive;  // a file that has it, from the allocation's folder
     RegistryLogin login;
     bool login_may_fail = false;
     Duration pull_timeout{};

@@ -1,5 +1,6 @@
 // Which folders a container sees, and where.
 #include <array>
+#include <optional>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
@@ -20,14 +21,27 @@ std::string host_path(const Parts& parts, const std::string& written) {
   return clean_path(written.starts_with('/') ? written : fmt::format("{}/{}", task_folder(parts), written));
 }
 
-// Without volumes, a job reaches its own allocation's folder only. Links are the host's to follow.
+// The path from the allocation's folder; nothing if it lies outside.
+std::optional<std::string> in_allocation(const Parts& parts, const std::string& path) {
+  const std::string root = clean_path(parts.order.alloc_dir);
+  if (path == root) return "";
+  return path.starts_with(root + '/') ? std::optional(path.substr(root.size() + 1)) : std::nullopt;
+}
+
+// Without volumes, a job reaches its own allocation's folder only. The host checks the links.
 bool guard(Parts& parts, const std::string& path, const std::string& written) {
   if (parts.plugin.volumes.enabled) return true;
-  const std::string root = clean_path(parts.order.alloc_dir);
-  if (path != root && !path.starts_with(root + '/')) return false;
-  parts.creation.root = root;
-  parts.creation.guarded.push_back({path, written});
-  return true;
+  const auto within = in_allocation(parts, path);
+  if (within)
+    parts.creation.paths.push_back(
+        {*within, false, fmt::format("volumes are not enabled; cannot mount host path: \"{}\"", written)});
+  return within.has_value();
+}
+
+// What the agent made for the task must still be what it made, also where volumes are enabled.
+void guard_own(Parts& parts, const std::string& path) {
+  if (const auto within = in_allocation(parts, clean_path(path)))
+    parts.creation.paths.push_back({*within, true, fmt::format("cannot mount \"{}\": it is a symlink", *within)});
 }
 
 std::string add_mount(Parts& parts, const Mount& mount, json::array& mounts) {
@@ -99,10 +113,16 @@ std::string add_binds(Parts& parts) {
     if (!label.empty()) options += (options.empty() ? "" : ",") + label;
     binds.emplace_back(fmt::format("{}:{}{}{}", from, to, options.empty() ? "" : ":", options));
   };
-  bind(root + "/alloc", "/alloc", "");
-  bind(task_folder(parts) + "/local", "/local", "");
-  bind(task_folder(parts) + "/secrets", "/secrets", "");
-
+  // A colon would end the source early, and so name another folder.
+  if (task_folder(parts).contains(':'))
+    return fmt::format("the path of the task's directory contains a colon: \"{}\"", task_folder(parts));
+  const auto bind_own = [&](const std::string& from, std::string_view to) {
+    guard_own(parts, from);
+    bind(from, to, "");
+  };
+  bind_own(root + "/alloc", "/alloc");
+  bind_own(task_folder(parts) + "/local", "/local");
+  bind_own(task_folder(parts) + "/secrets", "/secrets");
   for (const std::string& written : parts.config.volumes) {
     const auto first = written.find(':');
     if (first == std::string::npos)
@@ -127,6 +147,7 @@ std::string add_mounts(Parts& parts) {
   for (const auto* list : {&parts.config.mount, &parts.config.mounts})
     for (const Mount& mount : *list)
       if (std::string why = add_mount(parts, mount, mounts); !why.empty()) return why;
+  for (const world::TaskMount& mount : parts.order.mounts) guard_own(parts, mount.source);
   for (const world::TaskMount& mount : parts.order.mounts)
     mounts.push_back({{"Type", "bind"},
                       {"Target", mount.target},

@@ -62,7 +62,7 @@ TEST(DockerMounts, AreLookedAtRightBeforeTheContainerIsMade) {
   rig.start(DockerJob("web", json::parse(R"({"image":"redis:7","volumes":["../alloc/shared:/shared"]})")));
   for (int i = 0; i < 10'000 && !has_asked("POST /images/create"); ++i) rig.pass(10ms);
   ASSERT_TRUE(has_asked("POST /images/create"));
-  rig.links_lead_to = "/";
+  rig.link_at = "alloc/shared";
   rig.pass(1min);
   EXPECT_FALSE(has_asked("POST /containers/create"));
   EXPECT_TRUE(std::ranges::any_of(

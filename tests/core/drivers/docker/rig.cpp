@@ -67,6 +67,13 @@ void DockerRig::carry_out(const world::Effects& effects) {
   for (const world::Effect& effect : effects) {
     if (const auto* call = std::get_if<world::CallEngine>(&effect)) {
       const std::string& target = call->target;
+      if (const auto link = std::ranges::find(call->paths, link_at, &world::GivenPath::path);
+          link != call->paths.end()) {
+        with_driver([&](drivers::Driver& driver, core::Now at, drivers::Out& out) {
+          driver.handle(at, world::EngineAnswered{call->call, world::path_refused, link->refusal, false, ""}, out);
+        });
+        continue;
+      }
       asked.push_back(call->method + ' ' + (target.starts_with("/v1.41") ? target.substr(6) : target));
       if (const auto auth = call->headers.find("X-Registry-Auth"); auth != call->headers.end())
         headers_of_pulls.push_back(auth->second);
@@ -91,11 +98,7 @@ void DockerRig::carry_out(const world::Effects& effects) {
 void DockerRig::run(const world::RunProgram& program) {
   world::ProgramRan ran;
   ran.token = program.token;
-  if (program.argv.front() == "realpath") {  // first the allocation's folder, which is none
-    for (std::size_t i = 4; i < program.argv.size(); ++i)
-      ran.output += (i == 4 || links_lead_to.empty() ? program.argv[i] : links_lead_to) + '\0';
-  } else if (const auto found = programs.find(fmt::format("{}", fmt::join(program.argv, " ")));
-             found != programs.end()) {
+  if (const auto found = programs.find(fmt::format("{}", fmt::join(program.argv, " "))); found != programs.end()) {
     ran.output = found->second;
   } else {
     ran.error = "no such program";

@@ -51,8 +51,8 @@ class DockerRig {
   io_sim::Engine engine;
   std::map<std::string, io_sim::TaskLife> lives;  // by task
   std::vector<core::drivers::News> news;
-  std::string links_lead_to;                    // what tasks have put where a job has a path; empty: nothing
-  std::vector<std::string> asked;               // "POST /containers/create?name=web-..."
+  std::optional<std::string> link_at;  // where a task has put a link that leads out, from the allocation's folder
+  std::vector<std::string> asked;      // "POST /containers/create?name=web-..."
   std::map<std::string, std::string> programs;  // what a command line prints: "cat -- /etc/auth.json"
   std::vector<std::string> headers_of_pulls;    // X-Registry-Auth, where it was sent
   std::string last_creation;                    // what was asked for of the last container

@@ -1,0 +1,43 @@
+#include "io-real/engine/given_paths.hpp"
+
+#include <fcntl.h>
+
+#include <cerrno>
+
+#include "io-real/host/folder.hpp"
+
+namespace io_real::engine {
+namespace {
+
+// The engine creates a source that is missing, so the part of the path that exists decides.
+bool stays_inside(const host::Folder& folder, std::filesystem::path path) {
+  for (;; path = path.parent_path()) {
+    if (folder.open(path, O_PATH)) return true;
+    if (errno != ENOENT || path.empty()) return false;
+  }
+}
+
+bool is_safe(const std::filesystem::path& alloc_dir, const core::world::TaskKey& key,
+             const core::world::GivenPath& given) {
+  const auto whole = host::Folder::of_allocation(alloc_dir, key.alloc_id);
+  if (!whole) return false;
+  if (given.exact) return whole.open_exact(given.path) || errno == ENOENT;
+  if (stays_inside(host::Folder::of_task(alloc_dir, key.alloc_id, key.task), given.path)) return true;
+  // The job itself may name the folder of another task, or that of the allocation. No link may lead there.
+  return whole.open_exact(given.path) || errno == ENOENT;
+}
+
+}  // namespace
+
+std::string refusal_of_paths(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call) {
+  for (const core::world::GivenPath& given : call.paths)
+    if (!is_safe(alloc_dir, call.task, given)) return given.refusal;
+  return "";
+}
+
+host::Fd open_body_file(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call) {
+  if (call.task.alloc_id.empty()) return host::Fd(::open(call.body_file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  return host::Folder::of_task(alloc_dir, call.task.alloc_id, call.task.task).open_to_read(call.body_file);
+}
+
+}  // namespace io_real::engine
