@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -221,6 +222,13 @@ bool Cron::matches(const Date& date) const {
          weekdays_of_week_.at(static_cast<std::size_t>((date.day - 1) / 7)).test(weekday);
 }
 
+bool Cron::may_match_in_month(const Date& date) const {
+  if (!years_.test(static_cast<std::size_t>(date.year - first_year))) return false;
+  if (!months_.test(static_cast<std::size_t>(date.month))) return false;
+  if (!days_restricted_ || weekdays_restricted_ || last_day_ || last_workday_) return true;
+  return ((days_ | workdays_) << (days_.size() - 1 - static_cast<std::size_t>(date.last))).any();
+}
+
 std::optional<std::int64_t> Cron::next_of_day(std::int64_t from) const {
   const auto first_of = [](const auto& set, std::int64_t least) -> std::optional<std::int64_t> {
     for (auto value = static_cast<std::size_t>(least); value < set.size(); ++value)
@@ -243,13 +251,23 @@ std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) con
   for (std::int64_t day = (least + offset) / seconds_a_day;; ++day) {
     const Date date = date_of(day);
     if (date.year > last_year) return std::nullopt;
-    if (date.year < first_year || !matches(date)) continue;
+    if (date.year < first_year || !may_match_in_month(date)) {
+      day += date.last - date.day;
+      continue;
+    }
+    if (!matches(date)) continue;
     const std::int64_t midnight = day * seconds_a_day;
     std::optional<std::int64_t> found;
     // On the day on which clocks change, a time may be there once, twice or not at all.
     for (const std::int64_t ahead : {zone.standard(), zone.summer()}) {
+      const auto holds = [&](std::int64_t second) { return zone.offset_at(midnight + second - ahead) == ahead; };
       auto time = next_of_day(std::max<std::int64_t>(0, least + ahead - midnight));
-      while (time && zone.offset_at(midnight + *time - ahead) != ahead) time = next_of_day(*time + 1);
+      // Clocks change once a day at the most: the offset begins to hold later, or not again.
+      if (time && !holds(*time)) {
+        const auto later = std::views::iota(*time, seconds_a_day);
+        const auto from = std::ranges::partition_point(later, [&](std::int64_t second) { return !holds(second); });
+        time = from == later.end() ? std::nullopt : next_of_day(*from);
+      }
       if (time && (!found || midnight + *time - ahead < *found)) found = midnight + *time - ahead;
     }
     if (found) return found;

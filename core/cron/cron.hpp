@@ -17,6 +17,10 @@
 
 namespace core::cron {
 
+/// Of one job. The leader works out their next time on its event loop.
+inline constexpr std::size_t max_specs = 256;
+inline constexpr std::size_t max_spec_bytes = 1024;
+
 class Cron {
  public:
   /// The error says which field is wrong.
@@ -35,6 +39,7 @@ class Cron {
   static Date date_of(std::int64_t day);
   static int workday(const Date& date, int day);
   bool matches(const Date& date) const;
+  bool may_match_in_month(const Date& date) const;
   /// The first second of a day that is no earlier than `from` and matches.
   std::optional<std::int64_t> next_of_day(std::int64_t from) const;
 
