@@ -8,8 +8,11 @@
 #include <openssl/evp.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
+#include <openssl/rsa.h>
 #include <openssl/x509.h>
 
+#include <algorithm>
+#include <array>
 #include <limits>
 #include <memory>
 
@@ -32,7 +35,14 @@ using DigestContext = std::unique_ptr<EVP_MD_CTX, Release<EVP_MD_CTX_free>>;
 using Number = std::unique_ptr<BIGNUM, Release<BN_free>>;
 
 constexpr std::size_t ed25519_bytes = 32;
-constexpr int p256_bytes = 32;
+struct Curve {
+  std::string_view algorithm;
+  std::string_view jwk_name;
+  const char* openssl_name;
+  int bits;
+};
+constexpr std::array curves{Curve{"ES256", "P-256", "prime256v1", 256}, Curve{"ES384", "P-384", "secp384r1", 384},
+                            Curve{"ES512", "P-521", "secp521r1", 521}};
 // The DER of an Ed25519 key is a fixed head and the key's bytes (RFC 8410, sections 7 and 4). OpenSSL 3.0's decoders
 // and encoders take longer than a signature, so these keys are read and written without them.
 constexpr std::string_view ed25519_private_head("\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20", 16);
@@ -92,7 +102,9 @@ std::string algorithm_of(const EVP_PKEY* key) {
     case EVP_PKEY_RSA:
       return "RS256";
     case EVP_PKEY_EC:
-      return EVP_PKEY_get_bits(key) == 8 * p256_bytes ? "ES256" : "";
+      for (const Curve& curve : curves)
+        if (EVP_PKEY_get_bits(key) == curve.bits) return std::string(curve.algorithm);
+      return "";
     default:
       return "";
   }
@@ -110,14 +122,18 @@ std::optional<PublicKey> told(const Key& key) {
   return out;
 }
 
-const EVP_MD* digest_of(std::string_view algorithm) { return algorithm == "EdDSA" ? nullptr : EVP_sha256(); }
+const EVP_MD* digest_of(std::string_view algorithm) {
+  if (algorithm == "EdDSA") return nullptr;
+  return algorithm.ends_with("384") ? EVP_sha384() : algorithm.ends_with("512") ? EVP_sha512() : EVP_sha256();
+}
 
-// ES256 has two numbers of 32 bytes, OpenSSL a sequence of them.
-std::string as_sequence(std::string_view signature) {
-  if (signature.size() != 2 * p256_bytes) return "";
+// Tokens have two numbers of the curve's size, OpenSSL a sequence of them.
+std::string as_sequence(std::string_view signature, const Key& key) {
+  const int half = (EVP_PKEY_get_bits(key.get()) + 7) / 8;
+  if (signature.size() != 2 * static_cast<std::size_t>(half)) return "";
   const std::unique_ptr<ECDSA_SIG, Release<ECDSA_SIG_free>> pair(ECDSA_SIG_new());
-  ECDSA_SIG_set0(pair.get(), BN_bin2bn(octets(signature), p256_bytes, nullptr),
-                 BN_bin2bn(octets(signature) + p256_bytes, p256_bytes, nullptr));
+  ECDSA_SIG_set0(pair.get(), BN_bin2bn(octets(signature), half, nullptr),
+                 BN_bin2bn(octets(signature) + half, half, nullptr));
   unsigned char* der = nullptr;
   const int size = i2d_ECDSA_SIG(pair.get(), &der);
   if (size <= 0) return "";
@@ -173,7 +189,7 @@ std::optional<PublicKey> public_key_of_pem(std::string_view pem) {
 std::string sign(std::string_view private_key, std::string_view text) {
   const Key key = read_private(private_key);
   const std::string algorithm = algorithm_of(key.get());
-  if (algorithm.empty() || algorithm == "ES256") return "";
+  if (algorithm.empty() || algorithm.starts_with("ES")) return "";
   const DigestContext context(EVP_MD_CTX_new());
   std::size_t size = 0;
   if (EVP_DigestSignInit(context.get(), nullptr, digest_of(algorithm), nullptr, key.get()) != 1 ||
@@ -188,12 +204,29 @@ std::string sign(std::string_view private_key, std::string_view text) {
 }
 
 bool is_signature(const PublicKey& key, std::string_view text, std::string_view signature) {
+  return is_signature_by(key.algorithm, key, text, signature);
+}
+
+bool is_known_algorithm(std::string_view algorithm) {
+  constexpr std::array<std::string_view, 10> known{"RS256", "RS384", "RS512", "PS256", "PS384",
+                                                   "PS512", "ES256", "ES384", "ES512", "EdDSA"};
+  return std::ranges::find(known, algorithm) != known.end();
+}
+
+bool is_signature_by(std::string_view algorithm, const PublicKey& key, std::string_view text,
+                     std::string_view signature) {
+  const bool is_rsa = algorithm.starts_with("RS") || algorithm.starts_with("PS");
+  if (!is_known_algorithm(algorithm) || key.algorithm != (is_rsa ? "RS256" : algorithm)) return false;
   const Key read = read_public(key.der);
   if (read == nullptr || algorithm_of(read.get()) != key.algorithm) return false;
-  const std::string given = key.algorithm == "ES256" ? as_sequence(signature) : std::string(signature);
+  const std::string given = algorithm.starts_with("ES") ? as_sequence(signature, read) : std::string(signature);
   const DigestContext context(EVP_MD_CTX_new());
-  return EVP_DigestVerifyInit(context.get(), nullptr, digest_of(key.algorithm), nullptr, read.get()) == 1 &&
-         EVP_DigestVerify(context.get(), octets(given), given.size(), octets(text), text.size()) == 1;
+  EVP_PKEY_CTX* settings = nullptr;
+  if (EVP_DigestVerifyInit(context.get(), &settings, digest_of(algorithm), nullptr, read.get()) != 1) return false;
+  if (algorithm.starts_with("PS") && (EVP_PKEY_CTX_set_rsa_padding(settings, RSA_PKCS1_PSS_PADDING) != 1 ||
+                                      EVP_PKEY_CTX_set_rsa_pss_saltlen(settings, RSA_PSS_SALTLEN_AUTO) != 1))
+    return false;
+  return EVP_DigestVerify(context.get(), octets(given), given.size(), octets(text), text.size()) == 1;
 }
 
 std::optional<boost::json::object> to_jwk(const PublicKey& key, std::string_view key_id) {
@@ -232,9 +265,10 @@ std::optional<PublicKey> from_jwk(const boost::json::object& jwk) {
     OSSL_PARAM_BLD_push_BN(fields.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
     return told(made("RSA", fields.get()));
   }
-  if (kind == "EC" && text_at(jwk, "crv") == "P-256") {
+  const auto* const curve = std::ranges::find(curves, text_at(jwk, "crv"), &Curve::jwk_name);
+  if (kind == "EC" && curve != curves.end()) {
     const std::string point = "\x04" + part("x") + part("y");
-    OSSL_PARAM_BLD_push_utf8_string(fields.get(), OSSL_PKEY_PARAM_GROUP_NAME, "prime256v1", 0);
+    OSSL_PARAM_BLD_push_utf8_string(fields.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve->openssl_name, 0);
     OSSL_PARAM_BLD_push_octet_string(fields.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());
     return told(made("EC", fields.get()));
   }
