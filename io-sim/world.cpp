@@ -339,6 +339,18 @@ void World::handle(NodeId id, const world::Event& event) {
   on_sync_ = false;
   if (node.life != life || !node.machine) return;
   if (node.machine->deadline() != node.wake_at || std::holds_alternative<world::Woken>(event)) schedule_wake(id);
+  keep_busy(id);
+}
+
+// What a machine computes on its loop, it computes in place of everything else.
+void World::keep_busy(NodeId id) {
+  const Node& node = *nodes_[id];
+  const core::Duration busy = timings_.step * static_cast<std::int64_t>(node.machine->steps_on_loop());
+  if (busy < core::Duration{1'000'000} || node.paused) return;
+  pause(id);
+  at(now_ + busy, [this, id, life = node.life] {
+    if (nodes_[id]->life == life) resume(id);
+  });
 }
 
 bool World::strike(const FaultPoints::Strikes& strikes, NodeId id) {
@@ -361,8 +373,12 @@ void World::sends(NodeId id, std::string_view bytes, FaultPoints::Strikes& strik
   if (on_sync_) add(Edge::sent_on_sync);
 }
 
-core::Duration World::compute_time(Node& node) {
-  const core::Duration usual = timings_.compute.draw(node.chance.compute);
+core::Duration World::compute_time(Node& node, const world::Compute& compute) {
+  // Work that counts its steps takes their time, and that of going to another thread and back.
+  const core::Duration usual =
+      compute.pool == world::Pool::agent
+          ? timings_.compute.draw(node.chance.compute)
+          : core::Duration{50'000} + timings_.step * static_cast<std::int64_t>(compute.work->steps());
   if (!node.cpu) return usual;
   return core::Duration{static_cast<std::int64_t>(static_cast<double>(usual.count()) * node.cpu->factor)};
 }
@@ -477,7 +493,7 @@ void World::carry_out(NodeId id, world::Effects& effects) {
             node.exited = how;
           } else if constexpr (std::same_as<T, world::Compute>) {
             what.work->run();
-            deliver(id, world::Computed{what.token}, now_ + compute_time(node) + node.lag);
+            deliver(id, world::Computed{what.token}, now_ + compute_time(node, what) + node.lag);
           }
         },
         effect);

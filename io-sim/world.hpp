@@ -39,6 +39,7 @@ struct Timings {
   Distribution disk_write = Distribution::uniform(core::Duration{50'000}, core::Duration{200'000});
   Distribution disk_sync = Distribution::uniform(core::Duration{200'000}, core::Duration{2'000'000});
   Distribution compute = Distribution::uniform(core::Duration{100'000}, core::Duration{5'000'000});
+  core::Duration step{10};  // of the work of a request or of a template (core::base::Cost)
   Distribution task_start = Distribution::uniform(core::Duration{5'000'000}, core::Duration{50'000'000});
   core::Duration connect_timeout{10'000'000'000};
   /// How long a stream may be cut before its ends are told that it broke.
@@ -327,7 +328,8 @@ class World {
   void hold(Node& node, core::world::Event event);
   void take_in(NodeId node, const core::world::Event& event);
   void next_of_backlog(NodeId node);
-  core::Duration compute_time(Node& node);
+  core::Duration compute_time(Node& node, const core::world::Compute& compute);
+  void keep_busy(NodeId node);
   void handle(NodeId node, const core::world::Event& event);
   void carry_out(NodeId node, core::world::Effects& effects);
   void die(NodeId node);

@@ -18,6 +18,9 @@
 namespace agent::cli {
 namespace {
 
+// A filter runs on the operator's own machine here.
+constexpr core::base::Cost unlimited{std::uint64_t{1} << 62, std::uint64_t{1} << 62};
+
 constexpr const char* snapshot_path = "/v1/operator/snapshot";
 
 // "20261126-1795349797": the day, UTC, and the seconds since 1970.
@@ -112,10 +115,11 @@ std::expected<std::vector<RecordTally>, std::string> tally_records(const core::r
 
 /// A row that lacks a field of the filter does not match: one filter is tried on rows of every kind.
 void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
+  core::base::Budget budget(unlimited);
   for (auto& table : tables.as_object())
     if (auto* const rows = table.value().if_array())
       rows->erase(std::remove_if(rows->begin(), rows->end(),
-                                 [&](const Json& row) { return !filter.matches(row).value_or(false); }),
+                                 [&](const Json& row) { return !filter.matches(row, budget).value_or(false); }),
                   rows->end());
 }
 
@@ -205,11 +209,12 @@ int snapshot_redact(Call& call) {
 }
 
 int snapshot_state(Call& call) {
+  core::base::Budget budget(unlimited);
   std::string filter;
   call.flags.add("filter", filter, "Print only the rows that meet this expression.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
-  const auto wanted = core::api::Filter::parse(filter);
+  const auto wanted = core::api::Filter::parse(filter, budget);
   if (!filter.empty() && !wanted)
     return call.fail(fmt::format("Invalid filter expression {}: {}", quoted(filter), wanted.error()));
   const auto opened = open_file(call, call.args[0]);

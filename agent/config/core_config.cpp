@@ -223,8 +223,12 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   out.datacenter = config.datacenter;
   out.version = api_version;
   out.dev = config.dev_mode;
-  out.acl = {config.acl.enabled, config.acl.token_ttl, config.acl.token_min_expiration_ttl,
-             config.acl.token_max_expiration_ttl, config.server.authoritative_region};
+  // A client remembers a token together with its policies and roles. One that is left at its default limits nothing.
+  const auto if_set = [](Duration ttl) { return ttl == decltype(config.acl){}.token_ttl ? Duration::max() : ttl; };
+  const Duration remembered =
+      std::min({config.acl.token_ttl, if_set(config.acl.policy_ttl), if_set(config.acl.role_ttl)});
+  out.acl = {config.acl.enabled, remembered, config.acl.token_min_expiration_ttl, config.acl.token_max_expiration_ttl,
+             config.server.authoritative_region};
   out.leave_on_interrupt = config.leave_on_interrupt;
   out.leave_on_terminate = config.leave_on_terminate;
   out.log_level = log_level(config.log_level).value_or(core::world::LogLevel::info);

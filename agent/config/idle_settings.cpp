@@ -31,7 +31,6 @@ constexpr IdleSettings idle_rows[] = {
      "server.enable_event_broker=true server.event_buffer_size=100"},
     {"six versions of a job are kept, and those with a tag", "server.job_tracked_versions=6"},
     {"fuzzy search is always on, with Nomad's default limits", "server.search"},
-    {"`acl.token_ttl` counts for a token's policies and roles, too", "acl.policy_ttl acl.role_ttl"},
     {"a node's ID is always random", "client.no_host_uuid=true"},
     {"the client asks neither dmidecode nor a cloud about its machine",
      "client.cpu_disable_dmidecode=true client.fingerprint"},

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "agent/config/unenforced.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/hcl/hcl.hpp"
 #include "core/jobspec/reader.hpp"
@@ -120,6 +121,7 @@ std::expected<Fragment, ConfigError> parse_config(std::string name, std::string 
     const auto context = std::make_shared<const core::hcl::EvalContext>();
     core::jobspec::BodyReader reader(
         {.rules = key_rules, .forms = {}, .merge_repeated = true, .plain_unknown_keys = true}, out);
+    refuse_unenforced(*parsed.file.body, out);
     const auto body = sift(*parsed.file.body, notes);
     fragment = reader.read_as<AgentConfig>(*body, context);
     check_plugins(*body, reader, context, notes);

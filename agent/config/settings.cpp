@@ -131,7 +131,9 @@ constexpr Setting rows[] = {
     {"client.node_class", "A name for machines of one kind, which constraints can ask for."},
     {"client.node_pool", "The node pool that the machine belongs to."},
     {"client.meta", "Values that constraints and tasks can read: `${meta.NAME}`."},
-    {"client.options", "Older switches of the drivers, such as `driver.raw_exec.enable`. Use `plugin` blocks."},
+    {"client.options",
+     "`driver.raw_exec.enable`, and the [lists](security.md#what-tasks-can-do) `driver.allowlist`, `driver.denylist`, "
+     "`env.denylist`, `user.denylist` and `user.checked_drivers`."},
     {"client.chroot_env", "What tasks of the driver `exec` see of the host: path there to path in the task."},
     {"client.network_interface",
      "The network interface on which tasks get their ports. Default: that of the default "
@@ -214,7 +216,8 @@ constexpr Setting rows[] = {
     {"autopilot.last_contact_threshold", "A server that has not answered the leader for longer is not healthy."},
     {"autopilot.max_trailing_logs", "A server that lacks more log entries is not healthy."},
     {"autopilot.min_quorum", "Dead servers are not removed when fewer than this would be left."},
-    {"autopilot.server_stabilization_time", "How long a new server must be healthy before it gets a vote."},
+    {"autopilot.server_stabilization_time",
+     "How long a new server must be healthy before it gets a vote. The third voter does not wait."},
 
     {"tls.http", "The HTTP API speaks HTTPS."},
     {"tls.rpc", "Servers and clients speak TLS with each other, and only so."},
@@ -263,6 +266,8 @@ constexpr Setting rows[] = {
     {"consul.server_auto_join", "A server that knows no other, and whose region has no leader, joins those in Consul."},
     {"acl.enabled", "Whoever asks for anything shows a token that allows it. The same on all agents of a region."},
     {"acl.token_ttl", "How long a client goes by what servers have told it of a token."},
+    {"acl.policy_ttl", "The same, if it is shorter: a client remembers a token together with its policies."},
+    {"acl.role_ttl", "The same, for its roles."},
     {"acl.replication_token",
      "The secret ID of a management token of the authoritative region, with which servers of another region copy from "
      "there."},

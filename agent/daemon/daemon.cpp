@@ -35,7 +35,9 @@
 #include "agent/daemon/recorder.hpp"
 #include "core/agent/agent.hpp"
 #include "core/api/archive_route.hpp"
+#include "core/api/limits.hpp"
 #include "core/base/check.hpp"
+#include "core/client/options.hpp"
 #include "io-real/host/mounts.hpp"
 #include "io-real/host/secrets_folder.hpp"
 #include "io-real/host/supervisors.hpp"
@@ -159,6 +161,8 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
   if (config.limits.rpc_max_conns_per_client)
     out.stream_limits.connections_per_ip = static_cast<std::size_t>(*config.limits.rpc_max_conns_per_client);
   out.http_limits.requests_per_second = static_cast<std::size_t>(config.limits.http_max_requests_per_second);
+  out.slow_event = std::chrono::milliseconds(50);
+  out.http_limits.unannounced_body_bytes = core::api::max_open_body_bytes;
   out.http_limits.health_path = "/v1/agent/health";
   out.http_headers = config.http_api_response_headers;
   out.http_limits.handshake_timeout = config.limits.https_handshake_timeout;
@@ -198,6 +202,7 @@ std::expected<Host::Config, std::string> prepare_host(const AgentConfig& config,
   Host::Config out;
   out.alloc_dir = folders.alloc;
   out.state_dir = folders.state;
+  out.env_denylist = core::client::denied_variables(config.client.options).value_or(out.env_denylist);
   out.network_interface = config.client.network_interface;
   out.cgroup_parent = config.client.cgroup_parent;
   out.task_open_files = raise_open_files();

@@ -35,7 +35,7 @@ void translate(world::Effects& effects, std::size_t from, std::uint64_t part) {
     std::visit(
         [&]<class T>(T& effect) {
           if constexpr (std::same_as<T, world::DiskBatch> || std::same_as<T, world::ReadDirectory> ||
-                        std::same_as<T, world::FingerprintHost>)
+                        std::same_as<T, world::FingerprintHost> || std::same_as<T, world::Compute>)
             effect.token = outward(effect.token, part);
         },
         effects[i]);
@@ -54,6 +54,7 @@ Agent::Agent(Config config, std::uint64_t seed) : impl_(std::make_unique<Impl>(s
 Agent::~Agent() = default;
 void Agent::handle(Now now, const world::Event& event, world::Effects& effects) { impl_->handle(now, event, effects); }
 Instant Agent::deadline() const { return impl_->deadline(); }
+std::uint64_t Agent::steps_on_loop() const { return impl_->steps_on_loop_; }
 const server::Server* Agent::server() const { return impl_->server_ ? &*impl_->server_ : nullptr; }
 const client::Client* Agent::client() const { return impl_->client_ ? &*impl_->client_ : nullptr; }
 
@@ -70,6 +71,7 @@ Agent::Impl::Impl(Config config, std::uint64_t seed)
 }
 
 void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& effects) {
+  steps_on_loop_ = 0;
   if (exiting_) return;
   const Duration stood_still = leave_out_standstill(now);
   stood_still_ += stood_still;
@@ -130,7 +132,12 @@ void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& eff
           else if (client_)
             feed_client(now, what, effects);
         } else if constexpr (std::same_as<T, world::Computed>) {
-          if (server_) feed_server(now, what, effects);
+          const T mine{inward(what.token)};
+          if (part_of(what.token) == server_part && server_) feed_server(now, mine, effects);
+          if (part_of(what.token) == client_part && client_) feed_client(now, mine, effects);
+          if (part_of(what.token) == agent_part) computed(now, mine.token, effects);
+        } else if constexpr (std::same_as<T, world::LoopWasSlow>) {
+          loop_was_slow(now, what, effects);
         } else if constexpr (std::same_as<T, world::NameResolved>) {
           name_resolved(now, what, effects);
         } else if constexpr (std::same_as<T, world::SessionOutput>) {
@@ -152,13 +159,14 @@ void Agent::Impl::handle(Now now, const world::Event& event, world::Effects& eff
         } else if constexpr (std::same_as<T, world::MetricsDumpRequested>) {
           dump_metrics(now, effects);
         } else if constexpr (std::same_as<T, world::ApiRequested>) {
-          note_asked(what);
+          if (!what.body_follows) note_asked(what);
           ApiRequest request{.caller = {what.request, {}, {}},
                              .request = {what.method, what.target, what.headers, what.body, false},
                              .node_id = {},
                              .hops = 0,
                              .asked = now.instant};
           request.request.by_task = what.by_task;
+          request.request.body_follows = what.body_follows;
           route(now, std::move(request), false, effects);
         } else if constexpr (std::same_as<T, world::ApiCancelled>) {
           note_answered(what.request, effects);
@@ -309,6 +317,9 @@ void Agent::Impl::drain(Now now, world::Effects& effects) {
       take(now, output, effects);
     } else if (!touched_.empty()) {
       rows_touched(now, std::exchange(touched_, {}), effects);
+    } else if (auto request = computations_.take_next()) {
+      const bool timed_out = request->timed_out;
+      route(now, std::move(*request), timed_out, effects);
     } else if (!client_broken_.empty()) {
       const std::string reason = std::exchange(client_broken_, "");
       log(effects, world::LogLevel::error, "client", "the client stops", {{"error", reason}});
@@ -362,6 +373,18 @@ void Agent::Impl::take(Now now, server::Output& output, world::Effects& effects)
         }
       },
       output);
+}
+
+void Agent::Impl::compute(Now now, ApiRequest& request, api::Admitted admitted, const api::View& view,
+                          world::Effects& effects) {
+  if (!computations_.has_place(request)) {
+    if (!computations_.enqueue(request))
+      answer(request.caller, api::failure(429, "too many requests wait to be computed"), effects);
+    return;
+  }
+  world::Compute work = computations_.start(std::move(request), std::move(admitted), view, now, rng_.fork());
+  work.token = outward(work.token, agent_part);
+  effects.push_back(std::move(work));
 }
 
 void Agent::Impl::read_reset_index(ApiRequest& request, world::Effects& effects) {

@@ -18,6 +18,12 @@ bool concerns(const state::Touched& row, const state::Touched& on) {
 
 }  // namespace
 
+bool reads_any(const std::vector<state::Touched>& on, const std::vector<state::Touched>& rows) {
+  return std::ranges::any_of(rows, [&](const state::Touched& row) {
+    return std::ranges::any_of(on, [&](const state::Touched& watched) { return concerns(row, watched); });
+  });
+}
+
 void Blocking::add(ApiRequest request, std::vector<state::Touched> on, Instant until) {
   ends_.emplace(until, ++last_);
   waiting_.emplace(last_, Waiting{std::move(request), std::move(on), until});
@@ -26,10 +32,7 @@ void Blocking::add(ApiRequest request, std::vector<state::Touched> on, Instant u
 std::vector<ApiRequest> Blocking::take_touched(const std::vector<state::Touched>& rows) {
   std::vector<ApiRequest> out;
   for (auto at = waiting_.begin(); at != waiting_.end();) {
-    const auto reads = [&](const state::Touched& row) {
-      return std::any_of(at->second.on.begin(), at->second.on.end(), [&](const auto& on) { return concerns(row, on); });
-    };
-    if (std::none_of(rows.begin(), rows.end(), reads)) {
+    if (!reads_any(at->second.on, rows)) {
       ++at;
       continue;
     }

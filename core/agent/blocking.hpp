@@ -17,6 +17,9 @@
 
 namespace core::agent {
 
+/// Whether a query that waits for the rows `on` has to be answered anew when `rows` have changed.
+bool reads_any(const std::vector<state::Touched>& on, const std::vector<state::Touched>& rows);
+
 class Blocking {
  public:
   static constexpr std::size_t max_waiting = 10'000;

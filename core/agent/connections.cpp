@@ -5,14 +5,6 @@
 
 namespace core::agent {
 
-void Agent::Impl::forget_node_of(ConnectionId connection) {
-  const auto node = connection_nodes_.extract(connection);
-  if (node.empty()) return;
-  const auto paths = node_connections_.find(node.mapped());
-  std::erase(paths->second, connection);
-  if (paths->second.empty()) node_connections_.erase(paths);
-}
-
 void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effects) {
   std::visit(
       [&]<class T>(T& what) {
@@ -38,13 +30,11 @@ void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effec
             forwarded_answered(now, what, effects);
           }
         } else if constexpr (std::same_as<T, Transport::Identified>) {
-          forget_node_of(what.connection);
-          connection_nodes_[what.connection] = what.hello.node_id;
-          node_connections_[what.hello.node_id].push_back(what.connection);
+          node_paths_.claimed(what.connection, what.hello);
         } else if constexpr (std::same_as<T, Transport::Replaced>) {
           transport_.open(what.address, next_stream_, effects);
         } else if constexpr (std::same_as<T, Transport::Lost>) {
-          forget_node_of(what.connection);
+          node_paths_.lost(what.connection);
           if (what.accepted) {
             // Streams to whoever was on the other side have nobody to go to.
             std::vector<Caller> callers;
@@ -55,6 +45,7 @@ void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effec
             for (const auto& [id, follow] : follows_)
               if (follow.caller.connection == what.connection) callers.push_back(follow.caller);
             for (const Caller& caller : blocking_.of(what.connection)) callers.push_back(caller);
+            for (const Caller& caller : computations_.of(what.connection)) callers.push_back(caller);
             for (const Held& held : held_)
               if (held.request.caller.connection == what.connection) callers.push_back(held.request.caller);
             for (const auto& [ticket, awaited] : awaited_)
@@ -83,6 +74,8 @@ void Agent::Impl::asked(Now now, const Transport::Asked& asked, world::Effects& 
                        .node_id = forwarded->node_id,
                        .hops = forwarded->hops,
                        .asked = now.instant};
+    request.request.body_follows = forwarded->method == admit_method;
+    if (request.request.body_follows) request.request.method = "PUT";
     // From another region it comes as from a user: nobody here has looked at it yet. An agent of the first release does
     // not tell what its reader has taken, as users do.
     const std::string region = transport_.region_of(asked.connection);
@@ -105,6 +98,7 @@ void Agent::Impl::asked(Now now, const Transport::Asked& asked, world::Effects& 
     if (server_) feed_server(now, server::RaftReceived{*carried}, effects);
     return;
   }
+  if (server_) node_paths_.heard(asked.connection, asked.body, *server_, now.wall);
   if (server_)
     feed_server(now, server::Asked{asked.connection, asked.call, asked.body}, effects);
   else

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/agent/impl.hpp"
+#include "core/crypto/token.hpp"
 
 namespace core::agent {
 namespace {
@@ -15,6 +16,13 @@ constexpr const char* reset_file = "acl-bootstrap-reset";
 constexpr std::string_view unreachable = "rpc error: ";  // how the transport's own failures begin
 constexpr std::string_view unknown_token = "ACL token not found";
 
+// Of a workload identity, whose signature a server has checked.
+bool has_expired(const std::string& secret, WallTime now) {
+  const auto token = crypto::parse_token(secret);
+  const boost::json::value* const ends = token ? token->claims.if_contains("exp") : nullptr;
+  return ends != nullptr && ends->is_int64() && ends->get_int64() <= now.unix_ns / 1'000'000'000;
+}
+
 }  // namespace
 
 std::optional<Address> leader_to_ask(const server::Server& server, std::string_view refusal) {
@@ -24,13 +32,16 @@ std::optional<Address> leader_to_ask(const server::Server& server, std::string_v
 std::optional<KnownIdentities::Told> KnownIdentities::at(const server::Server& server, const std::string& secret,
                                                          Now now) {
   Told own = of(server.state(), secret, now.wall);
-  return !own && leader_to_ask(server, own.error()) ? told(secret, now.instant) : std::move(own);
+  return !own && leader_to_ask(server, own.error()) ? told(secret, now) : std::move(own);
 }
 
-std::optional<KnownIdentities::Told> KnownIdentities::told(const std::string& secret, Instant now) const {
+std::optional<KnownIdentities::Told> KnownIdentities::told(const std::string& secret, Now now) const {
   const auto found = told_.find(secret);
-  if (found == told_.end() || found->second.until <= now) return std::nullopt;
-  return found->second.who;
+  if (found == told_.end() || found->second.until <= now.instant) return std::nullopt;
+  const Told& who = found->second.who;
+  if (who && who->token != nullptr && who->token->is_expired(now.wall)) return std::unexpected("ACL token expired");
+  if (who && has_expired(secret, now.wall)) return std::unexpected("Permission denied");
+  return who;
 }
 
 void KnownIdentities::tell(const std::string& secret, Told who, Instant until) {
@@ -62,6 +73,9 @@ void Agent::Impl::tell_identity(Now now, const Transport::Asked& asked, const wi
   if (!holder) {
     // This ends: each server passes it on to the leader of a later term than the one before did.
     const auto leader = leader_to_ask(*server_, holder.error());
+    // The client takes it for a server that cannot be reached, and asks the next one.
+    if (!leader && !server_->has_caught_up())
+      return reply(wire::rpc::Failure{std::string(unreachable) + not_ready_text});
     if (!leader) return reply(wire::rpc::Failure{holder.error()});
     const auto call = transport_.call(now, *leader, wanted, Duration{}, next_stream_, effects);
     calls_.emplace(call, OfRelay{asked.connection, asked.call});
@@ -87,7 +101,9 @@ void Agent::Impl::identity_told(Now now, const Transport::Answered& answered, wo
   }
   const auto* failure = std::get_if<wire::rpc::Failure>(&answered.body);
   const std::string why = failure != nullptr ? failure->message : "the server does not know who may do what";
-  if (server_ || !why.starts_with(unreachable)) {
+  // Nobody has said that the token is bad.
+  if (server_ && why.starts_with(unreachable)) return wait_until_ready(now, of.request, effects);
+  if (!why.starts_with(unreachable)) {
     // Not for long: a server without a leader does not know who has just come.
     identities_.tell(of.secret, std::unexpected(server_ ? std::string(unknown_token) : why),
                      std::min(until, now.instant + unknown_for));
@@ -118,9 +134,10 @@ void Agent::Impl::reset_index_read(Now now, const world::DirectoryRead& read, wo
   route(now, std::move(request), false, effects);
 }
 
-void Agent::Impl::fetch_document(ApiRequest& request, world::CallHttp call, world::Effects& effects) {
+void Agent::Impl::fetch_document(ApiRequest& request, api::FetchDocument what, world::Effects& effects) {
+  world::CallHttp& call = what.call;
   call.token = {fetch_tokens | ++last_fetch_};
-  fetching_.emplace(call.token, Fetching{std::move(request), call.url});
+  fetching_.emplace(call.token, Fetching{std::move(request), std::move(what.key)});
   effects.push_back(std::move(call));
 }
 
@@ -128,7 +145,7 @@ bool Agent::Impl::document_fetched(Now now, const world::HttpAnswered& answer, w
   auto found = fetching_.extract(answer.token);
   if (found.empty()) return false;
   Fetching& fetching = found.mapped();
-  fetching.request.request.fetched.insert_or_assign(fetching.url, answer);
+  fetching.request.request.fetched.insert_or_assign(fetching.key, answer);
   route(now, std::move(fetching.request), false, effects);
   return true;
 }

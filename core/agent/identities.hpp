@@ -29,8 +29,8 @@ class KnownIdentities {
   /// The same at a server. Nothing: the leader has to be asked.
   std::optional<Told> at(const server::Server& server, const std::string& secret, Now now);
 
-  /// Nothing: no server has told, or not lately enough.
-  std::optional<Told> told(const std::string& secret, Instant now) const;
+  /// Nothing: no server has told, or not lately enough. A token that has expired since is refused.
+  std::optional<Told> told(const std::string& secret, Now now) const;
   void tell(const std::string& secret, Told who, Instant until);
   /// Goes by what is known for a while longer, for no server answers. False: nothing is known.
   bool extend(const std::string& secret, Instant until);

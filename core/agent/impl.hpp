@@ -15,7 +15,9 @@
 #include "core/agent/agent.hpp"
 #include "core/agent/blocking.hpp"
 #include "core/agent/certificate.hpp"
+#include "core/agent/computations.hpp"
 #include "core/agent/identities.hpp"
+#include "core/agent/node_paths.hpp"
 #include "core/agent/regions.hpp"
 #include "core/agent/request.hpp"
 #include "core/agent/request_rates.hpp"
@@ -40,6 +42,10 @@ inline constexpr Duration event_heartbeat = 30s;
 inline constexpr std::uint32_t parts_ahead = 16;  // of a log that whoever reads it has not taken yet
 // Between agents. In a request: whoever hands it on will tell of each part that was taken; in an answer: is to tell.
 inline constexpr const char* paced_header = "x-nomad-paced";
+// Between agents, in place of PUT, for a request whose body is yet to come. Release 0.2.0 answers it with 405.
+inline constexpr const char* admit_method = "ADMIT";
+inline constexpr const char* not_ready_text =
+    "server is not ready: it cannot check the token until it has caught up with a leader";
 inline constexpr std::size_t max_reply_part_bytes = 4 << 20;  // of an answer that another agent gets
 inline constexpr std::uint32_t max_hops = 3;                  // of a request handed on between agents
 inline constexpr Duration region_patience = 10s;  // after which no further server of another region is tried
@@ -76,11 +82,11 @@ class Agent::Impl {
   void take(Now now, server::Output& output, world::Effects& effects);
   void log(world::Effects& effects, world::LogLevel level, std::string module, std::string message,
            std::vector<world::LogField> fields = {});
+  void compute(Now now, ApiRequest& request, api::Admitted admitted, const api::View& view, world::Effects& effects);
   void filter_logs(std::size_t from, world::Effects& effects);
 
   // connections.cpp
   void take(Now now, Transport::Output& output, world::Effects& effects);
-  void forget_node_of(ConnectionId connection);
   void asked(Now now, const Transport::Asked& asked, world::Effects& effects);
 
   // lifecycle.cpp
@@ -93,6 +99,7 @@ class Agent::Impl {
   // refusals.cpp
   bool refused_for_its_region(Now now, const Transport::Asked& asked, world::Effects& effects);
   void connection_refused(Now now, const world::ConnectionRefused& what, world::Effects& effects);
+  void loop_was_slow(Now now, const world::LoopWasSlow& what, world::Effects& effects);
   struct Often {
     std::uint64_t count = 0;
     std::uint64_t told = 0;  // of these
@@ -111,7 +118,9 @@ class Agent::Impl {
 
   // requests.cpp
   void route(Now now, ApiRequest request, bool timed_out, world::Effects& effects);
-  void answer(const Caller& caller, const api::Answer& answer, world::Effects& effects, bool more = false);
+  void computed(Now now, world::ComputeToken token, world::Effects& effects);
+  void wait_until_ready(Now now, ApiRequest& request, world::Effects& effects);
+  void answer(const Caller& caller, api::Answer answer, world::Effects& effects, bool more = false);
   void stream(const Caller& caller, std::string bytes, bool more, world::Effects& effects);
   static wire::rpc::ApiForward handed_on(const ApiRequest& request);
   void forward(Now now, const ApiRequest& request, const Address& to, bool as_leader, world::Effects& effects);
@@ -153,7 +162,7 @@ class Agent::Impl {
   void tell_identity(Now now, const Transport::Asked& asked, const wire::rpc::TokenWanted& wanted,
                      world::Effects& effects);
   void identity_told(Now now, const Transport::Answered& answered, world::Effects& effects);
-  void fetch_document(ApiRequest& request, world::CallHttp call, world::Effects& effects);
+  void fetch_document(ApiRequest& request, api::FetchDocument what, world::Effects& effects);
   bool document_fetched(Now now, const world::HttpAnswered& answer, world::Effects& effects);
   void read_reset_index(ApiRequest& request, world::Effects& effects);
   void reset_index_read(Now now, const world::DirectoryRead& read, world::Effects& effects);
@@ -268,8 +277,8 @@ class Agent::Impl {
   CertificateEnd certificate_;
   world::StreamId next_stream_{4};          // multiples of four: gossip has the other even numbers
   std::set<world::StreamId> serf_streams_;  // accepted on the Serf port
-  std::map<std::string, std::vector<ConnectionId>> node_connections_;  // the newest last
-  std::map<ConnectionId, std::string> connection_nodes_;
+  NodePaths node_paths_;
+  Often slow_events_;
   Often other_regions_;
   Often region_failures_;
   RegionServers region_servers_;
@@ -297,6 +306,7 @@ class Agent::Impl {
     ApiRequest request;
     bool begun = false;
     std::size_t attempt = 0;
+    bool was_a_guess = false;             // where the node is: the search through all servers has not begun
     bool is_paced = false;                // the other side waits for word of what was taken (streams.cpp)
     std::optional<Address> leader{};      // to whom it went as to the leader
     Instant given_up = Instant::never();  // another leads, and the answer is not waited for any longer
@@ -320,7 +330,7 @@ class Agent::Impl {
   std::map<world::DiskToken, ApiRequest> want_reset_index_;
   struct Fetching {
     ApiRequest request;
-    std::string url;
+    std::string key;
   };
   std::map<world::WorkToken, Fetching> fetching_;
   std::uint64_t last_fetch_ = 0;
@@ -339,12 +349,12 @@ class Agent::Impl {
   // What was asked of the server or of the host and is not answered yet, each with what is to be done then.
   struct Awaited {
     Caller caller;  // nobody where the agent asked for itself
-    struct ThenKinds : base::Alternatives<Then<server::Committed>, Then<server::ReadReady>, Then<server::Planned>,
-                                          Then<server::SnapshotSaved>, Then<server::KeysDone>, Then<server::Joined>,
-                                          Then<const world::AllocFileRead>, Then<const world::AllocDirListed>,
-                                          Then<const world::HostMeasured>, Then<const world::TaskMeasured>,
-                                          Then<const world::ProcessInspected>, Then<const client::MetadataKept>,
-                                          Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>> {};
+    struct ThenKinds
+        : base::Alternatives<
+              Then<server::Committed>, Then<server::ReadReady>, Then<server::SnapshotSaved>, Then<server::KeysDone>,
+              Then<server::Joined>, Then<const world::AllocFileRead>, Then<const world::AllocDirListed>,
+              Then<const world::HostMeasured>, Then<const world::TaskMeasured>, Then<const world::ProcessInspected>,
+              Then<const client::MetadataKept>, Then<const client::VolumeAnswered>, Then<const world::ReloadEnded>> {};
     base::Variant<ThenKinds> then;
     Then<const server::Refused> refused{};  // empty: the caller is told the error
   };
@@ -372,6 +382,8 @@ class Agent::Impl {
     if (auto* then = std::get_if<Then<What>>(&awaited.mapped().then)) (*then)(now, what, effects);
   }
 
+  Computations computations_;
+  std::uint64_t steps_on_loop_ = 0;  // for the event at hand
   Blocking blocking_;
   struct Held {
     ApiRequest request;

@@ -39,9 +39,7 @@ bool Commits::more(const Agent& agent, const std::function<void(const raft::Entr
 
 void write_moment(Moment moment, SegmentWriter& writer, const std::function<void()>& block_ended) {
   const std::uint64_t hash = moment.state.hash();
-  server::BuildSnapshot build(std::move(moment.state), {moment.commit, {}, {}, {}}, chunk_bytes);
-  build.run();
-  const raft::SnapshotRef snapshot = build.take();
+  const raft::SnapshotRef snapshot = server::snapshot_of(moment.state, {moment.commit, {}, {}, {}}, chunk_bytes);
   writer.add(wire::Checkpoint{moment.commit.value, hash, snapshot->chunks.size()});
   for (const raft::Payload& chunk : snapshot->chunks) {
     writer.add(Chunk{chunk});

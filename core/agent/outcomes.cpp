@@ -43,7 +43,7 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
   std::visit(
       [&]<class T>(T& what) {
         if constexpr (std::same_as<T, api::Answer>) {
-          answer(caller, what, effects);
+          answer(caller, std::move(what), effects);
         } else if constexpr (std::same_as<T, api::Write>) {
           write(now, request, what, effects);
         } else if constexpr (std::same_as<T, api::Wait>) {
@@ -69,7 +69,7 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
         } else if constexpr (std::same_as<T, api::AskIdentity>) {
           ask_identity(now, request, what.secret, effects);
         } else if constexpr (std::same_as<T, api::FetchDocument>) {
-          fetch_document(request, std::move(what.call), effects);
+          fetch_document(request, std::move(what), effects);
         } else if constexpr (std::same_as<T, api::ReadResetIndex>) {
           read_reset_index(request, effects);
         } else if constexpr (std::same_as<T, api::ReadFile>) {
@@ -173,14 +173,6 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
               [](std::uint64_t index) { return api::Answer{200, {{"X-Nomad-Index", std::to_string(index)}}, ""}; });
           auto archive = std::make_shared<const std::string>(std::move(what.archive));
           feed_server(now, server::RestoreRequested{tag, std::move(archive)}, effects);
-        } else if constexpr (std::same_as<T, api::PlanJob>) {
-          const server::Tag tag = ask_server<server::Planned>(
-              caller,
-              [this, caller, reply = std::move(what.answer)](Now, server::Planned& planned, world::Effects& out) {
-                answer(caller, reply(*planned.plan, *planned.eval, planned.created), out);
-              });
-          auto job = std::make_shared<const model::Job>(std::move(what.job));
-          feed_server(now, server::PlanRequested{tag, std::move(job)}, effects);
         }
       },
       outcome);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/impl.hpp"
+#include "core/describe/text.hpp"
 
 namespace core::agent {
 
@@ -32,6 +33,15 @@ void Agent::Impl::connection_refused(Now now, const world::ConnectionRefused& wh
           effects);
 }
 
+// A busy machine makes any event slow. That is counted, but it is no fault of the agent's.
+void Agent::Impl::loop_was_slow(Now now, const world::LoopWasSlow& what, world::Effects& effects) {
+  ++slow_events_.count;
+  const bool warns = what.computed && slow_events_.tell_again <= now.instant;
+  if (warns) slow_events_.tell_again = now.instant + tell_interval;
+  log(effects, warns ? world::LogLevel::warn : world::LogLevel::debug, "agent", "one event kept the event loop busy",
+      {{"event", what.event}, {"duration", describe::duration_text(what.took)}});
+}
+
 // What others make happen as often as they like is told of once in a while.
 void Agent::Impl::tell_of(Now now, Often& what, std::string module, std::string message,
                           std::vector<world::LogField> fields, world::Effects& effects) {
@@ -46,6 +56,8 @@ void Agent::Impl::tell_of(Now now, Often& what, std::string module, std::string 
 std::vector<base::Metric> Agent::Impl::metrics() const {
   std::vector<base::Metric> out = transport_.metrics();
   if (server_) request_rates_.add_metrics(out);
+  computations_.add_metrics(out);
+  out.push_back(base::Metric::counter_of("nomad.agent.slow_events", slow_events_.count));
   certificate_.add_metrics(now_.wall, out);
   static constexpr const char* names[] = {"rpc", "serf", "http"};
   for (std::size_t listener = 0; listener < std::size(names); ++listener) {

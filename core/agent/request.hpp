@@ -32,6 +32,8 @@ struct ApiRequest {
   Instant asked;
   std::string region{};      // that it was handed over to; empty: it stays in this one
   std::uint32_t writes = 0;  // of its kind that were refused because something had changed
+  bool timed_out = false;    // a blocking query that waits no longer
+  bool is_large = false;     // the small budget was not enough (computations.hpp)
 };
 
 }  // namespace core::agent

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/impl.hpp"
+#include "core/api/limits.hpp"
 #include "core/api/query.hpp"
 #include "core/describe/text.hpp"
 #include "core/wire/rpc/volume_call.hpp"
@@ -36,9 +37,44 @@ void Agent::Impl::route(Now now, ApiRequest request, bool timed_out, world::Effe
   }
   if (is_volume_call(request)) return serve_volume_call(now, request, effects);
   const auto seen = view(now);
-  api::Outcome outcome = api::route(*seen, request.request, now, request.asked, timed_out, rng_);
-  if (server_) request_rates_.count(*seen, request.request, outcome);
+  request.timed_out = timed_out;
+  auto admitted = api::admit(*seen, request.request, now, request.asked);
+  if (admitted && admitted->is_computed) return compute(now, request, std::move(*admitted), *seen, effects);
+  // Its state is that of its last snapshot, or empty, so a refusal would be a guess.
+  const auto* const refusal = admitted ? nullptr : std::get_if<api::Answer>(&admitted.error());
+  if (refusal != nullptr && refusal->status == 403 && config_.acl.enabled && server_ && !server_->has_caught_up())
+    return wait_until_ready(now, request, effects);
+  base::Budget budget(api::request_budget);
+  api::Outcome outcome =
+      admitted ? api::serve(*seen, request.request, *admitted, {now, request.asked, timed_out}, rng_, budget)
+               : std::move(admitted.error());
+  steps_on_loop_ += budget.spent().steps;
+  if (server_ && !request.request.body_follows) request_rates_.count(*seen, request.request, outcome);
   carry_out(now, request, outcome, effects);
+}
+
+void Agent::Impl::computed(Now now, world::ComputeToken token, world::Effects& effects) {
+  auto done = computations_.finish(token, server_ ? server_->state().index() : 0);
+  if (!done) return;
+  ApiRequest& request = done->request;
+  // Nothing was written yet, so whoever leads now can take it.
+  if (done->outcome && std::holds_alternative<api::Write>(*done->outcome) && !server_->is_established())
+    done->outcome.reset();
+  if (!done->outcome) {
+    const bool timed_out = request.timed_out;
+    return route(now, std::move(request), timed_out, effects);
+  }
+  if (server_) request_rates_.count(*view(now), request.request, *done->outcome);
+  // A blocking query that has to wait starts small again: waiting costs little.
+  if (std::holds_alternative<api::Wait>(*done->outcome)) request.is_large = false;
+  carry_out(now, request, *done->outcome, effects);
+}
+
+void Agent::Impl::wait_until_ready(Now now, ApiRequest& request, world::Effects& effects) {
+  const Instant until = request.asked + hold_timeout;
+  if (until <= now.instant || held_.size() >= max_waiting_requests)
+    return answer(request.caller, api::failure(500, not_ready_text), effects);
+  held_.push_back({std::move(request), until, now.instant + hold_retry, server_->leader_address()});
 }
 
 void Agent::Impl::note_asked(const world::ApiRequested& request) {
@@ -58,15 +94,16 @@ void Agent::Impl::note_answered(world::RequestId request, world::Effects& effect
   noted_.erase(noted);
 }
 
-void Agent::Impl::answer(const Caller& caller, const api::Answer& answer, world::Effects& effects, bool more) {
+void Agent::Impl::answer(const Caller& caller, api::Answer answer, world::Effects& effects, bool more) {
   if (caller.is_part_of_this_agent()) {
-    wire::rpc::ApiReply reply{answer.status, answer.headers, {answer.body}, more};
+    wire::rpc::ApiReply reply{answer.status, answer.headers, {std::move(answer.body)}, more};
     if (caller.of_request) return node_answered(caller.call, std::move(reply), effects);
     if (caller.of_client) return client_answers_.push_back({caller.call, std::move(reply)});
     return server_answers_.push_back({caller.call, std::move(reply)});
   }
   if (caller.connection.value == 0) {
-    effects.push_back(world::ApiAnswered{caller.http, answer.status, answer.headers, answer.body, more});
+    effects.push_back(
+        world::ApiAnswered{caller.http, answer.status, std::move(answer.headers), std::move(answer.body), more});
     if (!more) note_answered(caller.http, effects);
     return;
   }
@@ -131,6 +168,7 @@ std::string Agent::Impl::where_the_leader_is() const {
 wire::rpc::ApiForward Agent::Impl::handed_on(const ApiRequest& request) {
   wire::rpc::ApiForward out{request.request.method, request.request.target, request.request.headers,
                             request.request.body,   request.node_id,        request.hops + 1};
+  if (request.request.body_follows) out.method = admit_method;
   if (!request.request.forwarded && api::waits(request.request) == api::Waits::for_its_reader)
     out.headers[paced_header] = "true";
   return out;
@@ -249,20 +287,23 @@ void Agent::Impl::give_up_writes(Now now, world::Effects& effects) {
 void Agent::Impl::to_node(Now now, ApiRequest& request, const std::string& node_id, world::Effects& effects) {
   const bool is_searched_for = !request.node_id.empty();  // by the server that handed it on
   request.node_id = node_id;
-  if (const auto found = node_connections_.find(node_id);
-      found != node_connections_.end() && transport_.is_open(found->second.back())) {
+  if (const auto path = server_ ? node_paths_.find(node_id, *server_, now.wall) : std::nullopt;
+      path && transport_.is_open(*path)) {
     if (too_large_to_forward(request, effects)) return;
     const Duration wait =
         api::waits(request.request) == api::Waits::for_a_profile ? api::longest_profile : time_for_plugins(request);
-    const auto call = transport_.call_back(now, found->second.back(), handed_on(request), wait, effects);
+    const auto call = transport_.call_back(now, *path, handed_on(request), wait, effects);
     calls_.emplace(call, OfRequest{.request = request, .attempt = max_hops});
     return;
   }
   // Another server may have the client's connection; whoever was asked for it by a server already does not ask on.
   const bool may_ask_on = request.hops == 0 || (server_ && (!is_searched_for || !request.request.forwarded));
-  const auto to = may_ask_on ? some_server(0) : std::nullopt;
+  const auto likely = may_ask_on && server_ ? node_paths_.server_of(node_id, *server_) : std::nullopt;
+  const auto to = likely ? likely : may_ask_on ? some_server(0) : std::nullopt;
   if (!to) return answer(request.caller, api::failure(500, "No path to node"), effects);
+  if (too_large_to_forward(request, effects)) return;
   forward(now, request, *to, false, effects);
+  std::get<OfRequest>(calls_.rbegin()->second).was_a_guess = likely.has_value();
 }
 
 // Parts of this agent take whole answers.
@@ -290,9 +331,10 @@ void Agent::Impl::forwarded_answered(Now now, const Transport::Answered& answere
         stream(of.request.caller, reply->body.data, answered.more, effects);
       } else {
         api::Answer first{static_cast<std::uint16_t>(reply->status), reply->headers, reply->body.data};
+        if (of.request.request.body_follows && first.status == 405) first = {100, {}, ""};
         of.is_paced = first.status == 101 || first.headers.contains(paced_header);
         if (of.request.caller.connection.value == 0) first.headers.erase(paced_header);
-        answer(of.request.caller, first, effects, answered.more);
+        answer(of.request.caller, std::move(first), effects, answered.more);
       }
       if (!answered.more) calls_.erase(found);
       return;
@@ -307,7 +349,8 @@ void Agent::Impl::forwarded_answered(Now now, const Transport::Answered& answere
   // Another server may do better; a write that was sent is not sent twice, it may have been carried out.
   const auto* refused = std::get_if<wire::rpc::Failure>(&answered.body);
   const bool unsent = refused != nullptr && refused->message.starts_with("rpc error: connect");
-  const bool safe = failed.request.request.method == "GET" || !failed.request.node_id.empty() || unsent;
+  const bool safe = failed.request.request.method == "GET" || !failed.request.node_id.empty() || unsent ||
+                    failed.request.request.body_follows;
   // A leader that cannot be reached is none for long.
   if (server_ && safe && failed.request.node_id.empty() && failed.request.asked + hold_timeout > now.instant &&
       held_.size() < max_waiting_requests) {
@@ -315,10 +358,11 @@ void Agent::Impl::forwarded_answered(Now now, const Transport::Answered& answere
         {failed.request, failed.request.asked + hold_timeout, now.instant + hold_retry, server_->leader_address()});
     return;
   }
-  const auto next = safe ? some_server(failed.attempt + 1) : std::nullopt;
+  const std::size_t attempt = failed.was_a_guess ? 0 : failed.attempt + 1;
+  const auto next = safe ? some_server(attempt) : std::nullopt;
   if (next && failed.attempt < max_hops) {
     forward(now, failed.request, *next, false, effects);
-    std::get<OfRequest>(calls_.rbegin()->second).attempt = failed.attempt + 1;
+    std::get<OfRequest>(calls_.rbegin()->second).attempt = attempt;
     return;
   }
   answer(failed.request.caller,
@@ -327,6 +371,7 @@ void Agent::Impl::forwarded_answered(Now now, const Transport::Answered& answere
 
 void Agent::Impl::rows_touched(Now now, const std::vector<state::Touched>& touched, world::Effects& effects) {
   tell_events(now, effects);
+  computations_.touched(touched);
   for (ApiRequest& request : blocking_.take_touched(touched)) route(now, std::move(request), false, effects);
 }
 
@@ -359,6 +404,7 @@ void Agent::Impl::cancelled(const Caller& caller, world::Effects& effects) {
   event_follows_.erase(caller);
   std::erase_if(follows_, [&](const auto& entry) { return entry.second.caller == caller; });
   blocking_.cancel(caller);
+  computations_.cancel(caller);
   std::erase_if(held_, [&](const Held& held) { return held.request.caller == caller; });
   // What is being written is, whoever has gone.
   std::erase_if(awaited_, [&](const auto& entry) {

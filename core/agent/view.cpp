@@ -125,6 +125,11 @@ class AgentView final : public api::View {
   // A leader that has not caught up with its own term must not answer for the cluster yet.
   bool is_leader() const override { return server_ != nullptr && server_->is_established(); }
   bool is_raft_leader() const override { return server_ != nullptr && server_->is_leader(); }
+  bool is_awaited_as_third_voter() const override {
+    const raft::Raft* const raft = server_ != nullptr ? server_->raft() : nullptr;
+    return raft != nullptr && raft->configuration().voters() == 2 && !raft->configuration().is_voter(server_->id());
+  }
+  bool knows_deployments() const override { return server_ != nullptr && server_->knows_deployments(); }
   bool holds_lease() const override { return server_ != nullptr && server_->holds_lease(now_); }
   std::string leader_address() const override {
     const auto leader = server_ != nullptr ? server_->leader_address() : std::nullopt;
@@ -229,7 +234,7 @@ class AgentView final : public api::View {
   const api::AclSettings& acl() const override { return config_.acl; }
   std::optional<std::expected<api::Identity, std::string>> identity(const std::string& secret) const override {
     if (server_ != nullptr) return identities_.at(*server_, secret, now_);
-    return identities_.told(secret, now_.instant);
+    return identities_.told(secret, now_);
   }
 
  private:

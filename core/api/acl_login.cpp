@@ -27,6 +27,7 @@ namespace json = boost::json;
 
 constexpr Duration fetch_timeout = 20s;
 constexpr std::uint64_t longest_document = 1 << 20;
+constexpr int max_redirects = 10;
 constexpr std::string_view discovery_path = "/.well-known/openid-configuration";
 
 template <class T>
@@ -37,15 +38,43 @@ std::string text_in(const json::object& object, std::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-/// The JSON object at a URL: an outcome as long as it is not here, and where there is none.
-Known<json::object> document(const Call& call, world::CallHttp wanted) {
-  const auto found = call.request.fetched.find(wanted.url);
-  if (found == call.request.fetched.end()) {
-    wanted.timeout = fetch_timeout;
-    wanted.answer_limit = longest_document;
-    return std::unexpected(FetchDocument{std::move(wanted)});
+/// What a call gives: an outcome as long as it is not here. `key` tells it from the request's other calls.
+Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wanted, std::string key) {
+  if (const auto found = call.request.fetched.find(key); found != call.request.fetched.end()) return &found->second;
+  wanted.timeout = fetch_timeout;
+  wanted.answer_limit = longest_document;
+  wanted.headers["User-Agent"] = {"nomad"};
+  return std::unexpected(FetchDocument{std::move(wanted), std::move(key)});
+}
+
+// Where a redirect leads; empty if the answer is none, or if it would leave HTTPS.
+std::string redirected(const std::string& url, const world::HttpAnswered& answer) {
+  const auto location = answer.headers.find("location");
+  if (answer.status / 100 != 3 || location == answer.headers.end()) return "";
+  std::string next = location->second;
+  const std::size_t host = url.find("//");
+  if (next.starts_with("//"))
+    next.insert(0, url.substr(0, host));
+  else if (next.starts_with('/'))
+    next.insert(0, url.substr(0, url.find('/', host + 2)));
+  else if (!next.contains("://"))
+    next.insert(0, url.substr(0, url.substr(0, url.find('?')).rfind('/') + 1));
+  return url.starts_with("https://") && !next.starts_with("https://") ? "" : next;
+}
+
+/// The JSON object that a call gives: an outcome as long as it is not here, and where there is none.
+Known<json::object> document(const Call& call, world::CallHttp wanted, const std::string& way = "") {
+  auto found = answer_to(call, wanted, way + wanted.url);
+  // Credentials are not taken to another address.
+  const bool is_public = wanted.method == "GET" && wanted.headers.empty();
+  for (int redirects = 0; found && is_public && redirects < max_redirects; ++redirects) {
+    const std::string next = redirected(wanted.url, **found);
+    if (next.empty()) break;
+    wanted.url = next;
+    found = answer_to(call, wanted, next);
   }
-  const world::HttpAnswered& answer = found->second;
+  if (!found) return std::unexpected(std::move(found.error()));
+  const world::HttpAnswered& answer = **found;
   const auto failed = [&](const std::string& why) {
     return std::unexpected(Outcome{failure(500, fmt::format("{}: {}", wanted.url, why))});
   };
@@ -64,12 +93,16 @@ world::CallHttp get(std::string url, std::string authorities) {
   return out;
 }
 
-std::string first_of(const std::vector<std::string>& texts) { return texts.empty() ? "" : texts.front(); }
+std::string all_of(const std::vector<std::string>& certificates) {
+  std::string out;
+  for (const std::string& pem : certificates) out += pem.ends_with('\n') ? pem : pem + '\n';
+  return out;
+}
 
 Known<json::object> provider_of(const Call& call, const model::AuthMethodConfig& config) {
   std::string url = config.oidc_discovery_url;
   if (url.ends_with('/')) url.pop_back();
-  auto found = document(call, get(url + std::string(discovery_path), first_of(config.discovery_ca_pem)));
+  auto found = document(call, get(url + std::string(discovery_path), all_of(config.discovery_ca_pem)));
   if (found && text_in(*found, "issuer") != config.oidc_discovery_url && text_in(*found, "issuer") != url)
     return std::unexpected(
         Outcome{failure(500, fmt::format("oidc: issuer did not match the issuer returned by provider, expected \"{}\" "
@@ -94,7 +127,7 @@ Known<json::array> keys_of(const Call& call, const model::AuthMethodConfig& conf
   if (!config.jwks_url.empty()) return keys_at(call, config.jwks_url, config.jwks_ca_cert);
   auto provider = provider_of(call, config);
   if (!provider) return std::unexpected(std::move(provider.error()));
-  return keys_at(call, text_in(*provider, "jwks_uri"), first_of(config.discovery_ca_pem));
+  return keys_at(call, text_in(*provider, "jwks_uri"), all_of(config.discovery_ca_pem));
 }
 
 Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::object& body) {
@@ -110,7 +143,7 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
 Outcome let_in(Call& call, const model::AuthMethod& method, const json::object& claims) {
   const auto seen = mapped(claims, method.config);
   if (!seen) return failure(500, seen.error());
-  auto token = token_by_rules(call.state(), method, *seen, call.now.wall);
+  auto token = token_by_rules(call.state(), method, *seen, call.now.wall, call.budget);
   if (!token) return failure(400, token.error());
   token->accessor_id = call.rng.uuid();
   token->secret_id = new_secret(call);
@@ -133,6 +166,25 @@ Secrets secrets_of(const Call& call, const std::string& client_nonce) {
 
 std::string parameter(std::string_view name, std::string_view value) {
   return fmt::format("{}={}", name, base::url_escaped(value));
+}
+
+// A provider takes the client's secret in a header or in the form, and need not say which. The header is tried first.
+Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfig& config, const std::string& endpoint,
+                                  const json::object& body, const Secrets& secrets) {
+  world::CallHttp in_form = get(endpoint, all_of(config.discovery_ca_pem));
+  in_form.method = "POST";
+  in_form.headers = {{"Content-Type", {"application/x-www-form-urlencoded"}}};
+  in_form.body = "grant_type=authorization_code&" + parameter("code", text_in(body, "Code")) + "&" +
+                 parameter("redirect_uri", text_in(body, "RedirectURI"));
+  if (config.oidc_enable_pkce) in_form.body += "&" + parameter("code_verifier", secrets.verifier);
+  world::CallHttp in_header = in_form;
+  in_header.headers["Authorization"] = {"Basic " + base::to_base64(base::url_escaped(config.oidc_client_id) + ":" +
+                                                                   base::url_escaped(config.oidc_client_secret))};
+  const auto first = answer_to(call, in_header, endpoint);
+  if (!first || (*first)->status / 100 != 4) return document(call, std::move(in_header));
+  in_form.body += "&" + parameter("client_id", config.oidc_client_id);
+  if (!config.oidc_client_secret.empty()) in_form.body += "&" + parameter("client_secret", config.oidc_client_secret);
+  return document(call, std::move(in_form), "form ");
 }
 
 }  // namespace
@@ -192,35 +244,35 @@ Outcome acl_oidc_complete(Call& call) {
   if (!provider) return std::move(provider.error());
   const Secrets secrets = secrets_of(call, text_in(*body, "ClientNonce"));
   if (text_in(*body, "State") != secrets.state) return failure(500, "no OIDC request found for client nonce");
-  const std::string authorities = first_of(config.discovery_ca_pem);
+  const std::string authorities = all_of(config.discovery_ca_pem);
 
-  world::CallHttp exchange = get(text_in(*provider, "token_endpoint"), authorities);
-  exchange.method = "POST";
-  exchange.headers = {{"Content-Type", {"application/x-www-form-urlencoded"}},
-                      {"Authorization",
-                       {"Basic " + base::to_base64(base::url_escaped(config.oidc_client_id) + ":" +
-                                                   base::url_escaped(config.oidc_client_secret))}}};
-  exchange.body = "grant_type=authorization_code&" + parameter("code", text_in(*body, "Code")) + "&" +
-                  parameter("redirect_uri", text_in(*body, "RedirectURI"));
-  if (config.oidc_enable_pkce) exchange.body += "&" + parameter("code_verifier", secrets.verifier);
-  auto answer = document(call, std::move(exchange));
+  auto answer = exchange_code(call, config, text_in(*provider, "token_endpoint"), *body, secrets);
   if (!answer) return std::move(answer.error());
   auto keys = keys_at(call, text_in(*provider, "jwks_uri"), authorities);
   if (!keys) return std::move(keys.error());
 
+  const auto refused = [](const std::string& why) {
+    return failure(500, "failed to exchange token with provider: " + why);
+  };
   ExpectedToken expected = expected_of(config);
-  expected.audiences = {config.oidc_client_id};
-  expected.issuers = {text_in(*provider, "issuer")};
+  const std::string issuer = text_in(*provider, "issuer");
+  if (!expected.issuers.empty() && std::ranges::find(expected.issuers, issuer) == expected.issuers.end())
+    return refused(fmt::format("invalid JWT issuer: \"{}\" is not in BoundIssuer", issuer));
+  expected.issuers = {issuer};
   auto claims = claims_of(text_in(*answer, "id_token"), *keys, expected, call.now.wall);
-  if (!claims) return failure(500, fmt::format("failed to exchange token with provider: {}", claims.error()));
-  if (text_in(*claims, "nonce") != secrets.nonce)
-    return failure(500, "failed to exchange token with provider: the token has another nonce");
+  if (!claims) return refused(claims.error());
+  if (const std::string why = why_not_for_client(*claims, config.oidc_client_id); !why.empty()) return refused(why);
+  if (text_in(*claims, "sub").empty()) return refused("the token has no subject (sub) claim");
+  if (text_in(*claims, "nonce") != secrets.nonce) return refused("the token has another nonce");
   const std::string about_user = text_in(*provider, "userinfo_endpoint");
   if (!config.oidc_disable_user_info && !about_user.empty()) {
     world::CallHttp ask = get(about_user, authorities);
     ask.headers = {{"Authorization", {"Bearer " + text_in(*answer, "access_token")}}};
     auto user = document(call, std::move(ask));
     if (!user) return std::move(user.error());
+    // OpenID Connect Core 5.3.2: the access token may have been swapped for another user's.
+    if (text_in(*user, "sub") != text_in(*claims, "sub"))
+      return failure(500, "failed to retrieve the user info claims: their subject (sub) is not that of the ID token");
     for (const auto& [name, value] : *user)
       if (name != "iss" && name != "sub") (*claims)[name] = value;
   }

@@ -11,6 +11,7 @@
 #include "core/api/filter.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/spec.hpp"
+#include "core/crypto/signature.hpp"
 #include "core/describe/text.hpp"
 #include "core/state/watch.hpp"
 
@@ -43,6 +44,9 @@ std::vector<std::string> errors_of(const Call& call, const model::AuthMethod& me
           "invalid config: exactly one of OIDCDiscoveryURL, JWKSURL, or JWTValidationPubKeys must be set for JWT auth "
           "method");
   }
+  for (const std::string& algorithm : config.signing_algs)
+    if (!crypto::is_known_algorithm(algorithm))
+      errors.push_back(fmt::format("invalid config: unsupported signing algorithm \"{}\"", algorithm));
   if (method.max_token_ttl < settings.token_min_expiration_ttl ||
       method.max_token_ttl > settings.token_max_expiration_ttl)
     errors.push_back(fmt::format("invalid MaxTokenTTL value '{}' (should be between {} and {})",
@@ -52,7 +56,7 @@ std::vector<std::string> errors_of(const Call& call, const model::AuthMethod& me
   return errors;
 }
 
-std::vector<std::string> errors_of(const model::BindingRule& rule) {
+std::vector<std::string> errors_of(const Call& call, const model::BindingRule& rule) {
   std::vector<std::string> errors;
   if (rule.auth_method.empty()) errors.emplace_back("auth method is missing");
   if (rule.description.size() > longest_description)
@@ -67,7 +71,7 @@ std::vector<std::string> errors_of(const model::BindingRule& rule) {
     errors.push_back(fmt::format("unsupported bind type: \"{}\"", rule.bind_type));
   }
   if (!rule.selector.empty())
-    if (const auto selector = Filter::parse(rule.selector); !selector)
+    if (const auto selector = Filter::parse(rule.selector, call.budget); !selector)
       errors.push_back(fmt::format("selector is invalid: {}", selector.error()));
   return errors;
 }
@@ -95,7 +99,8 @@ Outcome acl_auth_methods_list(Call& call) {
   if (!page) return page.error();
   return read(call, index_of(call, Table::auth_methods), {everything(Table::auth_methods)}, [&] {
     call.state().rows<state::AuthMethods>(call.query.get("prefix"), [&](const auto& method) {
-      page->add(method->name, method->create_index, [method] { return auth_method_json(*method, Shown::in_list); });
+      page->add(*method, method->name, method->create_index,
+                [method] { return auth_method_json(*method, Shown::in_list); });
       return true;
     });
     return page->answer(call);
@@ -116,6 +121,9 @@ Outcome acl_auth_method_write(Call& call) {
   if (!body) return body.error();
   auto method = auth_method_of_json(*body);
   if (!method) return failure(400, method.error());
+  if (const auto* config = member(*body, "Config"); config != nullptr && config->is_object())
+    if (member(config->get_object(), "OIDCClientAssertion") != nullptr)
+      return failure(400, "invalid config: OIDCClientAssertion is not supported: use OIDCClientSecret");
   if (!call.id.empty() && method->name != call.id)
     return failure(400, "ACL auth-method name does not match request path");
   const auto before = call.state().row<state::AuthMethods>(method->name);
@@ -161,7 +169,7 @@ Outcome acl_binding_rules_list(Call& call) {
   if (!page) return page.error();
   return read(call, index_of(call, Table::binding_rules), {everything(Table::binding_rules)}, [&] {
     call.state().rows<state::BindingRules>(id_prefix(call), [&](const auto& rule) {
-      page->add(rule->id, rule->create_index, [rule] { return binding_rule_json(*rule, Shown::in_list); });
+      page->add(*rule, rule->id, rule->create_index, [rule] { return binding_rule_json(*rule, Shown::in_list); });
       return true;
     });
     return page->answer(call);
@@ -190,7 +198,7 @@ Outcome acl_binding_rule_write(Call& call) {
     keep(rule->bind_type, before->bind_type);
     keep(rule->bind_name, before->bind_name);
   }
-  if (const auto errors = errors_of(*rule); !errors.empty())
+  if (const auto errors = errors_of(call, *rule); !errors.empty())
     return failure(400, fmt::format("binding rule 0 invalid: {}", errors_text(errors)));
   if (call.state().row<state::AuthMethods>(rule->auth_method) == nullptr)
     return failure(400, fmt::format("ACL auth method {} not found", rule->auth_method));

@@ -85,7 +85,8 @@ Outcome acl_policies_list(Call& call) {
   return read(call, index_of(call, Table::acl_policies), {everything(Table::acl_policies)}, [&] {
     call.state().rows<state::AclPolicies>(call.query.get("prefix"), [&](const auto& policy) {
       if (!own || own->contains(policy->name))
-        page->add(policy->name, policy->create_index, [policy] { return policy_json(*policy, Shown::in_list); });
+        page->add(*policy, policy->name, policy->create_index,
+                  [policy] { return policy_json(*policy, Shown::in_list); });
       return true;
     });
     return page->answer(call);
@@ -125,7 +126,8 @@ Outcome acl_roles_list(Call& call) {
   if (!page) return page.error();
   return read(call, index_of(call, Table::acl_roles), {everything(Table::acl_roles)}, [&] {
     call.state().rows<state::AclRoles>(id_prefix(call), [&](const auto& role) {
-      if (holds_role(call, role->id)) page->add(role->id, role->create_index, [role] { return role_json(*role); });
+      if (holds_role(call, role->id))
+        page->add(*role, role->id, role->create_index, [role] { return role_json(*role); });
       return true;
     });
     return page->answer(call);

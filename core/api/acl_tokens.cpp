@@ -127,7 +127,7 @@ Outcome acl_tokens_list(Call& call) {
   return read(call, index_of(call, Table::acl_tokens), {everything(Table::acl_tokens)}, [&] {
     state.rows<state::AclTokens>(wanted, [&](const auto& token) {
       if (!global_only || token->global)
-        page->add(token->accessor_id, token->create_index,
+        page->add(*token, token->accessor_id, token->create_index,
                   [&state, token] { return token_json(state, *token, Shown::in_list); });
       return true;
     });

@@ -189,6 +189,8 @@ Outcome agent_health(Call& call) {
       if (type == "server") add("server", {false, "server not enabled"});
     } else if (!knows_leader(call.view)) {
       add("server", {false, "no leader"});
+    } else if (call.view.is_awaited_as_third_voter()) {
+      add("server", {false, "not a voter yet: the cluster survives no failure without this server"});
     } else {
       add("server", {true, "ok"});
     }

@@ -28,7 +28,7 @@ Outcome allocations_list(Call& call) {
     call.state().allocs(wanted, [&](const auto& alloc) {
       if (call.is_listed(alloc->namespace_))
         page->add(
-            alloc->id, alloc->create_index,
+            *alloc, alloc->id, alloc->create_index,
             [alloc, resources, with = *task_states] { return alloc_stub(*alloc, resources, with); },
             [alloc] { return alloc_json(*alloc); });
       return true;

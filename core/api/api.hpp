@@ -108,6 +108,10 @@ class View {
   virtual bool is_leader() const = 0;
   /// Is Raft's leader, as far as it knows: it may have just begun, or be deposed already.
   virtual bool is_raft_leader() const = 0;
+  /// The region has two voters, and this server is about to become the third.
+  virtual bool is_awaited_as_third_voter() const { return false; }
+  /// All servers of the region know deployments.
+  virtual bool knows_deployments() const { return true; }
   /// A quorum has said so lately that it leads (Raft::lease_valid): another is elected after that, but for rare cases.
   virtual bool holds_lease() const = 0;
   /// "ip:port" of the leader's RPC address, or empty.
@@ -184,9 +188,11 @@ struct Request {
   bool verified = false;   // since it came in, a quorum has said that this server leads
   /// What the file says by which operators allow another first token (ReadResetIndex); 0: there is none.
   std::optional<std::uint64_t> reset_index;
-  std::map<std::string, world::HttpAnswered> fetched;  // by URL (FetchDocument)
+  std::map<std::string, world::HttpAnswered> fetched;  // by FetchDocument::key
   bool trusted = false;  // came from this client's servers, which have asked whether the caller may
   bool by_task = false;  // came in at a task's socket: whoever asks has to show a token that is somebody's
+  /// Only the head is here. Status 100 says that the caller may send the body (world::ApiRequested).
+  bool body_follows = false;
   /// Takes the place of the route's handler, with what the step before has come to: a node's answer, or an error.
   std::shared_ptr<const NextStep> next{};
   std::expected<std::string, std::string> step_result{};
@@ -250,6 +256,7 @@ struct AskIdentity {
 /// What another program has to say over HTTP: the request is routed again with the answer.
 struct FetchDocument {
   world::CallHttp call;  // without token
+  std::string key;       // of its answer in Request::fetched
 };
 /// Only the file in the server's data directory says it: the request is routed again with it.
 struct ReadResetIndex {};
@@ -403,26 +410,18 @@ struct SaveSnapshot {
 struct RestoreArchive {
   std::string archive;
 };
-/// Runs the scheduler on a job that is not registered, and shows what it would do.
-struct PlanJob {
-  model::Job job;
-  bool diff = false;
-  /// `created`: evaluations that a registration would leave behind, waiting for capacity or for their time.
-  std::function<Answer(const model::Plan& plan, const model::Evaluation& eval,
-                       const std::vector<model::Evaluation>& created)>
-      answer;
-};
 
 struct OutcomeKinds
     : base::Alternatives<Answer, Write, Wait, ToLeader, VerifyLeader, ToNode, ToRegion, ReadFile, ListFiles, FollowLog,
                          MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
-                         TellTasks, SaveSnapshot, RestoreArchive, PlanJob, TalkToTask, SetSchedulers, Measure,
-                         AskIdentity, ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata,
-                         CallNode, CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion> {};
+                         TellTasks, SaveSnapshot, RestoreArchive, TalkToTask, SetSchedulers, Measure, AskIdentity,
+                         ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode,
+                         CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion> {};
 using Outcome = base::Variant<OutcomeKinds>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.
 /// `first_asked` is when it came in: deadlines of waits count from there. `timed_out` on the last asking.
+/// It takes both steps of admission.hpp at once, on the calling thread. The agent takes them apart.
 Outcome route(const View& view, const Request& request, Now now, Instant first_asked, bool timed_out, Rng& rng);
 
 /// What the answer to a request may have to wait for, on purpose.
@@ -435,6 +434,9 @@ enum class Waits {
   for_a_profile,   // to be recorded
 };
 Waits waits(const Request& request);
+
+/// The secret that a request shows: by Nomad's own header, or as other programs send one. Empty: none.
+std::string secret_of(const Request& request);
 
 /// The same target with `region` as the one that it names.
 std::string target_in_region(std::string_view target, std::string_view region);

@@ -9,6 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/stream_parser.hpp>
 
+#include "core/api/variable_access.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
 #include "core/server/evaluations.hpp"
@@ -85,10 +86,18 @@ const AclSettings& View::acl() const {
   return off;
 }
 
+bool Call::may_see(std::string_view in) const { return may(shows, in) || (sees_own_namespace && in == namespace_()); }
+
 bool Call::is_listed(std::string_view in) const {
   const std::string wanted = namespace_();
-  if (wanted != "*") return in == wanted;
-  return !shows || may(*shows, in);
+  return spend_on_row(budget) && (wanted == "*" || in == wanted) && may_see(in);
+}
+
+std::optional<Answer> take_namespace(Call& call, const json::object& body) {
+  auto named = text_member(body, "Namespace");
+  if (!named) return std::move(named.error());
+  call.body_namespace = named->empty() ? std::string(model::default_namespace) : std::move(*named);
+  return std::nullopt;
 }
 
 Answer permission_denied() { return failure(403, "Permission denied"); }
@@ -143,6 +152,11 @@ std::string json_text(const json::value& value, bool pretty) {
 
 Answer json_answer(const json::value& value, bool pretty, std::uint16_t status) {
   return {status, {{"Content-Type", "application/json"}}, json_text(value, pretty)};
+}
+
+Answer json_answer(const Call& call, const json::value& value, std::uint16_t status) {
+  if (!spend_on_json(call.budget, value, true)) return over_budget(call.budget);
+  return json_answer(value, call.query.pretty(), status);
 }
 
 Answer written(json::object body, std::uint64_t index, bool pretty) {
@@ -205,6 +219,8 @@ std::expected<json::object, Answer> body_object(const Request& request, bool may
   boost::system::error_code error;
   // What follows the first value is not read, as Go's decoder leaves it.
   const std::size_t taken = parser.write_some(body, error);
+  if (error == json::error::too_deep)
+    return std::unexpected(bad_json(body, taken, fmt::format("too deep, and the limit is {} levels", max_body_depth)));
   if (error) return std::unexpected(bad_json(body, taken, error.message()));
   parser.finish(error);
   if (error) return std::unexpected(failure(400, "unexpected EOF"));
@@ -299,9 +315,14 @@ model::Evaluation new_eval(Call& call, const model::Job& job, model::EvalTrigger
 std::expected<std::optional<Filter>, Answer> filter_of(const Call& call) {
   const std::string text = call.query.get("filter");
   if (text.empty()) return std::nullopt;
-  auto filter = Filter::parse(text);
+  auto filter = Filter::parse(text, call.budget);
   if (!filter) return std::unexpected(failure(400, "failed to read filter expression: " + filter.error()));
   return std::move(*filter);
+}
+
+std::expected<bool, std::string> matches(const Call& call, const Filter& filter, const json::value& row) {
+  spend_on_json(call.budget, row, false);
+  return filter.matches(row, call.budget);
 }
 
 std::expected<Page, Answer> Page::of(const Call& call, Order order) {
@@ -311,6 +332,7 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order) {
   if (!per_page)
     return std::unexpected(failure(400, fmt::format("Could not parse per_page value \"{}\"", per_page.error())));
   Page out;
+  out.call_ = &call;
   out.order_ = order == Order::by_creation && !call.query.get("prefix").empty() ? Order::by_key : order;
   out.per_page_ = *per_page;
   out.next_token_ = call.query.get("next_token");
@@ -318,6 +340,12 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order) {
   out.filter_ = std::move(*filter);
   return out;
 }
+
+bool Page::is_visible(const model::Variable& row) const {
+  return may_use_variable(*call_, "list", row.namespace_, row.path);
+}
+
+bool Page::is_visible(const model::Node&) const { return call_->identity.rights->on_nodes().may("read"); }
 
 bool Page::comes_before(const Entry& a, const Entry& b) const {
   const bool ascending =
@@ -350,20 +378,36 @@ Answer Page::answer(const Call& call) {
   if (!next_token_.empty())
     at = std::ranges::find_if(entries_,
                               [this, next = next_entry()](const Entry& entry) { return !comes_before(entry, next); });
-  json::array shown;
+  // Each row becomes text at once: as JSON values a long list would take many times the memory.
+  const bool pretty = call.query.pretty();
+  std::string text = "[";
+  std::size_t shown = 0;
   std::string next;
   for (; at != entries_.end() && next.empty(); ++at) {
     if (filter_) {
-      const auto said = filter_->matches(at->whole ? at->whole() : at->make());
+      const auto said = matches(call, *filter_, at->whole ? at->whole() : at->make());
       if (!said) return failure(400, "failed to read result page: " + said.error());
       if (!*said) continue;
     }
-    if (per_page_ != 0 && shown.size() == per_page_)
+    if (per_page_ != 0 && shown == per_page_) {
       next = token_of(*at);
-    else
-      shown.push_back(at->make());
+      continue;
+    }
+    const json::value row = at->make();
+    const std::size_t before = text.size();
+    if (shown++ > 0) text += ',';
+    if (pretty) {
+      text += "\n    ";
+      write_pretty(text, row, 1);
+    } else {
+      text += json::serialize(row);
+    }
+    if (!spend_on_json(call.budget, row, false) || !call.budget.spend(0, 2 * (text.size() - before)))
+      return over_budget(call.budget);
   }
-  Answer out = json_answer(call, shown);
+  text += !pretty ? "]" : shown > 0 ? "\n]\n" : "]\n";
+  Answer out{
+      200, {{"Content-Type", "application/json"}}, base::is_utf8(text) ? std::move(text) : base::valid_utf8(text)};
   if (!next.empty()) out.headers["X-Nomad-NextToken"] = std::move(next);
   return out;
 }

@@ -1,6 +1,7 @@
 // One request on its way to an outcome, and what every route does with it. The folder's own.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <expected>
 #include <functional>
@@ -13,15 +14,14 @@
 #include <boost/json/value.hpp>
 
 #include "core/api/api.hpp"
+#include "core/api/costs.hpp"
 #include "core/api/filter.hpp"
+#include "core/api/limits.hpp"
 #include "core/api/query.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/evaluation.hpp"
 
 namespace core::api {
-
-inline constexpr std::size_t max_body_bytes = 32 * 1024 * 1024;
-inline constexpr std::size_t max_body_depth = 64;
 
 struct Call {
   const View& view;
@@ -32,21 +32,30 @@ struct Call {
   Instant first_asked;
   bool timed_out;
   Rng& rng;
+  /// Work that grows with the request or with the state is paid from it, and stops when it is used up (costs.hpp).
+  base::Budget& budget;
   // Of a blocking query: answer only when there is something newer than `min_index`.
   std::uint64_t min_index = 0;
   Duration wait = default_wait;
   Identity identity{};
   /// What the route asks for in the namespaces that it shows.
-  std::optional<acl::NamespaceCapability> shows{};
+  acl::NamespaceCapability shows = "read-job";
+  /// The caller may see the namespace that the query names without that: it is a task, or a task's client.
+  bool sees_own_namespace = false;
+  std::string body_namespace{};  // counts where the query names none
 
   /// Only in routes that the router lets through on a server.
   const state::State& state() const { return *view.state(); }
-  std::string namespace_() const { return query.namespace_or_default(); }
+  std::string namespace_() const {
+    return body_namespace.empty() || !query.get("namespace").empty() ? query.namespace_or_default() : body_namespace;
+  }
   /// In the namespace "*": in any of them.
   bool may(acl::NamespaceCapability what, std::string_view namespace_) const {
     return identity.rights->in_namespace(namespace_).may(what);
   }
-  /// Whether a list is to have what is in this namespace: it is asked for, and the caller may see it.
+  /// Whether the caller may see the rows of this namespace in a list.
+  bool may_see(std::string_view namespace_) const;
+  /// The same, and the request asks for them.
   bool is_listed(std::string_view namespace_) const;
 };
 
@@ -59,9 +68,7 @@ boost::json::value hash_json(std::uint64_t hash);
 /// words of programs the value holds.
 std::string json_text(const boost::json::value& value, bool pretty);
 Answer json_answer(const boost::json::value& value, bool pretty, std::uint16_t status = 200);
-inline Answer json_answer(const Call& call, const boost::json::value& value, std::uint16_t status = 200) {
-  return json_answer(value, call.query.pretty(), status);
-}
+Answer json_answer(const Call& call, const boost::json::value& value, std::uint16_t status = 200);
 /// The answer to a write that was carried out at `index`.
 Answer written(boost::json::object body, std::uint64_t index, bool pretty);
 
@@ -71,8 +78,6 @@ void add_query_headers(const Call& call, std::uint64_t index, Answer& answer);
 bool knows_leader(const View& view);
 std::int64_t last_contact_ms(const View& view);
 
-/// The secret that a request shows: by Nomad's own header, or as other programs send one. Empty: none.
-std::string secret_of(const Request& request);
 /// The answer to whoever may not.
 Answer permission_denied();
 /// An ID that nobody can guess, whatever else this agent has told.
@@ -107,11 +112,16 @@ Outcome read(const Call& call, std::uint64_t index, std::vector<state::Touched> 
 state::Touched prefix(state::Touched touched);
 state::Touched everything(state::Table table);
 
-/// The body as a JSON object; an empty body is an empty object where `may_be_empty`.
 /// What `filter` says; nothing where it is not given.
 std::expected<std::optional<Filter>, Answer> filter_of(const Call& call);
 
+/// Whether a row, which was built for it, passes the filter.
+std::expected<bool, std::string> matches(const Call& call, const Filter& filter, const boost::json::value& row);
+
+/// The body as a JSON object; an empty body is an empty object where `may_be_empty`.
 std::expected<boost::json::object, Answer> body_object(const Request& request, bool may_be_empty = false);
+/// Makes the body's "Namespace" the call's, unless the query names one. The answer refuses one that is no string.
+std::optional<Answer> take_namespace(Call& call, const boost::json::object& body);
 /// The index that `?cas=` names: the write is refused unless the stored one is this. Nothing: it is not asked for.
 std::expected<std::optional<std::uint64_t>, Answer> enforced_by_query(const Call& call);
 /// A member of an object, its name in any case, as Go's decoder takes it; null when there is none.
@@ -152,18 +162,34 @@ class Page {
 
   /// An answer when the parameters make no sense.
   static std::expected<Page, Answer> of(const Call& call, Order order = Order::by_key);
-  /// `whole`: what a filter looks at, where the list shows less.
-  void add(std::string key, std::uint64_t create_index, std::function<boost::json::value()> make,
+  /// Offers a row of the state. One that the caller has no right to see is left out here, whatever the route has
+  /// checked. `whole`: what a filter looks at, where the list shows less.
+  template <class Row>
+  void add(const Row& row, std::string key, std::uint64_t create_index, std::function<boost::json::value()> make,
            std::function<boost::json::value()> whole = {}) {
-    entries_.push_back({std::move(key), create_index, std::move(make), std::move(whole)});
+    static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
+    if (call_->budget.spend(entry_cost.steps, entry_cost.bytes) && is_visible(row))
+      entries_.push_back({std::move(key), create_index, std::move(make), std::move(whole)});
   }
   /// The list as JSON, with the header that says where the next page begins.
   Answer answer(const Call& call);
 
  private:
+  static constexpr base::Cost entry_cost{60, 256};
+
+  bool is_visible(const model::Variable& row) const;
+  bool is_visible(const model::Node& row) const;
+  template <class Row>
+  bool is_visible(const Row& row) const {
+    if constexpr (requires { row.namespace_; })
+      return call_->may_see(row.namespace_);
+    else
+      return true;
+  }
   bool comes_before(const Entry& a, const Entry& b) const;
   std::string token_of(const Entry& entry) const;
   Entry next_entry() const;
+  const Call* call_ = nullptr;
   std::vector<Entry> entries_;
   Order order_ = Order::by_key;
   std::uint64_t per_page_ = 0;  // 0: all

@@ -101,7 +101,8 @@ Outcome deployments_list(Call& call) {
   return read(call, call.state().table_index(Table::deployments), {prefix(watch::deployment(wanted))}, [&] {
     call.state().deployments(wanted, [&](const auto& deployment) {
       if (call.is_listed(deployment->namespace_))
-        page->add(deployment->id, deployment->create_index, [deployment] { return describe::to_json(*deployment); });
+        page->add(*deployment, deployment->id, deployment->create_index,
+                  [deployment] { return describe::to_json(*deployment); });
       return true;
     });
     return page->answer(call);

@@ -54,8 +54,9 @@ Outcome evaluations_list(Call& call) {
   auto page = Page::of(call, Page::Order::by_creation);
   if (!page) return page.error();
   return read(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
-    for_each_eval(
-        call, [&](const auto& eval) { page->add(eval->id, eval->create_index, [eval] { return eval_json(*eval); }); });
+    for_each_eval(call, [&](const auto& eval) {
+      page->add(*eval, eval->id, eval->create_index, [eval] { return eval_json(*eval); });
+    });
     return page->answer(call);
   });
 }
@@ -67,7 +68,7 @@ Outcome evaluations_count(Call& call) {
     std::uint64_t count = 0;
     std::optional<Answer> wrong;
     for_each_eval(call, [&](const auto& eval) {
-      const auto said = *filter ? (*filter)->matches(eval_json(*eval)) : true;
+      const auto said = *filter ? matches(call, **filter, eval_json(*eval)) : true;
       if (!said) wrong = failure(400, "failed to read result page: " + said.error());
       count += said && *said ? 1 : 0;
     });

@@ -137,12 +137,26 @@ std::expected<bool, std::string> compare(const Filter::Expression& match, const 
   return false;
 }
 
+// At the worst. A pattern that RE2's automaton does not hold is tried state by state.
+std::uint64_t steps_of(const Filter::Expression& match, const json::value& value) {
+  const std::uint64_t size = value.is_string()  ? value.get_string().size()
+                             : value.is_array() ? value.get_array().size()
+                                                : 0;
+  if (match.op == Operator::matches)
+    return 10 + size * (1 + static_cast<std::uint64_t>(match.pattern->ProgramSize()) / 4);
+  return match.op == Operator::in ? size * (1 + match.value.size() / 256) : match.value.size() / 16;
+}
+
 class Evaluation {
  public:
-  explicit Evaluation(const json::value& object) : object_(object) {}
+  Evaluation(const json::value& object, base::Budget& budget) : object_(object), budget_(budget) {}
 
   std::expected<bool, std::string> evaluate(const Filter::Expression& one, const Binding* bindings) const {
     using Kind = Filter::Expression::Kind;
+    // Names are hashed, copied and looked up among the bindings.
+    std::uint64_t name_bytes = one.key_name.size() + one.value_name.size();
+    for (const std::string& part : one.selector) name_bytes += 16 + part.size();
+    if (!budget_.spend(8 + name_bytes / 4)) return Error(too_expensive);
     switch (one.kind) {
       case Kind::all_of:
       case Kind::any_of: {
@@ -158,6 +172,7 @@ class Evaluation {
         if (!found) return Error(found.error());
         // What a map does not have equals nothing, contains nothing, and is empty.
         if (found->may_lack) return (one.op == Operator::is_empty || one.op == Operator::is_nil) != one.negated;
+        if (!budget_.spend(steps_of(one, *found->value))) return Error(too_expensive);
         const auto said = compare(one, *found->value);
         return said ? std::expected<bool, std::string>(*said != one.negated) : said;
       }
@@ -182,6 +197,8 @@ class Evaluation {
     for (std::size_t i = 0; i < count; ++i) {
       const json::value key = members != nullptr ? json::value((members->begin() + i)->key()) : json::value(i);
       const json::value& value = members != nullptr ? (members->begin() + i)->value() : (*list)[i];
+      const std::size_t key_bytes = key.is_string() ? key.get_string().size() : 0;
+      if (!budget_.spend((key_bytes + one.key_name.size() + one.value_name.size()) / 16)) return Error(too_expensive);
       // One name is that of a list's element, or of a map's key.
       const bool is_key = one.value_name.empty() && members != nullptr;
       const Binding first{one.key_name, one.value_name.empty() && !is_key ? &value : &key, bindings};
@@ -192,13 +209,16 @@ class Evaluation {
     return !ends;
   }
 
+  static constexpr const char* too_expensive = "the filter is too expensive";
+
   const json::value& object_;
+  base::Budget& budget_;
 };
 
 }  // namespace
 
-std::expected<bool, std::string> Filter::matches(const json::value& object) const {
-  return Evaluation(object).evaluate(*root_, nullptr);
+std::expected<bool, std::string> Filter::matches(const json::value& object, base::Budget& budget) const {
+  return Evaluation(object, budget).evaluate(*root_, nullptr);
 }
 
 }  // namespace core::api

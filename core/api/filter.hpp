@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include "core/base/budget.hpp"
 
 #include <boost/json/value.hpp>
 
@@ -16,10 +17,11 @@ namespace core::api {
 class Filter {
  public:
   /// The error says where the text stops to make sense.
-  static std::expected<Filter, std::string> parse(std::string_view text);
+  static std::expected<Filter, std::string> parse(std::string_view text, base::Budget& budget);
 
-  /// Whether the object is in the list. The error: it has no such member, or one that cannot be compared so.
-  std::expected<bool, std::string> matches(const boost::json::value& object) const;
+  /// Whether the object is in the list. The error: it has no such member, or one that cannot be compared so; or the
+  /// budget is used up.
+  std::expected<bool, std::string> matches(const boost::json::value& object, base::Budget& budget) const;
 
   struct Expression;
 

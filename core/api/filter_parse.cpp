@@ -48,7 +48,7 @@ Expression negation(Expression one) {
 
 class FilterParser {
  public:
-  explicit FilterParser(std::string_view text) : text_(text) {}
+  FilterParser(std::string_view text, base::Budget& budget) : text_(text), budget_(budget) {}
 
   std::expected<Expression, std::string> parse() {
     auto out = alternatives(0);
@@ -161,8 +161,13 @@ class FilterParser {
     if (out.op != Operator::matches) return out;
     re2::RE2::Options options;
     options.set_log_errors(false);
+    // RE2 may take this much for a pattern, and compiling takes time in proportion.
+    constexpr std::int64_t pattern_bytes = 2 << 20;
+    options.set_max_mem(pattern_bytes);
+    if (!budget_.spend(100 * out.value.size(), pattern_bytes)) return fail("the filter is too expensive");
     auto pattern = std::make_shared<const re2::RE2>(re2::StringPiece(out.value.data(), out.value.size()), options);
     if (!pattern->ok()) return fail("failed to compile regular expression: " + pattern->error());
+    budget_.spend(100 * static_cast<std::uint64_t>(pattern->ProgramSize()));
     out.pattern = std::move(pattern);
     return out;
   }
@@ -345,6 +350,7 @@ class FilterParser {
   }
 
   std::string_view text_;
+  base::Budget& budget_;
   std::size_t at_ = 0;
   std::size_t farthest_ = 0;
   std::string wanted_;
@@ -352,9 +358,10 @@ class FilterParser {
 
 }  // namespace
 
-std::expected<Filter, std::string> Filter::parse(std::string_view text) {
+std::expected<Filter, std::string> Filter::parse(std::string_view text, base::Budget& budget) {
+  if (!budget.spend(20 * text.size(), 64 * text.size())) return std::unexpected("the filter is too expensive");
   if (!base::is_utf8(text)) return std::unexpected("it is not UTF-8");
-  auto parsed = FilterParser(text).parse();
+  auto parsed = FilterParser(text, budget).parse();
   if (!parsed) return std::unexpected(parsed.error());
   return Filter(std::make_shared<const Expression>(std::move(*parsed)));
 }

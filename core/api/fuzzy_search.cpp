@@ -49,8 +49,11 @@ class FuzzySearch {
     index_ = std::max(index_, call_.state().table_index(table));
   }
   void consider(std::string_view kind, const std::string& name, std::vector<std::string> scope) {
+    if (name.size() < text_.size()) return;
+    if (!call_.budget.spend(1 + (name.size() - text_.size() + 1) * text_.size() / 8)) return;
     const auto found = std::ranges::search(name, text_, {}, in_lower_case);
     if (found.empty()) return;
+    if (!call_.budget.spend(100, 256 + name.size())) return;
     const auto at = static_cast<std::size_t>(found.begin() - name.begin());
     found_[std::string(kind)].push_back({at, name, std::move(scope)});
   }
@@ -212,6 +215,7 @@ bool may_look_at(const Call& call, const SearchedKind& kind) {
 Outcome fuzzy_search(Call& call) {
   const auto body = body_object(call.request);
   if (!body) return body.error();
+  if (auto wrong = take_namespace(call, *body)) return std::move(*wrong);
   const auto text = text_member(*body, "Text");
   if (!text) return text.error();
   const auto wanted = text_member(*body, "Context");
@@ -220,7 +224,6 @@ Outcome fuzzy_search(Call& call) {
     return failure(
         500, fmt::format("fuzzy search query must be at least {} characters, got {}", shortest_text, text->size()));
   const bool all = wanted->empty() || *wanted == "all";
-  call.shows = acl::NamespaceCapability("read-job");
   FuzzySearch search(call, *text);
   bool is_known = false;
   bool may = false;

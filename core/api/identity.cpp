@@ -12,10 +12,8 @@ namespace {
 // Each is a few kilobytes.
 constexpr std::size_t most_kept = 512;
 constexpr std::string_view anonymous_policy = "anonymous";
-constexpr const char* rules_for_nodes = R"(
-namespace "*" { capabilities = ["list-jobs", "read-job", "read-fs", "read-logs"] }
-node { policy = "read" }
-)";
+// What else a client may read depends on the allocations that it has (needs.cpp).
+constexpr const char* rules_for_nodes = R"(node { policy = "read" })";
 
 std::shared_ptr<const acl::Rights> rights_of_nodes() {
   static const auto rights = [] {
@@ -79,11 +77,11 @@ std::expected<Identity, std::string> Identities::of(const state::State& state, s
   if (const auto end = secret.find('/'); end != std::string_view::npos) {
     const auto node = state.node(secret.substr(0, end));
     if (node != nullptr && secret == model::secret_of_node(node->id, node->secret_id))
-      return Identity{rights_of_nodes(), nullptr, {}};
+      return Identity{rights_of_nodes(), nullptr, {}, node->id};
   }
   if (const auto shown = keyring::node_identity(state, secret, now))
     return state.node(shown->node_id) != nullptr
-               ? std::expected<Identity, std::string>(Identity{rights_of_nodes(), nullptr, {}})
+               ? std::expected<Identity, std::string>(Identity{rights_of_nodes(), nullptr, {}, shown->node_id})
                : std::unexpected("Permission denied");
   auto holder = holder_of(state, secret, now);
   if (!holder) return std::unexpected(std::move(holder.error()));

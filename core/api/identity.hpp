@@ -21,6 +21,7 @@ struct Identity {
   std::shared_ptr<const acl::Rights> rights = all_rights();
   state::Ref<model::AclToken> token;      // null: nobody has shown one, or there are no ACLs
   std::optional<acl::Workload> workload;  // a task that shows its workload identity
+  std::string node_id{};                  // a client that shows its node's identity or secret
 };
 
 /// What is known of whoever shows a secret.

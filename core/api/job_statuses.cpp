@@ -138,8 +138,8 @@ Outcome job_statuses(Call& call) {
     state.jobs(wanted->namespace_, "", [&](const state::Ref<model::Job>& job) {
       if (wanted->contains(*job) && call.may("read-job", job->namespace_))
         page->add(
-            job->namespace_ + "." + job->id, job->modify_index, [&state, job] { return job_status_json(state, *job); },
-            [job] { return job_json(*job); });
+            *job, job->namespace_ + "." + job->id, job->modify_index,
+            [&state, job] { return job_status_json(state, *job); }, [job] { return job_json(*job); });
       return true;
     });
     return page->answer(call);

@@ -90,7 +90,12 @@ Outcome job_versions(Call& call) {
       if (auto all = diffs_of(versions, *with); !all.empty()) diffs = std::move(all);
     }
     json::array shown;
-    for (const auto& job : versions) shown.push_back(job_json(*job));
+    for (const auto& job : versions) {
+      shown.push_back(job_json(*job));
+      // Twice: its differences are of the same size.
+      for (int times = 0; times < 2; ++times)
+        if (!spend_on_json(call.budget, shown.back(), true)) return over_budget(call.budget);
+    }
     return json_answer(call, json::object{{"Versions", std::move(shown)},
                                           {"Diffs", std::move(diffs)},
                                           {"Index", index},

@@ -46,9 +46,13 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
       if (!call.is_listed(job->namespace_)) return true;
       const std::string key = namespace_ == "*" ? job->namespace_ + "." + job->id : job->id;
       page->add(
-          key, job->create_index,
+          *job, key, job->create_index,
           [&state, job, meta] { return job_stub(*job, state.job_summary(job->namespace_, job->id).get(), meta); },
-          [job] { return job_json(*job); });
+          // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.
+          [&call, &state, job] {
+            if (call.may("read-job", job->namespace_)) return job_json(*job);
+            return json::value(job_stub(*job, state.job_summary(job->namespace_, job->id).get(), true));
+          });
       return true;
     });
     return page->answer(call);
@@ -61,6 +65,7 @@ Outcome jobs_list(Call& call) { return list_jobs(call, std::nullopt); }
 
 Outcome node_pool_jobs(Call& call) {
   if (!call.query.get("prefix").empty()) return failure(400, "prefix argument not allowed");
+  call.shows = "list-jobs";
   return list_jobs(call, call.id);
 }
 
@@ -82,7 +87,7 @@ Outcome job_allocations(Call& call) {
       const bool of_this_job = job == nullptr || alloc->job == nullptr || alloc->job->create_index == job->create_index;
       if (all || of_this_job)
         page->add(
-            alloc->id, alloc->create_index, [alloc] { return alloc_stub(*alloc, false, true); },
+            *alloc, alloc->id, alloc->create_index, [alloc] { return alloc_stub(*alloc, false, true); },
             [alloc] { return alloc_json(*alloc); });
       return true;
     });
@@ -96,7 +101,7 @@ Outcome job_evaluations(Call& call) {
   const state::State& state = call.state();
   return read(call, state.table_index(Table::evals), {watch::job_evals(call.namespace_(), call.id)}, [&] {
     state.evals_of_job(call.namespace_(), call.id, [&](const auto& eval) {
-      page->add(eval->id, eval->create_index, [eval] { return eval_json(*eval); });
+      page->add(*eval, eval->id, eval->create_index, [eval] { return eval_json(*eval); });
       return true;
     });
     return page->answer(call);

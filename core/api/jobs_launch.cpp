@@ -60,12 +60,11 @@ std::string mistake_in(const model::ParameterizedJobConfig& wants, const Order& 
     return "Payload provided but forbidden by parameterized job";
   if (order.payload.size() > largest_payload)
     return fmt::format("Payload exceeds maximum size; {} > {}", order.payload.size(), largest_payload);
-  const auto names = [](const std::vector<std::string>& list, const std::string& key) {
-    return std::ranges::find(list, key) != list.end();
-  };
+  std::set<std::string_view> permitted(wants.meta_required.begin(), wants.meta_required.end());
+  permitted.insert(wants.meta_optional.begin(), wants.meta_optional.end());
   std::vector<std::string> strange, missing;
   for (const auto& [key, value] : order.meta)
-    if (!names(wants.meta_required, key) && !names(wants.meta_optional, key)) strange.push_back(key);
+    if (!permitted.contains(key)) strange.push_back(key);
   if (!strange.empty())
     return fmt::format("Dispatch request included unpermitted metadata keys: [{}]", fmt::join(strange, " "));
   for (const std::string& key : wants.meta_required)

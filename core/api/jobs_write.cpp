@@ -10,11 +10,13 @@
 #include "core/api/job_source.hpp"
 #include "core/api/namespaces.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/server_fields.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/spec.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/model/consul_wish.hpp"
+#include "core/server/dry_run.hpp"
 #include "core/server/launches.hpp"
 
 namespace core::api {
@@ -36,25 +38,51 @@ std::string first_named(std::string in_query, const std::string& in_request, con
   return !in_request.empty() ? in_request : in_job;
 }
 
+// These strings are copied to each part below them, as a default or into a message, so a long one would be multiplied.
+std::optional<Answer> refusal_of_names(const model::Job& job) {
+  constexpr std::size_t max_name_bytes = 1024;
+  std::size_t longest = std::max({job.id.size(), job.name.size(), job.namespace_.size(), job.type.size(),
+                                  job.update ? job.update->health_check.size() : 0});
+  const auto look_at = [&](const auto& owner) {
+    longest = std::max({longest, owner.name.size(), owner.restart_policy ? owner.restart_policy->mode.size() : 0});
+    for (const model::Service& service : owner.services)
+      longest = std::max({longest, service.name.size(), service.on_update.size()});
+  };
+  for (const model::TaskGroup& group : job.task_groups) {
+    look_at(group);
+    for (const model::Task& task : group.tasks) look_at(task);
+  }
+  if (longest <= max_name_bytes) return std::nullopt;
+  return failure(400, fmt::format("an ID, name or mode in the job has {} bytes, and the limit is {} bytes", longest,
+                                  max_name_bytes));
+}
+
 // The body's Job, complete and for this region; an outcome where that is the end of it. `needed`: in its namespace.
 std::expected<model::Job, Outcome> job_in(const Call& call, const json::object& body, acl::NamespaceCapability needed) {
   const json::value* given = member(body, "Job");
   if (given == nullptr) return std::unexpected(failure(400, "Job must be specified"));
-  auto job = job_of_json(*given);
-  if (!job) return std::unexpected(failure(400, job.error()));
-  if (!call.id.empty() && call.id != job->id) return std::unexpected(failure(400, "Job ID does not match name"));
   const auto asked_region = text_member(body, "Region");
   if (!asked_region) return std::unexpected(asked_region.error());
   const auto asked_namespace = text_member(body, "Namespace");
   if (!asked_namespace) return std::unexpected(asked_namespace.error());
   // The router has brought the request to the region that its query names.
-  const std::string region = first_named(call.query.get("region"), *asked_region, job->region);
+  const auto in_job = [&](std::string_view name) {
+    return given->is_object() ? text_member(given->get_object(), name).value_or("") : "";
+  };
+  const std::string region = first_named(call.query.get("region"), *asked_region, in_job("Region"));
   if (!region.empty() && region != any_region && region != call.view.region() && call.query.get("region").empty())
     return std::unexpected(ToRegion{region});
+  std::string namespace_ = first_named(call.query.get("namespace"), *asked_namespace, in_job("Namespace"));
+  if (namespace_.empty()) namespace_ = model::default_namespace;
+  if (!call.may(needed, namespace_)) return std::unexpected(permission_denied());
+  auto job = job_of_json(*given);
+  if (!job) return std::unexpected(failure(400, job.error()));
+  if (!call.id.empty() && call.id != job->id) return std::unexpected(failure(400, "Job ID does not match name"));
   job->region = call.view.region();
-  job->namespace_ = first_named(call.query.get("namespace"), *asked_namespace, job->namespace_);
-  if (job->namespace_.empty()) job->namespace_ = model::default_namespace;
-  if (!call.may(needed, job->namespace_)) return std::unexpected(permission_denied());
+  job->namespace_ = std::move(namespace_);
+  if (auto refusal = refusal_of_names(*job)) return std::unexpected(std::move(*refusal));
+  const auto stored = call.view.state() != nullptr ? call.state().job(job->namespace_, job->id) : nullptr;
+  reset_server_fields(*job, stored.get());
   // A client knows of none.
   const auto in = call.view.state() != nullptr ? call.state().find_namespace(job->namespace_) : nullptr;
   if (in != nullptr) take_default_pool(*in, *job);
@@ -123,16 +151,6 @@ std::expected<std::optional<std::uint64_t>, Answer> enforced_index(const json::o
   return static_cast<std::uint64_t>(*index);
 }
 
-// Servers keep these; whoever registers does not set them.
-void forget_server_fields(model::Job& job) {
-  job.status = model::JobStatus::pending;
-  job.status_description.clear();
-  job.stable = false;
-  job.version_tag.reset();
-  job.version = 0;
-  job.create_index = job.modify_index = job.job_modify_index = 0;
-}
-
 // What a registration wants to stay as it is on the servers, where the job has it already.
 struct Preserved {
   bool counts = false;
@@ -165,6 +183,21 @@ json::value metrics_json(const std::map<std::string, model::AllocMetric>& metric
   json::object out;
   for (const auto& [group, metric] : metrics) out[group] = describe::to_json(metric);
   return out;
+}
+
+// In advance, for the scheduler cannot be stopped halfway: each group looks at each node, and each placement is built.
+bool spend_on_planning(const Call& call, const model::Job& job) {
+  const std::uint64_t nodes = call.state().node_count();
+  const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
+  for (const model::TaskGroup& group : job.task_groups) {
+    const std::uint64_t placements =
+        on_all_nodes ? nodes : static_cast<std::uint64_t>(std::max(group.count.value_or(1), 0));
+    std::uint64_t rules = 1 + job.constraints.size() + group.constraints.size();
+    for (const model::Task& task : group.tasks) rules += task.constraints.size();
+    const std::uint64_t parts = placements * (1 + group.tasks.size());
+    if (!call.budget.spend(20 * nodes * rules + 500 * parts, 2048 * parts)) return false;
+  }
+  return true;
 }
 
 /// The allocations that the plan would evict to make room.
@@ -224,7 +257,6 @@ Outcome job_register(Call& call) {
   const bool again = rests_on_stored && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
   if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
-  forget_server_fields(job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   // What is launched or dispatched is a job of its own, with an evaluation of its own.
   std::optional<model::Evaluation> eval;
@@ -251,9 +283,10 @@ Outcome jobs_parse(Call& call) {
   if (!variables) return variables.error();
   const auto canonicalize = bool_member(*body, "Canonicalize");
   if (!canonicalize) return canonicalize.error();
-  auto job = job_of_text(*text, *variables, call.rng);
+  auto job = job_of_text(*text, *variables, call.rng, call.budget);
   if (!job) return failure(400, job.error());
   if (*canonicalize) {
+    if (auto refusal = refusal_of_names(*job)) return std::move(*refusal);
     if (job->region.empty()) job->region = any_region;
     if (job->namespace_.empty()) job->namespace_ = model::default_namespace;
     complete_job(*job);
@@ -301,43 +334,35 @@ Outcome job_plan(Call& call) {
   auto intake = checked_job(call, *body, "plan-job");
   if (!intake) return std::move(intake.error());
   model::Job& job = intake->job;
-  forget_server_fields(job);
+  if (!spend_on_planning(call, job)) return over_budget(call.budget);
+  auto scheduled = server::dry_run(call.state(), job, call.view.knows_deployments(), call.now, call.rng);
+  if (!scheduled) return failure(500, scheduled.error());
+  const model::Plan& plan = scheduled->plan;
+
   const auto stored = call.state().job(job.namespace_, job.id);
   const std::uint64_t job_index = stored != nullptr ? stored->job_modify_index : 0;
   // Of the job where there is one: what a registration that enforces the plan's index gives back.
   const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
-  const bool pretty = call.query.pretty();
   const auto next = server::next_launch(job, call.now.wall);
-  auto answer = [state = call.state(), stored, next, wanted = *diff ? std::make_shared<const model::Job>(job) : nullptr,
-                 job_index, index, warnings = warnings_text(intake->warnings),
-                 pretty](const model::Plan& plan, const model::Evaluation& eval,
-                         const std::vector<model::Evaluation>& created) {
-    json::object groups;
-    for (const auto& [group, updates] : plan.annotations) groups[group] = describe::to_json(updates);
-    json::value annotated = nullptr;
-    if (!groups.empty()) annotated = std::move(groups);
-    json::value difference = nullptr;
-    if (wanted != nullptr) difference = diff_json(stored.get(), wanted.get(), plan.annotations);
-    json::value evals = nullptr;
-    if (!created.empty()) {
-      evals = json::array{};
-      for (const model::Evaluation& one : created) evals.get_array().push_back(eval_json(one));
-    }
-    Answer out = json_answer(
-        json::object{{"Annotations",
-                      json::object{{"DesiredTGUpdates", annotated}, {"PreemptedAllocs", preempted_json(plan, state)}}},
-                     {"FailedTGAllocs", metrics_json(eval.failed_tg_allocs)},
-                     {"JobModifyIndex", job_index},
-                     {"CreatedEvals", std::move(evals)},
-                     {"Diff", difference},
-                     {"NextPeriodicLaunch", next ? describe::to_json(*next) : json::value(nullptr)},
-                     {"Warnings", warnings},
-                     {"Index", index}},
-        pretty);
-    out.headers["X-Nomad-Index"] = std::to_string(index);
-    return out;
-  };
-  return PlanJob{std::move(job), *diff, std::move(answer)};
+  json::object groups;
+  for (const auto& [group, updates] : plan.annotations) groups[group] = describe::to_json(updates);
+  // Evaluations that a registration would leave behind, waiting for capacity or for their time.
+  json::array created;
+  for (const model::Evaluation& one : scheduled->follow_ups) created.push_back(eval_json(one));
+  if (scheduled->blocked) created.push_back(eval_json(*scheduled->blocked));
+  json::object annotations{{"DesiredTGUpdates", groups.empty() ? json::value() : json::value(std::move(groups))},
+                           {"PreemptedAllocs", preempted_json(plan, call.state())}};
+  Answer out = json_answer(
+      call, json::object{{"Annotations", std::move(annotations)},
+                         {"FailedTGAllocs", metrics_json(scheduled->eval.failed_tg_allocs)},
+                         {"JobModifyIndex", job_index},
+                         {"CreatedEvals", created.empty() ? json::value() : json::value(std::move(created))},
+                         {"Diff", *diff ? diff_json(stored.get(), &job, plan.annotations) : json::value()},
+                         {"NextPeriodicLaunch", next ? describe::to_json(*next) : json::value()},
+                         {"Warnings", warnings_text(intake->warnings)},
+                         {"Index", index}});
+  out.headers["X-Nomad-Index"] = std::to_string(index);
+  return out;
 }
 
 }  // namespace core::api

@@ -72,25 +72,17 @@ std::optional<std::string> wrong_time(const json::object& claims, const Expected
 bool signs(const json::value& key, const crypto::Token& token) {
   if (key.is_string()) {
     const auto public_key = crypto::public_key_of_pem(key.get_string());
-    return public_key && crypto::is_signed_by(token, *public_key);
+    return public_key && crypto::is_signature_by(token.algorithm, *public_key, token.signed_text, token.signature);
   }
   const auto public_key = key.is_object() ? crypto::from_jwk(key.get_object()) : std::nullopt;
-  return public_key && crypto::is_signed_by(token, *public_key);
+  return public_key && crypto::is_signature_by(token.algorithm, *public_key, token.signed_text, token.signature);
 }
 
-// "/a/b" leads through objects, anything else is a name.
-const json::value* claim_at(const json::object& claims, std::string_view where) {
-  if (!where.starts_with('/')) return claims.if_contains(where);
-  const json::object* in = &claims;
-  for (;;) {
-    where.remove_prefix(1);
-    const auto slash = where.find('/');
-    const json::value* const at = in->if_contains(where.substr(0, slash));
-    if (at == nullptr || slash == std::string_view::npos) return at;
-    in = at->if_object();
-    if (in == nullptr) return nullptr;
-    where.remove_prefix(slash);
-  }
+// What begins with a slash is a JSON pointer (RFC 6901), anything else is a name.
+const json::value* claim_at(const json::value& claims, std::string_view where) {
+  if (!where.starts_with('/')) return claims.get_object().if_contains(where);
+  boost::system::error_code missing;
+  return claims.find_pointer(where, missing);
 }
 
 std::optional<std::string> text_of_claim(const json::value& value) {
@@ -134,7 +126,24 @@ std::expected<json::object, std::string> claims_of(std::string_view text, const 
   return std::move(token->claims);
 }
 
-std::expected<json::object, std::string> mapped(const json::object& claims, const model::AuthMethodConfig& config) {
+std::string why_not_for_client(const json::object& claims, const std::string& client_id) {
+  const json::value* const audience = claims.if_contains("aud");
+  const json::value* const party = claims.if_contains("azp");
+  const bool is_audience = is_for({client_id}, audience);
+  const bool has_several = audience != nullptr && audience->is_array() && audience->get_array().size() > 1;
+  if (has_several && !is_audience)
+    return "invalid audience (aud) claim: it has several values, and none is the client ID";
+  if (party != nullptr)
+    return party->is_string() && party->get_string() == client_id
+               ? ""
+               : "invalid authorized party (azp) claim: it is not the client ID";
+  if (has_several)
+    return "invalid authorized party (azp) claim: a token with several audiences must name the client ID";
+  return is_audience ? "" : "invalid audience (aud) claim: audience claim does not match any expected audience";
+}
+
+std::expected<json::object, std::string> mapped(const json::object& given, const model::AuthMethodConfig& config) {
+  const json::value claims(given);
   json::object values;
   json::object lists;
   for (const auto& [source, target] : config.claim_mappings) {
@@ -184,7 +193,8 @@ std::expected<std::string, std::string> filled_in(std::string_view text,
 }
 
 std::expected<model::AclToken, std::string> token_by_rules(const state::State& state, const model::AuthMethod& method,
-                                                           const json::object& claims, WallTime now) {
+                                                           const json::object& claims, WallTime now,
+                                                           base::Budget& budget) {
   std::map<std::string, std::string> values{{"auth_method_type", method.type}, {"auth_method_name", method.name}};
   std::map<std::string, std::string> lower_values;
   for (const auto& [name, value] : claims.at("value").as_object()) {
@@ -198,8 +208,8 @@ std::expected<model::AclToken, std::string> token_by_rules(const state::State& s
   state.rows<state::BindingRules>("", [&](const state::Ref<model::BindingRule>& rule) {
     if (rule->auth_method != method.name) return true;
     if (!rule->selector.empty()) {
-      const auto selector = Filter::parse(rule->selector);
-      if (!selector || !selector->matches(claims).value_or(false)) return true;
+      const auto selector = Filter::parse(rule->selector, budget);
+      if (!selector || !selector->matches(claims, budget).value_or(false)) return true;
     }
     const auto name = filled_in(rule->bind_name, lower_values);
     if (!name) {

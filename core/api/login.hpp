@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
+#include "core/base/budget.hpp"
 #include "core/model/acl.hpp"
 #include "core/state/state.hpp"
 
@@ -31,8 +32,11 @@ ExpectedToken expected_of(const model::AuthMethodConfig& config);
 std::expected<boost::json::object, std::string> claims_of(std::string_view token, const boost::json::array& keys,
                                                           const ExpectedToken& expected, WallTime now);
 
+/// Why an ID token is not meant for this client (OpenID Connect Core 3.1.3.7, steps 3 to 5). Empty: it is.
+std::string why_not_for_client(const boost::json::object& claims, const std::string& client_id);
+
 /// Claims as selectors and names see them: {"value": {"name": "ada"}, "list": {"teams": ["ops"]}}.
-std::expected<boost::json::object, std::string> mapped(const boost::json::object& claims,
+std::expected<boost::json::object, std::string> mapped(const boost::json::object& given,
                                                        const model::AuthMethodConfig& config);
 
 /// Puts values of the claims into "${value.name}". The error names what there is none of.
@@ -41,6 +45,7 @@ std::expected<std::string, std::string> filled_in(std::string_view text,
 
 /// The token that whoever has these mapped claims gets by the binding rules of the method, but for its IDs.
 std::expected<model::AclToken, std::string> token_by_rules(const state::State& state, const model::AuthMethod& method,
-                                                           const boost::json::object& mapped, WallTime now);
+                                                           const boost::json::object& mapped, WallTime now,
+                                                           base::Budget& budget);
 
 }  // namespace core::api

@@ -139,7 +139,7 @@ Outcome namespaces_list(Call& call) {
   return read(call, index_of_namespaces(call), {everything(Table::namespaces)}, [&] {
     for (const auto& [name, namespace_] : call.state().namespaces())
       if (name.starts_with(call.query.get("prefix")) && call.identity.rights->in_namespace(name).may_anything())
-        page->add(name, namespace_->create_index, [namespace_] { return namespace_json(*namespace_); });
+        page->add(*namespace_, name, namespace_->create_index, [namespace_] { return namespace_json(*namespace_); });
     return page->answer(call);
   });
 }

@@ -1,5 +1,6 @@
 #include "core/api/needs.hpp"
 
+#include <algorithm>
 #include <concepts>
 
 #include "core/api/call.hpp"
@@ -17,6 +18,10 @@ std::string namespace_in(Of of, const Call& call) {
   switch (of) {
     case Of::the_query:
       break;
+    case Of::the_body:
+      // Before the body is read any namespace will do. The router asks again once it is known.
+      if (call.query.get("namespace").empty() && call.body_namespace.empty()) return "*";
+      break;
     case Of::the_allocation:
       if (const auto* const own = call.view.alloc(call.id)) return own->namespace_;
       if (state != nullptr) return of_row(state->alloc(call.id));
@@ -29,7 +34,41 @@ std::string namespace_in(Of of, const Call& call) {
   return call.namespace_();
 }
 
+template <class Test>
+bool runs_any(const Call& call, const Test& test) {
+  bool found = false;
+  if (call.identity.node_id.empty() || call.view.state() == nullptr) return false;
+  call.state().allocs_of_node(call.identity.node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    found = test(*alloc);
+    return !found;
+  });
+  return found;
+}
+
+// What `migrate` takes along: the shared `data` and each task's `local`.
+bool is_migrated(std::string path) {
+  path = '/' + path + '/';
+  const std::size_t second = path.find('/', 1);
+  const std::string_view rest = std::string_view(path).substr(second);
+  return !path.contains("/../") && rest.starts_with(path.starts_with("/alloc/") ? "/data/" : "/local/");
+}
+
+bool fetches_for_successor(const Call& call) {
+  if (call.query.path().starts_with("/v1/client/fs/") && !is_migrated(call.query.get("path"))) return false;
+  return runs_any(call, [&](const model::Allocation& alloc) {
+    const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+    return alloc.previous_allocation == call.id && !alloc.terminal() && group != nullptr && group->ephemeral_disk &&
+           group->ephemeral_disk->migrate;
+  });
+}
+
 }  // namespace
+
+bool is_for_own_tasks(const Call& call) {
+  const std::string wanted = call.namespace_();
+  return call.identity.workload ||
+         runs_any(call, [&](const model::Allocation& alloc) { return alloc.namespace_ == wanted; });
+}
 
 std::string name_of(const Needs& needs) {
   return std::visit(
@@ -64,7 +103,12 @@ bool are_met(const Needs& needs, const Call& call) {
         if constexpr (std::same_as<Of, needs::Management>)
           return false;
         else if constexpr (std::same_as<Of, needs::InNamespace>)
-          return (one.or_task && call.identity.workload) || call.may(one.capability, namespace_in(one.of, call));
+          return call.may(one.capability, namespace_in(one.of, call)) || (one.or_task && is_for_own_tasks(call)) ||
+                 (one.or_successor && fetches_for_successor(call));
+        else if constexpr (std::same_as<Of, needs::ByHandler>)
+          return one.somewhere ? call.may(*one.somewhere, "*")
+                               : !call.request.body_follows || call.identity.token || call.identity.workload ||
+                                     rights.in_namespace("*").may_anything();
         else if constexpr (std::same_as<Of, needs::InPool>)
           return rights.in_node_pool(call.id).may(one.capability);
         else if constexpr (std::same_as<Of, needs::OnAgent>)

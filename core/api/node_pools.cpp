@@ -77,7 +77,7 @@ Outcome node_pools_list(Call& call) {
   return read(call, index_of_pools(call.state()), {everything(Table::node_pools), everything(Table::nodes)}, [&] {
     for (const auto& [name, pool] : call.state().node_pools())
       if (name.starts_with(call.query.get("prefix")) && call.identity.rights->in_node_pool(name).may("read"))
-        page->add(name, pool->create_index, [pool] { return describe::to_json(*pool); });
+        page->add(*pool, name, pool->create_index, [pool] { return describe::to_json(*pool); });
     return page->answer(call);
   });
 }

@@ -46,7 +46,7 @@ Outcome list_nodes(Call& call, const std::string& wanted, std::string_view pool)
     call.state().nodes(wanted, [&](const auto& node) {
       if (pool != model::pool_of_all && model::pool_named(node->node_pool) != pool) return true;
       page->add(
-          node->id, node->create_index, [node, resources, os] { return node_stub(*node, resources, os); },
+          *node, node->id, node->create_index, [node, resources, os] { return node_stub(*node, resources, os); },
           [node] { return node_json(*node); });
       return true;
     });
@@ -85,8 +85,9 @@ Outcome node_allocations(Call& call) {
     json::array out;
     call.state().allocs_of_node(call.id, [&](const auto& alloc) {
       const bool is_wanted = namespace_.empty() || namespace_ == "*" || alloc->namespace_ == namespace_;
-      if (is_wanted && call.may("read-job", alloc->namespace_)) out.push_back(alloc_json(*alloc));
-      return true;
+      if (!is_wanted || !call.may_see(alloc->namespace_)) return true;
+      out.push_back(alloc_json(*alloc));
+      return spend_on_json(call.budget, out.back(), true);
     });
     return json_answer(call, out);
   });

@@ -33,7 +33,22 @@ struct Route {
   Needs needs;
   Outcome (*handler)(Call& call);
   Waits waits = Waits::no;
-  std::size_t max_body = max_body_bytes;
+  std::size_t max_body = 0;  // 0: the usual one (limits.hpp)
+  /// Whether the handler runs off the event loop, over a copy of the state. So do all that the leader answers from the
+  /// state, unless the row says otherwise.
+  bool is_computed = by == By::follower || by == By::leader || by == By::authority;
+
+  /// For a handler that reads the running agent. Its work must be small whatever the request says.
+  constexpr Route on_loop() const {
+    Route out = *this;
+    out.is_computed = false;
+    return out;
+  }
+  constexpr Route computed() const {
+    Route out = *this;
+    out.is_computed = true;
+    return out;
+  }
 };
 
 std::span<const Route> routes();

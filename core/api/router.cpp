@@ -1,5 +1,6 @@
 // Which handler answers a path and a method, and what must be so before it is asked.
 #include <algorithm>
+#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -7,11 +8,14 @@
 
 #include <fmt/format.h>
 
+#include "core/api/admission.hpp"
 #include "core/api/authority.hpp"
 #include "core/api/catalogue.hpp"
 #include "core/api/cross_site.hpp"
 #include "core/api/route.hpp"
+#include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
+#include "core/server/row_limits.hpp"
 
 namespace core::api {
 namespace {
@@ -120,7 +124,6 @@ std::optional<Outcome> unknown_to_task_api(const View& view, const Request& requ
 
 // The one place where it is asked who may do what. Nothing: the caller may.
 std::optional<Outcome> refused(Call& call, const Needs& needs) {
-  if (const auto* const in_namespace = std::get_if<needs::InNamespace>(&needs)) call.shows = in_namespace->capability;
   if (call.request.trusted) return std::nullopt;
   const std::string secret = secret_of(call.request);
   if (!call.view.acl().enabled) {
@@ -129,6 +132,11 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
       call.identity.token = call.view.state()->token_by_secret(secret);
     return std::nullopt;
   }
+  // What a node may read depends on its allocations, and only servers know those.
+  const auto* const in_namespace = std::get_if<needs::InNamespace>(&needs);
+  if (!call.view.is_server() && !call.request.forwarded && in_namespace != nullptr && in_namespace->or_successor &&
+      secret.contains('/'))
+    return ToLeader{};
   const bool is_for_all = std::holds_alternative<needs::Nothing>(needs);
   auto identity = call.view.identity(is_for_all ? "" : secret);
   if (!identity) {
@@ -139,6 +147,39 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
   call.identity = std::move(**identity);
   if (!are_met(needs, call)) return permission_denied();
   return std::nullopt;
+}
+
+std::size_t max_body_of(const Route& route) {
+  if (route.max_body != 0) return route.max_body;
+  if (std::holds_alternative<needs::Nothing>(route.needs) || std::holds_alternative<needs::AnyToken>(route.needs))
+    return max_open_body_bytes;
+  return route.is_computed ? max_body_bytes : max_loop_body_bytes;
+}
+
+// Of a body that is yet to come, as far as the head says it.
+std::size_t body_bytes_of(const Request& request) {
+  if (!request.body_follows) return request.body.size();
+  std::size_t bytes = max_open_body_bytes + 1;
+  if (const auto length = request.headers.find("content-length"); length != request.headers.end())
+    std::from_chars(length->second.data(), length->second.data() + length->second.size(), bytes);
+  return bytes;
+}
+
+Outcome run_handler(Call& call, const Route& route) {
+  if (call.request.next != nullptr) return call.request.next->run(call, call.request.step_result);
+  if (route.is_computed)
+    if (auto refusal = spend_on_body(call.budget, call.request.body)) return std::move(*refusal);
+  if (const auto* const in_namespace = std::get_if<needs::InNamespace>(&route.needs)) {
+    call.shows = in_namespace->capability;
+    call.sees_own_namespace = in_namespace->or_task && is_for_own_tasks(call);
+    if (in_namespace->of == Of::the_body) {
+      const auto body = body_object(call.request, true);
+      if (!body) return body.error();
+      if (auto wrong = take_namespace(call, *body)) return std::move(*wrong);
+      if (!are_met(route.needs, call)) return permission_denied();
+    }
+  }
+  return route.handler(call);
 }
 
 }  // namespace
@@ -168,34 +209,67 @@ Waits waits(const Request& request) {
   return found->route->waits == Waits::for_a_change && !asks_for_a_change ? Waits::no : found->route->waits;
 }
 
-Outcome route(const View& view, const Request& request, Now now, Instant first_asked, bool timed_out, Rng& rng) {
+std::expected<Admitted, Outcome> admit(const View& view, const Request& request, Now now, Instant first_asked) {
+  const auto end = [](Outcome outcome) { return std::unexpected(std::move(outcome)); };
   if (request.by_task)
-    if (auto unknown = unknown_to_task_api(view, request)) return std::move(*unknown);
-  const auto query = Query::parse(request.target);
-  if (!query) return failure(400, "invalid request target");
+    if (auto unknown = unknown_to_task_api(view, request)) return end(std::move(*unknown));
+  auto query = Query::parse(request.target);
+  if (!query) return end(failure(400, "invalid request target"));
   const auto known = std::ranges::find(routes(), query->path(), &Route::path);
   if (const MissingRoute* missing = missing_at(*query); missing != nullptr && known == routes().end())
-    return failure(501, missing->what == of_enterprise ? "Nomad Enterprise only endpoint"
-                                                       : std::string(missing->what) + ": not supported by this agent");
+    return end(failure(501, missing->what == of_enterprise
+                                ? "Nomad Enterprise only endpoint"
+                                : std::string(missing->what) + ": not supported by this agent"));
   auto found = find(*query, request.method);
-  if (!found) return Answer{404, {}, ""};
-  if (found->route == nullptr) return failure(405, "Invalid method");
+  if (!found) return end(Answer{404, {}, ""});
+  if (found->route == nullptr) return end(failure(405, "Invalid method"));
   if (!request.forwarded)
-    if (auto refused = refused_as_cross_site(request, view.allowed_origin())) return std::move(*refused);
-  if (request.body.size() > found->route->max_body)
-    return failure(413, fmt::format("request body is larger than {} bytes", found->route->max_body));
+    if (auto refused = refused_as_cross_site(request, view.allowed_origin())) return end(std::move(*refused));
+  if (body_bytes_of(request) > max_body_of(*found->route))
+    return end(failure(413, fmt::format("request body is larger than {} bytes", max_body_of(*found->route))));
   // Of the agent that is asked first. So tokens can be made before all agents of a region want them.
   // Clients are introduced without ACLs, too.
   const bool is_about_acls = query->path().starts_with("/v1/acl/") && !query->path().starts_with("/v1/acl/identity/");
-  if (is_about_acls && !view.acl().enabled && !request.forwarded) return failure(400, "ACL support disabled");
-  Call call{view, request, *query, std::move(found->id), now, first_asked, timed_out, rng};
-  if (request.next != nullptr)
-    return view.is_leader() ? request.next->run(call, request.step_result)
-                            : failure(500, "leadership lost before the operation was complete");
-  if (auto refused = read_blocking(call)) return *refused;
-  if (auto there = elsewhere(call, found->route->by)) return std::move(*there);
-  if (auto no = refused(call, found->route->needs)) return std::move(*no);
-  return found->route->handler(call);
+  if (is_about_acls && !view.acl().enabled && !request.forwarded) return end(failure(400, "ACL support disabled"));
+  // Admission draws nothing and spends nothing.
+  Rng no_chance(0);
+  base::Budget no_budget({});
+  Call call{view, request, *query, std::move(found->id), now, first_asked, false, no_chance, no_budget};
+  if (request.next != nullptr) {
+    if (!view.is_leader()) return end(failure(500, "leadership lost before the operation was complete"));
+    return Admitted{found->route, std::move(*query), std::move(call.id), {}, 0, call.wait, false};
+  }
+  if (auto refused = read_blocking(call)) return end(std::move(*refused));
+  if (auto there = elsewhere(call, found->route->by)) return end(std::move(*there));
+  if (auto no = refused(call, found->route->needs)) return end(std::move(*no));
+  if (request.body_follows) return end(Answer{100, {}, ""});
+  return Admitted{found->route,   std::move(*query), std::move(call.id),       std::move(call.identity),
+                  call.min_index, call.wait,         found->route->is_computed};
+}
+
+Outcome serve(const View& view, const Request& request, const Admitted& admitted, Occasion occasion, Rng& rng,
+              base::Budget& budget) {
+  Call call{
+      view, request, admitted.query,     admitted.id,   occasion.now,     occasion.first_asked, occasion.timed_out,
+      rng,  budget,  admitted.min_index, admitted.wait, admitted.identity};
+  Outcome outcome = run_handler(call, *admitted.route);
+  if (budget.is_used_up()) return over_budget(budget);
+  if (const auto* write = std::get_if<Write>(&outcome))
+    if (std::string why = server::refusal_of_rows(write->command); !why.empty()) return failure(413, std::move(why));
+  return outcome;
+}
+
+Outcome route(const View& view, const Request& request, Now now, Instant first_asked, bool timed_out, Rng& rng) {
+  auto admitted = admit(view, request, now, first_asked);
+  if (!admitted) return std::move(admitted.error());
+  const Occasion occasion{now, first_asked, timed_out};
+  if (!admitted->is_computed) {
+    base::Budget budget(request_budget);
+    return serve(view, request, *admitted, occasion, rng, budget);
+  }
+  Computation work(view, request, std::move(*admitted), occasion, rng.fork(), request_budget);
+  work.run();
+  return work.take_outcome();
 }
 
 }  // namespace core::api

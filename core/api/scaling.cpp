@@ -11,6 +11,7 @@
 #include "core/api/routes.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
+#include "core/server/row_limits.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -108,6 +109,8 @@ std::expected<ScalingOrder, Answer> order_in(const Call& call) {
   out.job_modify_index = *index;
   out.event = {.task_group = out.group, .time = call.now.wall, .message = *message, .error = *error};
   if (const auto* meta = member(*body, "Meta"); meta != nullptr) out.event.meta = *meta;
+  if (std::string why = server::refusal_of_event(out.event); !why.empty())
+    return std::unexpected(failure(413, std::move(why)));
   if (const auto* given = member(*body, "Count"); given == nullptr || given->is_null()) return out;
   if (*count < 0) return std::unexpected(failure(400, "scaling action count can't be negative"));
   if (*error) return std::unexpected(failure(400, "scaling action should not contain count if error is true"));
@@ -175,9 +178,11 @@ Outcome job_scale(Call& call) {
   auto answer = order->event.count ? registered(order->event.eval_id, "", call.query.pretty())
                                    : noted(stored->job_modify_index, call.query.pretty());
   // Refused when somebody else has registered it in between: their change would be lost.
-  return Write{
-      state::RegisterJob{std::move(job), stored->job_modify_index, eval, call.now.wall, std::move(order->event)},
-      std::move(answer)};
+  const auto events = call.state().scaling_events(job.namespace_, job.id);
+  const std::uint64_t dropped = events != nullptr ? server::events_to_drop(*events, order->event) : 0;
+  return Write{state::RegisterJob{std::move(job), stored->job_modify_index, eval, call.now.wall,
+                                  std::move(order->event), nullptr, dropped},
+               std::move(answer)};
 }
 
 Outcome job_scale_status(Call& call) {
@@ -234,7 +239,7 @@ Outcome scaling_policies(Call& call) {
       if (!job_id.empty() && job->id != job_id) return;
       if (!type.empty() && group.scaling->type != type) return;
       if (const std::string own = policy_id(*job, group); own.starts_with(id))
-        page->add(own, job->create_index, [job, &group] { return policy_stub(*job, group); });
+        page->add(*job, own, job->create_index, [job, &group] { return policy_stub(*job, group); });
     });
     return page->answer(call);
   });

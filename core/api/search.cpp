@@ -72,13 +72,13 @@ constexpr std::array contexts{
 Outcome search(Call& call) {
   const auto body = body_object(call.request);
   if (!body) return body.error();
+  if (auto wrong = take_namespace(call, *body)) return std::move(*wrong);
   const auto prefix = text_member(*body, "Prefix");
   if (!prefix) return prefix.error();
   const auto wanted = text_member(*body, "Context");
   if (!wanted) return wanted.error();
   const bool all = wanted->empty() || *wanted == "all";
   const auto is_wanted = [&](const Context& context) { return all || context.name == *wanted; };
-  call.shows = acl::NamespaceCapability("read-job");
   const acl::Rights& rights = *call.identity.rights;
   const auto is_allowed = [&](const Context& context) {
     if (const auto may = volumes::may_search(call, context.name)) return *may;

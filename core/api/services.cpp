@@ -39,7 +39,7 @@ void add_all(const Call& call, const state::Ref<model::Allocation>& alloc, const
   if (!alloc->serves()) return;
   for (const model::ServiceInstance& instance : alloc->services)
     if (name.empty() || instance.name == name)
-      page.add(instance.id, alloc->create_index,
+      page.add(*alloc, instance.id, alloc->create_index,
                [&call, alloc, &instance] { return registration(call, *alloc, instance); });
 }
 

@@ -35,12 +35,20 @@ std::string errors_text(const std::vector<std::string>& errors) {
 
 std::string warnings_text(const std::vector<std::string>& warnings) { return jobspec::multi_warning(warnings); }
 
-std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng) {
+std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
+                                                   base::Budget& budget) {
+  // Larger files are refused by the parser. Its tree takes up to 150 times the bytes (core/hcl/limits.hpp).
+  const std::uint64_t parsed =
+      std::min(text.size(), hcl::max_source_bytes) + std::min(variables.size(), hcl::max_source_bytes);
+  if (!budget.spend(30 * parsed, 100 * parsed)) return std::unexpected("");
+  const std::uint64_t steps = std::min(hcl::max_evaluation_steps, budget.steps_left() + 1);
+  hcl::Budget evaluation(steps);
   hcl::Functions functions;
   functions["uuidv4"].call = [&rng](hcl::Arguments, hcl::Budget&) -> hcl::CallResult { return hcl::Value(rng.uuid()); };
-  jobspec::ParseJobOptions options{.functions = &functions};
+  jobspec::ParseJobOptions options{.functions = &functions, .budget = &evaluation};
   if (!variables.empty()) options.variables.push_back({jobspec::VariableInput::From::file, "variables.hcl", variables});
   auto job = jobspec::parse_job(text, "input.hcl", options);
+  budget.spend(steps - evaluation.left(), steps - evaluation.left());
   if (!job) return std::unexpected("Failed to parse job: " + hcl::one_line(job.error()));
   return std::move(*job);
 }

@@ -5,6 +5,7 @@
 
 #include "core/client/alloc_runner.hpp"
 #include "core/client/lifecycle.hpp"
+#include "core/client/options.hpp"
 #include "core/client/task_env.hpp"
 #include "core/client/task_event.hpp"
 #include "core/describe/text.hpp"
@@ -251,13 +252,20 @@ void AllocRunner::start(Turn& turn, const std::string& name, Task& task) {
   const auto logs = log_limits_of(*task.spec);
   if (!logs) return fail("log limits must be at least one file of 1 MB", false, true);
   const TaskEnv& env = task.prepared->env;
+  boost::json::value config = env.interpolate(task.spec->config);
+  if (env.has_overflowed())
+    return fail(fmt::format("the values of the task's ${{...}} references are too large: the limit is {} bytes in all",
+                            max_expansion_bytes),
+                false, true);
+  if (!may_run_as(turn.config.options, task.spec->driver, task.spec->user))
+    return fail(fmt::format("running as user \"{}\" is disallowed", task.spec->user), false, true);
   drivers::Out out = turn.drivers.out(turn.out);
   driver->start(turn.now,
                 {.key = {alloc_.id, name},
                  .alloc = alloc_,
                  .group = *group_,
                  .task = *task.spec,
-                 .config = env.interpolate(task.spec->config),
+                 .config = std::move(config),
                  .env = env.variables(),
                  .alloc_dir = fmt::format("{}/{}", turn.config.alloc_dir, alloc_.id),
                  .mounts = task.prepared->mounts,

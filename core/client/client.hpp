@@ -192,7 +192,7 @@ struct EventKinds
           world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
           world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
           world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
-          world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged> {};
+          world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged, world::Computed> {};
 using Event = base::Variant<EventKinds>;
 
 /// Of the MeasureHost that the client asks for itself. The agent counts its own from 1 on.

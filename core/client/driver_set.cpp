@@ -1,4 +1,5 @@
 #include "core/client/driver_set.hpp"
+#include "core/client/options.hpp"
 
 #include <algorithm>
 
@@ -7,6 +8,7 @@ namespace core::client {
 DriverSet::DriverSet(const Config& config) {
   for (const drivers::Row& row : drivers::rows()) {
     const std::string name(row.name);
+    if (!may_use_driver(config.options, name)) continue;
     const auto plugin = config.plugins.find(name);
     drivers_.emplace(name, row.make({.plugin = plugin == config.plugins.end() ? boost::json::value() : plugin->second,
                                      .options = config.options,

@@ -78,6 +78,10 @@ class Client::Impl {
   {
     work_done(now, event.token, event, effects);
   }
+  // A step numbers a computation as it does its other work.
+  void on(Now now, const world::Computed& event, Effects& effects) {
+    work_done(now, {event.token.value}, event, effects);
+  }
   void on(Now now, const world::TcpConnected& event, Effects& effects) { check_answered(now, event, effects); }
   void on(Now now, const world::EngineAnswered& event, Effects& effects);
   // task_wishes.cpp: what operators want of running tasks, and what drivers tell of it

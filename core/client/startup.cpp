@@ -43,6 +43,14 @@ void Client::Impl::on(Now now, const world::DirectoryRead& event, Effects& effec
     return;
   }
   loaded_ = std::make_unique<Store::Loaded>(store_.load(event));
+  if (loaded_->is_foreign) {
+    stage_ = Stage::left;
+    effects.broken =
+        config_.state_dir +
+        "/state.db is the state of a client of HashiCorp's Nomad. This agent cannot take over its tasks, and "
+        "would start them a second time. Drain the node and stop that client, then give this one an empty data_dir";
+    return;
+  }
   for (const std::string& refused : loaded_->refused)
     log(effects, world::LogLevel::error, "could not restore allocation state", {{"error", refused}});
   set_up(now, effects);

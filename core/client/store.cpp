@@ -68,6 +68,12 @@ Store::Loaded Store::load(const world::DirectoryRead& read) const {
     else if (file.name.starts_with(tasks_prefix))
       load_into(out.tasks, tasks_prefix, file, out.refused);
   }
+  // Earlier releases started on such a folder. One that they have used since is ours.
+  const auto has = [&](std::string_view name) {
+    return std::ranges::find(read.files, name, &world::FileContents::name) != read.files.end();
+  };
+  out.is_foreign =
+      has("state.db") && out.identity.empty() && out.allocs.empty() && !has(metadata_file) && !has(volumes_file);
   std::erase_if(out.allocs, [](const auto& entry) { return entry.first != entry.second.alloc.id; });
   std::erase_if(out.tasks, [&](const auto& entry) { return !out.allocs.contains(entry.first); });
   return out;

@@ -28,6 +28,7 @@ class Store {
     std::map<std::string, StoredTasks> tasks;
     StoredMetadata metadata;
     StoredVolumes volumes;
+    bool is_foreign = false;           // the folder is that of a client of HashiCorp's Nomad
     std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
   };
 

@@ -176,16 +176,14 @@ void TaskEnv::clean_names() {
   variables_ = std::move(cleaned);
 }
 
-std::string TaskEnv::find(std::string_view reference, bool& known) const {
+const std::string* TaskEnv::find(std::string_view reference) const {
   std::string name(reference);
   if (const auto index = indexed(reference)) {
     name = index->object == "env" ? std::string(index->key) : fmt::format("{}.{}", index->object, index->key);
   }
-  known = true;
-  if (const auto found = variables_.find(name); found != variables_.end()) return found->second;
-  if (const auto found = node_values_.find(name); found != node_values_.end()) return found->second;
-  known = false;
-  return {};
+  if (const auto found = variables_.find(name); found != variables_.end()) return &found->second;
+  if (const auto found = node_values_.find(name); found != node_values_.end()) return &found->second;
+  return nullptr;
 }
 
 std::map<std::string, std::string> TaskEnv::all() const {
@@ -198,13 +196,13 @@ std::string TaskEnv::interpolate(std::string_view text) const {
   std::string out;
   while (true) {
     const auto open = text.find("${");
-    const auto close = open == std::string_view::npos ? open : text.find('}', open);
-    if (close == std::string_view::npos) return out.append(text);
-    const std::string_view reference = text.substr(open + 2, close - open - 2);
-    bool known = false;
-    const std::string value = reference.size() <= max_reference_length ? find(reference, known) : std::string{};
-    if (known) {
-      out.append(text.substr(0, open)).append(value);
+    if (open == std::string_view::npos) return out.append(text);
+    const auto close = text.substr(0, open + max_reference_length + 3).find('}', open);
+    const std::string* const value =
+        close == std::string_view::npos ? nullptr : find(text.substr(open + 2, close - open - 2));
+    if (value != nullptr && !has_overflowed()) expanded_ += value->size();
+    if (value != nullptr && !has_overflowed()) {
+      out.append(text.substr(0, open)).append(*value);
       text.remove_prefix(close + 1);
     } else {
       // What looks like a reference within this one may be one: "${x ${NOMAD_DC}".
@@ -212,6 +210,15 @@ std::string TaskEnv::interpolate(std::string_view text) const {
       text.remove_prefix(open + 2);
     }
   }
+}
+
+std::string TaskEnv::interpolate_alone(std::string_view text) const {
+  // No path or argument is longer.
+  constexpr std::size_t room = 128 << 10;
+  const std::size_t before = std::exchange(expanded_, max_expansion_bytes - room);
+  std::string out = interpolate(text);
+  expanded_ = before;
+  return out;
 }
 
 boost::json::value TaskEnv::interpolate(const boost::json::value& value) const {
@@ -253,15 +260,30 @@ bool lies_in(std::string_view path, std::string_view folder) {
 
 }  // namespace
 
+namespace {
+
+TaskPlace on_host(TaskPlace place) {
+  place.files = drivers::Files::host;
+  return place;
+}
+
+}  // namespace
+
 std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_view written, bool is_source) {
-  // The folders' names in the environment mean the host's here, whatever the task itself sees.
-  TaskPlace on_host = place;
-  on_host.files = drivers::Files::host;
-  const std::string path = TaskEnv(on_host).interpolate(written);
-  const std::string& task = place.task.name;
+  return TaskPaths(place).in_alloc(written, is_source);
+}
+
+TaskPaths::TaskPaths(const TaskPlace& place)
+    : env_(on_host(place)),
+      task_(place.task.name),
+      root_(cleaned(fmt::format("{}/{}", place.alloc_dir, place.alloc.id)) + '/') {}
+
+std::optional<std::string> TaskPaths::in_alloc(std::string_view written, bool is_source) const {
+  const std::string path = env_.interpolate_alone(written);
+  const std::string& task = task_;
   const auto allowed = [&](const std::string& within) { return lies_in(within, task) || lies_in(within, "alloc"); };
   if (path.starts_with('/')) {
-    const std::string root = cleaned(fmt::format("{}/{}", place.alloc_dir, place.alloc.id)) + '/';
+    const std::string& root = root_;
     const std::string whole = cleaned(path) + '/';
     if (whole.starts_with(root)) {
       std::string within = whole.substr(root.size());

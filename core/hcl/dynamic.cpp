@@ -11,6 +11,20 @@ namespace {
 
 constexpr std::size_t max_dynamic_blocks = 10'000;  // of one dynamic block
 
+constexpr std::uint64_t steps_a_block = 512;
+constexpr std::uint64_t steps_a_repeated_byte = 8;
+
+// Pays for a block that the caller will read. `repeated_bytes` is the size of its text if a dynamic block made it.
+bool spend_on_block(const EvalContext* context, const Block& block, std::size_t repeated_bytes, Diagnostics& out) {
+  while (context != nullptr && context->budget == nullptr) context = context->parent;
+  if (context == nullptr) return true;
+  if (context->budget->spent() && has_errors(out)) return false;
+  if (context->budget->spend(steps_a_block + steps_a_repeated_byte * repeated_bytes)) return true;
+  report_error(out, block.header, "Evaluation too costly",
+               fmt::format("The configuration has too many blocks: the limit is {} steps.", max_evaluation_steps));
+  return false;
+}
+
 // One `dynamic` block with what it says about itself.
 class Dynamic {
  public:
@@ -60,6 +74,9 @@ class Dynamic {
   }
 
   void add(std::vector<ExpandedBlock>& into, const Block& content, const Value& key, const Value& item) {
+    const std::size_t begin = content.header.start.byte;
+    const std::size_t end = std::max<std::size_t>(begin, content.body->end().end.byte);
+    if (!spend_on_block(context_.get(), block_, end - begin, out_)) return;
     auto inner = std::make_shared<EvalContext>();
     inner->parent = context_.get();
     inner->variables.emplace(iterator_, Value(Value::Object{{"key", key}, {"value", item}}));
@@ -94,7 +111,8 @@ std::vector<Block> dynamic_blocks(const Body& body, Diagnostics& out) { return f
 std::vector<ExpandedBlock> expand_blocks(const Body& body, std::string_view type, std::size_t label_count,
                                          const std::shared_ptr<const EvalContext>& context, Diagnostics& out) {
   std::vector<ExpandedBlock> blocks;
-  for (Block& block : find_blocks(body, type, label_count, out)) blocks.push_back({std::move(block), context});
+  for (Block& block : find_blocks(body, type, label_count, out))
+    if (spend_on_block(context.get(), block, 0, out)) blocks.push_back({std::move(block), context});
   Diagnostics told_by_dynamic_blocks;
   for (const Block& block : dynamic_blocks(body, told_by_dynamic_blocks))
     if (block.label() == type) Dynamic(block, label_count, context, out).expand(blocks);

@@ -48,9 +48,13 @@ std::nullopt_t Evaluator::fail(const Range& range, std::string summary, std::str
   return std::nullopt;
 }
 
+static std::string too_costly_detail() {
+  return fmt::format("Evaluating the configuration takes more work than is allowed: the limit is {} steps.",
+                     max_evaluation_steps);
+}
+
 std::nullopt_t Evaluator::too_costly(const Range& range) {
-  return fail(range, "Evaluation too costly",
-              "Evaluating the configuration takes more work than is allowed; it was stopped here.");
+  return fail(range, "Evaluation too costly", too_costly_detail());
 }
 
 std::nullopt_t Evaluator::too_large(const Range& range) {
@@ -276,7 +280,11 @@ std::optional<Value> evaluate(const Expression& expression, const EvalContext& c
     budget = at->budget;
     break;
   }
-  return Evaluator(context, *budget, out).evaluate(expression);
+  auto value = Evaluator(context, *budget, out).evaluate(expression);
+  // Lists and objects are shared while they are evaluated, but the caller copies the result whole.
+  if (!value || budget->spend(value->weight() * (value->is_string() ? 1 : 4))) return value;
+  report_error(out, expression.range, "Evaluation too costly", too_costly_detail());
+  return std::nullopt;
 }
 
 }  // namespace core::hcl

@@ -1,7 +1,9 @@
 #include "core/jobspec/canonicalize.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -133,33 +135,41 @@ void canonicalize_group(model::TaskGroup& group, const model::Job& job) {
   for (model::Task& task : group.tasks) canonicalize_task(task, group, job);
 }
 
-void add_once(std::vector<model::Constraint>& to, std::string_view attribute, std::string_view operand,
-              std::string_view value) {
-  for (const model::Constraint& there : to)
-    if (there.l_target == attribute && there.operand == operand && there.r_target == value) return;
+void add_implied(std::vector<model::Constraint>& to, std::string_view attribute, std::string_view operand,
+                 std::string_view value) {
   to.push_back({std::string(attribute), std::string(value), std::string(operand)});
+}
+
+// The first `written` constraints all stay. Of the others, those go that repeat an earlier one.
+void drop_repeated(std::vector<model::Constraint>& all, std::size_t written) {
+  std::set<std::tuple<std::string, std::string, std::string>> seen;
+  std::vector<model::Constraint> kept;
+  for (model::Constraint& one : all)
+    if (seen.emplace(one.l_target, one.operand, one.r_target).second || kept.size() < written)
+      kept.push_back(std::move(one));
+  all = std::move(kept);
 }
 
 void imply_of_service(const model::Service& service, model::TaskGroup& group) {
   if (service.provider == "nomad") {
-    add_once(group.constraints, "${attr.nomad.service_discovery}", "=", "true");
-    if (!service.checks.empty()) add_once(group.constraints, "${attr.nomad.version}", "semver", ">= 1.4.0");
+    add_implied(group.constraints, "${attr.nomad.service_discovery}", "=", "true");
+    if (!service.checks.empty()) add_implied(group.constraints, "${attr.nomad.version}", "semver", ">= 1.4.0");
   } else {
-    add_once(group.constraints, model::consul_target, model::consul_operand, model::consul_versions);
+    add_implied(group.constraints, model::consul_target, model::consul_operand, model::consul_versions);
   }
 }
 
 void imply_of_task(const model::Task& task, model::TaskGroup& group) {
   const auto signal = [&](const std::string& name) {
-    if (!name.empty()) add_once(group.constraints, "${attr.os.signals}", "set_contains", name);
+    if (!name.empty()) add_implied(group.constraints, "${attr.os.signals}", "set_contains", name);
   };
   if (task.vault) {
     // Tasks log in to other clusters by their identity alone, which Vault knows since 1.11.
     if (task.vault->cluster == "default" || task.vault->cluster.empty())
-      add_once(group.constraints, "${attr.vault.version}", "semver", ">= 0.6.1");
+      add_implied(group.constraints, "${attr.vault.version}", "semver", ">= 0.6.1");
     else
-      add_once(group.constraints, fmt::format("${{attr.vault.{}.version}}", task.vault->cluster), "semver",
-               ">= 1.11.0");
+      add_implied(group.constraints, fmt::format("${{attr.vault.{}.version}}", task.vault->cluster), "semver",
+                  ">= 1.11.0");
     if (task.vault->change_mode == "signal") signal(task.vault->change_signal);
   }
   for (const model::Template& written : task.templates)
@@ -173,7 +183,7 @@ void imply_of_network(model::TaskGroup& group) {
   if (group.networks.empty() || group.networks.front().mode != "bridge") return;
   if (std::ranges::all_of(group.tasks, [](const model::Task& task) { return task.driver == "docker"; })) return;
   for (const char* const plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-    add_once(group.constraints, fmt::format("${{attr.plugins.cni.version.{}}}", plugin), "semver", ">= 0.4.0");
+    add_implied(group.constraints, fmt::format("${{attr.plugins.cni.version.{}}}", plugin), "semver", ">= 0.4.0");
 }
 
 }  // namespace
@@ -197,9 +207,11 @@ void canonicalize(model::Job& job, std::string_view region, std::string_view nam
 
 void add_implied_constraints(model::Job& job) {
   for (model::TaskGroup& group : job.task_groups) {
+    const std::size_t written = group.constraints.size();
     for (const model::Service& service : group.services) imply_of_service(service, group);
     for (const model::Task& task : group.tasks) imply_of_task(task, group);
     imply_of_network(group);
+    drop_repeated(group.constraints, written);
   }
 }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
@@ -302,13 +304,16 @@ class Objects {
     };
     std::vector<const void*> before = items(pair.before);
     std::vector<const void*> after = items(pair.after);
-    const auto same = [&](const void* a, const void* b) {
-      return key ? compare(key->type(), key->in(a), key->in(b)) == 0 : compare(item, a, b) == 0;
+    const auto less = [&](const void* a, const void* b) {
+      return std::is_lt(key ? compare(key->type(), key->in(a), key->in(b)) : compare(item, a, b));
     };
+    std::multimap<const void*, std::size_t, decltype(less)> unmatched(less);  // with their places in `after`
+    for (std::size_t i = 0; i < after.size(); ++i) unmatched.emplace(after[i], i);
     for (const void* old_item : before) {
-      const auto match = std::ranges::find_if(after, [&](const void* candidate) { return same(old_item, candidate); });
-      add_structure(name, item, {old_item, match == after.end() ? nullptr : *match});
-      if (match != after.end()) after.erase(match);
+      const auto match = unmatched.lower_bound(old_item);
+      const bool found = match != unmatched.end() && !less(old_item, match->first);
+      add_structure(name, item, {old_item, found ? std::exchange(after[match->second], nullptr) : nullptr});
+      if (found) unmatched.erase(match);
     }
     for (const void* new_item : after) add_structure(name, item, {nullptr, new_item});
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "core/jobspec/forms.hpp"
 #include "core/jobspec/reader.hpp"
@@ -29,11 +30,17 @@ void add_all(json::object& task, std::string_view name, const json::value& more)
 }
 
 // The blocks that tasks get from what is around them: a vault block where they have none, and all secrets.
-void give_to_tasks(json::object& group, const json::object& from) {
+// Each copy is paid from the budget, and none is made once that is used up.
+void give_to_tasks(json::object& group, const json::object& from, hcl::Budget& budget) {
   json::value* tasks = group.if_contains("Tasks");
-  if (tasks == nullptr) return;
+  if (tasks == nullptr || budget.spent()) return;
   const json::value* vault = from.if_contains("Vault");
   const json::value* secrets = from.if_contains("Secrets");
+  constexpr std::uint64_t steps_per_byte = 8;
+  const auto bytes = [](const json::value* value) { return value == nullptr ? 0 : json::serialize(*value).size(); };
+  if (tasks->get_array().empty() ||
+      !budget.spend(steps_per_byte * tasks->get_array().size() * (bytes(vault) + bytes(secrets))))
+    return;
   for (json::value& item : tasks->get_array()) {
     json::object& task = item.get_object();
     if (vault != nullptr && !task.contains("Vault")) task["Vault"] = *vault;
@@ -55,13 +62,13 @@ void make_groups(json::object& job) {
 }
 
 // Short forms to the API's.
-void spread_out(json::object& job) {
+void spread_out(json::object& job, hcl::Budget& budget) {
   make_groups(job);
   if (json::value* groups = job.if_contains("TaskGroups"))
     for (json::value& item : groups->get_array()) {
       json::object& group = item.get_object();
-      give_to_tasks(group, group);
-      give_to_tasks(group, job);
+      give_to_tasks(group, group, budget);
+      give_to_tasks(group, job, budget);
       group.erase("Vault");
       group.erase("Secrets");
     }
@@ -93,8 +100,8 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   hcl::Functions functions = hcl::standard_functions();
   if (options.functions)
     for (const auto& [name, function] : *options.functions) functions.insert_or_assign(name, function);
-  hcl::Budget budget;
-  const auto root = root_context(functions, budget);
+  hcl::Budget own;
+  const auto root = root_context(functions, options.budget != nullptr ? *options.budget : own);
 
   const hcl::Body& body = *parsed.file.body;
   hcl::report_unknown(body, {{}, {"job", "variable", "variables", "locals"}}, out);
@@ -109,7 +116,14 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   if (hcl::has_errors(out)) return std::unexpected(std::move(out));
   if (!job.contains("ID")) job["ID"] = block->label();
   if (!job.contains("Name")) job["Name"] = job["ID"];
-  spread_out(job);
+  spread_out(job, *root->budget);
+  if (root->budget->spent()) {
+    report_error(out, block->header, "Job too large",
+                 fmt::format("The vault and secret blocks are too large to be copied to each task: the limit is {} "
+                             "steps for one file.",
+                             hcl::max_evaluation_steps));
+    return std::unexpected(std::move(out));
+  }
   if (options.as_written != nullptr) *options.as_written = job;
   auto read = job_from_json(std::move(job));
   if (!read) {

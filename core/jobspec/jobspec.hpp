@@ -34,6 +34,8 @@ struct ParseJobOptions {
   const hcl::Functions* functions = nullptr;
   /// Gets the job in the API's JSON with only what the file says; may be null.
   boost::json::object* as_written = nullptr;
+  /// What evaluating the file may cost; null: hcl::max_evaluation_steps.
+  hcl::Budget* budget = nullptr;
 };
 
 /// A job file to a Job: HCL2, or HCL's JSON form when it begins with a brace. Blocks given in part are complete; what

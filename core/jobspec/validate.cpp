@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -92,8 +93,9 @@ void check_launching(const model::Job& job, Errors& out) {
   Errors inner;
   if (config.payload != "optional" && config.payload != "required" && config.payload != "forbidden")
     inner.push_back(fmt::format("Invalid payload requirement: \"{}\"", config.payload));
+  const std::set<std::string_view> optional(config.meta_optional.begin(), config.meta_optional.end());
   for (const std::string& key : config.meta_required)
-    if (std::ranges::find(config.meta_optional, key) != config.meta_optional.end())
+    if (optional.contains(key))
       inner.push_back(
           fmt::format("Required and optional meta keys should be disjoint. Following keys exist in both: "
                       "{{{}}}",

@@ -1,6 +1,7 @@
 // Constraints, affinities and spreads.
 #include <algorithm>
 #include <cstdint>
+#include <set>
 
 #include <fmt/format.h>
 #include <re2/re2.h>
@@ -119,12 +120,11 @@ void spreads(const std::vector<model::Spread>& all, Errors& out) {
     if (spread.attribute.empty()) inner.emplace_back("Missing spread attribute");
     if (spread.weight <= 0 || spread.weight > 100)
       inner.emplace_back("Spread block must have a positive weight from 0 to 100");
-    std::vector<std::string> seen;
+    std::set<std::string_view> seen;
     std::uint64_t sum = 0;
     for (const model::SpreadTarget& target : spread.spread_target) {
-      if (std::ranges::find(seen, target.value) != seen.end())
+      if (!seen.insert(target.value).second)
         inner.push_back(fmt::format("Spread target value \"{}\" already defined", target.value));
-      seen.push_back(target.value);
       if (target.percent > 100)
         inner.push_back(
             fmt::format("Spread target percentage for value \"{}\" must be between 0 and 100", target.value));

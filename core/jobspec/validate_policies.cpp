@@ -158,8 +158,15 @@ void periodic(const model::PeriodicConfig& periodic, Errors& out) {
     out.emplace_back("Only cron or crons may be used; they are mutually exclusive");
   std::vector<std::string> all = periodic.specs;
   if (!periodic.spec.empty()) all.push_back(periodic.spec);
+  if (all.size() > cron::max_specs) {
+    out.push_back(fmt::format("Too many cron specs: {}, and the limit is {}", all.size(), cron::max_specs));
+    return;
+  }
   for (const std::string& spec : all)
-    if (const auto parsed = cron::Cron::parse(spec); !parsed)
+    if (spec.size() > cron::max_spec_bytes)
+      out.push_back(
+          fmt::format("Cron spec of {} bytes is too long: the limit is {} bytes", spec.size(), cron::max_spec_bytes));
+    else if (const auto parsed = cron::Cron::parse(spec); !parsed)
       out.push_back(fmt::format("Invalid cron spec \"{}\": {}", spec, parsed.error()));
   if (cron::rule_of(periodic.time_zone).empty())
     out.push_back(fmt::format("Invalid time zone \"{0}\": unknown time zone {0}", periodic.time_zone));

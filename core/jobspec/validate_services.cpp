@@ -166,7 +166,8 @@ std::set<std::string> labels_of(const std::vector<model::NetworkResource>& netwo
   return out;
 }
 
-void check_place(const model::Service& service, const model::TaskGroup& group, const model::Task* task, Errors& out) {
+void check_place(const model::Service& service, const model::TaskGroup& group, const model::Task* task,
+                 const std::set<std::string_view>& task_names, Errors& out) {
   if (task != nullptr && is_one_of(service.address_mode, "alloc", "alloc_ipv6"))
     out.push_back(fmt::format(
         "service \"{}\" cannot use address_mode=\"{}\", only services defined in a \"group\" block can use this mode",
@@ -183,19 +184,18 @@ void check_place(const model::Service& service, const model::TaskGroup& group, c
     if (task == nullptr && check.type == "script" && check.task_name.empty() && service.task_name.empty())
       out.push_back(fmt::format("Service [{}]->{} or Check {} must specify task parameter", group.name, service.name,
                                 check.name));
-    if (!check.task_name.empty() && group.find_task(check.task_name) == nullptr)
+    if (!check.task_name.empty() && !task_names.contains(check.task_name))
       out.push_back(fmt::format("Check {} invalid: refers to non-existent task {}", check.name, check.task_name));
   }
 }
 
 // The ports that a task's own services name must be there. Those of a group are looked up when it runs, as they may be
 // references; a label that is none of its ports is worth a warning (validate.cpp).
-void check_ports(const model::Task& task, const model::TaskGroup& group, Errors& out) {
-  std::set<std::string> labels = labels_of(group.networks);
-  if (task.resources) labels.merge(labels_of(task.resources->networks));
+void check_ports(const model::Task& task, const std::set<std::string>& of_group, Errors& out) {
+  const std::set<std::string> own = task.resources ? labels_of(task.resources->networks) : std::set<std::string>{};
   for (const model::Service& service : task.services) {
     const auto check = [&](const std::string& label, const std::string& mode) {
-      if (label.empty() || label.contains("${") || labels.contains(label)) return;
+      if (label.empty() || label.contains("${") || of_group.contains(label) || own.contains(label)) return;
       if (mode == "driver" && is_number(label)) return;
       out.push_back(fmt::format("port label \"{}\" referenced by services {} does not exist", label, service.name));
     };
@@ -210,6 +210,9 @@ void check_ports(const model::Task& task, const model::TaskGroup& group, Errors&
 void services(const model::TaskGroup& group, Errors& out) {
   std::set<std::string> providers;
   std::set<std::tuple<std::string, std::string, std::string>> seen;
+  std::set<std::string_view> task_names;
+  for (const model::Task& task : group.tasks) task_names.insert(task.name);
+  const std::set<std::string> labels = labels_of(group.networks);
   const auto check_all = [&](const std::vector<model::Service>& all, const model::Task* task) {
     for (const model::Service& service : all) {
       providers.insert(service.provider);
@@ -219,14 +222,14 @@ void services(const model::TaskGroup& group, Errors& out) {
                                   service.port_label.empty() ? "" : ":", service.port_label));
       Errors inner;
       check_service(service, inner);
-      check_place(service, group, task, inner);
+      check_place(service, group, task, task_names, inner);
       nest(out, fmt::format("Service {}", service.name), inner);
     }
   };
   check_all(group.services, nullptr);
   for (const model::Task& task : group.tasks) {
     check_all(task.services, &task);
-    check_ports(task, group, out);
+    check_ports(task, labels, out);
   }
   if (providers.size() > 1)
     out.emplace_back("Multiple service providers used: task group services must use the same provider");

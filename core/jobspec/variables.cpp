@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include <fmt/format.h>
@@ -191,37 +192,52 @@ class Locals {
   }
 
   void evaluate_all() {
-    publish();
-    // Each pass evaluates what has all it needs; a pass without progress leaves a circle.
-    for (bool progress = true; progress && !pending_.empty();) {
-      progress = false;
-      for (auto at = pending_.begin(); at != pending_.end();) {
-        if (waits(*at->second)) {
-          ++at;
-          continue;
-        }
-        progress = true;
-        if (auto value = hcl::evaluate(*at->second->value, root_, out_)) values_.emplace(at->first, std::move(*value));
-        at = pending_.erase(at);
-        publish();
+    std::map<std::string, std::size_t> open;                 // how many locals each still waits for
+    std::map<std::string, std::vector<std::string>> needed;  // by which others
+    std::set<std::string> ready;
+    for (const auto& [name, attribute] : pending_) {
+      const auto names = named_by(*attribute);
+      // All locals at once include the one that asks.
+      open[name] = names ? 0 : 1;
+      for (const std::string& other : names.value_or(std::set<std::string>{})) {
+        if (!pending_.contains(other)) continue;
+        ++open[name];
+        needed[other].push_back(name);
       }
+      if (open[name] == 0) ready.insert(name);
     }
+    while (!ready.empty()) {
+      const std::string name = std::move(ready.extract(ready.begin()).value());
+      evaluate(*pending_.extract(name).mapped());
+      for (const std::string& other : needed[name])
+        if (--open[other] == 0) ready.insert(other);
+    }
+    root_.variables["local"] = hcl::Value(values_);
     for (const auto& [name, attribute] : pending_)
       report_error(out_, attribute->name_range, "Circular reference in locals",
                    fmt::format("The local {} depends on itself.", hcl::quote(name)));
   }
 
  private:
-  bool waits(const hcl::Attribute& attribute) const {
+  // Nothing: it names `local` as a whole.
+  static std::optional<std::set<std::string>> named_by(const hcl::Attribute& attribute) {
+    std::set<std::string> names;
     for (const hcl::Reference& reference : hcl::references(*attribute.value)) {
       if (reference.root != "local") continue;
-      if (reference.attributes.empty() ? pending_.size() > 1 || pending_.contains(attribute.name)
-                                       : pending_.contains(reference.attributes.front()))
-        return true;
+      if (reference.attributes.empty()) return std::nullopt;
+      names.insert(reference.attributes.front());
     }
-    return false;
+    return names;
   }
-  void publish() { root_.variables["local"] = hcl::Value(values_); }
+
+  // It sees only the locals that it names, so the work does not grow with the number of the others.
+  void evaluate(const hcl::Attribute& attribute) {
+    hcl::Value::Object seen;
+    for (const std::string& name : named_by(attribute).value_or(std::set<std::string>{}))
+      if (const auto found = values_.find(name); found != values_.end()) seen.emplace(name, found->second);
+    root_.variables["local"] = hcl::Value(std::move(seen));
+    if (auto value = hcl::evaluate(*attribute.value, root_, out_)) values_.emplace(attribute.name, std::move(*value));
+  }
 
   hcl::EvalContext& root_;
   hcl::Diagnostics& out_;

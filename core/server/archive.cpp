@@ -15,8 +15,10 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
+#include "core/server/row_limits.hpp"
 #include "core/server/snapshots.hpp"
 #include "core/server/tar.hpp"
+#include "core/state/limits.hpp"
 #include "core/storage/snapshots.hpp"
 
 namespace core::server {
@@ -245,7 +247,7 @@ std::expected<Archive, std::string> open_archive(std::string_view bytes) {
 void SaveArchive::run() {
   BuildSnapshot build(std::move(state_), std::move(meta_), chunk_bytes);
   build.run();
-  packed_ = pack_archive(*build.take(), made_);
+  packed_ = build.error().empty() ? pack_archive(*build.take(), made_) : std::unexpected(build.error());
 }
 
 void OpenArchive::run() {
@@ -271,6 +273,11 @@ void OpenArchive::run() {
   };
   const auto read =
       for_each_record(archive->snapshot, [&](state::SnapshotEntry entry, std::size_t bytes) -> std::string {
+        // It would fit no entry of the log.
+        if (auto* row = std::get_if<state::ScalingEventsRecord>(&entry.record); row && bytes > state::max_row_bytes) {
+          row->events = std::make_shared<const model::JobScalingEvents>(shortened(*row->events));
+          bytes = state::max_row_bytes;
+        }
         if (held > 0 && held + bytes > part_bytes_) close(false);
         part.entries.push_back(std::move(entry));
         held += bytes;

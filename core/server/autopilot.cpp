@@ -41,8 +41,10 @@ std::size_t Autopilot::voters() const {
       std::count_if(servers_.begin(), servers_.end(), [](const auto& server) { return server.facts.voter; }));
 }
 
+bool Autopilot::lacks_third_voter() const { return voters() == 2 && servers_.size() > 2; }
+
 bool Autopilot::healthy() const {
-  return !servers_.empty() &&
+  return !servers_.empty() && !lacks_third_voter() &&
          std::all_of(servers_.begin(), servers_.end(), [](const auto& one) { return one.healthy; });
 }
 
@@ -59,8 +61,11 @@ std::optional<raft::ConfigurationChange> Autopilot::next_change(Instant now,
 }
 
 std::optional<raft::ConfigurationChange> Autopilot::promotion(Instant now, const model::AutopilotConfig& config) const {
+  // The third voter does not raise the quorum, so even an unsteady one does no harm, and without it any crash stops the
+  // cluster. It does not wait.
+  const Duration wait = voters() == 2 ? Duration{} : config.server_stabilization_time;
   for (const ServerHealth& server : servers_)
-    if (!server.facts.voter && server.healthy && now - server.since >= config.server_stabilization_time)
+    if (!server.facts.voter && server.healthy && now - server.since >= wait)
       return raft::AddVoter{server.facts.id, server.facts.address};
   return std::nullopt;
 }

@@ -63,6 +63,8 @@ class Autopilot {
   /// In the order of ids; empty on who does not lead.
   const std::vector<ServerHealth>& servers() const { return servers_; }
   bool healthy() const;
+  /// There are three servers or more, and only two of them vote: the cluster survives no crash yet.
+  bool lacks_third_voter() const;
   /// How many healthy voters may fail without costing the quorum.
   std::size_t failure_tolerance() const;
 

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "core/server/server.hpp"
+#include "core/state/limits.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
 namespace {
@@ -33,7 +35,7 @@ std::string words_for(raft::Refusal why) {
     case raft::Refusal::overloaded:
       return "timed out enqueuing operation";
     case raft::Refusal::too_large:
-      return "command is too large for one log entry";
+      return fmt::format("command is too large for one log entry: the limit is {} bytes", state::max_entry_bytes);
     case raft::Refusal::not_ready:
       return "Not ready to serve consistent reads";
     case raft::Refusal::quorum_at_risk:
@@ -76,7 +78,8 @@ Consensus::Consensus(Config config, Rng rng)
     : config_(std::move(config)),
       rng_(rng),
       wal_({.directory = config_.directory, .marker = config_.marker, .segment_bytes = config_.segment_bytes}),
-      snapshots_(config_.snapshots, rng_.fork()) {}
+      snapshots_(config_.snapshots, rng_.fork()),
+      witness_(folder_of(config_.directory), config_.commit_mark) {}
 
 void Consensus::recover(Now now, const world::DirectoryRead& log, const world::DirectoryRead& snapshots,
                         const std::optional<Recovery>& forced, std::vector<Output>& out, world::Effects& effects) {
@@ -112,6 +115,7 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
   state_ = std::move(snapshot->state);
   recovered->state.snapshot = std::move(snapshot->meta);
   raft::Raft::Config config{.self = config_.self, .address = config_.address};
+  config.max_payload_bytes = state::max_entry_bytes;
   config.trailing_logs = config_.trailing_logs;
   config.max_append_entries = config_.append_entries;
   config.max_append_bytes = config_.append_bytes;
@@ -124,6 +128,14 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
 
 void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector<Output>& out,
                           world::Effects& effects) {
+  if (aside_.erase(done.token) > 0) {
+    if (!done.error.empty())
+      effects.push_back(world::Logged{world::LogLevel::warn,
+                                      "nomad.raft.storage",
+                                      "failed to write a file beside the log",
+                                      {{"error", done.error}}});
+    return;
+  }
   if (snapshots_.awaits(done.token)) {
     std::vector<Snapshotting::Output> said;
     snapshots_.disk_done(now.instant, done, said);
@@ -178,7 +190,76 @@ void Consensus::digest(Now now, std::vector<Snapshotting::Output> said, std::vec
 
 void Consensus::deliver(Now now, const raft::ServerId& from, raft::Message message, std::vector<Output>& out,
                         world::Effects& effects) {
+  if (broken_ || !raft_ || !may_deliver(from, message, out, effects)) return;
   run(now, raft::MessageReceived{from, std::move(message)}, out, effects);
+}
+
+CommitMark Consensus::mark_for(const raft::Message& message) const {
+  return CommitWitness::is_about_votes(message) ? witness_.own(*raft_) : CommitMark{};
+}
+
+void Consensus::peer_holds(const raft::ServerId& from, CommitMark mark) {
+  if (raft_ && mark != CommitMark{} && raft_->configuration().contains(from)) witness_.peer_holds(mark);
+}
+
+bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
+                            world::Effects& effects) {
+  const auto stop = [&](std::string reason) {
+    broken_ = true;
+    out.push_back(Broken{std::move(reason)});
+    return false;
+  };
+  const std::string own_folder = folder_of(folder_of(config_.directory));
+  if (CommitWitness::proves_own_rollback(*raft_, message)) {
+    const std::string reason = fmt::format(
+        "this server's data is an older copy: it had confirmed entry {} to the leader, and its log ends at {}. Its "
+        "vote could lose writes. Move the folder {} away and start it again: it joins as a new server",
+        std::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder);
+    write_aside(witness_.mark_as_older_copy(reason), effects);
+    return stop(reason);
+  }
+  if (auto loss = witness_.take_loss(*raft_, from, message)) {
+    lost_entries_ += loss->last.value - loss->first.value + 1;
+    write_aside(std::move(loss->keep_aside), effects);
+    effects.push_back(world::Logged{
+        world::LogLevel::error,
+        "nomad.raft",
+        "DATA LOSS: the leader lacks committed entries that this server holds. Another server was started from an "
+        "older copy of its data. The lost writes are kept in a file: repeat those that you need",
+        {{"from", std::to_string(loss->first.value)}, {"to", std::to_string(loss->last.value)}, {"file", loss->file}}});
+    if (loss->is_same_term) {
+      const std::string reason = fmt::format(
+          "this server's log differs from the leader's, because a server voted twice from an older copy of its data. "
+          "Save {}, move the folder {} away and start this server again: it joins as a new one",
+          loss->file, own_folder);
+      write_aside(witness_.mark_as_older_copy(reason), effects);
+      return stop(reason);
+    }
+    if (loss->is_applied)
+      return stop(
+          fmt::format("this server's state has writes that the leader has lost. Start it again to drop them. If "
+                      "it stops again, move the folder {} away first",
+                      own_folder));
+  }
+  if (!witness_.helps_a_short_log(*raft_, message)) return true;
+  if (std::exchange(told_floor_, witness_.floor()) != witness_.floor())
+    effects.push_back(world::Logged{world::LogLevel::info,
+                                    "nomad.raft",
+                                    "withholding votes: a peer holds committed entries that the candidate lacks",
+                                    {{"index", std::to_string(witness_.floor().index.value)}}});
+  return false;
+}
+
+void Consensus::write_log(world::Effects& effects) {
+  world::DiskBatch batch = wal_.take_batch(next_disk_token());
+  if (auto note = witness_.take_note(*raft_)) batch.ops.emplace_back(std::move(*note));
+  effects.push_back(std::move(batch));
+}
+
+void Consensus::write_aside(std::vector<world::DiskOp> ops, world::Effects& effects) {
+  const world::DiskToken token = next_disk_token();
+  aside_.insert(token);
+  effects.push_back(world::DiskBatch{token, std::move(ops)});
 }
 
 void Consensus::peer_unreachable(Now now, const raft::ServerId& id, std::vector<Output>& out, world::Effects& effects) {
@@ -192,13 +273,15 @@ void Consensus::wake(Now now, std::vector<Output>& out, world::Effects& effects)
   // proposals ready then, which are to share one record; but a record that is there waits for one thing only, lest the
   // disk stand still, and be taken for one that hangs, while there is always more to apply.
   const bool write_first = !is_leader() || std::exchange(write_waited_, false);
-  if (write_first && wal_.wants_batch()) return effects.push_back(wal_.take_batch(next_disk_token()));
+  if (write_first && wal_.wants_batch()) return write_log(effects);
   if (raft_->deadline() <= now.instant) {
     write_waited_ = wal_.wants_batch();
     return run(now, raft::Woken{}, out, effects);
   }
   propose_gathered(now, out, effects);
-  if (wal_.wants_batch()) effects.push_back(wal_.take_batch(next_disk_token()));
+  if (wal_.wants_batch()) write_log(effects);
+  if (witness_.deadline() <= now.instant)
+    if (auto note = witness_.take_note(*raft_)) write_aside({std::move(*note)}, effects);
   tend(now, effects);
 }
 
@@ -254,6 +337,13 @@ raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector
                                                  encoded.error(), region_.older)});
     return id;
   }
+  // Only so large an entry can have more items than its readers take. What users write was checked (row_limits.hpp).
+  if (wish == Wish::of_a_server && encoded->payload->size() > wire::protobuf::max_elements) {
+    if (const auto read = decode_command({.kind = encoded->kind, .payload = encoded->payload}); !read) {
+      out.push_back(ProposalFailed{id, "command is too large for one log entry: " + read.error().error});
+      return id;
+    }
+  }
   for (const std::string& what : encoded->left_out) tell_waiting(what, true, effects);
   gathered_bytes_ += encoded->payload->size();
   gathered_.proposals.push_back({id, std::move(encoded->payload), encoded->kind});
@@ -291,7 +381,7 @@ void Consensus::reload(Now now, std::uint64_t threshold, Duration interval, std:
 Instant Consensus::deadline() const {
   if (!raft_ || broken_) return Instant::never();
   if (wal_.wants_batch() || !gathered_.proposals.empty()) return last_now_;
-  return std::min(raft_->deadline(), snapshots_.deadline());
+  return std::min({raft_->deadline(), snapshots_.deadline(), witness_.deadline()});
 }
 
 bool Consensus::is_leader() const { return raft_ && raft_->is_leader(); }
@@ -309,6 +399,9 @@ void Consensus::run(Now now, const raft::Event& event, std::vector<Output>& out,
   said.clear();
   said_ = std::move(said);
   metrics_.look(now.instant, *raft_);
+  witness_.look(now.instant, *raft_);
+  has_caught_up_ = has_caught_up_ || (raft_->leader() && !raft_->has_more_to_commit() &&
+                                      raft_->log().term_at(raft_->commit_index()) == raft_->term());
   tend(now, effects);
 }
 
@@ -433,6 +526,7 @@ std::vector<base::Metric> Consensus::metrics(Instant now) const {
   sample("raft.snapshot.create", snapshots.built);
   sample("raft.snapshot.persist", snapshots.written);
   sample("raft.snapshot.takeSnapshot", snapshots.whole);
+  out.push_back(base::Metric::counter_of("nomad.raft.lost_entries", lost_entries_));
   out.push_back(base::Metric::counter_of("nomad.raft.snapshot_failed", snapshots.failed));
   out.push_back(base::Metric::counter_of("nomad.raft.snapshot_refused", snapshots.refused));
   return out;

@@ -15,6 +15,7 @@
 #include "core/raft/configuration.hpp"
 #include "core/raft/event.hpp"
 #include "core/raft/raft.hpp"
+#include "core/server/commit_witness.hpp"
 #include "core/server/entries.hpp"
 #include "core/server/event_log.hpp"
 #include "core/server/peers_file.hpp"
@@ -42,6 +43,7 @@ class Consensus {
     std::uint32_t level = 0;                             // that this server knows; 0: as much as the program
     std::string version{};                               // for those who know less
     Snapshotting::Config snapshots;
+    std::string commit_mark{};  // as the disk has it (CommitWitness)
   };
 
   /// A committed command was applied. `proposal` is set on the server that proposed it.
@@ -106,6 +108,9 @@ class Consensus {
   void computed(Now now, const world::Computed& computed, std::vector<Output>& out, world::Effects& effects);
   void deliver(Now now, const raft::ServerId& from, raft::Message message, std::vector<Output>& out,
                world::Effects& effects);
+  /// What a message to a peer carries beside it, and what a peer's message carried: before it is delivered.
+  CommitMark mark_for(const raft::Message& message) const;
+  void peer_holds(const raft::ServerId& from, CommitMark mark);
   void peer_unreachable(Now now, const raft::ServerId& id, std::vector<Output>& out, world::Effects& effects);
   void wake(Now now, std::vector<Output>& out, world::Effects& effects);
   void stalled(Now now, std::vector<Output>& out, world::Effects& effects) { run(now, raft::Stalled{}, out, effects); }
@@ -133,6 +138,8 @@ class Consensus {
   const EventLog& event_log() const { return events_; }
   const raft::Raft* raft() const { return raft_.get(); }
   bool is_leader() const;
+  /// Since its start, this server has applied all that a leader had committed, at least once.
+  bool has_caught_up() const { return has_caught_up_; }
   /// What has happened since the start, by the names of hashicorp/raft.
   std::vector<base::Metric> metrics(Instant now) const;
   const Snapshotting::Stats& snapshot_stats() const { return snapshots_.stats(); }
@@ -142,6 +149,10 @@ class Consensus {
   void carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects);
   void tell_waiting(const std::string& what, bool left_out, world::Effects& effects);
   void apply(const raft::Entry& entry, std::vector<Output>& out, world::Effects& effects);
+  bool may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
+                   world::Effects& effects);
+  void write_log(world::Effects& effects);
+  void write_aside(std::vector<world::DiskOp> ops, world::Effects& effects);
   void tend(Now now, world::Effects& effects);
   void propose_gathered(Now now, std::vector<Output>& out, world::Effects& effects);
   void digest(Now now, std::vector<Snapshotting::Output> said, std::vector<Output>& out, world::Effects& effects);
@@ -152,6 +163,11 @@ class Consensus {
   Rng rng_;
   storage::Wal wal_;
   Snapshotting snapshots_;
+  CommitWitness witness_;
+  std::set<world::DiskToken> aside_;  // batches that are neither the log's nor a snapshot's
+  CommitMark told_floor_;
+  std::uint64_t lost_entries_ = 0;
+  bool has_caught_up_ = false;
   std::unique_ptr<raft::Raft> raft_;
   state::State state_;
   EventLog events_;

@@ -97,7 +97,6 @@ class Server::Impl final : public Leader {
   void on(Now now, const ReadRequested& request, Effects& effects);
   void on(Now now, const JoinRequested& join, Effects& effects);
   void on(Now now, const LeaveRequested&, Effects& effects);
-  void on(Now now, const PlanRequested& request, Effects& effects);
   void on(Now now, const RestoreRequested& request, Effects& effects);
   void on(Now now, const SettingsChanged& changed, Effects& effects);
   void on(Now now, const Stalled& stalled, Effects& effects);
@@ -203,6 +202,9 @@ class Server::Impl final : public Leader {
   world::DirectoryRead snapshots_read_;
   std::optional<std::string> peers_read_, recovery_read_;
   std::optional<Recovery> recovery_;
+  std::string commit_mark_read_;
+  std::string older_copy_read_;  // why this server stopped the last time (CommitWitness)
+  bool has_foreign_log_ = false;
   GossipFiles gossip_files_;
   bool running_ = false;
   bool broken_ = false;

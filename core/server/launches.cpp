@@ -12,7 +12,6 @@ namespace core::server {
 namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
-constexpr int most_missed = 100'000;  // launches that one takes the place of; past them any time will do
 
 std::int64_t floor_seconds(WallTime time) { return time.unix_ns / second; }
 
@@ -112,10 +111,14 @@ void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects
   const auto job = leader_.state().job(key.first, key.second);
   if (job == nullptr || !leader_.knows(level_of_deployments)) return;
   // Of several that were missed, the last one.
-  for (int missed = 0; missed < most_missed; ++missed) {
-    const auto next = next_launch(*job, due);
-    if (!next || *next > now.wall) break;
-    due = *next;
+  // It is found by halving the time since: there may be millions.
+  for (WallTime late = now.wall; late - due >= 1s;) {
+    const WallTime middle = due + (late - due) / 2;
+    const auto next = next_launch(*job, middle);
+    if (next && *next <= now.wall)
+      due = *next;
+    else
+      late = middle;
   }
   const bool overlaps = job->periodic->prohibit_overlap && runs_still(*job);
   log(effects, world::LogLevel::debug, "nomad.periodic",

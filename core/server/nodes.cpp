@@ -11,6 +11,7 @@
 #include "core/keyring/node_identities.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/server/evaluations.hpp"
+#include "core/server/row_limits.hpp"
 
 namespace core::server {
 namespace {
@@ -37,6 +38,7 @@ std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>&
     if (amount < 0 || amount > most)
       return fmt::format("invalid resources for client registration: found {}, wanted 0 to {}", amount, most);
   if (node.node_pool == "all") return "node is not allowed to register in node pool \"all\"";
+  if (std::string why = refusal_of_row(node); !why.empty()) return why;
   return std::nullopt;
 }
 
@@ -269,6 +271,9 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
                               node->status == model::NodeStatus::down ? "down" : "disconnected"),
                   effects);
   if (body.allocs.size() > max_allocs_a_report) return refuse(caller, "too many allocations in one update", effects);
+  // Reports of many nodes share an entry, so one that cannot be stored must not get into it.
+  for (const model::Allocation& alloc : body.allocs)
+    if (std::string why = refusal_of_row(alloc); !why.empty()) return refuse(caller, std::move(why), effects);
   const std::pair stamp{body.life, body.number};
   std::pair newest{node->report_life, node->report_number};
   if (const auto gathered = update_stamps_.find(body.node_id); gathered != update_stamps_.end())

@@ -50,9 +50,11 @@ void Server::Impl::digest_one(Now now, Consensus::Output& output, Effects& effec
             to = member->rpc;
           else if (const auto* peer = consensus_->raft()->configuration().find(what.to))
             to = Address::parse(peer->address);
+          const CommitMark mark = consensus_->mark_for(what.message);
           if (to)
             effects.outputs.push_back(
-                Tell{*to, wire::rpc::RaftCarried{id_, what.to, std::move(what.message), own_cluster()}});
+                Tell{*to, wire::rpc::RaftCarried{id_, what.to, std::move(what.message), own_cluster(), mark.term.value,
+                                                 mark.index.value}});
         } else if constexpr (std::same_as<T, Consensus::LeadershipChanged>) {
           look_at_levels(effects);
           leadership_changed(now, effects);

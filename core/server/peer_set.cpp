@@ -9,7 +9,8 @@ namespace core::server {
 namespace {
 
 constexpr Duration reconcile_interval = 60s;
-constexpr std::uint32_t level_of_names = 2;  // the first release would lose the cluster's name
+constexpr Duration third_voter_interval = 100ms;  // between looks while one is about to be promoted
+constexpr std::uint32_t level_of_names = 2;       // the first release would lose the cluster's name
 
 }  // namespace
 
@@ -62,6 +63,8 @@ void PeerSet::reconcile(Now now, Effects& effects) {
           log(effects, world::LogLevel::info, "nomad", "removing server by ID", {{"id", what.id}});
       },
       *change);
+  if (std::holds_alternative<raft::AddNonvoter>(*change))
+    look_at_servers_ = std::min(look_at_servers_, now.instant + third_voter_interval);
   this->change(now, *change, effects);
 }
 
@@ -180,6 +183,7 @@ void PeerSet::look_at_servers(Now now, Effects& effects) {
   look_at_servers_ =
       now.instant + (soon ? server_.consensus_->raft()->config().heartbeat_timeout / 10 : autopilot_interval);
   autopilot_.look(now, config, std::move(sight));
+  if (autopilot_.lacks_third_voter()) look_at_servers_ = std::min(look_at_servers_, now.instant + third_voter_interval);
   reconcile(now, effects);
   if (changing_ || server_.is_going()) return;
   const auto change = autopilot_.next_change(now.instant, config);

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/server/impl.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
+#include "core/wire/rpc/framing.hpp"
 
 namespace core::server {
 
@@ -14,6 +16,7 @@ namespace {
 
 constexpr Duration max_wait_allowed = 10min;
 constexpr std::size_t max_allocs_a_request = 4096;
+constexpr std::size_t few_allocs = 4;  // they fit a frame
 constexpr std::size_t max_waiting_nodes = 200'000;
 constexpr std::size_t max_waits_of_a_node = 8;  // it has one; those of connections that died are over soon
 
@@ -181,8 +184,20 @@ void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::AllocsWanted
   if (body.ids.size() > max_allocs_a_request) return fail(asked, "too many allocations asked for", effects);
   if (lags(now, asked, body.min_index, Duration{}, effects)) return;
   wire::rpc::Allocs out;
-  for (const std::string& id : body.ids)
-    if (const auto alloc = consensus_->state().alloc(id)) out.allocs.push_back(*alloc);
+  // Each allocation carries its whole job. An answer that fits no frame is refused before it is encoded.
+  std::map<std::pair<std::string, std::uint64_t>, std::size_t> job_bytes;
+  std::size_t bytes = 0;
+  for (const std::string& id : body.ids) {
+    const auto alloc = consensus_->state().alloc(id);
+    if (alloc == nullptr) continue;
+    if (alloc->job != nullptr && body.ids.size() > few_allocs) {
+      const auto [job, is_new] = job_bytes.try_emplace({alloc->job->id, alloc->job->job_modify_index});
+      if (is_new) job->second = wire::protobuf::encode(*alloc->job).size();
+      bytes += job->second;
+    }
+    if (bytes > wire::rpc::max_frame_bytes) return fail(asked, wire::rpc::too_large_text, effects);
+    out.allocs.push_back(*alloc);
+  }
   reply(asked, std::move(out), effects);
 }
 

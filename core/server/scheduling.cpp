@@ -6,6 +6,7 @@
 
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/scheduler.hpp"
+#include "core/server/dry_run.hpp"
 #include "core/server/evaluations.hpp"
 
 namespace core::server {
@@ -84,10 +85,6 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
   add_broker_metrics(broker_, out);
   add_blocked_metrics(blocked_, leader_.state(), out);
   times_.add_metrics(out);
-}
-
-void Scheduling::end(const std::string& reason, Effects& effects) {
-  for (const auto& [token, plan] : planning_) effects.outputs.push_back(Refused{plan.first, reason});
 }
 
 void Scheduling::applied(Now now, const state::Command& command, const state::Applied&, Effects& effects) {
@@ -196,44 +193,17 @@ void Scheduling::schedule(Now now, Effects& effects) {
   }
 }
 
-scheduler::Config Scheduling::config_for(const state::State& state, const model::Evaluation& eval) const {
-  model::SchedulerConfig wanted = state.scheduler_config();
-  const auto job = state.job(eval.namespace_, eval.job_id);
-  const auto pool = job != nullptr ? state.node_pool(model::pool_named(job->node_pool)) : nullptr;
-  if (pool != nullptr && pool->scheduler_configuration) {
-    const model::NodePoolSchedulerConfig& own = *pool->scheduler_configuration;
-    if (!own.scheduler_algorithm.empty()) wanted.scheduler_algorithm = own.scheduler_algorithm;
-    wanted.memory_oversubscription_enabled =
-        own.memory_oversubscription_enabled.value_or(wanted.memory_oversubscription_enabled);
-  }
-  return {.algorithm =
-              wanted.scheduler_algorithm == "spread" ? scheduler::Algorithm::spread : scheduler::Algorithm::binpack,
-          .memory_oversubscription = wanted.memory_oversubscription_enabled,
-          .node_limit = wanted.node_limit_for_feasibility_checks > 0 ? wanted.node_limit_for_feasibility_checks : 100,
-          .deployments = leader_.knows(level_of_deployments),
-          .preemption = wanted.preemption_config};
-}
-
 void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
   const scheduler::Attempt& attempt = *runs_.at(run).attempt;
   const world::ComputeToken token = leader_.next_computation();
-  const scheduler::Config config = config_for(leader_.state(), attempt.eval());
+  const scheduler::Config config =
+      scheduler_config_for(leader_.state(), attempt.eval(), leader_.knows(level_of_deployments));
   auto work = std::make_shared<Planning>(leader_.state(), attempt.eval(), leader_.rng().fork(), now.wall, config);
   effects.world.push_back(world::Compute{token, "schedule " + attempt.eval().type, work});
   computing_.emplace(token, std::pair{run, std::move(work)});
 }
 
 bool Scheduling::computed(Now now, world::ComputeToken token, Effects& effects) {
-  if (const auto plan = planning_.find(token); plan != planning_.end()) {
-    scheduler::Scheduled scheduled = std::static_pointer_cast<Planning>(plan->second.second)->take();
-    std::vector<model::Evaluation> created = std::move(scheduled.follow_ups);
-    if (scheduled.blocked) created.push_back(std::move(*scheduled.blocked));
-    effects.outputs.push_back(
-        Planned{plan->second.first, std::make_shared<const model::Plan>(std::move(scheduled.plan)),
-                std::make_shared<const model::Evaluation>(std::move(scheduled.eval)), std::move(created)});
-    planning_.erase(plan);
-    return true;
-  }
   const auto found = computing_.find(token);
   if (found == computing_.end()) return false;
   const std::uint64_t run = found->second.first;
@@ -430,21 +400,6 @@ void Scheduling::run_again(Now now, const std::vector<state::Ref<model::Evaluati
     if (const auto stored = leader_.state().eval(eval->id);
         stored != nullptr && stored->status == model::EvalStatus::blocked)
       broker_.enqueue(now, *stored);
-}
-
-// A dry run: the job goes into a copy of the state, and the scheduler looks at that.
-void Scheduling::plan(Now now, const PlanRequested& request, Effects& effects) {
-  state::State copy = leader_.state();
-  const state::Applied applied = copy.apply(copy.log_index() + 1, state::RegisterJob{*request.job, {}, {}, now.wall});
-  if (!applied.error.empty()) return effects.outputs.push_back(Refused{request.tag, applied.error});
-  const auto job = copy.job(request.job->namespace_, request.job->id);
-  model::Evaluation eval = evaluation_of(*job, model::EvalTrigger::job_register, now, leader_.rng());
-  eval.annotate_plan = true;
-  const world::ComputeToken token = leader_.next_computation();
-  const scheduler::Config config = config_for(copy, eval);
-  auto work = std::make_shared<Planning>(std::move(copy), std::move(eval), leader_.rng().fork(), now.wall, config);
-  effects.world.push_back(world::Compute{token, "plan " + request.job->type, work});
-  planning_.emplace(token, std::pair{request.tag, std::move(work)});
 }
 
 }  // namespace core::server

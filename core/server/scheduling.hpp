@@ -30,12 +30,9 @@ class Scheduling {
   void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
   void wake(Now now, Effects& effects);
   Instant deadline() const;
-  void end(const std::string& reason, Effects& effects);
 
   /// Hands evaluations that are ready to schedulers that are free.
   void schedule(Now now, Effects& effects);
-  /// Computes what would be done with a job. Ends in Planned, or in Refused.
-  void plan(Now now, const PlanRequested& request, Effects& effects);
   /// True when the computation was one of these.
   bool computed(Now now, world::ComputeToken token, Effects& effects);
 
@@ -62,7 +59,6 @@ class Scheduling {
   void run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken);
 
   /// For the job of an evaluation, as the region and the job's node pool have it.
-  scheduler::Config config_for(const state::State& state, const model::Evaluation& eval) const;
   void compute_plan(Now now, std::uint64_t run, Effects& effects);
   void take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects);
   bool is_overdue(std::uint64_t run);
@@ -87,7 +83,6 @@ class Scheduling {
   std::map<std::uint64_t, Run> runs_;
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
-  std::map<world::ComputeToken, std::pair<Tag, std::shared_ptr<world::Work>>> planning_;  // for who only asks
 
   std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;  // falling priority, order, run
   std::uint64_t plan_order_ = 0;

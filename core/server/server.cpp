@@ -47,6 +47,11 @@ std::string Server::new_secret(std::string_view public_id) const {
 }
 bool Server::is_leader() const { return impl_->consensus_ && impl_->consensus_->is_leader(); }
 bool Server::is_established() const { return impl_->is_established(); }
+bool Server::has_caught_up() const { return impl_->consensus_ && impl_->consensus_->has_caught_up(); }
+bool Server::knows_deployments() const { return impl_->consensus_ && impl_->knows(level_of_deployments); }
+bool Server::is_client_of(const model::Node& node, std::string_view shown, WallTime now) {
+  return impl_->credentials_.refusal(state(), node, shown, now).empty();
+}
 bool Server::holds_lease(Now now) const { return raft() != nullptr && raft()->lease_valid(now.instant); }
 std::optional<Address> Server::leader_address() const { return impl_->leader_address(); }
 
@@ -194,6 +199,7 @@ void Server::Impl::on(Now now, const RaftReceived& received, Effects& effects) {
   if (carried.to != id_) return misdirected(now, carried, effects);
   if (!is_of_own_cluster(carried)) return turn_away(now, carried, effects);
   std::vector<Consensus::Output> outputs;
+  consensus_->peer_holds(carried.from, {{carried.committed_term}, {carried.committed_index}});
   consensus_->deliver(now, carried.from, carried.message, outputs, effects.world);
   digest(now, std::move(outputs), effects);
 }
@@ -243,11 +249,6 @@ void Server::Impl::on(Now now, const WriteRequested& request, Effects& effects) 
   std::vector<Consensus::Output> outputs;
   writes_.emplace(consensus_->propose(now, *request.command, outputs, effects.world), request.tag);
   digest(now, std::move(outputs), effects);
-}
-
-void Server::Impl::on(Now now, const PlanRequested& request, Effects& effects) {
-  if (!is_established()) return effects.outputs.push_back(Refused{request.tag, "No cluster leader"});
-  leadership_->get<Scheduling>().plan(now, request, effects);
 }
 
 void Server::Impl::on(Now now, const RestoreRequested& request, Effects& effects) {

@@ -126,11 +126,6 @@ struct WriteRequested {
 struct ReadRequested {
   Tag tag;
 };
-/// What would the scheduler do with this job? Ends in Planned or Refused.
-struct PlanRequested {
-  Tag tag;
-  std::shared_ptr<const model::Job> job;
-};
 struct JoinRequested {
   Tag tag;
   std::vector<Address> addresses;
@@ -189,9 +184,9 @@ struct EventKinds
     : base::Alternatives<world::Woken, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
                          world::StreamReceived, world::StreamClosed, world::DiskBatchDone, world::DirectoryRead,
                          world::Computed, Asked, RaftReceived, Answered, PeerLost, AskerLost, WriteRequested,
-                         ReadRequested, PlanRequested, JoinRequested, LeaveRequested, ForceLeaveRequested,
-                         KeysRequested, RemovePeerRequested, TransferRequested, SnapshotRequested, RestoreRequested,
-                         SettingsChanged, Stalled> {};
+                         ReadRequested, JoinRequested, LeaveRequested, ForceLeaveRequested, KeysRequested,
+                         RemovePeerRequested, TransferRequested, SnapshotRequested, RestoreRequested, SettingsChanged,
+                         Stalled> {};
 using Event = base::Variant<EventKinds>;
 
 // --- effects, beside those on the world ---
@@ -235,12 +230,6 @@ struct SnapshotSaved {
 struct ReadReady {
   Tag tag;
 };
-struct Planned {
-  Tag tag;
-  std::shared_ptr<const model::Plan> plan;  // large, as are few outputs
-  std::shared_ptr<const model::Evaluation> eval;
-  std::vector<model::Evaluation> created{};  // would wait for capacity, or for their time
-};
 struct Joined {
   Tag tag;
   int count = 0;
@@ -258,8 +247,8 @@ struct Broken {
 /// A graceful leave is done.
 struct Left {};
 
-struct OutputKinds : base::Alternatives<Call, Tell, Reply, Committed, Refused, ReadReady, SnapshotSaved, Planned,
-                                        Joined, KeysDone, Broken, Left, RegionCall> {};
+struct OutputKinds : base::Alternatives<Call, Tell, Reply, Committed, Refused, ReadReady, SnapshotSaved, Joined,
+                                        KeysDone, Broken, Left, RegionCall> {};
 using Output = base::Variant<OutputKinds>;
 
 struct Effects {
@@ -289,6 +278,12 @@ class Server {
   bool is_leader() const;
   /// Leads, and has everything of earlier terms applied and its queues filled.
   bool is_established() const;
+  /// Since its start it has applied all that a leader had committed, at least once. Until then its state is old.
+  bool has_caught_up() const;
+  /// All servers of the region know deployments, so the scheduler makes them.
+  bool knows_deployments() const;
+  /// Whether `shown` is the node's secret, or a valid identity of it.
+  bool is_client_of(const model::Node& node, std::string_view shown, WallTime now);
   /// Leads for sure (Raft::lease_valid).
   bool holds_lease(Now now) const;
   /// The leader's RPC address, when one is known.

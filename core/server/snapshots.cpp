@@ -17,6 +17,8 @@ namespace core::server {
 namespace {
 
 constexpr std::size_t length_bytes = 4;  // before each record
+// Release 0.2.0 let rows grow without a limit, and its snapshots must open. A record is in memory already.
+constexpr wire::protobuf::Limits record_limits{.bytes = UINT32_MAX};
 
 // Cuts a stream of bytes into sealed chunks of one size.
 class ChunkWriter {
@@ -48,12 +50,12 @@ class ChunkWriter {
 
 }  // namespace
 
-void BuildSnapshot::run() {
+raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes) {
   auto snapshot = std::make_shared<raft::Snapshot>();
-  snapshot->meta = meta_;
-  snapshot->level = std::max(state_.level().level, std::uint32_t{1});
-  ChunkWriter chunks(*snapshot, chunk_bytes_);
-  state_.dump([&](const state::Record& record) {
+  snapshot->meta = std::move(meta);
+  snapshot->level = std::max(state.level().level, std::uint32_t{1});
+  ChunkWriter chunks(*snapshot, chunk_bytes);
+  state.dump([&](const state::Record& record) {
     const std::string bytes = wire::protobuf::encode(state::SnapshotEntry{record});
     std::string length;
     storage::put(length, static_cast<std::uint32_t>(bytes.size()));
@@ -62,8 +64,17 @@ void BuildSnapshot::run() {
     return true;
   });
   chunks.finish();
-  built_ = std::move(snapshot);
-  state_ = {};
+  return snapshot;
+}
+
+void BuildSnapshot::run() {
+  built_ = snapshot_of(state_, std::move(meta_), chunk_bytes_);
+  const std::uint64_t hash = std::exchange(state_, {}).hash();
+  const auto opened = open_snapshot(*built_);
+  if (!opened)
+    error_ = "the snapshot cannot be read back: " + opened.error();
+  else if (opened->hash() != hash)
+    error_ = "the snapshot does not give the state that it was made of";
 }
 
 std::expected<void, std::string> for_each_record(
@@ -78,8 +89,8 @@ std::expected<void, std::string> for_each_record(
     while (open.size() - at >= length_bytes) {
       const auto length = storage::get<std::uint32_t>(open, at);
       if (length > open.size() - at - length_bytes) break;
-      auto entry =
-          wire::protobuf::decode<state::SnapshotEntry>(std::string_view(open).substr(at + length_bytes, length));
+      auto entry = wire::protobuf::decode<state::SnapshotEntry>(
+          std::string_view(open).substr(at + length_bytes, length), record_limits);
       ++record;
       if (!entry) return std::unexpected(fmt::format("record {}: {}", record, entry.error().text()));
       if (const std::string error = visit(std::move(*entry), length); !error.empty())

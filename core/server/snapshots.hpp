@@ -14,19 +14,25 @@
 
 namespace core::server {
 
-/// Builds the snapshot of a copy of the state, while the state itself moves on.
+raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes);
+
+/// Builds the snapshot of a copy of the state, while the state itself moves on, and verifies it: it is opened as at a
+/// start, and must give the same state.
 class BuildSnapshot final : public world::Work {
  public:
   BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes)
       : state_(std::move(state)), meta_(std::move(meta)), chunk_bytes_(chunk_bytes) {}
   void run() override;
   raft::SnapshotRef take() { return std::move(built_); }
+  /// Why the snapshot must not be used. Empty: it was verified.
+  const std::string& error() const { return error_; }
 
  private:
   state::State state_;
   raft::SnapshotMeta meta_;
   std::size_t chunk_bytes_;
   raft::SnapshotRef built_;
+  std::string error_;
 };
 
 /// Its records one after the other, with their sizes; the visitor's words, unless they are empty, end it. The error

@@ -85,9 +85,14 @@ void Snapshotting::computed(Instant now, const world::Computed& computed, std::v
     raft::SnapshotRef built = building_->work->take();
     stats_.built.add(now - building_->since);
     built_since_ = building_->since;
+    if (const std::string& error = building_->work->error(); !error.empty()) {
+      ++stats_.failed;
+      out.push_back(Failed{error});
+      built = nullptr;
+    }
     building_.reset();
     if (building_for_follower_) out.push_back(Built{built});
-    if (built->meta.index > on_disk_) to_write_ = std::move(built);
+    if (built && built->meta.index > on_disk_) to_write_ = std::move(built);
   } else if (opening_ && opening_->token == computed.token) {
     const raft::SnapshotRef snapshot = opening_->work->snapshot();
     auto state = opening_->work->take();

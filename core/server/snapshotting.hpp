@@ -1,6 +1,6 @@
-// When snapshots are made, and what is done with them: built from a copy of the state by a Compute effect, written
-// part by part between the log's batches, and only then told to Raft, which lets the log go. Those that the leader
-// sends are opened the same way, written, and only then take the state's place.
+// When snapshots are made, and what is done with them: built from a copy of the state and verified by a Compute effect,
+// written part by part between the log's batches, and only then told to Raft, which lets the log go. Those that the
+// leader sends are opened the same way, written, and only then take the state's place.
 //
 // One snapshot is built, one opened and one written at a time.
 #pragma once

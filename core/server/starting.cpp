@@ -87,6 +87,9 @@ void Server::Impl::directory_read(const world::DirectoryRead& read, Effects& eff
       for (const world::FileContents& file : read.files) {
         if (file.name == peers_file) peers_read_ = file.bytes;
         if (file.name == recovery_file) recovery_read_ = file.bytes;
+        if (file.name == "raft.db") has_foreign_log_ = true;
+        if (file.name == CommitWitness::mark_file) commit_mark_read_ = file.bytes;
+        if (file.name == CommitWitness::older_copy_file) older_copy_read_ = file.bytes.substr(0, file.bytes.find('\n'));
       }
       break;
     case Folder::log:
@@ -96,7 +99,15 @@ void Server::Impl::directory_read(const world::DirectoryRead& read, Effects& eff
       snapshots_read_ = read;
       break;
   }
-  if (reading_.empty()) sync_what_was_read(effects);
+  if (!reading_.empty()) return;
+  // With peers.json an operator says that what is left has to do.
+  if (!older_copy_read_.empty() && !peers_read_ && !recovery_read_) return cannot_start(older_copy_read_, effects);
+  if (has_foreign_log_ && !storage::Wal::holds_a_log(log_read_))
+    return cannot_start(fmt::format("{0}/raft/raft.db is the state of a server of HashiCorp's Nomad, which this agent "
+                                    "cannot read. Give this server an empty data_dir, or move {0} away",
+                                    config_.directory),
+                        effects);
+  sync_what_was_read(effects);
 }
 
 void Server::Impl::cannot_start(std::string reason, Effects& effects) {
@@ -195,6 +206,7 @@ std::expected<std::vector<world::DiskOp>, std::string> Server::Impl::take_peers(
   } else if (!concerns(*recovery_, wal->state.entries, meta)) {
     recovery_.reset();
     ops.emplace_back(world::Remove{at(recovery_file)});
+    if (!older_copy_read_.empty()) ops.emplace_back(world::Remove{at(CommitWitness::older_copy_file)});
     ops.emplace_back(world::SyncDirectory{folder});
   }
   return ops;
@@ -260,7 +272,8 @@ void Server::Impl::finish_boot(Now now, Effects& effects) {
                                                      .threshold = config_.snapshot_threshold,
                                                      .interval = config_.snapshot_interval,
                                                      .chunk_bytes = config_.snapshot_chunk_bytes,
-                                                     .level = config_.level}},
+                                                     .level = config_.level},
+                                       .commit_mark = commit_mark_read_},
                      rng_.fork());
   std::vector<Consensus::Output> outputs;
   consensus_->recover(now, log_read_, snapshots_read_, recovery_, outputs, effects.world);

@@ -79,7 +79,7 @@ class Apply {
   Error on(const LaunchJob& command);
   static Error check_job(const model::Job& job);
   void register_job(const model::Job& job, std::vector<model::Evaluation>& evals);
-  void note_scaling(const model::Job& job, model::ScalingEvent event);
+  void note_scaling(const model::Job& job, model::ScalingEvent event, std::uint64_t drop_oldest);
   void put_job_version(model::Job job, const Ref<model::Job>& before);
   void skip_shutdown_delays(const std::string& key);
   void purge_job(const model::Job& job);

@@ -63,6 +63,7 @@ struct RegisterJob {
   WallTime time;
   std::optional<model::ScalingEvent> scaling;        // what the job is registered for
   std::shared_ptr<const model::JobSource> source{};  // only its text and variables count
+  std::uint64_t drop_scaling_events = 0;  // of the oldest, before `scaling` is added: the row has a size limit
 };
 struct DeregisterJob {
   std::string namespace_;
@@ -238,7 +239,7 @@ BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time))
 BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time))
-BOOST_DESCRIBE_STRUCT(RegisterJob, (), (job, enforce_index, eval, time, scaling, source))
+BOOST_DESCRIBE_STRUCT(RegisterJob, (), (job, enforce_index, eval, time, scaling, source, drop_scaling_events))
 BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))

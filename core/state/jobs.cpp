@@ -66,14 +66,15 @@ Apply::Error Apply::on(const RegisterJob& command) {
   register_job(job, evals);
   keep_source(job, command.source);
   put_evals(evals);
-  if (command.scaling) note_scaling(job, *command.scaling);
+  if (command.scaling) note_scaling(job, *command.scaling, command.drop_scaling_events);
   return {};
 }
 
-void Apply::note_scaling(const model::Job& job, model::ScalingEvent event) {
+void Apply::note_scaling(const model::Job& job, model::ScalingEvent event, std::uint64_t drop_oldest) {
   constexpr std::ptrdiff_t most_of_a_group = 20;
   const auto* row = tables_.rows<ScalingEvents>().find(job_key(job.namespace_, job.id));
   auto noted = row != nullptr ? *row->value : model::JobScalingEvents{job.namespace_, job.id, {}, 0};
+  noted.events.resize(noted.events.size() - std::min<std::uint64_t>(drop_oldest, noted.events.size()));
   event.create_index = index_;
   noted.modify_index = index_;
   noted.events.insert(noted.events.begin(), std::move(event));

@@ -28,6 +28,26 @@ void replace_all(std::string& words, const std::string& what, std::string_view w
 
 }  // namespace
 
+namespace {
+
+// An item of a variable is a record that prints as its value. Vault's texts of a letter or two would hit every word.
+void add_secret_texts(const Value& value, std::vector<std::string>& out) {
+  constexpr std::size_t shortest = 4;
+  if (value.is_text()) {
+    if (value.text().size() >= shortest) out.push_back(value.text());
+  } else if (value.is_map()) {
+    for (const auto& [key, item] : value.map().entries) add_secret_texts(item, out);
+  } else if (value.is_list()) {
+    for (const Value& item : value.list()) add_secret_texts(item, out);
+  } else if (value.kind() == Type::Kind::record && value.record().printed) {
+    out.push_back(*value.record().printed);
+  } else if (value.kind() == Type::Kind::record) {
+    for (const auto& [name, item] : value.record().fields) add_secret_texts(item, out);
+  }
+}
+
+}  // namespace
+
 bool Context::spend(std::uint64_t steps) {
   if (steps > steps_) hopeless_ = true;
   steps_ -= std::min(steps, steps_);
@@ -40,30 +60,29 @@ std::size_t Context::room() const {
 
 std::expected<std::optional<Value>, std::string> Context::find(const Dependency& wanted) {
   static const Source nothing{};
+  std::size_t bytes = 1024 + wanted.subject.size();  // its name is made and looked up
+  for (const std::string& argument : wanted.arguments) bytes += argument.size();
+  if (!spend(bytes / bytes_a_step)) return too_much();
   auto found = (request.source ? *request.source : nothing).find(wanted);
   if (!found) {
     hopeless_ = true;
   } else if (!*found) {
     note_missing(wanted);
   } else {
-    if (wanted.kind == Dependency::Kind::nomad_variable) secrets_.push_back(**found);
-    if (std::ranges::find(used, wanted) == used.end()) used.push_back(wanted);
+    if (!used_names_.insert(wanted.name()).second) return found;
+    used.push_back(wanted);
+    if (wanted.kind == Dependency::Kind::nomad_variable || wanted.kind == Dependency::Kind::vault)
+      add_secret_texts(**found, secrets_);
   }
   return found;
 }
 
 void Context::note_missing(const Dependency& wanted) {
-  if (std::ranges::find(missing, wanted) == missing.end()) missing.push_back(wanted);
+  if (missing_names_.insert(wanted.name()).second) missing.push_back(wanted);
 }
 
 std::string Context::redacted(std::string words) const {
-  std::vector<std::string> values;
-  for (const auto& variable : secrets_) {
-    if (!variable.is_map()) continue;
-    for (const auto& [key, item] : variable.map().entries) {
-      if (item.kind() == Type::Kind::record && item.record().printed) values.push_back(*item.record().printed);
-    }
-  }
+  std::vector<std::string> values = secrets_;
   // The longest first: one value may be part of another.
   std::ranges::stable_sort(values, std::ranges::greater(), &std::string::size);
   for (const auto& value : values) {

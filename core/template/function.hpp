@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,6 +34,7 @@ class Context {
   /// Takes from the steps; false once they are used up. Who makes much of little asks before making it.
   bool spend(std::uint64_t steps);
   bool spend_bytes(std::size_t bytes) { return bytes <= request.limits.output && spend(bytes / bytes_a_step); }
+  std::uint64_t steps_left() const { return steps_; }
   /// The largest text that may be made now.
   std::size_t room() const;
   /// Whether another try cannot help, even when more is known.
@@ -42,12 +44,15 @@ class Context {
   /// What the source knows. A dependency that is missing is noted, and reads as nothing.
   std::expected<std::optional<Value>, std::string> find(const Dependency& wanted);
   void note_missing(const Dependency& wanted);
-  /// `words` without the values of Nomad's variables: messages are read by more people than secrets are.
+  /// `words` without the values of Nomad's variables and Vault's secrets: messages are read by more people than secrets
+  /// are.
   std::string redacted(std::string words) const;
 
  private:
   static constexpr std::size_t bytes_a_step = 16;
-  std::vector<Value> secrets_;
+  std::vector<std::string> secrets_;
+  std::set<std::string> used_names_;
+  std::set<std::string> missing_names_;
   std::uint64_t steps_;
   bool hopeless_ = false;
 };

@@ -87,6 +87,15 @@ std::string Dependency::name() const {
   return function;
 }
 
+std::string Dependency::shown() const {
+  if (kind != Kind::vault || arguments.size() < 2) return name();
+  if (function == "pkiCert") return fmt::format("vault.pki({})", arguments.front());
+  // Enough to tell two writes apart, and too little to try passwords against.
+  std::uint32_t hash = 2166136261U;  // FNV-1a
+  for (const char c : name()) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619U;
+  return fmt::format("vault.write({} -> {:04x})", arguments.front(), hash >> 16U);
+}
+
 std::expected<std::optional<Value>, std::string> Source::find(const Dependency& wanted) const {
   return std::unexpected(fmt::format("the function \"{}\" needs {}, which this version does not read from yet",
                                      wanted.function, place_of(wanted.kind)));

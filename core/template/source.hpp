@@ -34,8 +34,10 @@ struct Dependency {
   bool may_be_absent = false;
   std::vector<std::string> arguments;
 
-  /// As operators know it from "Missing: nomad.service(web)". Tells dependencies apart.
+  /// Tells dependencies apart. It may hold secrets.
   std::string name() const;
+  /// As operators know it from "Missing: nomad.service(web)". What is written to Vault is left out.
+  std::string shown() const;
   friend bool operator==(const Dependency& left, const Dependency& right) { return left.name() == right.name(); }
 };
 

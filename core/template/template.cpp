@@ -24,6 +24,7 @@ std::expected<std::variant<Rendered, Missing>, Error> render(const Request& requ
     return std::unexpected(Error{Error::Stage::parse, definitions.error().line, 0, definitions.error().message});
   Context context(request);
   auto text = evaluate(*definitions, context);
+  if (request.steps_taken != nullptr) *request.steps_taken = request.limits.steps - context.steps_left();
   // What is missing reads as nothing, and a template may well fail over that: it gets another try with it.
   if (!context.missing.empty() && (text || !context.is_hopeless())) {
     return Missing{std::move(context.missing), std::move(context.used)};

@@ -70,6 +70,8 @@ struct Request {
   Limits limits = {};
   /// What can be called in place of consul-template's functions (function.hpp).
   const Functions* functions = nullptr;
+  /// Gets how many of `limits.steps` were used; may be null.
+  std::uint64_t* steps_taken = nullptr;
 };
 
 struct Rendered {

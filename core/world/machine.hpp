@@ -15,6 +15,8 @@ class Machine {
   virtual void handle(Now now, const Event& event, Effects& effects) = 0;
   /// When it next wants Woken, or Instant::never(). Asked after each handle().
   virtual Instant deadline() const = 0;
+  /// The steps (base::Cost) that the last handle() spent on requests. In the simulator they keep the machine busy.
+  virtual std::uint64_t steps_on_loop() const { return 0; }
 };
 
 }  // namespace core::world

@@ -34,6 +34,9 @@ struct ApiRequested {
   std::map<std::string, std::string> headers;
   std::string body;
   bool by_task = false;  // at a task's socket (OpenTaskSocket): whoever asks has to show a token
+  /// Only the head has come, and a large body is to follow. Status 100 lets it in, and the whole request comes again
+  /// under the same number. Any other answer is the last, and the body is not read.
+  bool body_follows = false;
 };
 /// Event: a message of the websocket that a request has become (ApiAnswered with status 101).
 struct ApiReceived {
@@ -117,18 +120,36 @@ class Work {
  public:
   virtual ~Work() = default;
   virtual void run() = 0;
+  /// How many steps (base::Cost) run() took, where the work counts them. The simulator makes time of it.
+  virtual std::uint64_t steps() const { return 0; }
+};
+/// Each pool has its own threads, so that no kind of work waits for another.
+enum class Pool : std::uint8_t {
+  agent,           // scheduling, snapshots, keys
+  requests,        // API requests, within a small budget
+  large_requests,  // those that need more
+  templates,
 };
 /// Effect: run `work`, then answer with Computed. `label` says what it is, for traces ("schedule service").
 struct Compute {
   ComputeToken token;
   std::string label;
   std::shared_ptr<Work> work;  // not described: traces and hashes see token and label
+  Pool pool = Pool::agent;
 };
 struct Computed {
   ComputeToken token;
 };
+/// Event: handling one event kept the loop from everything else for longer than it should.
+struct LoopWasSlow {
+  std::string event;  // its kind
+  Duration took{};
+  bool computed = false;  // the time went into computing, not into waiting for a processor
+};
+
+BOOST_DESCRIBE_STRUCT(LoopWasSlow, (), (event, took, computed))
 BOOST_DESCRIBE_STRUCT(Woken, (), ())
-BOOST_DESCRIBE_STRUCT(ApiRequested, (), (request, method, target, headers, body, by_task))
+BOOST_DESCRIBE_STRUCT(ApiRequested, (), (request, method, target, headers, body, by_task, body_follows))
 BOOST_DESCRIBE_STRUCT(ApiReceived, (), (request, bytes))
 BOOST_DESCRIBE_STRUCT(ApiCancelled, (), (request))
 BOOST_DESCRIBE_STRUCT(ApiAnswered, (), (request, status, headers, body, more))

@@ -29,7 +29,7 @@ struct EventKinds
                          TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, TcpConnected,
                          NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
                          TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected,
-                         MetricsDumpRequested, ReloadEnded> {};
+                         MetricsDumpRequested, ReloadEnded, LoopWasSlow> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.

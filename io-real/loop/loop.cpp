@@ -1,6 +1,7 @@
 #include "io-real/loop/loop.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <csignal>
 #include <deque>
@@ -20,6 +21,7 @@
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/loop/log_line.hpp"
+#include "io-real/loop/slow_events.hpp"
 #include "io-real/loop/workers.hpp"
 #include "io-real/net/datagrams.hpp"
 #include "io-real/net/intake.hpp"
@@ -35,6 +37,8 @@ namespace {
 
 // How many events are handled before sockets and timers get their turn.
 constexpr std::size_t events_a_turn = 256;
+constexpr unsigned request_threads = 2;
+constexpr unsigned template_threads = 2;
 // How long answers and streams may take to get out at the end.
 constexpr std::chrono::seconds last_answers_time{2};
 // The Serf port is one number for TCP and UDP; with port 0, TCP's choice may be taken for UDP.
@@ -94,7 +98,7 @@ struct Loop::Impl {
     exit_code = effect.code;
     context.stop();
   }
-  void on(world::Compute& effect) { workers->carry_out(std::move(effect)); }
+  void on(world::Compute& effect) { workers.at(static_cast<std::size_t>(effect.pool))->carry_out(std::move(effect)); }
   void on(world::SendMetrics& effect) {
     if (effect.to.protocol != world::MetricsProtocol::console) return metrics.carry_out(std::move(effect));
     for (const std::string_view lines : effect.packets) log->say(lines.substr(0, lines.rfind('\n')));
@@ -127,6 +131,7 @@ struct Loop::Impl {
   core::Now now;
   core::Instant timer_at = core::Instant::never();
   world::Effects effects;
+  SlowEvents slow_events{config.slow_event};
   std::optional<std::int32_t> exit_code;
 
   // The carriers, whose threads and handlers use all of the above.
@@ -136,7 +141,7 @@ struct Loop::Impl {
   std::unique_ptr<net::Datagrams> datagrams;
   std::unique_ptr<net::http::HttpServer> http;
   std::unique_ptr<net::Resolver> resolver;
-  std::unique_ptr<Workers> workers;
+  std::array<std::unique_ptr<Workers>, 4> workers;  // by world::Pool
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
 };
@@ -164,7 +169,8 @@ std::expected<void, std::string> Loop::Impl::open() {
   http = std::move(*server);
   use(config.tls);
   resolver = std::make_unique<net::Resolver>(report);
-  workers = std::make_unique<Workers>(config.workers, report);
+  workers = {std::make_unique<Workers>(config.workers, report), std::make_unique<Workers>(request_threads, report),
+             std::make_unique<Workers>(1, report), std::make_unique<Workers>(template_threads, report)};
   inspector = std::make_unique<telemetry::Inspector>(config.log.file ? config.log.file->current_file() : "", report);
   return {};
 }
@@ -267,6 +273,7 @@ void Loop::Impl::wake_if_due() {
 void Loop::Impl::tell(const world::Event& event) {
   const auto read = clock::now();
   now = {std::max(now.instant, read.instant), read.wall};
+  slow_events.begin(read.instant);
   if (const auto* reloaded = std::get_if<world::Reloaded>(&event)) take_up(*reloaded);
   if (observer) observer->on_event(now, event);
   effects.clear();
@@ -276,8 +283,9 @@ void Loop::Impl::tell(const world::Event& event) {
     std::visit([this](auto& each) { on(each); }, effect);
     if (exit_code) return;
   }
-  if (inspector->trace().is_recording())
-    inspector->trace().add(event, read.instant, clock::monotonic_now(), effects.size());
+  const core::Instant ended_at = clock::monotonic_now();
+  if (inspector->trace().is_recording()) inspector->trace().add(event, read.instant, ended_at, effects.size());
+  if (auto slow = slow_events.end(event, ended_at)) post(std::move(*slow));
 }
 
 void Loop::Impl::take_up(const world::Reloaded& reloaded) {

@@ -40,7 +40,8 @@ struct LoopConfig {
   net::http::HttpLimits http_limits;
   std::map<std::string, std::string> http_headers;  // of all answers
   net::AgentTls tls;
-  unsigned workers = 0;  // threads for Compute; 0: one a core
+  unsigned workers = 0;         // threads for Compute; 0: one a core
+  core::Duration slow_event{};  // an event that takes longer is reported by LoopWasSlow; zero: none is
   /// Reads the configuration again, for SIGHUP and ReloadConfig. What it gives is posted, behind Signalled, and changes
   /// the log's level and what new connections speak when its turn comes. The error, when it is not fit for use, is a
   /// line for the operator.

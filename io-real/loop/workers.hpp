@@ -13,14 +13,12 @@
 
 namespace io_real::loop {
 
-/// How many computations may wait. Past it the caller runs them itself, which holds the agent back.
-inline constexpr std::size_t max_waiting_computations = 1024;
-
+/// What waits is bounded by who asks: core has a fixed number of places for each kind of work, or one for each task.
 class Workers {
  public:
   using Report = std::function<void(core::world::Event)>;
 
-  /// `threads` 0: as many as there are cores.
+  /// `threads` 0: as many as there are cores. All but the first are started when there is work for them.
   Workers(unsigned threads, Report report);
   /// Drops what waits, and joins what runs.
   ~Workers();
@@ -29,6 +27,7 @@ class Workers {
   void carry_out(core::world::Compute compute);
 
  private:
+  void add_thread();
   void run();
 
   Report report_;
@@ -36,6 +35,8 @@ class Workers {
   std::condition_variable changed_;
   std::deque<core::world::Compute> waiting_;  // guarded by mutex_
   bool stopping_ = false;                     // guarded by mutex_
+  std::size_t idle_ = 0;                      // guarded by mutex_
+  std::size_t most_threads_;
   std::vector<std::thread> threads_;
 };
 

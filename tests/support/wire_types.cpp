@@ -138,8 +138,8 @@ void add_world_net(std::vector<ValueType>& out) {
 }
 void add_world_process(std::vector<ValueType>& out) {
   using namespace core::world;
-  add<Woken, ApiRequested, ApiReceived, ApiCancelled, Signalled, Reloaded, ReloadedSettings, ReloadEnded, Computed>(
-      out);
+  add<Woken, ApiRequested, ApiReceived, ApiCancelled, Signalled, Reloaded, ReloadedSettings, ReloadEnded, Computed,
+      LoopWasSlow>(out);
 }
 void add_raft(std::vector<ValueType>& out) {
   using namespace core::raft;

@@ -37,7 +37,8 @@ Answer page_of(const Call& call, const Wanted& wanted, const Show& show) {
   if (!page) return page.error();
   call.state().rows<Of>("", [&](const auto& row) {
     if (call.is_listed(row->namespace_) && wanted(*row))
-      page->add(row->namespace_ + "." + row->id, row->create_index, [&show, row] { return json::value(show(*row)); });
+      page->add(*row, row->namespace_ + "." + row->id, row->create_index,
+                [&show, row] { return json::value(show(*row)); });
     return true;
   });
   return page->answer(call);
@@ -58,7 +59,7 @@ Outcome list_host_volumes(Call& call) {
 
 Outcome list_csi_volumes(Call& call) {
   call.shows = acl::NamespaceCapability("csi-list-volume");
-  if (!call.may(*call.shows, call.namespace_())) return permission_denied();
+  if (!call.may(call.shows, call.namespace_())) return permission_denied();
   const std::string node_id = call.query.get("node_id");
   const auto wanted = [&](const model::CsiVolume& volume) {
     if (!call.query.has("type")) return false;  // as in Nomad

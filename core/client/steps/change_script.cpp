@@ -16,8 +16,10 @@ constexpr std::uint64_t output_limit = 4096;  // nobody reads it
 void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
   world::RunProgram program;
   program.token = turn.work.next(turn.key());
-  program.argv.push_back(turn.prepared.env.interpolate(script.command));
-  for (const std::string& argument : script.args) program.argv.push_back(turn.prepared.env.interpolate(argument));
+  // A copy, so that each run has the same room for its expansions.
+  const TaskEnv env = turn.prepared.env;
+  program.argv.push_back(env.interpolate(script.command));
+  for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));
   program.env = turn.prepared.env.variables();
   program.inside = turn.key();
   program.timeout = script.timeout > Duration{} ? script.timeout : default_timeout;

@@ -43,6 +43,13 @@ model::DnsConfig merged(model::DnsConfig wanted, std::string_view host) {
   return wanted;
 }
 
+// A word of a line in `hosts` or `resolv.conf`. These formats have no escapes, so what would end the line becomes a
+// blank.
+std::string one_line(std::string text) {
+  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\0'; }, ' ');
+  return text;
+}
+
 std::string resolv_conf(const model::DnsConfig& dns) {
   std::string out;
   if (!dns.searches.empty()) out += fmt::format("search {}\n", fmt::join(dns.searches, " "));
@@ -72,12 +79,12 @@ class NameFiles final : public Step {
     if (status && !status->address.empty()) {
       std::string name = turn.prepared.env.interpolate(network.hostname);
       if (name.empty()) name = turn.prepared.env.interpolate(std::string_view("${attr.unique.hostname}"));
-      write(turn, "hosts", hosts(status->address, name));
+      write(turn, "hosts", hosts(status->address, one_line(name)));
     }
     dns_ = network.dns ? network.dns : status ? status->dns : std::nullopt;
     if (dns_) {
       for (auto* const list : {&dns_->servers, &dns_->searches, &dns_->options})
-        for (std::string& word : *list) word = turn.prepared.env.interpolate(word);
+        for (std::string& word : *list) word = one_line(turn.prepared.env.interpolate(word));
       asked_ = turn.work.next(turn.key());
       turn.out.emplace_back(world::RunProgram{.token = *asked_,
                                               .argv = {"cat", "/etc/resolv.conf"},

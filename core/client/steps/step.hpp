@@ -36,9 +36,10 @@ struct VolumesChanged {};
 
 struct Volumes;
 /// An answer of the host to a piece of work, or of the servers.
-struct WorkAnswerKinds : base::Alternatives<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead,
-                                            world::ProgramRan, ServicesHeard, world::NetworkNamespaceMade,
-                                            world::NetworkNamespaceRemoved, world::HttpAnswered, VolumesChanged> {};
+struct WorkAnswerKinds
+    : base::Alternatives<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan,
+                         ServicesHeard, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
+                         world::HttpAnswered, VolumesChanged, world::Computed> {};
 using WorkAnswer = base::Variant<WorkAnswerKinds, base::Copies::yes>;
 
 /// Whose a piece of work is.

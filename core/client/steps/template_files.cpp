@@ -11,13 +11,15 @@ namespace {
 
 constexpr Duration look_period = 2s;
 constexpr std::uint64_t largest_file = 16 * 1024 * 1024;
+constexpr std::size_t most_of_all_files = 4 * largest_file;
 
 }  // namespace
 
-std::optional<std::string> readable_path(const StepTurn& turn, std::string_view written, bool is_source) {
+std::optional<std::string> readable_path(const StepTurn& turn, const TaskPaths& paths, std::string_view written,
+                                         bool is_source) {
   if (turn.config.templates.reads_host_files && written.starts_with('/'))
-    return TaskEnv(turn.place).interpolate(written);
-  return path_in_alloc(turn.place, written, is_source);
+    return turn.prepared.env.interpolate_alone(written);
+  return paths.in_alloc(written, is_source);
 }
 
 void TemplateFiles::read(StepTurn& turn, const std::string& path, File& file) {
@@ -41,7 +43,10 @@ bool TemplateFiles::read(StepTurn& turn, const world::TaskFileRead& answer) {
   File& file = found->second;
   file.reading.reset();
   std::optional<std::string> text;
-  if (answer.error.empty()) text = answer.bytes;
+  // One that does not fit beside the others counts as missing, like one that is too large by itself.
+  if (file.text && *file.text) held_bytes_ -= (*file.text)->size();
+  if (answer.error.empty() && held_bytes_ + answer.bytes.size() <= most_of_all_files) text = answer.bytes;
+  if (text) held_bytes_ += text->size();
   changed_ = changed_ || (file.text && *file.text != text);
   // One that is not there may come: a sidecar writes it, or an artifact's script.
   if (!text && look_at_ == Instant::never()) look_at_ = turn.now.instant + look_period;
@@ -80,7 +85,7 @@ std::expected<std::optional<templates::Value>, std::string> TemplateSource::find
     return find_in_consul(*turn_.consul, wanted, turn_.key(), turn_.place.node);
   if (wanted.kind == Kind::vault) return vault_.find(turn_, wanted);
   if (wanted.kind != Kind::file) return Source::find(wanted);
-  const auto path = readable_path(turn_, wanted.subject, false);
+  const auto path = readable_path(turn_, paths_, wanted.subject, false);
   if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
   const auto text = files_.find(turn_, *path);
   if (!text || !*text) return std::nullopt;

@@ -13,7 +13,8 @@ namespace core::client {
 
 /// Where a template reads what it calls `written`: relative to the allocation's folder, or an absolute path of the host
 /// where the operator has switched the sandbox off. Nothing: it may not.
-std::optional<std::string> readable_path(const StepTurn& turn, std::string_view written, bool is_source);
+std::optional<std::string> readable_path(const StepTurn& turn, const TaskPaths& paths, std::string_view written,
+                                         bool is_source);
 
 class TemplateFiles {
  public:
@@ -39,6 +40,7 @@ class TemplateFiles {
   void read(StepTurn& turn, const std::string& path, File& file);
 
   std::map<std::string, File> files_;
+  std::size_t held_bytes_ = 0;
   bool changed_ = false;
   Instant look_at_ = Instant::never();
 };
@@ -46,13 +48,14 @@ class TemplateFiles {
 /// What templates find while a task's are rendered.
 class TemplateSource final : public templates::Source {
  public:
-  TemplateSource(TemplateFiles& files, TemplateVault& vault, StepTurn& turn)
-      : files_(files), vault_(vault), turn_(turn) {}
+  TemplateSource(TemplateFiles& files, TemplateVault& vault, const TaskPaths& paths, StepTurn& turn)
+      : files_(files), vault_(vault), paths_(paths), turn_(turn) {}
   std::expected<std::optional<templates::Value>, std::string> find(const templates::Dependency& wanted) const override;
 
  private:
   TemplateFiles& files_;
   TemplateVault& vault_;
+  const TaskPaths& paths_;
   StepTurn& turn_;
 };
 

@@ -121,7 +121,7 @@ std::expected<Question, std::string> question_of(const templates::Dependency& wa
     const std::string& pair = wanted.arguments[i];
     if (pair.empty()) continue;
     const auto equals = pair.find('=');
-    if (equals == std::string::npos) return std::unexpected(fmt::format("not k=v pair \"{}\"", pair));
+    if (equals == std::string::npos) return std::unexpected(fmt::format("not k=v pair: argument {}", i + 1));
     out.data[trimmed(pair.substr(0, equals), " \t\r\n")] = trimmed(pair.substr(equals + 1), " \t\r\n");
   }
   if (writes) {

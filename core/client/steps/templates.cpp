@@ -11,16 +11,18 @@
 
 #include "core/client/steps/change_script.hpp"
 #include "core/client/steps/template_files.hpp"
+#include "core/client/steps/template_rendering.hpp"
 #include "core/client/task_event.hpp"
-#include "core/template/env_file.hpp"
 #include "core/template/template.hpp"
 
 namespace core::client {
 namespace {
 
 constexpr std::uint32_t default_mode = 0644;
+constexpr std::uint32_t set_id_bits = 06000;
 constexpr Duration missing_told_after = 3s;
 constexpr std::size_t most_missing_named = 3;
+constexpr int most_passes_dropped = 3;  // in a row: what changes all the time must not keep a task from starting
 
 // "0644", "644": octal, as chmod takes it.
 std::optional<std::uint32_t> mode_of(const std::string& perms) {
@@ -49,6 +51,10 @@ class Templates final : public Step {
 
   void handle(StepTurn& turn, const WorkAnswer& answer) override {
     if (const auto* ran = std::get_if<world::ProgramRan>(&answer)) return scripts_.ran(turn, *ran);
+    if (const auto* computed = std::get_if<world::Computed>(&answer)) {
+      if (pass_ && pass_->token.value == computed->token.value) take_pass(turn);
+      return;
+    }
     if (std::holds_alternative<ServicesHeard>(answer)) {
       if (state_ == State::stopped) return;  // it was for a step before this one
       if (state_ == State::watching) return render_later(turn);
@@ -70,13 +76,14 @@ class Templates final : public Step {
     } else {
       return;  // another step's
     }
+    if (pass_ && !std::holds_alternative<world::TaskFileWritten>(answer)) pass_->is_outdated = true;
     if (state_ != State::watching || rendering_) go_on(turn);
   }
 
   void wake(StepTurn& turn) override {
     if (tell_missing_at_ <= turn.now.instant) tell_missing(turn);
     if (files_.deadline() <= turn.now.instant) files_.look_again(turn);
-    if (render_at_ <= turn.now.instant) {
+    if (render_at_ <= turn.now.instant && !pass_) {
       render_at_ = last_render_at_ = Instant::never();
       rendering_ = true;
       for (One& one : all_) one.settled = one.once;
@@ -87,7 +94,8 @@ class Templates final : public Step {
   }
 
   Instant deadline() const override {
-    return std::min({tell_missing_at_, files_.deadline(), vault_.deadline(), render_at_, act_at_});
+    return std::min(
+        {tell_missing_at_, files_.deadline(), vault_.deadline(), pass_ ? Instant::never() : render_at_, act_at_});
   }
 
   void started(StepTurn& turn) override {
@@ -98,6 +106,7 @@ class Templates final : public Step {
   }
 
   void stop(StepTurn& turn) override {
+    end_pass(turn);
     files_.stop(turn);
     vault_.stop(turn);
     turn.catalogue.forget(turn.key());
@@ -120,25 +129,37 @@ class Templates final : public Step {
     bool changed = false;                          // since what the task was started with
     bool follows = false;                          // something that may change while the task runs
     std::map<std::string, std::string> variables;  // that it gives the task, with `env`
+    std::vector<templates::Dependency> asked;      // in its last pass
+    std::vector<std::string> missing;
 
     const model::Template& spec(const StepTurn& turn) const { return turn.place.task.templates[index]; }
   };
 
+  struct Pass {
+    world::WorkToken token;
+    std::shared_ptr<TemplateRendering> work;
+    bool is_outdated = false;    // something that templates read has come or changed since it began
+    bool is_incomplete = false;  // a template that was not part of it may be ready by now
+  };
+
   void begin_all(StepTurn& turn, State state) {
+    end_pass(turn);
     all_.clear();
-    environment_ = turn.prepared.env.all();
+    environment_ = std::make_shared<const std::map<std::string, std::string>>(turn.prepared.env.all());
+    paths_.emplace(turn.place);
     files_.forget();
-    missing_.clear();
     render_at_ = last_render_at_ = act_at_ = tell_missing_at_ = Instant::never();
     state_ = state;
     fresh_ = state == State::first;
     for (std::size_t i = 0; i < turn.place.task.templates.size(); ++i) {
       const model::Template& spec = turn.place.task.templates[i];
       One one{.index = i, .once = spec.once};
-      const auto destination = path_in_alloc(turn.place, spec.dest_path, false);
+      const auto destination = paths_->in_alloc(spec.dest_path, false);
       const auto mode = mode_of(spec.perms);
       if (!destination) return fail(turn, "template destination path escapes alloc directory");
       if (!mode) return fail(turn, fmt::format("\"{}\" is no file mode", spec.perms));
+      if ((*mode & set_id_bits) != 0)
+        return fail(turn, fmt::format("perms \"{}\": a template cannot be a setuid or setgid file", spec.perms));
       one.destination = *destination;
       one.mode = *mode;
       all_.push_back(std::move(one));
@@ -146,92 +167,101 @@ class Templates final : public Step {
     go_on(turn);
   }
 
-  // Renders what can be, writes what is new; all done when nothing is left to wait for.
+  // Starts a pass over what can be rendered. A pass that is under way goes on from here when it ends.
   void go_on(StepTurn& turn) {
-    missing_.clear();
+    if (pass_) {
+      pass_->is_incomplete = true;
+      return;
+    }
+    const auto& denied = turn.config.templates.denied_functions;
+    const auto usual = templates::default_denylist();
+    auto work = std::make_shared<TemplateRendering>(
+        TemplateRendering::Setting{environment_, denied.value_or(std::vector(usual.begin(), usual.end())),
+                                   turn.place.alloc.namespace_, turn.now.wall});
     for (One& one : all_) {
       if (one.settled || one.write) continue;
-      if (auto rendered = render(turn, one); !rendered) return fail(turn, rendered.error());
+      if (auto added = add_to(*work, turn, one); !added) return fail(turn, added.error());
     }
     vault_.ask(turn);
-    if (!missing_.empty() && tell_missing_at_ == Instant::never() && state_ != State::watching)
-      tell_missing_at_ = turn.now.instant + missing_told_after;
-    const auto ready = [](const One& one) { return one.settled && !one.write; };
-    if (!std::ranges::all_of(all_, ready)) return;
-    finish(turn);
+    if (work->empty()) return wait_or_finish(turn);
+    pass_ = Pass{turn.work.next(turn.key()), work};
+    turn.out.emplace_back(world::Compute{{pass_->token.value}, "templates", std::move(work), world::Pool::templates});
   }
 
-  std::expected<void, std::string> render(StepTurn& turn, One& one) {
-    const model::Template& spec = one.spec(turn);
+  // With what is known of all that it asked for the last time. Looking for these is what has them fetched.
+  std::expected<void, std::string> add_to(TemplateRendering& work, StepTurn& turn, One& one) {
+    model::Template spec = one.spec(turn);
     // What an earlier life of the agent has written tells whether anything has changed since.
     if (state_ == State::resumed && !one.text) {
       const auto found = files_.find(turn, one.destination);
       if (!found) return {};
       one.text = found->value_or("");
     }
-    std::string text = spec.embedded_tmpl;
     if (!spec.source_path.empty()) {
-      const auto path = readable_path(turn, spec.source_path, true);
+      const auto path = readable_path(turn, *paths_, spec.source_path, true);
       if (!path) return std::unexpected("template source path escapes alloc directory");
       const auto read = files_.find(turn, *path);
-      if (!read) return {};
-      if (!*read) {
-        missing_.insert(fmt::format("file({})", spec.source_path));
-        return {};
-      }
-      text = **read;
+      if (read && !*read) one.missing = {fmt::format("file({})", spec.source_path)};
+      if (!read || !*read) return {};
+      spec.embedded_tmpl = **read;
     }
-    const TemplateSource source(files_, vault_, turn);
-    const auto& denied = turn.config.templates.denied_functions;
-    const auto outcome = templates::render(
-        {.text = text,
-         .left_delimiter = spec.left_delim,
-         .right_delimiter = spec.right_delim,
-         .environment = &environment_,
-         .now = turn.now.wall,
-         .missing_key = spec.err_missing_key ? templates::MissingKey::error : templates::MissingKey::zero,
-         .denied = denied ? std::span<const std::string>(*denied) : templates::default_denylist(),
-         .name_space = turn.place.alloc.namespace_,
-         .source = &source});
-    if (!outcome) return std::unexpected(told(spec, outcome.error()));
-    if (const auto* missing = std::get_if<templates::Missing>(&*outcome)) {
-      for (const templates::Dependency& dependency : missing->dependencies) missing_.insert(dependency.name());
-      return {};
-    }
-    const auto& rendered = std::get<templates::Rendered>(*outcome);
-    one.follows = !rendered.used.empty() || !spec.source_path.empty();
-    return take(turn, one, rendered.text);
+    const TemplateSource source(files_, vault_, *paths_, turn);
+    for (const templates::Dependency& dependency : one.asked)
+      if (!work.knows(dependency)) work.give(dependency, source.find(dependency));
+    work.add({one.index, std::move(spec)});
+    return {};
   }
 
-  // consul-template's words: where the template is from, and at which stage it failed.
-  static std::string told(const model::Template& spec, const templates::Error& error) {
-    return fmt::format("{}: {}: {}", spec.source_path.empty() ? "(dynamic)" : spec.source_path,
-                       error.stage == templates::Error::Stage::parse ? "parse" : "execute", error.message);
+  void take_pass(StepTurn& turn) {
+    const Pass pass = *std::exchange(pass_, std::nullopt);
+    // While the task runs, a change has a pass of its own (render_later).
+    const bool drops = pass.is_outdated && state_ != State::watching && dropped_passes_++ < most_passes_dropped;
+    if (!drops) dropped_passes_ = 0;
+    bool again = pass.is_outdated || pass.is_incomplete;
+    std::vector<TemplateRendering::Result> results = pass.work->take();
+    for (TemplateRendering::Result& result : results) {
+      One& one = all_[result.index];
+      one.asked = std::move(result.asked);
+      one.follows = !one.asked.empty() || !one.spec(turn).source_path.empty();
+      again = again || result.asked_for_more;
+      if (result.asked_for_more || (drops && one.follows)) continue;
+      if (!result.error.empty()) return fail(turn, result.error);
+      one.missing = std::move(result.missing);
+      if (!result.text) continue;
+      one.variables = std::move(result.variables);
+      take(turn, one, std::move(*result.text));
+    }
+    again ? go_on(turn) : wait_or_finish(turn);
   }
 
-  std::expected<void, std::string> take(StepTurn& turn, One& one, const std::string& text) {
+  void end_pass(StepTurn& turn) {
+    if (!pass_) return;
+    pass_->work->cancel();
+    turn.work.forget(pass_->token);
+    pass_.reset();
+  }
+
+  void wait_or_finish(StepTurn& turn) {
+    const bool misses = std::ranges::any_of(all_, [](const One& one) { return !one.missing.empty(); });
+    if (misses && tell_missing_at_ == Instant::never() && state_ != State::watching)
+      tell_missing_at_ = turn.now.instant + missing_told_after;
+    if (std::ranges::all_of(all_, [](const One& one) { return one.settled && !one.write; })) finish(turn);
+  }
+
+  void take(StepTurn& turn, One& one, std::string text) {
     const model::Template& spec = one.spec(turn);
     one.settled = true;
-    if (spec.envvars) {
-      auto read = templates::parse_env_file(text);
-      if (!read)
-        return std::unexpected(
-            fmt::format("failed to read environment variables: error parsing env template \"{}\": {}", spec.dest_path,
-                        read.error().message));
-      one.variables = {read->begin(), read->end()};
-    }
-    if (one.text == text && state_ != State::first) return {};
+    if (one.text == text && state_ != State::first) return;
     one.changed = state_ != State::first;
     one.text = text;
     one.write = turn.work.next(turn.key());
     turn.out.emplace_back(world::WriteTaskFile{.token = *one.write,
                                                .key = turn.key(),
                                                .path = one.destination,
-                                               .bytes = text,
+                                               .bytes = std::move(text),
                                                .mode = one.mode,
                                                .uid = spec.uid,
                                                .gid = spec.gid});
-    return {};
   }
 
   void add_variables(StepTurn& turn) const {
@@ -305,15 +335,16 @@ class Templates final : public Step {
 
   void tell_missing(StepTurn& turn) {
     tell_missing_at_ = Instant::never();
-    if (missing_.empty()) return;
+    std::set<std::string> missing;
+    for (const One& one : all_) missing.insert(one.missing.begin(), one.missing.end());
+    if (missing.empty()) return;
     std::string text;
     std::size_t named = 0;
-    for (const std::string& one : missing_) {
+    for (const std::string& one : missing) {
       if (named++ == most_missing_named) break;
       text += (text.empty() ? "" : ", ") + one;
     }
-    if (missing_.size() > most_missing_named)
-      text += fmt::format(", and {} more", missing_.size() - most_missing_named);
+    if (missing.size() > most_missing_named) text += fmt::format(", and {} more", missing.size() - most_missing_named);
     turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
   }
 
@@ -329,12 +360,14 @@ class Templates final : public Step {
 
   State state_ = State::stopped;
   std::vector<One> all_;
-  std::map<std::string, std::string>
-      environment_;  // the task's, without what templates add: they do not see each other
+  // The task's, without what templates add: they do not see each other.
+  std::shared_ptr<const std::map<std::string, std::string>> environment_;
   TemplateFiles files_;
   TemplateVault vault_;
   ChangeScripts scripts_;
-  std::set<std::string> missing_;
+  std::optional<TaskPaths> paths_;
+  std::optional<Pass> pass_;
+  int dropped_passes_ = 0;
   bool rendering_ = false;  // again, while the task runs
   bool fresh_ = false;      // the run that is about to start is the first
   Instant tell_missing_at_ = Instant::never();

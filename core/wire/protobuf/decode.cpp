@@ -81,7 +81,7 @@ struct Key {
 
 class Decoder {
  public:
-  explicit Decoder(std::string_view bytes) : begin_(bytes.data()) {}
+  Decoder(std::string_view bytes, const Limits& limits) : begin_(bytes.data()), limits_(limits) {}
 
   // `fresh`: nothing was read into it before. A field that comes a second time is merged into what is there.
   bool message(const MessagePlan& plan, Slice in, void* at, std::size_t depth, bool fresh) {
@@ -143,7 +143,7 @@ class Decoder {
   bool charge(std::size_t size, const char* at) {
     ++elements_;
     memory_ += size;
-    if (elements_ <= max_elements && memory_ <= max_memory) return true;
+    if (elements_ <= limits_.elements && memory_ <= limits_.memory) return true;
     return fail(Reason::too_large, at);
   }
 
@@ -365,6 +365,7 @@ class Decoder {
   }
 
   const char* begin_;
+  Limits limits_;
   std::size_t elements_ = 0;
   std::size_t memory_ = 0;
   DecodeError error_{};
@@ -372,10 +373,10 @@ class Decoder {
 
 }  // namespace
 
-std::expected<void, DecodeError> Codec::decode(std::string_view bytes, void* at) const {
-  if (bytes.size() > max_bytes) return std::unexpected(DecodeError{Reason::too_large, max_bytes, {}});
+std::expected<void, DecodeError> Codec::decode(std::string_view bytes, void* at, const Limits& limits) const {
+  if (bytes.size() > limits.bytes) return std::unexpected(DecodeError{Reason::too_large, limits.bytes, {}});
   zero(*plans_->root, at);
-  Decoder decoder(bytes);
+  Decoder decoder(bytes, limits);
   if (!decoder.message(*plans_->root, {bytes.data(), bytes.data() + bytes.size()}, at, 0, true))
     return std::unexpected(decoder.take_error());
   return {};

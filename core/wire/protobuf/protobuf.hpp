@@ -22,6 +22,13 @@ constexpr std::size_t max_elements = 1024 * 1024;      // of all lists and maps 
 constexpr std::size_t max_depth = 40;                  // of messages in messages
 constexpr std::size_t max_json_depth = 32;             // of JSON in a field
 
+/// The first three of them, for a reader that wants others.
+struct Limits {
+  std::size_t bytes = max_bytes;
+  std::size_t memory = max_memory;
+  std::size_t elements = max_elements;
+};
+
 /// Why bytes were refused.
 struct DecodeError {
   enum class Reason : std::uint8_t {
@@ -72,7 +79,7 @@ class Codec {
   /// `born` is another value of the type, as it is born; it is changed.
   std::vector<Newer> newer_than(std::uint8_t level, const void* at, void* born) const;
   /// Reads all of `bytes` over the value at `at`, whatever it was before. After an error it holds some part.
-  std::expected<void, DecodeError> decode(std::string_view bytes, void* at) const;
+  std::expected<void, DecodeError> decode(std::string_view bytes, void* at, const Limits& limits = {}) const;
   /// The message's name with its package: "nomad.model.Job".
   std::string_view message_name() const;
   const Plans& plans() const { return *plans_; }
@@ -104,9 +111,9 @@ void append(std::string& out, const T& value, std::size_t expected = 0) {
 }
 
 template <class T>
-std::expected<T, DecodeError> decode(std::string_view bytes) {
+std::expected<T, DecodeError> decode(std::string_view bytes, const Limits& limits = {}) {
   std::expected<T, DecodeError> out;
-  if (auto read = codec_of<T>().decode(bytes, &*out); !read) return std::unexpected(std::move(read.error()));
+  if (auto read = codec_of<T>().decode(bytes, &*out, limits); !read) return std::unexpected(std::move(read.error()));
   return out;
 }
 

@@ -170,6 +170,9 @@ struct RaftCarried {
   std::string to;
   raft::Message message;
   std::string cluster{};  // that the sender's log belongs to; empty: not named yet, or by the first release
+  // With vote messages: the last committed entry that the sender holds (core/server/commit_witness.hpp).
+  std::uint64_t committed_term = 0;
+  std::uint64_t committed_index = 0;
 };
 
 /// From the side that accepted a connection without TLS and now wants all to speak it: another connection is to take
@@ -214,7 +217,7 @@ BOOST_DESCRIBE_STRUCT(ApiMore, (), (message))
 BOOST_DESCRIBE_STRUCT(Cancel, (), ())
 BOOST_DESCRIBE_STRUCT(RaftPeersWanted, (), ())
 BOOST_DESCRIBE_STRUCT(RaftPeers, (), (server_ids, candidates))
-BOOST_DESCRIBE_STRUCT(RaftCarried, (), (from, to, message, cluster))
+BOOST_DESCRIBE_STRUCT(RaftCarried, (), (from, to, message, cluster, committed_term, committed_index))
 BOOST_DESCRIBE_STRUCT(NewConnectionWanted, (), ())
 BOOST_DESCRIBE_STRUCT(Failure, (), (message))
 BOOST_DESCRIBE_STRUCT(Envelope, (), (call, reply, body))

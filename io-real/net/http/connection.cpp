@@ -1,6 +1,7 @@
 #include "io-real/net/http/connection.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <chrono>
 #include <ctime>
 #include <utility>
@@ -14,6 +15,14 @@
 namespace io_real::net::http {
 namespace asio = boost::asio;
 namespace world = core::world;
+
+namespace {
+
+constexpr const char* too_many_uploads =
+    "503 Service Unavailable: too much is being uploaded at the same time, try again later";
+constexpr std::size_t slice_bytes = std::size_t{256} << 10;
+
+}  // namespace
 
 Connection::Connection(std::shared_ptr<HttpShop> shop, Socket socket, Peer peer, ConnectionLimit::Place place)
     : shop_(std::move(shop)),
@@ -109,6 +118,7 @@ void Connection::parse() {
       reader_ = std::make_unique<RequestReader>(shop_->limits.header_bytes, shop_->limits.body_bytes,
                                                 shop_->limits.large_body);
       continued_ = false;
+      admission_ = Admission::unasked;
     }
     const bool had_head = reader_->state() == RequestReader::State::in_body;
     const auto taken = reader_->take(input_);
@@ -118,7 +128,8 @@ void Connection::parse() {
       auto request = reader_->finish();
       reader_.reset();
       begun_ = false;
-      if (const std::string why = too_many(request); !why.empty()) {
+      if (const std::string why = admission_ == Admission::given ? "" : too_many(request); !why.empty()) {
+        hold_bytes(0);
         refuse_for_now(request, why);
         continue;
       }
@@ -127,9 +138,11 @@ void Connection::parse() {
     }
     if (state == RequestReader::State::refused) return refuse(reader_->refusal(), std::string(reader_->why()));
     if (input_.size() > shop_->limits.header_bytes) return refuse(431, {});
-    hold_bytes(reader_->body_bytes());
-    if (shop_->body_bytes > shop_->limits.bodies_bytes + shop_->limits.large_body.bytes)
-      return refuse(503, "503 Service Unavailable: too much is being uploaded at the same time, try again later");
+    const std::size_t unannounced = shop_->limits.unannounced_body_bytes;
+    if (admission_ == Admission::unasked && unannounced != 0 && reader_->expected_body_bytes() > unannounced)
+      return announce();
+    if (!hold_bytes(admission_ == Admission::given ? reader_->expected_body_bytes() : reader_->body_bytes()))
+      return refuse(503, too_many_uploads);
     if (state == RequestReader::State::in_body && !had_head) body_began_ = std::chrono::steady_clock::now();
     if (!continued_ && reader_->expects_continue()) {
       continued_ = true;
@@ -144,8 +157,45 @@ void Connection::parse() {
   }
 }
 
+void Connection::announce() {
+  HttpRequest head = reader_->head();
+  if (const std::string why = too_many(head); !why.empty()) {
+    reader_.reset();
+    input_.clear();
+    return refuse_for_now(head, why);
+  }
+  hold_bytes(0);
+  admission_ = Admission::awaited;
+  request_ = announced_ = ++shop_->last_request;
+  head_only_ = gzip_ = false;
+  shop_->waiting.emplace(*request_, shared_from_this());
+  set_timer();
+  shop_->report(world::ApiRequested{*request_, std::move(head.method), std::move(head.target), std::move(head.headers),
+                                    "", peer_.is_task, true});
+}
+
+void Connection::take_admission(world::ApiAnswered answer) {
+  admission_ = Admission::given;
+  if (answer.status != 100) {
+    reader_.reset();
+    input_.clear();
+    close_after_ = true;
+    return this->answer(std::move(answer));
+  }
+  shop_->waiting.erase(*std::exchange(request_, std::nullopt));
+  if (!hold_bytes(reader_->expected_body_bytes())) return refuse(503, too_many_uploads);
+  reader_->reserve_body();
+  begun_ = true;
+  body_began_ = std::chrono::steady_clock::now();
+  if (!std::exchange(continued_, true) && reader_->expects_continue()) write("HTTP/1.1 100 Continue\r\n\r\n");
+  set_timer();
+  parse();
+  if (peer_done_ && !request_ && outbox_.empty()) return end();
+  wait_to_read();
+}
+
 void Connection::ask(HttpRequest request) {
-  request_ = ++shop_->last_request;
+  request_ = admission_ == Admission::given ? announced_ : ++shop_->last_request;
   hold_bytes(request.body.size());
   head_only_ = request.method == "HEAD";
   chunks_understood_ = request.chunks_understood;
@@ -191,9 +241,16 @@ void Connection::refuse_for_now(const HttpRequest& request, const std::string& w
 }
 
 // What waits for its answer is kept by the agent, so it counts until then.
-void Connection::hold_bytes(std::size_t bytes) {
-  shop_->body_bytes += bytes - held_bytes_;
+// Small bodies are never refused for the large ones: their number is bounded by that of the connections.
+bool Connection::hold_bytes(std::size_t bytes) {
+  const HttpLimits& limits = shop_->limits;
+  (holds_large_ ? shop_->large_body_bytes : shop_->body_bytes) -= held_bytes_;
+  holds_large_ = bytes > limits.body_bytes;
   held_bytes_ = bytes;
+  std::size_t& all = holds_large_ ? shop_->large_body_bytes : shop_->body_bytes;
+  all += bytes;
+  return bytes <= limits.unannounced_body_bytes ||
+         all <= (holds_large_ ? limits.large_body.bytes : limits.bodies_bytes);
 }
 
 void Connection::refuse(std::uint16_t status, const std::string& text) {
@@ -222,6 +279,7 @@ void Connection::become_websocket() {
 
 void Connection::answer(world::ApiAnswered answer) {
   if (over_) return;
+  if (admission_ == Admission::awaited) return take_admission(std::move(answer));
   if (answer.status == 101 && upgrade_) return become_websocket();
   ResponseHead head{.status = answer.status, .headers = {}, .date = std::time(nullptr)};
   for (auto& [name, value] : answer.headers) head.headers[canonical_name(name)] = std::move(value);
@@ -235,16 +293,35 @@ void Connection::answer(world::ApiAnswered answer) {
     const bool worth_it =
         answer.body.size() > shop_->limits.gzip_from_bytes && !head.headers.contains("Content-Encoding");
     if (worth_it) head.headers.try_emplace("Vary", "Accept-Encoding");
-    if (worth_it && gzip_) {
-      head.headers["Content-Encoding"] = "gzip";
-      answer.body = gzip(answer.body);
-    }
-    head.content_length = answer.body.size();
+    const bool is_long = answer.body.size() > slice_bytes && !head_only_;
+    const bool packs = worth_it && gzip_ && (!is_long || chunks_understood_);
+    if (packs) head.headers["Content-Encoding"] = "gzip";
+    if (packs && !is_long) answer.body = gzip(answer.body);
+    head.chunked = packs && is_long;
+    if (!head.chunked) head.content_length = answer.body.size();
+    if (is_long) sliced_ = Sliced{std::move(answer.body), 0, packs ? std::make_unique<GzipStream>() : nullptr};
   }
   head.keep_alive = !close_after_;
   auto bytes = to_bytes(head);
+  if (sliced_) return write(std::move(bytes));
   if (!head_only_ && body_allowed) bytes += chunked_ ? chunk(answer.body) : answer.body;
   if (!answer.more) answered_in_full();
+  write(std::move(bytes));
+  if (!request_) parse();
+  wait_to_read();
+}
+
+void Connection::send_slice() {
+  if (over_ || !sliced_ || !outbox_.empty()) return;
+  const std::string_view slice = std::string_view(sliced_->body).substr(sliced_->at, slice_bytes);
+  sliced_->at += slice.size();
+  const bool last = sliced_->at == sliced_->body.size();
+  std::string bytes = sliced_->gzip ? chunk(sliced_->gzip->add(slice, last)) : std::string(slice);
+  if (last) {
+    if (sliced_->gzip) bytes += last_chunk;
+    sliced_.reset();
+    if (request_) answered_in_full();
+  }
   write(std::move(bytes));
   if (!request_) parse();
   wait_to_read();
@@ -293,6 +370,10 @@ void Connection::flush() {
   int error = 0;
   switch (outbox_.write_to(socket_.native_handle(), error)) {
     case Attempt::done:
+      if (sliced_) {
+        asio::post(socket_.get_executor(), [self = shared_from_this()] { self->send_slice(); });
+        return expire(shop_->limits.progress_timeout);
+      }
       tell_what_is_out();
       if (close_after_ && !request_ && !reader_) {
         over_ = true;

@@ -16,6 +16,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "io-real/net/connection_limit.hpp"
+#include "io-real/net/http/gzip.hpp"
 #include "io-real/net/http/http_server.hpp"
 #include "io-real/net/http/request_reader.hpp"
 #include "io-real/net/outbox.hpp"
@@ -38,8 +39,9 @@ struct HttpShop {
   std::map<std::string, std::string> response_headers;
   RequestRate rate{0};
   core::Instant told_of_limits{};
-  std::size_t body_bytes = 0;  // of requests that are not answered yet
-  TlsContext tls;              // of new connections; null: they are plain
+  std::size_t body_bytes = 0;        // of requests that are not answered yet
+  std::size_t large_body_bytes = 0;  // of those for HttpLimits::large_body, which are not among them
+  TlsContext tls;                    // of new connections; null: they are plain
   core::world::RequestId last_request;
   std::map<core::world::RequestId, std::shared_ptr<Connection>> waiting;  // requests core has not answered in full
   std::map<core::world::RequestId, std::shared_ptr<WebSocket>> web_sockets;
@@ -80,7 +82,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
   /// Why there are too many requests from there for this one; empty: there are not.
   std::string too_many(const HttpRequest& request);
   void refuse_for_now(const HttpRequest& request, const std::string& why);
-  void hold_bytes(std::size_t bytes);
+  /// Asks the machine whether the body may come. Its answer goes to take_admission().
+  void announce();
+  void take_admission(core::world::ApiAnswered answer);
+  /// False if all bodies together would be too much.
+  bool hold_bytes(std::size_t bytes);
+  void send_slice();
   void refuse(std::uint16_t status, const std::string& text);
   void answered_in_full();
   void write(std::string bytes);
@@ -109,7 +116,18 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::unique_ptr<RequestReader> reader_;
   std::optional<core::world::RequestId> request_;  // the one that waits
   std::optional<HttpRequest> upgrade_;             // the same, where it asks for a websocket
-  bool head_only_ = false;                         // of that request, and so below
+  enum class Admission { unasked, awaited, given };
+  Admission admission_ = Admission::unasked;  // of the body that reader_ reads
+  core::world::RequestId announced_;
+  bool holds_large_ = false;  // which of the shop's counts has held_bytes_
+  /// A long answer goes out slice by slice: compressing or sealing it at once would hold the loop.
+  struct Sliced {
+    std::string body;
+    std::size_t at = 0;
+    std::unique_ptr<GzipStream> gzip;
+  };
+  std::optional<Sliced> sliced_;
+  bool head_only_ = false;  // of that request, and so below
   bool gzip_ = false;
   std::size_t untold_ = 0;  // parts of a streamed answer of which core has not heard that they are out
   bool chunked_ = false;

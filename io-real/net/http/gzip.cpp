@@ -16,23 +16,36 @@ Bytef* in_bytes(std::string_view bytes) { return reinterpret_cast<Bytef*>(const_
 
 }  // namespace
 
-std::string gzip(std::string_view bytes) {
-  core::check(bytes.size() < (std::size_t{1} << 31), "a body that is compressed at once is below 2 GiB");
+struct GzipStream::State {
   z_stream stream{};
+};
+
+GzipStream::GzipStream() : state_(std::make_unique<State>()) {
   const int ready =
-      ::deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window_bits, memory_level, Z_DEFAULT_STRATEGY);
+      ::deflateInit2(&state_->stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window_bits, memory_level, Z_DEFAULT_STRATEGY);
   core::check(ready == Z_OK, "zlib takes our settings");
-  std::string out(::deflateBound(&stream, bytes.size()), '\0');
+}
+
+GzipStream::~GzipStream() { ::deflateEnd(&state_->stream); }
+
+std::string GzipStream::add(std::string_view bytes, bool last) {
+  core::check(bytes.size() < (std::size_t{1} << 31), "what is compressed at once is below 2 GiB");
+  z_stream& stream = state_->stream;
   stream.next_in = in_bytes(bytes);
   stream.avail_in = static_cast<uInt>(bytes.size());
-  stream.next_out = reinterpret_cast<Bytef*>(out.data());
-  stream.avail_out = static_cast<uInt>(out.size());
-  const int ended = ::deflate(&stream, Z_FINISH);
-  out.resize(stream.total_out);
-  ::deflateEnd(&stream);
-  core::check(ended == Z_STREAM_END, "deflateBound bounds what deflate writes");
+  const std::size_t room = bytes.size() / 2 + 1024;
+  std::string out;
+  do {
+    out.resize(out.size() + room);
+    stream.next_out = reinterpret_cast<Bytef*>(out.data() + out.size() - room);
+    stream.avail_out = static_cast<uInt>(room);
+    ::deflate(&stream, last ? Z_FINISH : Z_NO_FLUSH);
+    out.resize(out.size() - stream.avail_out);
+  } while (stream.avail_out == 0);
   return out;
 }
+
+std::string gzip(std::string_view bytes) { return GzipStream().add(bytes, true); }
 
 std::expected<std::string, std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {
   z_stream stream{};

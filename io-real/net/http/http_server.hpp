@@ -23,8 +23,10 @@ struct HttpLimits {
   // above there are so many connections more for requests to this path alone.
   std::string health_path{};  // empty: none
   std::size_t health_connections = 16;
-  std::size_t header_bytes = 64 * 1024;             // request line and headers
-  std::size_t body_bytes = 32 * 1024 * 1024;        // of a request
+  std::size_t header_bytes = 64 * 1024;       // request line and headers
+  std::size_t body_bytes = 32 * 1024 * 1024;  // of a request
+  // A larger body is read only after the machine has seen its head and let it in (world::ApiRequested); 0: any.
+  std::size_t unannounced_body_bytes = 0;
   LargeBody large_body;                             // of those for one path
   std::size_t bodies_bytes = 256 * 1024 * 1024;     // of all requests under way, beside one large one
   std::size_t ahead_bytes = 64 * 1024;              // taken in behind a request that is not answered yet

@@ -156,6 +156,16 @@ std::uint16_t RequestReader::refusal() const { return parser_->refusal; }
 const std::string& RequestReader::why() const { return parser_->why; }
 std::size_t RequestReader::body_bytes() const { return parser_->request.body.size(); }
 
+std::size_t RequestReader::expected_body_bytes() const {
+  return std::max<std::size_t>(body_bytes(), parser_->is_header_done() ? parser_->content_length().value_or(0) : 0);
+}
+void RequestReader::reserve_body() { parser_->request.body.reserve(expected_body_bytes()); }
+
+HttpRequest RequestReader::head() const {
+  const HttpRequest& whole = parser_->request;
+  return {whole.method, whole.target, whole.headers, "", false, whole.chunks_understood};
+}
+
 bool RequestReader::expects_continue() const {
   const auto found = parser_->request.headers.find("expect");
   return parser_->state == State::in_body && parser_->request.chunks_understood &&

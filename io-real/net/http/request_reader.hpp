@@ -42,6 +42,12 @@ class RequestReader {
   const std::string& why() const;
   /// Of the body, as far as it has come.
   std::size_t body_bytes() const;
+  /// The same, or the length that the head states if that is more.
+  std::size_t expected_body_bytes() const;
+  /// Makes room for all of that at once.
+  void reserve_body();
+  /// Without its body. Once the head is read.
+  HttpRequest head() const;
   /// The body is held back until "100 Continue" was sent.
   bool expects_continue() const;
   /// The request; call once, when complete.

@@ -64,12 +64,12 @@ TEST_F(NewTokens, EndAtAFollowerWhenTheyAreDeleted) {
   EXPECT_EQ(refused.body, "ACL token not found");
 }
 
-TEST_F(NewTokens, ThatAreMadeUpAreRefusedWhenTheLeaderIsSilent) {
+TEST_F(NewTokens, AreNeitherTakenNorCalledUnknownWhenTheLeaderIsSilent) {
   world().pause(*leader());
   token = "00000000-1111-2222-3333-444444444444";
   const Reply refused = answer(late_, "GET", "/v1/agent/members");
-  EXPECT_EQ(refused.status, 403);
-  EXPECT_EQ(refused.body, "ACL token not found");
+  EXPECT_EQ(refused.status, 500);
+  EXPECT_TRUE(refused.body.starts_with("server is not ready")) << refused.body;
 }
 
 }  // namespace

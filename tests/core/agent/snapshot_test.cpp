@@ -44,17 +44,18 @@ TEST_F(SlowSnapshots, WhoeverComesWhileOneIsSavedGetsTheNext) {
   EXPECT_NE(second->body, first->body) << "it has what was acknowledged before it was asked for";
 }
 
-TEST_F(SlowSnapshots, APlanThatIsMadeMeanwhileHearsWhyItIsDropped) {
+TEST_F(SlowSnapshots, APlanThatIsMadeMeanwhileDoesNotWaitForTheRestore) {
   start(3, slow());
   const Reply saved = answer(*leader(), "GET", route, "", 100s);
   register_job("j", 10);
   const auto restored = ask(*leader(), "PUT", route, saved.body);
   run(30s);
   const auto plan = ask(*leader(), "PUT", "/v1/job/j/plan", job_of("j", 10));
-  ASSERT_TRUE(wait_for([&] { return restored->over && plan->over; }, 100s));
+  ASSERT_TRUE(wait_for([&] { return plan->over; }, 100s));
+  EXPECT_EQ(plan->status, 200) << plan->body;
+  EXPECT_FALSE(restored->over);
+  ASSERT_TRUE(wait_for([&] { return restored->over; }, 100s));
   EXPECT_EQ(restored->status, 200) << restored->body;
-  EXPECT_EQ(plan->status, 500);
-  EXPECT_EQ(plan->body, "a snapshot was restored meanwhile");
 }
 
 // As after SIGHUP.

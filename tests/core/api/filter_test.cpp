@@ -8,6 +8,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/api/filter.hpp"
+#include "core/api/limits.hpp"
 
 namespace core::api {
 namespace {
@@ -20,9 +21,10 @@ const boost::json::value job = boost::json::parse(R"({
 
 /// "yes", "no", or the error.
 std::string said(const std::string& text) {
-  const auto filter = Filter::parse(text);
+  base::Budget budget(request_budget);
+  const auto filter = Filter::parse(text, budget);
   if (!filter) return filter.error();
-  const auto out = filter->matches(job);
+  const auto out = filter->matches(job, budget);
   return !out ? out.error() : *out ? "yes" : "no";
 }
 

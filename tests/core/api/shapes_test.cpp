@@ -186,13 +186,11 @@ TEST_F(Shapes, OfFiles) {
 TEST_F(Shapes, OfAPlan) {
   const std::string body = json::serialize(json::object{{"Job", json_of("job")}, {"Diff", false}});
   const auto outcome = ask("PUT", "/v1/job/web/plan", body);
-  const auto* plan = std::get_if<PlanJob>(&outcome);
-  ASSERT_NE(plan, nullptr) << answer_of(outcome, "plan").body;
-  model::Plan made;
-  made.annotations["front"].place = 2;
+  const Answer planned = answer_of(outcome, "plan");
+  ASSERT_EQ(planned.status, 200) << planned.body;
   auto theirs = json_of("plan");
   theirs.as_object().erase("Diff");
-  EXPECT_EQ(differences_of(theirs, json::parse(plan->answer(made, {}, {}).body)), "");
+  EXPECT_EQ(differences_of(theirs, json::parse(planned.body)), "");
 }
 
 }  // namespace

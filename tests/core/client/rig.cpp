@@ -210,6 +210,9 @@ void Rig::carry_out(const world::Effect& effect) {
           if (host_holds_work_) return;
           files_[{what.key.alloc_id, what.path}] = what.bytes;
           to_tell_.push_back(world::TaskFileWritten{what.token, ""});
+        } else if constexpr (std::same_as<T, world::Compute>) {
+          what.work->run();
+          to_tell_.push_back(world::Computed{what.token});
         } else if constexpr (std::same_as<T, world::ReadTaskFile>) {
           if (host_holds_work_) return;
           const auto file = files_.find({what.key.alloc_id, what.path});

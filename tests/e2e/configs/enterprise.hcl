@@ -9,7 +9,7 @@ server {
 }
 
 audit {
-  enabled = true
+  enabled = false
   sink "file" {
     type   = "file"
     format = "json"

@@ -1,4 +1,4 @@
-# warns keyring keyring
+# refused cannot keep its root keys in a key management service
 data_dir = "/srv/nomad"
 
 server {

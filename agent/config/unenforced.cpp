@@ -1,0 +1,30 @@
+#include "agent/config/unenforced.hpp"
+
+#include <string_view>
+
+namespace agent::config {
+namespace {
+
+bool is_set_to(const core::hcl::Block& block, std::string_view name, std::string_view value) {
+  const core::hcl::Attribute* const found = block.body->find(name);
+  if (found == nullptr) return false;
+  const std::string* const text = core::hcl::constant_string(*found->value);
+  return (text != nullptr ? std::string_view(*text) : found->value->range.text()) == value;
+}
+
+}  // namespace
+
+void refuse_unenforced(const core::hcl::Body& file, core::hcl::Diagnostics& out) {
+  core::hcl::Diagnostics malformed;  // such blocks get their warning
+  for (const core::hcl::Block& block : core::hcl::find_blocks(file, "audit", 0, malformed))
+    if (is_set_to(block, "enabled", "true"))
+      core::hcl::report_error(out, block.header, "Unsupported security setting",
+                              "This agent writes no audit log. Remove the audit block to start it without one.");
+  for (const core::hcl::Block& block : core::hcl::find_blocks(file, "keyring", 1, malformed))
+    if (block.labels.front().text != "aead" && !is_set_to(block, "active", "false"))
+      core::hcl::report_error(out, block.header, "Unsupported security setting",
+                              "This agent cannot keep its root keys in a key management service. Remove the keyring "
+                              "block to keep them on the servers' disks.");
+}
+
+}  // namespace agent::config

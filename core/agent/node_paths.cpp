@@ -1,0 +1,81 @@
+#include "core/agent/node_paths.hpp"
+
+#include <concepts>
+#include <string_view>
+#include <utility>
+
+#include "core/crypto/token.hpp"
+#include "core/server/membership.hpp"
+#include "core/server/server.hpp"
+
+namespace core::agent {
+namespace {
+
+// The node that a call speaks for, and what it shows; empty for other calls.
+std::pair<std::string_view, std::string_view> credential_in(const wire::rpc::Body& call) {
+  return std::visit(
+      []<class T>(const T& body) -> std::pair<std::string_view, std::string_view> {
+        if constexpr (std::same_as<T, wire::rpc::NodeRegister>) {
+          if (body.node != nullptr) return {body.node->id, body.node->secret_id};
+        } else if constexpr (requires { body.node_id + body.secret_id; }) {
+          return {body.node_id, body.secret_id};
+        }
+        return {};
+      },
+      call);
+}
+
+}  // namespace
+
+void NodePaths::claimed(ConnectionId connection, const wire::rpc::Hello& hello) {
+  lost(connection);
+  claims_[connection] = {hello.node_id, hello.name + '.' + hello.region, "", ""};
+  by_node_[hello.node_id].push_back(connection);
+}
+
+// A server that hands a client's call on to the leader shows that client's secret, but has not claimed its ID.
+void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, server::Server& server, WallTime now) {
+  const auto [node_id, shown] = credential_in(call);
+  if (shown.empty() || shown.size() > crypto::longest_token) return;
+  const auto found = claims_.find(connection);
+  if (found == claims_.end() || found->second.node_id != node_id || found->second.shown == shown) return;
+  found->second.shown = shown;
+  // Now, while an identity is valid. If this server does not know the node yet, find() tries again.
+  is_proved(found->second, server, now);
+}
+
+void NodePaths::lost(ConnectionId connection) {
+  const auto claim = claims_.extract(connection);
+  if (claim.empty()) return;
+  const auto paths = by_node_.find(claim.mapped().node_id);
+  std::erase(paths->second, connection);
+  if (paths->second.empty()) by_node_.erase(paths);
+}
+
+bool NodePaths::is_proved(Claim& claim, server::Server& server, WallTime now) {
+  const auto node = server.state().node(claim.node_id);
+  if (node == nullptr || claim.shown.empty()) return false;
+  if (claim.proved != node->secret_id && server.is_client_of(*node, claim.shown, now)) claim.proved = node->secret_id;
+  return claim.proved == node->secret_id;
+}
+
+std::optional<ConnectionId> NodePaths::find(const std::string& node_id, server::Server& server, WallTime now) {
+  const auto paths = by_node_.find(node_id);
+  if (paths == by_node_.end()) return std::nullopt;
+  for (auto connection = paths->second.rbegin(); connection != paths->second.rend(); ++connection)
+    if (is_proved(claims_.at(*connection), server, now)) return *connection;
+  return std::nullopt;
+}
+
+std::optional<Address> NodePaths::server_of(const std::string& node_id, const server::Server& server) const {
+  const auto paths = by_node_.find(node_id);
+  if (paths == by_node_.end() || server.gossip() == nullptr || server.raft() == nullptr) return std::nullopt;
+  for (const ConnectionId connection : paths->second)
+    for (const gossip::Member& member : server.gossip()->members()) {
+      const auto peer = member.name() == claims_.at(connection).member_name ? server::server_of(member) : std::nullopt;
+      if (peer && peer->id != server.id() && server.raft()->configuration().contains(peer->id)) return peer->rpc;
+    }
+  return std::nullopt;
+}
+
+}  // namespace core::agent

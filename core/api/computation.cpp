@@ -1,0 +1,109 @@
+// A handler's run off the event loop, and the view that it gets there.
+#include <optional>
+#include <utility>
+
+#include "core/api/admission.hpp"
+#include "core/base/check.hpp"
+
+namespace core::api {
+namespace {
+
+// What computed routes read of the agent, copied at one moment. The rest changes on the loop: a route that needs it is
+// marked `on_loop()` in the table.
+class FrozenView final : public View {
+ public:
+  explicit FrozenView(const View& live)
+      : region_(live.region()),
+        node_name_(live.node_name()),
+        leader_address_(live.leader_address()),
+        issuer_(live.issuer()),
+        acl_(live.acl()),
+        vaults_(live.vaults()),
+        job_limits_(live.job_limits()),
+        last_contact_(live.last_contact()),
+        root_key_rotation_(live.root_key_rotation()),
+        is_server_(live.is_server()),
+        is_leader_(live.is_leader()),
+        knows_deployments_(live.knows_deployments()) {
+    if (live.state() != nullptr) state_ = *live.state();
+  }
+
+  bool is_server() const override { return is_server_; }
+  bool is_leader() const override { return is_leader_; }
+  bool knows_deployments() const override { return knows_deployments_; }
+  std::string region() const override { return region_; }
+  std::string node_name() const override { return node_name_; }
+  std::string leader_address() const override { return leader_address_; }
+  std::string issuer() const override { return issuer_; }
+  const state::State* state() const override { return state_ ? &*state_ : nullptr; }
+  const AclSettings& acl() const override { return acl_; }
+  const jobspec::VaultClusters& vaults() const override { return vaults_; }
+  server::JobLimits job_limits() const override { return job_limits_; }
+  Duration last_contact() const override { return last_contact_; }
+  Duration root_key_rotation() const override { return root_key_rotation_; }
+
+  bool is_client() const override { return live_only<bool>(); }
+  bool is_raft_leader() const override { return live_only<bool>(); }
+  bool holds_lease() const override { return live_only<bool>(); }
+  std::string datacenter() const override { return live_only<std::string>(); }
+  boost::json::value config() const override { return live_only<bool>(); }
+  std::map<std::string, std::map<std::string, std::string>> stats() const override {
+    return live_only<std::map<std::string, std::map<std::string, std::string>>>();
+  }
+  Duration age() const override { return live_only<Duration>(); }
+  std::vector<Member> members() const override { return live_only<std::vector<Member>>(); }
+  std::vector<RaftPeer> raft_peers() const override { return live_only<std::vector<RaftPeer>>(); }
+  std::uint64_t raft_configuration_index() const override { return live_only<std::uint64_t>(); }
+  model::AutopilotConfig autopilot_config() const override { return live_only<model::AutopilotConfig>(); }
+  AutopilotHealth autopilot_health() const override { return live_only<AutopilotHealth>(); }
+  std::vector<std::string> regions() const override { return live_only<std::vector<std::string>>(); }
+  std::vector<std::string> known_servers() const override { return live_only<std::vector<std::string>>(); }
+  const model::Node* node() const override { return live_only<const model::Node*>(); }
+  model::RootKey make_root_key(std::string /*key_id*/, WallTime /*now*/) const override {
+    return live_only<model::RootKey>();
+  }
+  std::string new_secret(std::string /*public_id*/) const override { return live_only<std::string>(); }
+  std::optional<std::expected<Identity, std::string>> identity(const std::string& /*secret*/) const override {
+    return live_only<std::optional<std::expected<Identity, std::string>>>();
+  }
+
+ private:
+  template <class T>
+  static T live_only() {
+    check(false, "a route that reads the running agent is served on the loop");
+    return T{};
+  }
+
+  std::optional<state::State> state_;
+  std::string region_;
+  std::string node_name_;
+  std::string leader_address_;
+  std::string issuer_;
+  AclSettings acl_;
+  jobspec::VaultClusters vaults_;
+  server::JobLimits job_limits_;
+  Duration last_contact_;
+  Duration root_key_rotation_;
+  bool is_server_;
+  bool is_leader_;
+  bool knows_deployments_;
+};
+
+}  // namespace
+
+Computation::Computation(const View& view, Request request, Admitted admitted, Occasion occasion, Rng rng,
+                         base::Cost limit)
+    : view_(std::make_unique<FrozenView>(view)),
+      request_(std::move(request)),
+      admitted_(std::move(admitted)),
+      occasion_(occasion),
+      rng_(rng),
+      budget_(limit) {}
+
+void Computation::run() {
+  outcome_.emplace(serve(*view_, request_, admitted_, occasion_, rng_, budget_));
+  // Here and not on the loop: this may be the last reference to an old state.
+  view_.reset();
+}
+
+}  // namespace core::api

@@ -1,0 +1,25 @@
+// The fields of a job that only servers set. Whatever a request says of them is dropped here, before the job is
+// validated or stored. The folder's own.
+#pragma once
+
+#include "core/model/job.hpp"
+
+namespace core::api {
+
+/// `stored` is the job that is registered under the same ID, or null.
+inline void reset_server_fields(model::Job& job, const model::Job* stored) {
+  job.status = model::JobStatus::pending;
+  job.status_description.clear();
+  job.stable = false;
+  job.version_tag.reset();
+  job.version = 0;
+  job.submit_time = 0;
+  job.create_index = job.modify_index = job.job_modify_index = 0;
+  // Where the job comes from decides whose identity and variables its tasks get. A child that is registered again
+  // stays what the servers made it.
+  job.parent_id = stored != nullptr ? stored->parent_id : "";
+  job.dispatched = stored != nullptr && stored->dispatched;
+  job.dispatch_idempotency_token = stored != nullptr ? stored->dispatch_idempotency_token : "";
+}
+
+}  // namespace core::api

@@ -1,0 +1,44 @@
+// What one piece of work may still cost: steps of computing, and bytes of memory. Work whose size a caller chooses
+// spends from it as it goes, and stops when it is used up.
+//
+// The count depends on the input alone, never on a clock, so the same request always ends in the same way.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+
+namespace core::base {
+
+/// A step is about ten nanoseconds of work.
+struct Cost {
+  std::uint64_t steps = 0;
+  std::uint64_t bytes = 0;
+};
+
+class Budget {
+ public:
+  explicit Budget(Cost limit) : limit_(limit) {}
+
+  /// False if the work is to stop: the budget is used up, or the work was cancelled. It stays false.
+  bool spend(std::uint64_t steps, std::uint64_t bytes = 0) {
+    // More than one past the limit says nothing new, and could overflow.
+    spent_.steps = std::min(limit_.steps + 1, spent_.steps + std::min(steps, limit_.steps + 1));
+    spent_.bytes = std::min(limit_.bytes + 1, spent_.bytes + std::min(bytes, limit_.bytes + 1));
+    return !is_used_up() && !cancelled_.load(std::memory_order_relaxed);
+  }
+  bool is_used_up() const { return spent_.steps > limit_.steps || spent_.bytes > limit_.bytes; }
+  std::uint64_t steps_left() const { return limit_.steps - std::min(limit_.steps, spent_.steps); }
+  const Cost& spent() const { return spent_; }
+  const Cost& limit() const { return limit_; }
+
+  /// The only call that another thread may make. Whoever cancels must ignore the result of the work.
+  void cancel() { cancelled_.store(true, std::memory_order_relaxed); }
+
+ private:
+  Cost limit_;
+  Cost spent_;
+  std::atomic<bool> cancelled_{false};
+};
+
+}  // namespace core::base

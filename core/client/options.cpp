@@ -1,0 +1,48 @@
+#include "core/client/options.hpp"
+
+#include <algorithm>
+
+namespace core::client {
+namespace {
+
+using Words = std::vector<std::string>;
+
+// Nomad has an older name for most of them.
+std::optional<Words> option_list(const Options& options, const std::string& name, const std::string& older = "") {
+  auto found = options.find(name);
+  if (found == options.end() && !older.empty()) found = options.find(older);
+  if (found == options.end()) return std::nullopt;
+  Words words;
+  for (std::string_view rest = found->second; !rest.empty();) {
+    const std::string_view word = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), word.size() + 1));
+    const std::size_t from = word.find_first_not_of(" \t\n");
+    if (from != std::string_view::npos)
+      words.emplace_back(word.substr(from, word.find_last_not_of(" \t\n") + 1 - from));
+  }
+  return words;
+}
+
+bool is_listed(const Words& words, std::string_view word) { return std::ranges::find(words, word) != words.end(); }
+
+}  // namespace
+
+std::optional<Words> denied_variables(const Options& options) {
+  return option_list(options, "env.denylist", "env.blacklist");
+}
+
+bool may_use_driver(const Options& options, std::string_view driver) {
+  const Words allowed = option_list(options, "driver.allowlist", "driver.whitelist").value_or(Words{});
+  const Words denied = option_list(options, "driver.denylist", "driver.blacklist").value_or(Words{});
+  return (allowed.empty() || is_listed(allowed, driver)) && !is_listed(denied, driver);
+}
+
+bool may_run_as(const Options& options, std::string_view driver, std::string_view user) {
+  const auto drivers = option_list(options, "user.checked_drivers");
+  // Whoever names drivers expects Nomad's list of users. With neither option all users are allowed, as released.
+  const Words denied =
+      option_list(options, "user.denylist", "user.blacklist").value_or(drivers ? Words{"root"} : Words{});
+  return !is_listed(drivers.value_or(Words{"exec", "java", "qemu"}), driver) || !is_listed(denied, user);
+}
+
+}  // namespace core::client

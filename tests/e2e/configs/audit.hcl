@@ -1,0 +1,11 @@
+# refused This agent writes no audit log
+data_dir = "/srv/nomad"
+
+server {
+  enabled          = true
+  bootstrap_expect = 1
+}
+
+audit {
+  enabled = true
+}
