@@ -178,6 +178,16 @@ class RightsTest(advisories.TestCase):
             self.assertNotEqual(agent.ended(), 0)
             self.assertIn(f'unsupported TLS cipher "{suite}"', agent.output())
 
+    def test_secrets_are_refused_in_any_letter_case(self) -> None:
+        # On a file system that ignores case, these names are the task's `secrets` and `private`.
+        alloc = self.running("letters")
+        for name in ("SECRETS", "Private"):
+            with self.subTest(name):
+                (self.task_folder(alloc) / name).mkdir(exist_ok=True)
+                (self.task_folder(alloc) / name / "token").write_text("planted")
+                answer = self.server.get(f"/v1/client/fs/cat/{alloc['ID']}?path=main/{name}/token")
+                self.assertIn("Reading secret file prohibited", answer.text())
+
 
 if __name__ == "__main__":
     unittest.main()

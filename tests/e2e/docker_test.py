@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import unittest
 import urllib.request
+from pathlib import Path
 from typing import Any
 
 import docker_engine
@@ -79,6 +80,33 @@ job "reader" {
 """
 
 
+REPLACES_LOCAL = """
+job "linked" {
+  type = "batch"
+  group "work" {
+    restart { attempts = 0 }
+    reschedule { attempts = 0 }
+    task "first" {
+      lifecycle { hook = "prestart" }
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "rmdir ../main/local && ln -s OUTSIDE ../main/local"]
+      }
+    }
+    task "main" {
+      driver = "docker"
+      config {
+        image        = "IMAGE"
+        network_mode = "none"
+        args         = ["touch", "/local/written"]
+      }
+    }
+  }
+}
+"""
+
+
 class DockerTest(support.TestCase):
     engine: docker_engine.Engine
 
@@ -135,6 +163,15 @@ plugin "docker" {{
         self.run_job(agent, "reader", READS_SECRETS.replace("IMAGE", self.engine.image))
         alloc = agent.in_state("reader", "complete")[0]
         self.assertEqual(agent.logs(alloc), "1000\nhidden mine\n")
+
+    def test_local_that_became_a_link_is_refused(self) -> None:
+        agent, outside = self.docker_agent(), Path(self.folder, "outside")
+        outside.mkdir(mode=0o700)
+        self.run_job(agent, "linked", REPLACES_LOCAL.replace("IMAGE", self.engine.image).replace("OUTSIDE", str(outside)))
+        alloc, = wait_until(lambda: agent.allocs("linked", "failed") + agent.allocs("linked", "complete"), "the job ends")
+        self.assertEqual(list(outside.iterdir()), [])
+        self.assertIn('cannot mount "main/local": it is a symlink', str(self.task_state(agent, alloc)["Events"]))
+        self.assertEqual(self.containers_of(alloc), [])
 
     def runs_commands_in_containers(self, agent: Any, alloc: Any) -> None:
         def run(*command: str, stdin: str = "") -> Any:

@@ -7,6 +7,7 @@ import hashlib
 import http.server
 import json
 import os
+import re
 import subprocess
 import threading
 import time
@@ -24,15 +25,47 @@ def plain(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
+def openssl(*arguments: str, given: bytes = b"") -> bytes:
+    return subprocess.run(["openssl", *arguments], input=given, check=True, capture_output=True).stdout
+
+
+class Key:
+    """A key that signs with one algorithm of RFC 7518: RS256, RS512, PS256 or ES384."""
+
+    def __init__(self, folder: str, algorithm: str) -> None:
+        self.algorithm = algorithm
+        self.file = os.path.join(folder, f"{algorithm}.pem")
+        if algorithm == "ES384":
+            openssl("ecparam", "-name", "secp384r1", "-genkey", "-noout", "-out", self.file)
+            point = openssl("ec", "-in", self.file, "-pubout", "-outform", "DER")[-96:]
+            numbers = {"kty": "EC", "crv": "P-384", "x": plain(point[:48]), "y": plain(point[48:])}
+        else:
+            openssl("genrsa", "-out", self.file, "2048")
+            modulus = openssl("rsa", "-in", self.file, "-noout", "-modulus").decode().strip().partition("=")[2]
+            numbers = {"kty": "RSA", "n": plain(bytes.fromhex(modulus)), "e": "AQAB"}
+        self.public = {"kid": "one", "alg": algorithm, **numbers}
+
+    def token(self, claims: dict[str, Any]) -> str:
+        text = ".".join(plain(json.dumps(part).encode()) for part in ({"alg": self.algorithm, "kid": "one"}, claims))
+        padding = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if self.algorithm == "PS256" else []
+        signed = openssl("dgst", f"-sha{self.algorithm[2:]}", *padding, "-sign", self.file, given=text.encode())
+        if self.algorithm == "ES384":  # a token has the two numbers side by side, not in DER
+            numbers = re.findall(r"INTEGER +:(\w+)", openssl("asn1parse", "-inform", "DER", given=signed).decode())
+            signed = b"".join(int(number, 16).to_bytes(48, "big") for number in numbers)
+        return f"{text}.{plain(signed)}"
+
+
 class Provider:
     """Knows one client and one user, who agrees to everything."""
 
     def __init__(self, folder: str) -> None:
-        self.key = os.path.join(folder, "provider.pem")
-        subprocess.run(["openssl", "genrsa", "-out", self.key, "2048"], check=True, capture_output=True)
-        shown = subprocess.run(["openssl", "rsa", "-in", self.key, "-noout", "-modulus"], check=True, capture_output=True,
-                               text=True).stdout
-        self.modulus = bytes.fromhex(shown.strip().partition("=")[2])
+        self.key = Key(folder, "RS256")
+        self.signer: Key | None = None  # signs in place of the published key
+        self.claims: dict[str, Any] = {}  # added to those of the ID token
+        self.user: dict[str, Any] = {"sub": "ada", "team": "ops"}
+        self.wants_secret_in_form = False
+        self.redirects: dict[str, str] = {}
+        self.user_agents: dict[str, str] = {}  # by path
         self.asked: dict[str, Any] = {}
         provider = self
 
@@ -42,7 +75,8 @@ class Provider:
 
             def do_POST(self) -> None:
                 body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-                provider.answer(self, provider.exchange(dict(urllib.parse.parse_qsl(body)), self.headers["Authorization"]))
+                form = dict(urllib.parse.parse_qsl(body))
+                provider.answer(self, provider.exchange(form, self.headers.get("Authorization", "")))
 
             def log_message(self, *arguments: Any) -> None:  # pylint: disable=arguments-differ
                 pass
@@ -51,10 +85,15 @@ class Provider:
         self.url = f"http://127.0.0.1:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
-    @staticmethod
-    def answer(handler: http.server.BaseHTTPRequestHandler, document: dict[str, Any] | None) -> None:
-        body = json.dumps(document or {"error": "invalid"}).encode()
-        handler.send_response(200 if document else 400)
+    def answer(self, handler: http.server.BaseHTTPRequestHandler, document: dict[str, Any] | None) -> None:
+        self.user_agents[handler.path] = handler.headers.get("User-Agent", "")
+        if handler.path in self.redirects:
+            body = b""
+            handler.send_response(302)
+            handler.send_header("Location", self.redirects[handler.path])
+        else:
+            body = json.dumps(document or {"error": "invalid"}).encode()
+            handler.send_response(200 if document else 400)
         handler.send_header("Content-Length", str(len(body)))
         handler.end_headers()
         handler.wfile.write(body)
@@ -63,57 +102,146 @@ class Provider:
         ends = {name: f"{self.url}/{path}" for name, path in (
             ("authorization_endpoint", "authorize"), ("token_endpoint", "token"), ("jwks_uri", "keys"),
             ("userinfo_endpoint", "user"))}
-        key = {"kty": "RSA", "kid": "one", "alg": "RS256", "n": plain(self.modulus), "e": "AQAB"}
-        return {"/.well-known/openid-configuration": {"issuer": self.url, **ends}, "/keys": {"keys": [key]},
-                "/user": {"sub": "ada", "team": "ops"}}
+        keys = {"keys": [self.key.public]}
+        return {"/.well-known/openid-configuration": {"issuer": self.url, **ends}, "/keys": keys, "/moved/keys": keys,
+                "/user": self.user}
 
     def exchange(self, form: dict[str, str], authorization: str) -> dict[str, Any] | None:
         challenge = plain(hashlib.sha256(form.get("code_verifier", "").encode()).digest())
         client = base64.b64decode(authorization.removeprefix("Basic ")).decode()
+        if self.wants_secret_in_form:
+            client = "" if authorization else f"{form.get('client_id')}:{form.get('client_secret')}"
         if form["code"] != "agreed" or client != "nomad:s3cret" or challenge != self.asked["code_challenge"]:
             return None
         now = int(time.time())
         claims = {"iss": self.url, "aud": "nomad", "sub": "ada", "iat": now, "exp": now + 60, "nonce": self.asked["nonce"]}
-        head = {"alg": "RS256", "kid": "one"}
-        text = ".".join(plain(json.dumps(part).encode()) for part in (head, claims))
-        signed = subprocess.run(["openssl", "dgst", "-sha256", "-sign", self.key], input=text.encode(), check=True,
-                                capture_output=True).stdout
-        return {"access_token": "a", "token_type": "Bearer", "id_token": f"{text}.{plain(signed)}"}
+        return {"access_token": "a", "token_type": "Bearer", "id_token": (self.signer or self.key).token(claims | self.claims)}
 
 
 class LoginTest(support.TestCase):
-    def put(self, agent: support.Agent, path: str, body: dict[str, Any]) -> Any:
-        answer = agent.request("PUT", path, body)
+    def setUp(self) -> None:
+        super().setUp()
+        self.provider = Provider(self.folder)
+        self.addCleanup(self.provider.server.server_close)
+        self.addCleanup(self.provider.server.shutdown)
+        self.ours = self.agent("ours", "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nacl {\n  enabled = true\n}\n")
+        self.ours.start().answers()
+        made = wait_until(lambda: (found := self.ours.request("PUT", "/v1/acl/bootstrap")).status == 200 and found, "a token")
+        self.management = made.json()["SecretID"]
+        self.accepted(self.manage("/v1/acl/policy/ops", {"Name": "ops", "Rules": 'node { policy = "read" }'}))
+        self.accepted(self.configure())
+        self.accepted(self.manage("/v1/acl/binding-rule",
+                                  {"AuthMethod": "people", "BindType": "policy", "BindName": "${value.team}"}))
+
+    def manage(self, path: str, body: dict[str, Any]) -> support.Response:
+        self.ours.token = self.management
+        answer = self.ours.request("PUT", path, body)
+        self.ours.token = ""
+        return answer
+
+    def configure(self, **config: Any) -> support.Response:
+        return self.manage("/v1/acl/auth-method", {
+            "Name": "people", "Type": "OIDC", "TokenLocality": "local", "MaxTokenTTL": "10m", "Default": True, "Config": {
+                "OIDCDiscoveryURL": self.provider.url, "OIDCClientID": "nomad", "OIDCClientSecret": "s3cret",
+                "OIDCEnablePKCE": True, "AllowedRedirectURIs": [CALLBACK], "ClaimMappings": {"team": "team"}, **config}})
+
+    def log_in(self, **changed: str) -> support.Response:
+        login = {"AuthMethodName": "people", "RedirectURI": CALLBACK, "ClientNonce": "n" * 20}
+        url = self.accepted(self.ours.request("PUT", "/v1/acl/oidc/auth-url", login))["AuthURL"]
+        self.provider.asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(url).query))
+        done = {**login, "State": self.provider.asked["state"], "Code": "agreed", **changed}
+        return self.ours.request("PUT", "/v1/acl/oidc/complete-auth", done)
+
+    def accepted(self, answer: support.Response) -> Any:
         self.assertEqual(answer.status, 200, answer.text())
         return answer.json() if answer.text() else None
 
-    def test_a_user_of_an_openid_provider_gets_a_token(self) -> None:
-        provider = Provider(self.folder)
-        self.addCleanup(provider.server.shutdown)
-        agent = self.agent("ours", "acl {\n  enabled = true\n}\n", dev=True).start().answers()
-        made = wait_until(lambda: (found := agent.request("PUT", "/v1/acl/bootstrap")).status == 200 and found, "a token")
-        agent.token = made.json()["SecretID"]
-        self.put(agent, "/v1/acl/policy/ops", {"Name": "ops", "Rules": 'node { policy = "read" }'})
-        self.put(agent, "/v1/acl/auth-method", {
-            "Name": "people", "Type": "OIDC", "TokenLocality": "local", "MaxTokenTTL": "10m", "Default": True, "Config": {
-                "OIDCDiscoveryURL": provider.url, "OIDCClientID": "nomad", "OIDCClientSecret": "s3cret",
-                "OIDCEnablePKCE": True, "AllowedRedirectURIs": [CALLBACK], "ClaimMappings": {"team": "team"}}})
-        self.put(agent, "/v1/acl/binding-rule", {"AuthMethod": "people", "BindType": "policy", "BindName": "${value.team}"})
+    def assert_logs_in(self) -> None:
+        self.assertEqual(self.accepted(self.log_in())["Policies"], ["ops"])
 
-        agent.token = ""
-        login = {"AuthMethodName": "people", "RedirectURI": CALLBACK, "ClientNonce": "n" * 20}
-        url = self.put(agent, "/v1/acl/oidc/auth-url", login)["AuthURL"]
-        provider.asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(url).query))
-        done = {**login, "State": provider.asked["state"], "Code": "agreed"}
-        refused = agent.request("PUT", "/v1/acl/oidc/complete-auth", {**done, "State": "guessed"})
-        self.assertEqual(refused.status, 500)
-        refused = agent.request("PUT", "/v1/acl/oidc/complete-auth", {**done, "Code": "stolen"})
-        self.assertEqual(refused.status, 500)
-        token = self.put(agent, "/v1/acl/oidc/complete-auth", done)
+    def assert_refused(self, answer: support.Response, words: str, status: int = 500) -> None:
+        self.assertEqual(answer.status, status, answer.text())
+        self.assertIn(words, answer.text())
+
+    def test_a_user_of_an_openid_provider_gets_a_token(self) -> None:
+        self.assertEqual(self.log_in(State="guessed").status, 500)
+        self.assertEqual(self.log_in(Code="stolen").status, 500)
+        token = self.accepted(self.log_in())
         self.assertEqual(token["Policies"], ["ops"])
-        agent.token = token["SecretID"]
-        self.assertEqual(agent.get("/v1/nodes").status, 200)
-        self.assertEqual(agent.get("/v1/jobs").status, 403)
+        self.ours.token = token["SecretID"]
+        self.assertEqual(self.ours.get("/v1/nodes").status, 200)
+        self.assertEqual(self.ours.get("/v1/jobs").status, 403)
+
+    def test_a_token_must_name_one_of_the_bound_audiences(self) -> None:
+        self.accepted(self.configure(BoundAudiences=["production"]))
+        self.assert_refused(self.log_in(), "invalid audience (aud)")
+        self.provider.claims = {"aud": ["nomad", "production"], "azp": "nomad"}
+        self.assert_logs_in()
+
+    def test_a_token_that_was_issued_to_another_client_is_refused(self) -> None:
+        for claims, words in (({"azp": "other"}, "(azp)"), ({"aud": ["nomad", "other"], "azp": "other"}, "(azp)"),
+                              ({"aud": ["nomad", "other"]}, "(azp)"), ({"aud": "other"}, "(aud)")):
+            with self.subTest(claims=claims):
+                self.provider.claims = claims
+                self.assert_refused(self.log_in(), words)
+        self.provider.claims = {"aud": ["nomad", "other"], "azp": "nomad"}
+        self.assert_logs_in()
+
+    def test_user_info_about_another_subject_is_refused(self) -> None:
+        for user in ({"sub": "eve", "team": "ops"}, {"team": "ops"}):
+            with self.subTest(user=user):
+                self.provider.user = user
+                self.assert_refused(self.log_in(), "subject (sub)")
+
+    def test_each_configured_signing_algorithm_is_verified(self) -> None:
+        os.mkdir(forged := os.path.join(self.folder, "forged"))
+        for algorithm in ("RS512", "PS256", "ES384"):
+            with self.subTest(algorithm):
+                self.provider.key, self.provider.signer = Key(self.folder, algorithm), None
+                self.accepted(self.configure(SigningAlgs=["RS256"]))
+                self.assert_refused(self.log_in(), "invalid algorithm")
+                self.accepted(self.configure(SigningAlgs=[algorithm]))
+                self.assert_logs_in()
+                self.provider.signer = Key(forged, algorithm)
+                self.assert_refused(self.log_in(), "no known key")
+
+    def test_an_unknown_signing_algorithm_is_refused(self) -> None:
+        for algorithm in ("RS257", "HS256", "none"):
+            self.assert_refused(self.configure(SigningAlgs=["RS256", algorithm]), f'signing algorithm "{algorithm}"', 400)
+
+    def test_a_client_assertion_is_refused(self) -> None:
+        self.assert_refused(self.configure(OIDCClientAssertion={"KeySource": "nomad"}), "OIDCClientAssertion", 400)
+        self.accepted(self.configure(OIDCClientAssertion=None))  # Go clients send null when there is none
+
+    def test_a_provider_may_want_the_client_secret_in_the_form(self) -> None:
+        self.provider.wants_secret_in_form = True
+        self.assert_logs_in()
+
+    def test_a_redirect_of_the_key_set_is_followed(self) -> None:
+        for location in (f"{self.provider.url}/moved/keys", "/moved/keys", "moved/keys"):
+            with self.subTest(location):
+                self.provider.redirects = {"/keys": location}
+                self.assert_logs_in()
+        self.provider.redirects = {"/keys": "/moved/keys", "/moved/keys": "/keys"}
+        self.assert_refused(self.log_in(), "302")
+
+    def test_credentials_do_not_follow_a_redirect(self) -> None:
+        for path in ("/token", "/user"):
+            self.provider.redirects = {path: "/elsewhere"}
+            self.assert_refused(self.log_in(), "302")
+        self.assertNotIn("/elsewhere", self.provider.user_agents)
+
+    def test_every_request_to_the_provider_has_a_user_agent(self) -> None:
+        self.assert_logs_in()
+        self.assertEqual(self.provider.user_agents,
+                         dict.fromkeys(("/.well-known/openid-configuration", "/token", "/keys", "/user"), "nomad"))
+
+    def test_claim_mappings_are_json_pointers(self) -> None:
+        self.provider.user = {"sub": "ada", "example.com/team": "ops", "a~b": "ops", "teams": ["dev", {"name": "ops"}]}
+        for pointer in ("/example.com~1team", "/a~0b", "/teams/1/name"):
+            with self.subTest(pointer):
+                self.accepted(self.configure(ClaimMappings={pointer: "team"}))
+                self.assert_logs_in()
 
 
 if __name__ == "__main__":

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import os
 import stat
+import threading
 import time
 import unittest
 from typing import Any
+from unittest import mock
 
 import skips
 import support
@@ -150,6 +152,34 @@ class DoubleTest(Matters):
         wait_until(lambda: "Vault: Code: 503. Errors: Vault is sealed" in self.events(agent, alloc), "it is told why")
         self.vault.sealed = False
         agent.running("waits")
+
+    def test_no_event_shows_the_password_that_a_template_writes(self) -> None:
+        agent = self.trusted_agent()
+        released = threading.Event()
+        self.addCleanup(released.set)
+        answer, sent = self.vault.answer, []
+
+        def slowly(method: str, path: str, body: Any, token: str) -> tuple[int, Any]:
+            if path == "slow/login":
+                sent.append(body)
+                released.wait(support.PATIENCE)
+            return answer(method, path, body, token)
+
+        self.enterContext(mock.patch.object(self.vault, "answer", slowly))
+        self.run_job(agent, "login", task="""vault {}
+template {
+  destination = "secrets/login"
+  data        = "{{ with secret \\"slow/login\\" \\"password=made-up-word\\" }}in{{ end }}"
+}""")
+        alloc, = agent.in_state("login", "pending")
+        wait_until(lambda: self.alloc(agent, alloc)["TaskStates"], "the task has a state")
+        missing = wait_until(lambda: [event for event in self.events(agent, alloc) if "Missing: " in event], "the task waits")
+        self.assertRegex(missing[0], r"^Template: Missing: vault\.write\(slow/login -> [0-9a-f]+\)$")
+        self.assertEqual(sent[0], {"password": "made-up-word"})
+        released.set()
+        wait_until(lambda: [event for event in self.events(agent, alloc) if "permission denied" in event], "Vault refuses")
+        self.assertNotIn("made-up-word", str(self.task_state(agent, alloc)))
+        self.assertNotIn("made-up-word", agent.output())
 
     def test_change_mode_acts_when_the_token_is_another(self) -> None:
         agent = self.trusted_agent("4s")
