@@ -7,6 +7,8 @@ include: parts/storm.yaml
 cluster: {clients: 1..3}
 timeline:
   - {every: 300ms..2s, from: 4s, to: 30s, run: jobs/fleet.nomad, id: "w*", count: 1..2}
+nemeses:
+  - {rate: 8/m, expensive: 1 random server, from: 5s, to: 30s}
 swarm:
   nemeses: 60%
   faults: 1..4
@@ -20,6 +22,7 @@ swarm:
     network.loss: [0%, 1%, 20%]
     network.latency: [100us..1ms, 1ms..30ms, "pareto(2ms, 1.5)"]
     disks.sync: [100us..1ms, 1ms..40ms]
+    hosts.step: [10ns, 1us]
 until: 32s
 settle: 6m
 require: [a leader was elected, an entry was committed]

@@ -27,7 +27,7 @@ target_sources(simulator
     commands/run.cpp commands/schema.cpp commands/shrink.cpp
     coverage/command_points.cpp coverage/coverage.cpp coverage/event_points.cpp coverage/server_points.cpp
     expect/expectations.cpp expect/happenings.cpp expect/measure.cpp
-    faults/choosing.cpp faults/clocks.cpp faults/commands.cpp faults/core.cpp faults/director.cpp faults/disks.cpp faults/intruders.cpp faults/jobs.cpp faults/lifecycle.cpp
+    faults/choosing.cpp faults/clocks.cpp faults/commands.cpp faults/core.cpp faults/director.cpp faults/disks.cpp faults/expensive_requests.cpp faults/intruders.cpp faults/jobs.cpp faults/lifecycle.cpp
     faults/membership.cpp faults/nemeses.cpp faults/operation.cpp faults/partitions.cpp mutants/bench.cpp options.cpp
     run/difference.cpp run/run.cpp
     records/checks.cpp records/files.cpp records/replay.cpp

@@ -92,6 +92,7 @@ bool Director::meet_now(NodeId a, NodeId b) const {
 
 // As long as a user waits for one answer: some commands go on for ever.
 bool Director::awaits_command() const {
+  if (answers_due_ > 0) return true;
   return std::any_of(typed_.begin(), typed_.end(),
                      [&](TrueTime when) { return cluster_.world().now() < when + CommandLine::patience; });
 }

@@ -53,7 +53,7 @@ class Director {
   const std::string& scenario_error() const { return scenario_error_; }
   /// What an operator's command answered that a healthy cluster should have carried out.
   const std::optional<std::string>& failed_command() const { return failed_command_; }
-  /// Whether such a command still runs, and is to be waited for.
+  /// Whether such a command still runs, or an expensive request must still be answered: the run waits for them.
   bool awaits_command() const;
 
  private:
@@ -128,6 +128,9 @@ class Director {
   void start(const std::vector<NodeId>& nodes, const char* how);
   // intruders.cpp
   void act(const Doing& doing, const Intrude& intrude);
+  // expensive_requests.cpp
+  void act(const Doing& doing, const ExpensiveRequest& request);
+  void send_expensive(NodeId server, std::optional<core::Duration> answered_within);
   // membership.cpp
   static constexpr core::Duration leave_look{100'000'000};  // how often one looks whether a leave is done
   void act(const Doing& doing, const Leave& leave);
@@ -210,6 +213,7 @@ class Director {
   std::string scenario_error_;
   std::optional<std::string> failed_command_;
   std::vector<TrueTime> typed_;  // when those commands were that have not ended
+  std::size_t answers_due_ = 0;  // expensive requests that must still be answered
 };
 
 /// What the operator sends to register the job that /v1/jobs/parse answered. Empty: that was no job.

@@ -64,7 +64,8 @@ std::string plain_words(std::uint8_t kind) {
                                           "cannot open a task's socket",
                                           "has inspected its own process",
                                           "is asked to print its metrics",
-                                          "has finished a reload"};
+                                          "has finished a reload",
+                                          "hears that its event loop was slow"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }

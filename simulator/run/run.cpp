@@ -49,6 +49,7 @@ class Marker final : public io_sim::Watcher {
 io_sim::Timings timings_of(const DiskPlan& plan, const HostPlan& hosts, io_sim::Stream chance) {
   io_sim::Timings out;
   out.compute = hosts.compute;
+  out.step = hosts.step;
   const double slow = draw(chance, plan.slow);
   out.disk_write = plan.write;
   out.disk_sync = slow > 0 ? plan.sync.with_tail(slow, plan.slow_by) : plan.sync;

@@ -200,6 +200,17 @@ void describe(Keys<ReadError>& keys) {
       .key("times", &ReadError::times, "how many reads fail, then all is well; without it: until \"for\" is over");
 }
 
+void describe(Keys<ExpensiveRequest>& keys) {
+  keys.named("the action expensive")
+      .key("expensive", &ExpensiveRequest::who,
+           "a user sends each of these servers a request of some million steps (see \"step\" of the hosts): a list "
+           "with a "
+           "nested filter, or a job file with chained locals")
+      .required()
+      .key("answered_within", &ExpensiveRequest::answered_within,
+           "it must be answered with status 200 in this time; without it: any answer or none is accepted");
+}
+
 void describe(Keys<Intrude>& keys) {
   keys.named("the action intrude")
       .key("intrude", &Intrude::who,

@@ -39,5 +39,6 @@ void describe(Keys<DiskTorn>& keys);
 void describe(Keys<SyncError>& keys);
 void describe(Keys<ReadError>& keys);
 void describe(Keys<Intrude>& keys);
+void describe(Keys<ExpensiveRequest>& keys);
 
 }  // namespace simulator

@@ -175,10 +175,16 @@ struct Intrude {
   Selectors who;
 };
 
+/// A user sends them requests that take long to compute.
+struct ExpensiveRequest {
+  Selectors who;
+  std::optional<Duration> answered_within;
+};
+
 using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace,
                             Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
                             ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
-                            RemoveData, ConsulAway, Drain, Intrude, VaultTrouble>;
+                            RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

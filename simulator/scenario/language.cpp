@@ -180,7 +180,8 @@ void describe(Keys<HostPlan>& keys) {
   keys.named("the hosts")
       .key("slow", &HostPlan::slow, "the share of machines that are slow throughout")
       .key("slow_by", &HostPlan::slow_by, "how much longer everything takes them")
-      .key("compute", &HostPlan::compute, "how long an evaluation, a snapshot or another long piece of work takes");
+      .key("compute", &HostPlan::compute, "how long an evaluation, a snapshot or another long piece of work takes")
+      .key("step", &HostPlan::step, "how long one step of an API request's or a template's work takes");
 }
 
 void describe(Keys<TaskPlan>& keys) {

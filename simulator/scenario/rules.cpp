@@ -20,7 +20,7 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
     "reformat",    "replace",     "pause",        "resume",    "slow",       "upgrade",    "leave",
     "force_leave", "join",        "partition",    "heal",      "loss",       "flaky",      "clock",
     "disk_full",   "disk_slow",   "disk_corrupt", "disk_torn", "sync_error", "read_error", "clone",
-    "remove_data", "consul_away", "drain",        "intrude",   "vault"};
+    "remove_data", "consul_away", "drain",        "intrude",   "vault",      "expensive"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 
