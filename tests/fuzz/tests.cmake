@@ -40,14 +40,34 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   target_compile_definitions(fuzz_http PRIVATE $<TARGET_PROPERTY:io_real_http,COMPILE_DEFINITIONS>)
 endif()
 
-# The same for templates, by hand: scripts/build clang fuzz_template, then
-# build/clang/bin/fuzz_template -max_total_time=60 -max_len=2000 FOLDER tests/core/template/vectors
+# What users write or upload: filters, cron specs, task records, saved states, templates. The listed sources are
+# instrumented. A usual library below them may hold the same functions: the linker takes the first, instrumented ones.
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  file(GLOB fuzzed ${PROJECT_SOURCE_DIR}/core/base/*.cpp ${PROJECT_SOURCE_DIR}/core/template/*.cpp
-    ${PROJECT_SOURCE_DIR}/core/template/functions/*.cpp)
-  add_executable(fuzz_template EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/template/render_fuzz.cpp ${fuzzed})
-  target_include_directories(fuzz_template PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_options(fuzz_template PRIVATE -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -gline-tables-only)
-  target_link_options(fuzz_template PRIVATE -fsanitize=fuzzer,address,undefined)
-  target_link_libraries(fuzz_template PRIVATE Boost::json fmt::fmt OpenSSL::Crypto PkgConfig::fyaml PkgConfig::re2)
+  set(parser_filter core/api/filter.cpp core/api/filter_parse.cpp core/api/query.cpp core/base/utf8.cpp)
+  set(parser_cron core/cron/cron.cpp core/cron/zone.cpp core/cron/zones.cpp)
+  set(parser_record io-real/host/task_record.cpp)
+  set(parser_archive core/server/archive.cpp core/server/entries.cpp core/server/snapshots.cpp core/server/tar.cpp
+    core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp)
+  file(GLOB_RECURSE parser_template RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/core/template/*.cpp)
+  list(APPEND parser_template core/base/base64.cpp core/base/utf8.cpp)
+  set(below_filter core_describe Boost::json PkgConfig::re2)
+  set(below_archive core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB)
+  set(below_template core_describe Boost::json OpenSSL::Crypto PkgConfig::fyaml PkgConfig::re2)
+  foreach(what filter cron record archive template)
+    set(entry input/${what}_fuzz.cpp)
+    if(what STREQUAL "template")
+      set(entry template/render_fuzz.cpp)
+    endif()
+    list(TRANSFORM parser_${what} PREPEND ${PROJECT_SOURCE_DIR}/)
+    add_executable(fuzz_${what} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/${entry} ${parser_${what}})
+    target_include_directories(fuzz_${what} PRIVATE ${PROJECT_SOURCE_DIR})
+    target_compile_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -gline-tables-only
+      -ffunction-sections)
+    # Functions that a fuzzer never calls are dropped, so what they call need not be built.
+    target_link_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined LINKER:--gc-sections,--allow-multiple-definition)
+    target_link_libraries(fuzz_${what} PRIVATE ${below_${what}} core_base fmt::fmt)
+  endforeach()
+  # Optimising these two would take longer than CI runs them.
+  target_compile_options(fuzz_archive PRIVATE -O0)
+  target_compile_options(fuzz_template PRIVATE -O0)
 endif()

@@ -1,0 +1,71 @@
+// Any bytes as a saved state. The first byte chooses the layer that they stand for; the layers around it are valid,
+// with their checksums. The archive is refused with a message, or its state can be saved and read back unchanged.
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/server/archive.hpp"
+#include "core/server/snapshots.hpp"
+#include "core/server/tar.hpp"
+#include "core/storage/snapshots.hpp"
+
+namespace {
+
+namespace server = core::server;
+
+enum class Layer : std::uint8_t { archive, tar, meta_file, state_file, records, count };
+
+core::raft::Snapshot snapshot_with(std::string_view records) {
+  core::raft::Snapshot out;
+  out.meta.index = {1'000'000};
+  out.meta.term = {1};
+  // Two chunks, so that a record lies across their border.
+  for (const std::string_view part : {records.substr(0, records.size() / 2), records.substr(records.size() / 2)})
+    out.chunks.push_back(core::storage::seal_chunk(part, out.meta.index, out.chunks.size()));
+  return out;
+}
+
+std::string archive_with(std::string_view meta, std::string_view state) {
+  std::string sums;
+  for (const auto& [name, bytes] : {std::pair{"meta.json", meta}, {"state.bin", state}}) {
+    for (const char byte : server::sha256(bytes)) sums += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+    sums += fmt::format("  {}\n", name);
+  }
+  return server::gzipped(server::make_tar(
+      {{"meta.json", std::string(meta)}, {"state.bin", std::string(state)}, {"SHA256SUMS", sums}}, {}));
+}
+
+void open_state(const core::raft::Snapshot& snapshot) {
+  const auto state = server::open_snapshot(snapshot);
+  if (!state && state.error().empty()) std::abort();
+  if (!state) return;
+  server::BuildSnapshot again(*state, snapshot.meta, 4096);
+  again.run();
+  if (again.error().empty()) return;
+  fmt::print(stderr, "{}\n", again.error());
+  std::abort();
+}
+
+void open_file(std::string_view bytes) {
+  const auto archive = server::open_archive(bytes);
+  if (!archive && archive.error().empty()) std::abort();
+  if (archive) open_state(archive->snapshot);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  if (size == 0) return 0;
+  const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
+  const auto layer = static_cast<Layer>(data[0] % static_cast<std::uint8_t>(Layer::count));
+  if (layer == Layer::archive) open_file(bytes);
+  if (layer == Layer::tar) open_file(server::gzipped(bytes));
+  if (layer == Layer::meta_file) open_file(archive_with(bytes, "NOMADSNP"));
+  if (layer == Layer::state_file) open_file(archive_with(R"({"Version":1,"Index":1,"Term":1,"Size":1})", bytes));
+  if (layer == Layer::records) open_state(snapshot_with(bytes));
+  return 0;
+}

@@ -1,0 +1,79 @@
+"""Writes the first inputs of the fuzzers of filters, cron specs, task records, archives and templates.
+
+Usage: corpus.py FOLDER
+"""
+
+import gzip
+import hashlib
+import io
+import json
+import pathlib
+import re
+import struct
+import sys
+import tarfile
+
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+FILTERS = [b'Name == "web" and (Count != 4 or not Stop == true)', b'"a" in Tags and Ports not contains 80',
+           b'Name matches "^w[a-z]{1,3}$" or Name not matches `\\d+`', b"Empty is empty and Parent is not nil",
+           b'"/Meta/a~1b" == c and Meta["owner"] != "\\u00e4" and Tags.0 == a', b"Share == 0.5 or Index == -1",
+           b'any Groups as g { all g.Tasks as i, t { t.Driver == "exec" or "A" in t.Env } }',
+           b'all Meta as k, _ { any Tags as t { k != "x" and t is not empty } }']
+CRON_SPECS = [b"30 2 * * *", b"*/15 0-6/2 1,15 jan-jun MON-FRI", b"0 0 L * ?", b"0 0 15W,LW * * 2030-2040",
+              b"10 30 1 * * 5L,0#2 *", b"0 0 29 february *", b"@weekly", b"* * * * * * *"]
+# Shortly before clocks change in 2026: forward and back in Berlin, back on Lord Howe Island, forward in Santiago.
+CRON_STARTS = [(1774745000, 0), (1792889000, 0), (1775314000, 2), (1788666000, 3)]
+RECORD = b"nomad task 1\nboot b\nsupervisor 10 20\ntask 11 21\ncgroup /a\n"
+RECORDS = [RECORD + b"whole\n",
+           RECORD + b"limits /b\ndirectory\\ /c\\nuser 0 0\\\\\nuser 1 2 3\ncapabilities 0 5\nend 137 9 1 5\nwhole\n",
+           RECORD + b"directory /c\ncgroup /\nwhole\n"]
+
+
+def archives() -> list[bytes]:
+    """One saved state at each layer that archive_fuzz.cpp knows, and each of its records behind the first."""
+    with tarfile.open(TESTS / "core/server/first-release/state.snap") as saved:
+        state_file = saved.extractfile("state.bin")
+        assert state_file is not None
+        state = state_file.read()
+    index, term, _, sealed_bytes = struct.unpack_from("<4Q", state, 16)
+    meta = json.dumps({"Version": 1, "ID": "a", "Index": index, "Term": term, "Size": len(state)}).encode()
+    files = {"meta.json": meta, "state.bin": state}
+    files["SHA256SUMS"] = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()).encode()
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
+        for name, data in files.items():
+            entry = tarfile.TarInfo(name)
+            entry.size = len(data)
+            tar.addfile(entry, io.BytesIO(data))
+    stream = b"".join(part[8:] for part in split(state[-sealed_bytes:], 8))
+    layers = [gzip.compress(packed.getvalue(), mtime=0), packed.getvalue(), meta, state, stream]
+    head, *rows = split(stream, 4)
+    return [bytes([number]) + data for number, data in enumerate(layers)] + [b"\x04" + head + row for row in rows]
+
+
+def split(data: bytes, head_bytes: int) -> list[bytes]:
+    """The parts of `data`, each with a head that begins with the length of what follows the head."""
+    parts = []
+    while data:
+        size = head_bytes + struct.unpack_from("<I", data)[0]
+        parts.append(data[:size])
+        data = data[size:]
+    return parts
+
+
+def templates() -> list[bytes]:
+    vectors = b"".join(path.read_bytes() for path in sorted((TESTS / "core/template/vectors").glob("*.txt")))
+    return [b'A=1\nB="two"\n# comment\n', *re.findall(rb"^== template\n(.*?)\n== ", vectors, re.MULTILINE | re.DOTALL)]
+
+
+def main() -> None:
+    corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
+              "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
+    for kind, texts in corpus.items():
+        folder = pathlib.Path(sys.argv[1]) / kind
+        folder.mkdir(parents=True, exist_ok=True)
+        for number, text in enumerate(texts):
+            (folder / str(number)).write_bytes(text)
+
+
+main()
