@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/impl.hpp"
+#include "core/api/metrics.hpp"
 
 namespace core::agent {
 namespace {
@@ -94,7 +95,13 @@ void Agent::Impl::carry_out(Now now, ApiRequest& request, api::Outcome& outcome,
         } else if constexpr (std::same_as<T, api::TalkToTask>) {
           talk_to_task(now, caller, what, effects);
         } else if constexpr (std::same_as<T, api::Measure>) {
-          begin_measuring(now, caller, std::move(what), effects);
+          if (!api::asks_for_metrics(request.request)) return begin_measuring(now, caller, std::move(what), effects);
+          const auto go_on = [this, asked = std::make_shared<ApiRequest>(std::move(request)),
+                              reply = std::move(what.answer)](Now at, const api::Usage& usage, world::Effects& out) {
+            asked->request.next = api::answering_metrics(reply, usage);
+            route(at, std::move(*asked), false, out);
+          };
+          begin_measuring(now, caller, std::move(what), effects, go_on);
         } else if constexpr (std::same_as<T, api::ToServer>) {
           to_server(now, request, what.name, effects);
         } else if constexpr (std::same_as<T, api::Inspect>) {

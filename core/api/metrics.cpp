@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "core/api/costs.hpp"
 #include "core/api/metric_labels.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/usage.hpp"
@@ -57,6 +58,17 @@ void add_job_gauges(const state::State& state, const telemetry::Config& config, 
   for (const auto& [status, count] : by_status) out.push_back(Metric::gauge_of("nomad.job_status." + status, count));
 }
 
+bool spend_on_job_gauges(Call& call) {
+  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // seven gauges with their labels
+  bool goes_on = true;
+  if (call.view.state() != nullptr && call.view.is_leader())
+    call.state().jobs("*", "", [&](const auto& job) {
+      const std::size_t groups = job->task_groups.size();
+      return goes_on = call.budget.spend(groups * of_a_group.steps, groups * of_a_group.bytes);
+    });
+  return goes_on;
+}
+
 std::vector<Metric> counted_metrics(const View& view) {
   std::vector<Metric> out = view.metrics();
   add_info_gauges(view, out);
@@ -68,8 +80,6 @@ std::vector<Metric> counted_metrics(const View& view) {
     out.push_back(Metric::gauge_of(family + "healthy", health.healthy ? 1 : 0));
     out.push_back(Metric::gauge_of(family + "failure_tolerance", static_cast<double>(health.failure_tolerance)));
   }
-  // As in Nomad, only the leader reports jobs: otherwise each would be counted once per server.
-  add_job_gauges(*view.state(), view.telemetry(), out);
   return out;
 }
 
@@ -103,9 +113,12 @@ MetricsReading read_metrics(const View& view) {
   out.needs.host = is_client && view.published().node;
   out.needs.all_tasks = is_client && view.published().allocations;
   out.needs.process = view.telemetry().process;
-  out.finish = [counted = counted_metrics(view), node = is_client ? *view.node() : model::Node{},
+  // As in Nomad, only the leader reports jobs: otherwise each would be counted once per server.
+  const auto jobs = view.state() != nullptr && view.is_leader() ? std::optional(*view.state()) : std::nullopt;
+  out.finish = [counted = counted_metrics(view), jobs, node = is_client ? *view.node() : model::Node{},
                 eligible = view.is_eligible(), config = view.telemetry(), name = view.node_name()](const Usage& usage) {
     std::vector<Metric> all = counted;
+    if (jobs) add_job_gauges(*jobs, config, all);
     if (usage.host) add_host_metrics(*usage.host, node, node_state_labels(node, eligible), all);
     for (const TaskUsage& task : usage.tasks)
       add_task_metrics(task, node, task_labels(*task.alloc, task.task, config), all);
@@ -113,6 +126,22 @@ MetricsReading read_metrics(const View& view) {
     return telemetry::named(std::move(all), config, name);
   };
   return out;
+}
+
+bool asks_for_metrics(const Request& request) {
+  const auto query = Query::parse(request.target);
+  return query && query->path() == "/v1/metrics";
+}
+
+std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage) {
+  // The client's own allocations may change or go meanwhile.
+  std::vector<std::shared_ptr<const model::Allocation>> allocs;
+  for (TaskUsage& task : usage.tasks)
+    task.alloc = allocs.emplace_back(std::make_shared<const model::Allocation>(*task.alloc)).get();
+  return std::make_shared<const NextStep>(NextStep{[answer = std::move(answer), usage = std::move(usage),
+                                                    allocs = std::move(allocs)](Call& call, const auto&) -> Outcome {
+    return spend_on_job_gauges(call) ? answer(usage) : over_budget(call.budget);
+  }});
 }
 
 Outcome metrics(Call& call) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "core/api/api.hpp"
@@ -15,5 +16,10 @@ struct MetricsReading {
   std::function<std::vector<Metric>(const Usage& usage)> finish;
 };
 MetricsReading read_metrics(const View& view);
+
+bool asks_for_metrics(const Request& request);
+/// The last step of such a request, once all is measured. The answer grows with the number of jobs, so this step is
+/// computed off the event loop.
+std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage);
 
 }  // namespace core::api

@@ -236,8 +236,11 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
   base::Budget no_budget({});
   Call call{view, request, *query, std::move(found->id), now, first_asked, false, no_chance, no_budget};
   if (request.next != nullptr) {
-    if (!view.is_leader()) return end(failure(500, "leadership lost before the operation was complete"));
-    return Admitted{found->route, std::move(*query), std::move(call.id), {}, 0, call.wait, false};
+    // The leader's steps write. An agent's own route only has its answer left to make (metrics.hpp).
+    const bool only_answers = found->route->by == By::agent;
+    if (!only_answers && !view.is_leader())
+      return end(failure(500, "leadership lost before the operation was complete"));
+    return Admitted{found->route, std::move(*query), std::move(call.id), {}, 0, call.wait, only_answers};
   }
   if (auto refused = read_blocking(call)) return end(std::move(*refused));
   if (auto there = elsewhere(call, found->route->by)) return end(std::move(*there));
