@@ -18,6 +18,7 @@
 #include "core/model/consul_wish.hpp"
 #include "core/server/dry_run.hpp"
 #include "core/server/launches.hpp"
+#include "core/server/row_limits.hpp"
 
 namespace core::api {
 namespace {
@@ -55,6 +56,13 @@ std::optional<Answer> refusal_of_names(const model::Job& job) {
   if (longest <= max_name_bytes) return std::nullopt;
   return failure(400, fmt::format("an ID, name or mode in the job has {} bytes, and the limit is {} bytes", longest,
                                   max_name_bytes));
+}
+
+// What a registration would be refused with.
+std::string refusal_of_size(const model::Job& job) {
+  state::RegisterJob command;
+  command.job = job;
+  return server::refusal_of_rows(std::move(command));
 }
 
 // The body's Job, complete and for this region; an outcome where that is the end of it. `needed`: in its namespace.
@@ -312,6 +320,7 @@ Outcome job_validate(Call& call) {
   if (!job) return std::move(job.error());
   Verdict verdict = judge_job(*job, call.view.job_limits());
   if (std::string why = refusal_of(*job); !why.empty()) verdict.errors.push_back(std::move(why));
+  if (std::string why = refusal_of_size(*job); !why.empty()) verdict.errors.push_back(std::move(why));
   json::value errors = nullptr;
   if (!verdict.errors.empty()) {
     errors = json::array{};
@@ -334,6 +343,7 @@ Outcome job_plan(Call& call) {
   auto intake = checked_job(call, *body, "plan-job");
   if (!intake) return std::move(intake.error());
   model::Job& job = intake->job;
+  if (std::string why = refusal_of_size(job); !why.empty()) return failure(413, std::move(why));
   if (!spend_on_planning(call, job)) return over_budget(call.budget);
   auto scheduled = server::dry_run(call.state(), job, call.view.knows_deployments(), call.now, call.rng);
   if (!scheduled) return failure(500, scheduled.error());

@@ -44,7 +44,7 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id/plan", By::leader, ByHandler{"submit-job", "plan-job"}, job_plan},
     {Method::get, "/v1/job/:id/scale", By::follower, in_namespace("read-job-scaling"), job_scale_status,
      Waits::for_a_change},
-    {Method::put, "/v1/job/:id/scale", By::leader, in_namespace("scale-job", Of::the_body), job_scale},
+    {Method::put, "/v1/job/:id/scale", By::leader, in_namespace("scale-job"), job_scale},
     {Method::put, "/v1/job/:id/dispatch", By::leader, in_namespace("dispatch-job", Of::the_body), job_dispatch},
     {Method::put, "/v1/job/:id/dispatch/payload", By::leader, in_namespace("dispatch-job"), job_dispatch_payload},
     {Method::put, "/v1/job/:id/periodic/force", By::leader, in_namespace("force-periodic-job"), job_periodic_force},

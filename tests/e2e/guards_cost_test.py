@@ -80,6 +80,27 @@ class CostTest(advisories.TestCase):
         self.put("/v1/jobs", periodic([never] * 256))
         self.assertEqual(len(self.server.read("/v1/job/periodic")["Periodic"]["Specs"]), 256)
 
+    def test_a_job_that_cannot_be_stored_is_neither_valid_nor_planned(self) -> None:
+        job = batch_job("large", 0, Meta={"text": "x" * (4 << 20)})
+        self.assertIn("the limit is 4194304 bytes", self.put("/v1/validate/job", job)["Error"])
+        for path in ("/v1/job/large/plan", "/v1/jobs"):
+            self.assertEqual(self.server.request("PUT", path, job).status, 413)
+
+    def test_metrics_of_many_groups_are_a_large_request(self) -> None:
+        job = batch_job("wide", 0)
+        group, = job["Job"]["TaskGroups"]
+        job["Job"]["TaskGroups"] = [group | {"Name": f"g{number}"} for number in range(1200)]
+        self.put("/v1/jobs", job)
+
+        def large_requests() -> int:
+            metrics = self.server.read("/v1/metrics")
+            queued = [one for one in metrics["Gauges"]
+                      if one["Name"].endswith("job_summary.queued") and one["Labels"]["job"] == "wide"]
+            self.assertEqual(len(queued), 1200)
+            return next(one["Count"] for one in metrics["Counters"] if one["Name"].endswith("http.large_requests"))
+        before = large_requests()
+        self.assertEqual(large_requests(), before + 1)
+
     def test_heavy_templates(self) -> None:
         # Each template makes and drops 16 MB of text, which is a small part of the limit.
         heavy = '{{ range loop 16 }}{{ $text := sprig_repeat 1000 (sprig_repeat 1000 "x") }}{{ end }}done'
