@@ -6,6 +6,7 @@
 Each kind gets a new server with a data folder. A separate process asks for its health without a pause.
 """
 import argparse
+import bisect
 import concurrent.futures
 import contextlib
 import http.client
@@ -37,10 +38,20 @@ def job(name="large", of_job=None, of_group=None, of_task=None):
     return {"Job": {"ID": name, "TaskGroups": [group]} | (of_job or {}), "Diff": True}
 
 
-def jobs_of_sizes(make, *sizes):
-    """Each job is registered, planned against itself and read."""
-    return [request for body in (encoded(make(size)) for size in sizes) for request in (
-        ("PUT", "/v1/jobs", body), ("PUT", "/v1/job/large/plan", body), ("GET", "/v1/job/large", None))]
+def jobs_at_the_limit(make, too_many=32_768):
+    """The largest valid job, and the next one. Each is registered, planned against itself and read."""
+    def requests(port):
+        def is_refused(size):
+            with connect(port) as connection:
+                connection.request("PUT", "/v1/validate/job", encoded(make(size)))
+                answer = connection.getresponse()
+                return answer.status != 200 or json.load(answer)["Error"] != ""
+        refused = bisect.bisect_left(range(too_many), True, lo=1, key=is_refused)
+        if not 1 < refused < too_many:
+            raise Failed(f"no limit between 1 and {too_many}")
+        return [request for body in (encoded(make(size)) for size in (refused - 1, refused)) for request in (
+            ("PUT", "/v1/jobs", body), ("PUT", "/v1/job/large/plan", body), ("GET", "/v1/job/large", None))]
+    return requests
 
 
 def parse(text):
@@ -81,33 +92,27 @@ def lists():
         ("PUT", "/v1/search/fuzzy", encoded({"Text": "job", "Context": "all"}))]
 
 
-# The first size of each is near the limit, and the second is past it.
+# Each makes its requests for the server at a port.
 KINDS = {
-    "idle": lambda: [("GET", "/v1/status/leader", None)] * 2000,
-    "bodies": bodies,
-    "bytes": lambda: jobs_of_sizes(lambda n: job(of_job={"Meta": {"a": "x" * n}}), 4 * MIB - 8192, 5 * MIB),
-    "meta": lambda: jobs_of_sizes(lambda n: job(of_job={"Meta": {f"k{i}": "v" for i in range(n)}}), 24_900, 25_100),
-    "groups": lambda: jobs_of_sizes(
-        lambda n: job(of_job={"TaskGroups": [{"Name": f"g{i}", "Tasks": [TASK]} for i in range(n)]}), 3000, 20_000),
-    "tasks": lambda: jobs_of_sizes(
-        lambda n: job(of_group={"Tasks": [TASK | {"Name": f"t{i}"} for i in range(n)]}), 5000, 30_000),
-    "services": lambda: jobs_of_sizes(
-        lambda n: job(of_group={"Services": [{"Name": f"s{i}", "Provider": "nomad"} for i in range(n)]}),
-        12_000, 25_100),
-    "ports": lambda: jobs_of_sizes(
-        lambda n: job(of_group={"Networks": [{"DynamicPorts": [{"Label": f"p{i}"} for i in range(n)]}]}),
-        24_900, 25_100),
-    "constraints": lambda: jobs_of_sizes(
-        lambda n: job(of_job={"Constraints": [{"LTarget": f"a{i}", "Operand": "!=", "RTarget": "b"} for i in range(n)]}),
-        24_900, 25_100),
-    "templates": lambda: jobs_of_sizes(
-        lambda n: job(of_task={"Templates": [{"DestPath": f"local/{i}", "EmbeddedTmpl": "a"} for i in range(n)]}),
-        24_000, 25_100),
-    "cron": lambda: jobs_of_sizes(
-        lambda n: job(of_job={"Type": "batch", "Periodic": {"Specs": ["0 0 29 2 *"] * n}}), 256, 257),
-    "hcl": job_files,
-    "scaling": scaling,
-    "lists": lists,
+    "idle": lambda _: [("GET", "/v1/status/leader", None)] * 2000,
+    "bodies": lambda _: bodies(),
+    "bytes": jobs_at_the_limit(lambda n: job(of_job={"Meta": {"a": "x" * 1024 * n}}), 8192),
+    "meta": jobs_at_the_limit(lambda n: job(of_job={"Meta": {f"k{i}": "v" for i in range(n)}})),
+    "groups": jobs_at_the_limit(
+        lambda n: job(of_job={"TaskGroups": [{"Name": f"g{i}", "Tasks": [TASK]} for i in range(n)]}), 8192),
+    "tasks": jobs_at_the_limit(lambda n: job(of_group={"Tasks": [TASK | {"Name": f"t{i}"} for i in range(n)]}), 8192),
+    "services": jobs_at_the_limit(
+        lambda n: job(of_group={"Services": [{"Name": f"s{i}", "Provider": "nomad"} for i in range(n)]})),
+    "ports": jobs_at_the_limit(
+        lambda n: job(of_group={"Networks": [{"DynamicPorts": [{"Label": f"p{i}"} for i in range(n)]}]})),
+    "constraints": jobs_at_the_limit(
+        lambda n: job(of_job={"Constraints": [{"LTarget": f"a{i}", "Operand": "!=", "RTarget": "b"} for i in range(n)]})),
+    "templates": jobs_at_the_limit(
+        lambda n: job(of_task={"Templates": [{"DestPath": f"local/{i}", "EmbeddedTmpl": "a"} for i in range(n)]})),
+    "cron": jobs_at_the_limit(lambda n: job(of_job={"Type": "batch", "Periodic": {"Specs": ["0 0 29 2 *"] * n}}), 1024),
+    "hcl": lambda _: job_files(),
+    "scaling": lambda _: scaling(),
+    "lists": lambda _: lists(),
 }
 
 
@@ -160,7 +165,6 @@ def register_jobs(agent, count):
 
 
 def measure(nomad, kind, jobs):
-    requests = KINDS[kind]()
     with tempfile.TemporaryDirectory() as folder:
         configuration = (f'data_dir = "{folder}/data"\nbind_addr = "127.0.0.1"\n'
                          'advertise {\n http = "127.0.0.1"\n rpc = "127.0.0.1"\n serf = "127.0.0.1"\n}\n'
@@ -170,6 +174,7 @@ def measure(nomad, kind, jobs):
             agents.wait_until([agent], "a leader", lambda: agent.ask("GET", "/v1/jobs")[0] == 200)
             if kind == "lists":
                 register_jobs(agent, jobs)
+            requests = KINDS[kind](agent.http)
             slow_before = slow_events(agent)
             context = multiprocessing.get_context("spawn")
             ours, theirs = context.Pipe()
