@@ -17,7 +17,7 @@
 
 namespace core::agent {
 
-/// Whether a query that waits for the rows `on` has to be answered anew when `rows` have changed.
+/// Whether a query that waits for the rows `on` has to be answered again when `rows` have changed.
 bool reads_any(const std::vector<state::Touched>& on, const std::vector<state::Touched>& rows);
 
 class Blocking {

@@ -32,12 +32,12 @@ class Computations {
   world::Compute start(ApiRequest request, api::Admitted admitted, const api::View& view, Now now, Rng rng);
   /// False if too many wait: then the request is left as it is.
   bool enqueue(ApiRequest& request);
-  /// The next request for which there is a place now. It is to be routed anew.
+  /// The next request for which there is a place now. It is to be routed again.
   std::optional<ApiRequest> take_next();
 
   struct Done {
     ApiRequest request;
-    /// Nothing: route it anew. It needs the large budget, or what it is to wait for has changed meanwhile.
+    /// Nothing: route it again. It needs the large budget, or what it is to wait for has changed meanwhile.
     std::optional<api::Outcome> outcome;
   };
   /// Nothing if its caller has left. `state_index` is that of the state as it is now.
