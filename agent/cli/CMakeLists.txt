@@ -1,23 +1,49 @@
 # The command line: formatters from JSON to text, and the commands that ask an agent and print them.
 add_library(agent_cli STATIC)
 target_sources(agent_cli
-  PRIVATE acl_format.cpp acl_method_commands.cpp acl_policy_commands.cpp acl_role_commands.cpp acl_rule_commands.cpp acl_token_commands.cpp agent_check.cpp alloc_checks.cpp alloc_commands.cpp alloc_exec.cpp alloc_format.cpp alloc_fs.cpp alloc_tell.cpp api.cpp autopilot_commands.cpp call.cpp cli.cpp columns.cpp client_state.cpp commands.cpp completion.cpp completion_install.cpp config_validate.cpp confirm.cpp debug_bundle.cpp debug_services.cpp deployment_commands.cpp deployment_format.cpp eval_commands.cpp
-    enterprise.cpp eval_delete.cpp eval_format.cpp example_file.cpp files.cpp format_files.cpp job_change_commands.cpp job_commands.cpp job_file.cpp job_format.cpp job_functions.cpp job_history.cpp job_init.cpp job_launch_commands.cpp job_restart.cpp job_run_commands.cpp job_start.cpp job_tag.cpp json.cpp login.cpp lookup.cpp missing_commands.cpp monitor.cpp monitor_export.cpp namespace_commands.cpp namespace_file.cpp
-    keyring_commands.cpp node_commands.cpp node_drain.cpp node_format.cpp node_identity.cpp node_pool_commands.cpp node_settings.cpp operator_api.cpp operator_debug.cpp placement.cpp plan_format.cpp raft_commands.cpp redirect.cpp root_keyring_commands.cpp scaling_commands.cpp scaling_format.cpp server_commands.cpp scheduler_commands.cpp server_format.cpp
-    service_commands.cpp setup_vault.cpp snapshot_commands.cpp state_json.cpp streams.cpp tail.cpp task_session.cpp terminal.cpp
-    times.cpp tls_commands.cpp var_commands.cpp var_format.cpp var_lock.cpp var_put.cpp var_spec.cpp
-    download.cpp go_data.cpp setup_consul.cpp ui.cpp
-    families/acl.cpp families/agent.cpp families/alloc.cpp families/deployment.cpp families/enterprise.cpp families/eval.cpp families/general.cpp families/job.cpp families/namespace.cpp
-    families/node.cpp families/operator.cpp families/scaling.cpp families/server.cpp families/service.cpp families/setup.cpp families/system.cpp families/tls.cpp families/var.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES acl_format.hpp alloc_format.hpp api.hpp call.hpp cli.hpp columns.hpp
-    commands.hpp completion.hpp completion_install.hpp confirm.hpp debug_bundle.hpp debug_services.hpp deployment_format.hpp download.hpp go_data.hpp eval_format.hpp example_file.hpp families/families.hpp files.hpp job_file.hpp job_format.hpp job_functions.hpp json.hpp list_flags.hpp lookup.hpp monitor.hpp namespace_file.hpp node_format.hpp placement.hpp
-    plan_format.hpp redirect.hpp scaling_format.hpp server_format.hpp state_json.hpp streams.hpp style.hpp tail.hpp task_session.hpp terminal.hpp times.hpp var_format.hpp var_spec.hpp)
+  PRIVATE
+    api.cpp call.cpp cli.cpp commands.cpp confirm.cpp enterprise.cpp example_file.cpp files.cpp json.cpp lookup.cpp missing_commands.cpp streams.cpp
+    acl/acl_format.cpp acl/acl_method_commands.cpp acl/acl_policy_commands.cpp acl/acl_role_commands.cpp acl/acl_rule_commands.cpp
+    acl/acl_token_commands.cpp acl/login.cpp acl/redirect.cpp
+    agent/agent_check.cpp agent/config_validate.cpp agent/monitor_export.cpp agent/server_commands.cpp agent/server_format.cpp agent/ui.cpp
+    allocs/alloc_checks.cpp allocs/alloc_commands.cpp allocs/alloc_exec.cpp allocs/alloc_format.cpp allocs/alloc_fs.cpp allocs/alloc_tell.cpp
+    allocs/tail.cpp allocs/task_session.cpp allocs/terminal.cpp
+    families/acl.cpp families/agent.cpp families/alloc.cpp families/deployment.cpp families/enterprise.cpp families/eval.cpp families/general.cpp
+    families/job.cpp families/namespace.cpp families/node.cpp families/operator.cpp families/scaling.cpp families/server.cpp families/service.cpp
+    families/setup.cpp families/system.cpp families/tls.cpp families/var.cpp
+    jobs/deployment_commands.cpp jobs/deployment_format.cpp jobs/download.cpp jobs/eval_commands.cpp jobs/eval_delete.cpp jobs/eval_format.cpp
+    jobs/format_files.cpp jobs/job_change_commands.cpp jobs/job_commands.cpp jobs/job_file.cpp jobs/job_format.cpp jobs/job_functions.cpp
+    jobs/job_history.cpp jobs/job_init.cpp jobs/job_launch_commands.cpp jobs/job_restart.cpp jobs/job_run_commands.cpp jobs/job_start.cpp
+    jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
+    jobs/service_commands.cpp
+    namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
+    nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
+    operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
+    operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/root_keyring_commands.cpp
+    operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
+    output/columns.cpp output/go_data.cpp output/times.cpp
+    setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
+    variables/var_commands.cpp variables/var_format.cpp variables/var_lock.cpp variables/var_put.cpp variables/var_spec.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
+    api.hpp call.hpp cli.hpp commands.hpp confirm.hpp example_file.hpp files.hpp json.hpp list_flags.hpp lookup.hpp streams.hpp
+    acl/acl_format.hpp acl/redirect.hpp
+    agent/server_format.hpp
+    allocs/alloc_format.hpp allocs/tail.hpp allocs/task_session.hpp allocs/terminal.hpp
+    families/families.hpp
+    jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/monitor.hpp
+    jobs/placement.hpp jobs/plan_format.hpp jobs/scaling_format.hpp
+    namespaces/namespace_file.hpp
+    nodes/node_format.hpp
+    operator/debug_bundle.hpp operator/debug_services.hpp operator/state_json.hpp
+    output/columns.hpp output/go_data.hpp output/style.hpp output/times.hpp
+    setup/completion.hpp setup/completion_install.hpp
+    variables/var_format.hpp variables/var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
 add_subdirectory(volumes)
 
 # A library of its own, so that the tests of TLS can make certificates without the whole command line.
 add_library(agent_cli_certificates STATIC)
 target_sources(agent_cli_certificates
-  PRIVATE certificates.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES certificates.hpp)
+  PRIVATE setup/certificates.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES setup/certificates.hpp)
 target_link_libraries(agent_cli_certificates PRIVATE fmt::fmt OpenSSL::Crypto)

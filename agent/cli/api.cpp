@@ -6,7 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "agent/cli/columns.hpp"
+#include "agent/cli/output/columns.hpp"
 #include "core/describe/json.hpp"
 
 namespace agent::cli {

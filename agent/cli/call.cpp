@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "agent/cli/go_data.hpp"
+#include "agent/cli/output/go_data.hpp"
 #include "core/template/template.hpp"
 
 namespace agent::cli {

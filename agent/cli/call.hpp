@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "agent/cli/api.hpp"
-#include "agent/cli/columns.hpp"
-#include "agent/cli/style.hpp"
+#include "agent/cli/output/columns.hpp"
+#include "agent/cli/output/style.hpp"
 #include "agent/config/flags.hpp"
 
 namespace agent::cli {

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"
-#include "agent/cli/completion.hpp"
-#include "agent/cli/completion_install.hpp"
+#include "agent/cli/setup/completion.hpp"
+#include "agent/cli/setup/completion_install.hpp"
 #include "core/base/nearest.hpp"
 
 namespace agent::cli {

@@ -6,12 +6,12 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
-#include "agent/cli/alloc_format.hpp"
-#include "agent/cli/deployment_format.hpp"
-#include "agent/cli/eval_format.hpp"
-#include "agent/cli/job_format.hpp"
-#include "agent/cli/node_format.hpp"
-#include "agent/cli/scaling_format.hpp"
+#include "agent/cli/allocs/alloc_format.hpp"
+#include "agent/cli/jobs/deployment_format.hpp"
+#include "agent/cli/jobs/eval_format.hpp"
+#include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/scaling_format.hpp"
+#include "agent/cli/nodes/node_format.hpp"
 
 namespace agent::cli {
 namespace {

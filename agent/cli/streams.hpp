@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/cli/terminal.hpp"
+#include "agent/cli/allocs/terminal.hpp"
 #include "io-real/net/http/http_client.hpp"
 #include "io-real/net/http/websocket_client.hpp"
 

@@ -13,7 +13,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "core/api/acl_settings.hpp"
+#include "core/api/acl/acl_settings.hpp"
 #include "core/base/compiled_once.hpp"
 #include "core/client/client.hpp"
 #include "core/consul/registration.hpp"

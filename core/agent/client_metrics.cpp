@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/api/metric_labels.hpp"
+#include "core/api/agent/metric_labels.hpp"
 #include "core/describe/text.hpp"
 #include "core/scheduler/capacity.hpp"
 

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "core/agent/impl.hpp"
-#include "core/api/events.hpp"
+#include "core/api/agent/events.hpp"
 
 namespace core::agent {
 namespace {

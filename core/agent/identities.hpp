@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/api/identity.hpp"
+#include "core/api/acl/identity.hpp"
 #include "core/base/address.hpp"
 
 namespace core::server {

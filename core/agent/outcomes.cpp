@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/impl.hpp"
-#include "core/api/metrics.hpp"
+#include "core/api/agent/metrics.hpp"
 
 namespace core::agent {
 namespace {

@@ -1,6 +1,6 @@
 // Metrics that nobody asked for over HTTP: those for the sinks, and those that SIGUSR1 prints.
 #include "core/agent/impl.hpp"
-#include "core/api/metrics.hpp"
+#include "core/api/agent/metrics.hpp"
 
 namespace core::agent {
 

@@ -1,10 +1,27 @@
 # The HTTP API as data: routes, blocking queries, errors. No sockets, no HTTP framing.
 add_library(core_api STATIC)
 target_sources(core_api
-  PRIVATE acl_login.cpp acl_methods.cpp acl_policies.cpp acl_shapes.cpp acl_tokens.cpp agent.cpp allocs.cpp authority.cpp autopilot.cpp call.cpp client_fs.cpp client_tasks.cpp computation.cpp costs.cpp cross_site.cpp deployments.cpp evals.cpp evals_delete.cpp events.cpp filter.cpp filter_parse.cpp fuzzy_search.cpp identities.cpp identity.cpp job_source.cpp job_versions.cpp job_actions.cpp jobs.cpp jobs_change.cpp jobs_launch.cpp jobs_write.cpp keyring.cpp login.cpp inspection.cpp metric_labels.cpp metrics.cpp
-    namespaces.cpp needs.cpp node_metadata.cpp node_identity.cpp node_pools.cpp nodes.cpp operator.cpp other_regions.cpp query.cpp router.cpp scaling.cpp scheduler_config.cpp schedulers.cpp search.cpp services.cpp shapes.cpp spec.cpp table.cpp usage.cpp variable_access.cpp variables.cpp variables_write.cpp
-    job_statuses.cpp ui.cpp upgrade_check.cpp
+  PRIVATE
+    call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp query.cpp router.cpp shapes.cpp table.cpp
+    acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/identity.cpp acl/login.cpp
+    agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
+    allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/identities.cpp
+    jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
+    jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
+    namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
+    nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
+    operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
+    search/filter.cpp search/filter_parse.cpp search/fuzzy_search.cpp search/search.cpp
+    variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    acl_settings.hpp acl_shapes.hpp admission.hpp costs.hpp limits.hpp server_fields.hpp api.hpp archive_route.hpp authority.hpp call.hpp catalogue.hpp cross_site.hpp events.hpp filter.hpp filter_expression.hpp identity.hpp job_intake.hpp job_source.hpp login.hpp inspection.hpp metric_labels.hpp metrics.hpp namespaces.hpp needs.hpp other_regions.hpp query.hpp route.hpp routes.hpp shapes.hpp spec.hpp stubs.hpp usage.hpp variable_access.hpp variable_shape.hpp)
+    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp shapes.hpp stubs.hpp
+    acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
+    agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
+    jobs/job_intake.hpp jobs/job_source.hpp jobs/server_fields.hpp jobs/spec.hpp
+    namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
+    nodes/usage.hpp
+    operator/archive_route.hpp
+    search/filter.hpp search/filter_expression.hpp
+    variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
 add_subdirectory(volumes)

@@ -15,8 +15,8 @@
 
 #include <boost/json/value.hpp>
 
-#include "core/api/acl_settings.hpp"
-#include "core/api/identity.hpp"
+#include "core/api/acl/acl_settings.hpp"
+#include "core/api/acl/identity.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"

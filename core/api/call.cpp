@@ -9,7 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/stream_parser.hpp>
 
-#include "core/api/variable_access.hpp"
+#include "core/api/variables/variable_access.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
 #include "core/server/evaluations.hpp"

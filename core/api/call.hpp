@@ -15,9 +15,9 @@
 
 #include "core/api/api.hpp"
 #include "core/api/costs.hpp"
-#include "core/api/filter.hpp"
 #include "core/api/limits.hpp"
 #include "core/api/query.hpp"
+#include "core/api/search/filter.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/evaluation.hpp"
 

@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "core/api/admission.hpp"
-#include "core/api/authority.hpp"
 #include "core/api/catalogue.hpp"
 #include "core/api/cross_site.hpp"
+#include "core/api/namespaces/authority.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"

@@ -2,10 +2,10 @@
 #include <array>
 #include <string>
 
-#include "core/api/archive_route.hpp"
-#include "core/api/authority.hpp"
+#include "core/api/agent/inspection.hpp"
 #include "core/api/catalogue.hpp"
-#include "core/api/inspection.hpp"
+#include "core/api/namespaces/authority.hpp"
+#include "core/api/operator/archive_route.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/cli/certificates.hpp"
+#include "agent/cli/setup/certificates.hpp"
 #include "io-real/net/tls_context.hpp"
 #include "tests/io-real/scratch_folder.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <utility>
-#include "agent/cli/job_format.hpp"
+#include "agent/cli/jobs/job_format.hpp"
 
 namespace agent::cli::volumes {
 namespace {

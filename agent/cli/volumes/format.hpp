@@ -3,7 +3,7 @@
 
 #include <string>
 #include "agent/cli/json.hpp"
-#include "agent/cli/style.hpp"
+#include "agent/cli/output/style.hpp"
 
 namespace agent::cli::volumes {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 #include <cctype>
-#include "agent/cli/columns.hpp"
+#include "agent/cli/output/columns.hpp"
 #include "agent/config/byte_size.hpp"
 #include "core/hcl/parse.hpp"
 #include "core/jobspec/forms.hpp"

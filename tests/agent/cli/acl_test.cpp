@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "agent/cli/acl/redirect.hpp"
 #include "agent/cli/api.hpp"
-#include "agent/cli/redirect.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

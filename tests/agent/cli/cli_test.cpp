@@ -6,9 +6,9 @@
 #include <limits>
 #include <sstream>
 
-#include "agent/cli/columns.hpp"
 #include "agent/cli/commands.hpp"
-#include "agent/cli/times.hpp"
+#include "agent/cli/output/columns.hpp"
+#include "agent/cli/output/times.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

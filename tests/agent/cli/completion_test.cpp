@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "agent/cli/commands.hpp"
-#include "agent/cli/completion.hpp"
+#include "agent/cli/setup/completion.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

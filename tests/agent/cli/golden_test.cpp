@@ -6,8 +6,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "agent/cli/columns.hpp"
-#include "agent/cli/plan_format.hpp"
+#include "agent/cli/jobs/plan_format.hpp"
+#include "agent/cli/output/columns.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

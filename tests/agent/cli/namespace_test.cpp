@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/cli/api.hpp"
-#include "agent/cli/namespace_file.hpp"
+#include "agent/cli/namespaces/namespace_file.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "agent/cli/json.hpp"
-#include "agent/cli/state_json.hpp"
+#include "agent/cli/operator/state_json.hpp"
 #include "core/describe/json.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "tests/agent/cli/fake.hpp"

@@ -1,7 +1,7 @@
 // How an operator leaves a command that has taken his terminal over.
 #include <gtest/gtest.h>
 
-#include "agent/cli/terminal.hpp"
+#include "agent/cli/allocs/terminal.hpp"
 
 namespace {
 

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "agent/cli/certificates.hpp"
+#include "agent/cli/setup/certificates.hpp"
 #include "tests/agent/cli/fake.hpp"
 
 namespace tests::cli {

@@ -1,5 +1,5 @@
 // Saved states on their way between servers: large ones, and slow ones.
-#include "core/api/archive_route.hpp"
+#include "core/api/operator/archive_route.hpp"
 #include "core/wire/rpc/framing.hpp"
 #include "tests/core/agent/servers.hpp"
 

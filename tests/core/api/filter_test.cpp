@@ -7,8 +7,8 @@
 
 #include <boost/json/parse.hpp>
 
-#include "core/api/filter.hpp"
 #include "core/api/limits.hpp"
+#include "core/api/search/filter.hpp"
 
 namespace core::api {
 namespace {

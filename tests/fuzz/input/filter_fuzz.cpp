@@ -6,7 +6,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "core/api/filter.hpp"
+#include "core/api/search/filter.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const boost::json::value object = boost::json::parse(R"({

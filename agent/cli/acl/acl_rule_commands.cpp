@@ -1,0 +1,109 @@
+// acl binding-rule.
+#include <fmt/format.h>
+
+#include "agent/cli/acl/acl_format.hpp"
+#include "agent/cli/commands.hpp"
+
+namespace agent::cli {
+namespace {
+
+constexpr std::string_view rule_argument = "<acl_binding_rule_id>";
+
+std::string binding_rule_path(const std::string& id) { return "/v1/acl/binding-rule/" + url_escaped(id); }
+
+struct RuleFlags {
+  std::string description, selector, bind_type, bind_name;
+
+  void add_to(Call& call) {
+    call.flags.add("description", description, "What the rule is for, in up to 256 characters.", "text");
+    call.flags.add("selector", selector,
+                   "Whom it is for: an expression over what the auth method has found out, \"ops in list.groups\".",
+                   "expression");
+    call.flags.add("bind-type", bind_type, "What they get: role, policy or management.", "type");
+    call.flags.add("bind-name", bind_name,
+                   "The name of the role or policy. It may hold what was found out: ${value.team}.", "name");
+    call.formats();
+  }
+  bool is_empty() const { return description.empty() && selector.empty() && bind_type.empty() && bind_name.empty(); }
+  /// Writes what was given into `rule`; with `anew` all of it.
+  void write(boost::json::object& rule, bool anew) const {
+    const auto set = [&](const char* key, const std::string& value) {
+      if (anew || !value.empty()) rule[key] = value;
+    };
+    set("Description", description);
+    set("Selector", selector);
+    set("BindType", bind_type);
+    set("BindName", bind_name);
+  }
+};
+
+int wants_bind_type(Call& call) {
+  return call.fail("ACL binding rule bind type must be specified using the -bind-type flag");
+}
+
+}  // namespace
+
+int binding_rule_create(Call& call) {
+  RuleFlags flags;
+  std::string method;
+  call.flags.add("auth-method", method, "The auth method that it belongs to.", "name");
+  flags.add_to(call);
+  if (!call.parse_flags_only()) return call.exit();
+  if (method.empty()) return call.fail("ACL binding rule auth method must be specified using the -auth-method flag");
+  if (flags.bind_type.empty()) return wants_bind_type(call);
+  boost::json::object rule{{"AuthMethod", method}};
+  flags.write(rule, true);
+  const Json body = std::move(rule);
+  const auto made = call.api().put("/v1/acl/binding-rule", {}, &body);
+  if (!made) return call.fail("Error creating ACL binding rule: " + made.error().text);
+  return call.print(without_hash(*made), format_binding_rule(*made));
+}
+
+int binding_rule_delete(Call& call) {
+  if (!call.parse_one(rule_argument)) return call.exit();
+  const auto done = call.api().remove(binding_rule_path(call.args[0]));
+  if (!done) return call.fail("Error deleting ACL binding rule: " + done.error().text);
+  call.output(fmt::format("ACL binding rule {} successfully deleted", call.args[0]));
+  return 0;
+}
+
+int binding_rule_info(Call& call) {
+  call.formats();
+  if (!call.parse_one(rule_argument)) return call.exit();
+  const auto rule = call.api().get(binding_rule_path(call.args[0]));
+  if (!rule) return call.fail("Error reading ACL binding rule: " + rule.error().text);
+  return call.print(without_hash(*rule), format_binding_rule(*rule));
+}
+
+int binding_rule_list(Call& call) {
+  call.formats();
+  if (!call.parse_flags_only()) return call.exit();
+  const auto rules = call.api().get("/v1/acl/binding-rules");
+  if (!rules) return call.fail("Error listing ACL binding rules: " + rules.error().text);
+  return call.print(without_hash(*rules), format_binding_rules(*rules));
+}
+
+int binding_rule_update(Call& call) {
+  RuleFlags flags;
+  bool anew = false;
+  flags.add_to(call);
+  call.flags.add("no-merge", anew, "Forget what the rule was: it is what these flags say. Its auth method stays.");
+  if (!call.parse_one(rule_argument)) return call.exit();
+  const auto rule = call.api().get(binding_rule_path(call.args[0]));
+  if (!rule) return call.fail("Error when retrieving ACL binding rule: " + rule.error().text);
+  if (anew && flags.bind_type.empty()) return wants_bind_type(call);
+  if (!anew && flags.is_empty()) return call.usage("Please provide at least one update for the ACL binding rule");
+  boost::json::object changed;
+  if (anew)
+    changed = {{"ID", text(*rule, "ID")}, {"AuthMethod", text(*rule, "AuthMethod")}};
+  else if (rule->is_object())
+    changed = rule->as_object();
+  changed.erase("Hash");
+  flags.write(changed, anew);
+  const Json body = std::move(changed);
+  const auto done = call.api().put(binding_rule_path(text(*rule, "ID")), {}, &body);
+  if (!done) return call.fail("Error updating ACL binding rule: " + done.error().text);
+  return call.print(without_hash(*done), format_binding_rule(*done));
+}
+
+}  // namespace agent::cli

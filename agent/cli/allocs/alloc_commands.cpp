@@ -1,0 +1,213 @@
+// alloc status, alloc stop, alloc logs.
+#include <algorithm>
+#include <functional>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "agent/cli/allocs/alloc_format.hpp"
+#include "agent/cli/allocs/tail.hpp"
+#include "agent/cli/commands.hpp"
+#include "agent/cli/jobs/monitor.hpp"
+#include "agent/cli/lookup.hpp"
+#include "agent/cli/output/go_data.hpp"
+
+namespace agent::cli {
+namespace {
+
+int show_whole(Call& call, const std::string& id, AllocView view, bool verbose) {
+  auto alloc = call.api().get("/v1/allocation/" + url_escaped(id));
+  if (!alloc) return call.fail("Error querying allocation: " + alloc.error().text);
+  if (call.wants_format()) return call.print_formatted(with_all_alloc_fields(std::move(*alloc)));
+  Json stats;
+  if (!view.brief && text(*alloc, "ClientStatus") == "running") {
+    if (auto checks = call.api().get("/v1/client/allocation/" + url_escaped(id) + "/checks"))
+      view.checks = std::move(*checks);
+    auto answer = call.api().get("/v1/client/allocation/" + url_escaped(id) + "/stats");
+    if (answer) {
+      stats = std::move(*answer);
+    } else if (answer.error().text.find("code: 501") == std::string::npos) {
+      // An agent that measures no usage says so with 501: there is nothing to show then.
+      call.error("Couldn't retrieve stats: " + answer.error().text);
+    }
+  }
+  if (const auto followup = text(*alloc, "FollowupEvalID"); !followup.empty())
+    if (auto eval = call.api().get("/v1/evaluation/" + url_escaped(followup))) view.followup = std::move(*eval);
+  call.output(format_alloc(*alloc, stats, view, call.style(verbose)));
+  return 0;
+}
+
+struct LogFlags {
+  bool job = false, follow = false, tail = false, err = false, out = false, verbose = false;
+  std::int64_t lines = -1, bytes = -1;
+  std::string task, group;
+};
+
+/// The task that is meant, or the exit code after the choice has been shown.
+std::expected<std::string, int> choose_task(Call& call, const Json& alloc, const std::string& wanted) {
+  if (wanted.empty()) return only_task(call, alloc);
+  const auto tasks = task_names(alloc);
+  if (std::ranges::find(tasks, wanted) != tasks.end()) return wanted;
+  return std::unexpected(call.fail(
+      fmt::format("Failed to validate task: Could not find task named: {}, found:\n{}", wanted, join(tasks, "\n"))));
+}
+
+/// One of the outputs that are followed together, and what stands before its lines.
+struct Followed {
+  std::string task;
+  std::string type;
+  std::string before;
+};
+
+/// Follows all of them until they end. Several are printed line by line, so that none is torn by another.
+int follow_outputs(Call& call, const std::string& alloc, const std::vector<Followed>& outputs, std::int64_t lines,
+                   const Query& query) {
+  std::mutex printing;
+  int code = 0;
+  const auto follow = [&](const Followed& one) {
+    Query its = query;
+    its["task"] = one.task;
+    its["type"] = one.type;
+    bool first = true;  // what is there already comes in one piece, and only its end is wanted
+    std::string unfinished;
+    const auto print = [&](std::string_view text) {
+      one.type == "stderr" && outputs.size() > 1 ? call.io().err(text) : call.io().out(text);
+    };
+    const auto done = call.api().stream("/v1/client/fs/logs/" + url_escaped(alloc), its, [&](std::string_view bytes) {
+      const std::string wanted =
+          std::exchange(first, false) && lines >= 0 ? last_lines(bytes, lines) : std::string(bytes);
+      const std::lock_guard lock(printing);
+      if (outputs.size() == 1) return print(wanted), true;
+      unfinished += wanted;
+      for (auto end = unfinished.find('\n'); end != std::string::npos; end = unfinished.find('\n')) {
+        print(one.before + unfinished.substr(0, end + 1));
+        unfinished.erase(0, end + 1);
+      }
+      return true;
+    });
+    const std::lock_guard lock(printing);
+    if (!unfinished.empty()) print(one.before + unfinished + "\n");
+    if (!done) code = call.fail("Error reading file: " + done.error().text);
+  };
+  std::vector<std::thread> others;
+  for (std::size_t i = 1; i < outputs.size(); ++i) others.emplace_back(follow, std::cref(outputs[i]));
+  follow(outputs.front());
+  for (std::thread& other : others) other.join();
+  return code;
+}
+
+/// Both outputs of a task; or of all of them, each line with the name of its task.
+int follow_all(Call& call, const std::string& alloc, const std::vector<std::string>& tasks) {
+  std::vector<Followed> outputs;
+  for (const std::string& task : tasks)
+    for (const char* const type : {"stdout", "stderr"})
+      outputs.push_back({task, type, tasks.size() == 1 ? "" : task + ": "});
+  return follow_outputs(call, alloc, outputs, -1,
+                        {{"plain", "true"}, {"follow", "true"}, {"origin", "start"}, {"offset", "0"}});
+}
+
+int read_log(Call& call, const std::string& alloc, const std::string& task, const LogFlags& flags) {
+  const bool by_lines = flags.bytes < 0 && (flags.tail || flags.lines >= 0);
+  const auto lines = flags.lines >= 0 ? flags.lines : default_tail_lines;
+  Query query{{"task", task},      {"type", flags.err ? "stderr" : "stdout"},
+              {"plain", "true"},   {"follow", flags.follow ? "true" : "false"},
+              {"origin", "start"}, {"offset", "0"}};
+  if (flags.bytes >= 0 || by_lines) {
+    query["origin"] = "end";
+    query["offset"] = std::to_string(by_lines ? lines * bytes_a_line : flags.bytes);
+  }
+  const auto path = "/v1/client/fs/logs/" + url_escaped(alloc);
+  if (!flags.follow) {
+    auto bytes = call.api().bytes(path, query);
+    if (!bytes) return call.fail("Error reading file: " + bytes.error().text);
+    if (by_lines && lines == 0) return 0;
+    call.io().out(by_lines ? last_lines(*bytes, lines) : *bytes);
+    return 0;
+  }
+  return follow_outputs(call, alloc, {{task, flags.err ? "stderr" : "stdout", ""}}, by_lines ? lines : -1, query);
+}
+
+}  // namespace
+
+int show_alloc(Call& call, const std::string& id, bool verbose) {
+  const auto found = find_alloc(call, id);
+  return found ? show_whole(call, *found, {}, verbose) : found.error();
+}
+
+int alloc_status(Call& call) {
+  AllocView view;
+  bool verbose = false;
+  call.flags.add("short", view.brief, "Show one line a task.");
+  call.flags.add("stats", view.stats, "Show the use of resources in detail.");
+  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.formats();
+  call.takes_ui_flag();
+  if (!call.parse()) return call.exit();
+  if (call.args.empty() && call.wants_format()) {
+    auto allocs = call.api().get("/v1/allocations");
+    if (!allocs) return call.fail("Error querying allocations: " + allocs.error().text);
+    return call.print_formatted(*allocs);
+  }
+  if (call.args.size() != 1) {
+    return call.usage(
+        "This command takes one of the following argument conditions:\n"
+        " * A single <allocation>\n * No arguments, with output format specified");
+  }
+  const auto found = find_alloc(call, call.args[0]);
+  return found ? show_whole(call, *found, view, verbose) : found.error();
+}
+
+int alloc_stop(Call& call) {
+  bool detach = false, no_shutdown_delay = false, verbose = false;
+  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
+  call.flags.add("no-shutdown-delay", no_shutdown_delay, "Do not wait for the shutdown delay of groups and tasks.");
+  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");
+  const auto id = find_alloc(call, call.args[0]);
+  if (!id) return id.error();
+  const Query query = no_shutdown_delay ? Query{{"no_shutdown_delay", "true"}} : Query{};
+  auto answer = call.api().put("/v1/allocation/" + url_escaped(*id) + "/stop", query);
+  if (!answer) return call.fail("Error stopping allocation: " + answer.error().text);
+  const auto eval = text(*answer, "EvalID");
+  if (!detach) return monitor_evaluation(call, eval, verbose);
+  call.output(eval);
+  return 0;
+}
+
+int alloc_logs(Call& call) {
+  LogFlags flags;
+  call.flags.add("job", flags.job, "The argument is a job: take one of its allocations.");
+  call.flags.add("group", flags.group, "With -job: the group whose allocation is taken.", "group");
+  call.flags.add("f", flags.follow,
+                 "Go on with what is written from now on. With no other flags: of both outputs, and where no task is "
+                 "named of all tasks.");
+  call.flags.add("tail", flags.tail, "Show the end of the log only.");
+  call.flags.add("stderr", flags.err, "Show what the task writes to stderr.");
+  call.flags.add("stdout", flags.out, "Show what the task writes to stdout. This is the default.");
+  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
+  call.flags.add("n", flags.lines, "How many lines of the end to show. Default 10.");
+  call.flags.add("c", flags.bytes, "How many bytes of the end to show.");
+  call.flags.add("task", flags.task, "The task whose log to show.");
+  if (!call.parse()) return call.exit();
+  if (call.args.empty()) {
+    return call.usage(flags.job ? "A job ID is required" : "An allocation ID is required");
+  }
+  if (call.args.size() > 2) return call.usage("This command takes one or two arguments: <allocation> [task]");
+  if (flags.err && flags.out) return call.fail("Unable to support both stdout and stderr");
+  if (flags.lines > max_tail_lines) return call.fail(fmt::format("-n is at most {}", max_tail_lines));
+  if (flags.task.empty() && call.args.size() == 2) flags.task = call.args[1];
+  auto id = flags.job ? alloc_of_job(call, call.args[0], flags.group) : find_alloc(call, call.args[0]);
+  if (!id) return id.error();
+  auto alloc = call.api().get("/v1/allocation/" + url_escaped(*id));
+  if (!alloc) return call.fail("Error querying allocation: " + alloc.error().text);
+  const bool all = flags.follow && !flags.err && !flags.out && !flags.tail && flags.lines < 0 && flags.bytes < 0;
+  if (all && flags.task.empty() && !task_names(*alloc).empty()) return follow_all(call, *id, task_names(*alloc));
+  const auto task = choose_task(call, *alloc, flags.task);
+  if (!task) return task.error();
+  return all ? follow_all(call, *id, {*task}) : read_log(call, *id, *task, flags);
+}
+
+}  // namespace agent::cli

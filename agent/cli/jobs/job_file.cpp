@@ -1,0 +1,191 @@
+#include "agent/cli/jobs/job_file.hpp"
+
+#include <fmt/format.h>
+
+#include "agent/cli/files.hpp"
+#include "agent/cli/jobs/download.hpp"
+#include "agent/cli/jobs/job_functions.hpp"
+#include "core/describe/json.hpp"
+#include "core/hcl/hcl.hpp"
+#include "core/hcl/utf8.hpp"
+#include "core/jobspec/jobspec.hpp"
+#include "core/jobspec/support.hpp"
+
+namespace agent::cli {
+namespace {
+
+using core::jobspec::VariableInput;
+
+std::vector<VariableInput> inputs(Call& call, const JobFileFlags& flags) {
+  constexpr std::string_view prefix = "NOMAD_VAR_";
+  std::vector<VariableInput> out;
+  for (const auto& [name, value] : call.io().environment) {
+    if (name.starts_with(prefix)) out.push_back({VariableInput::From::environment, name.substr(prefix.size()), value});
+  }
+  out.insert(out.end(), flags.variables.begin(), flags.variables.end());
+  return out;
+}
+
+// The job in a text of the API's JSON, whose errors have their place as those of job files do.
+std::expected<Json, std::string> read_api_json(const std::string& text, const std::string& name) {
+  auto value = parse_json(text);
+  if (!value) {
+    const auto parsed = core::hcl::parse_json(name, text, {.dialect = core::hcl::Dialect::hcl1});
+    return std::unexpected("Failed to parse JSON job: " +
+                           (parsed.ok() ? value.error() : core::hcl::one_line(parsed.diagnostics)));
+  }
+  const Json& job = has(*value, "Job") ? at(*value, "Job") : *value;
+  if (!job.is_object()) return std::unexpected("Failed to parse JSON job: it is no object");
+  return job;
+}
+
+Json source_of(const std::string& bytes, const JobFileFlags& flags) {
+  boost::json::object set;
+  std::string files;
+  for (const VariableInput& input : flags.variables)
+    if (input.from == VariableInput::From::flag)
+      set[input.name] = input.text;
+    else
+      files += core::hcl::decode_text(input.text) + '\n';
+  return boost::json::object{{"Source", core::hcl::decode_text(bytes)},
+                             {"Format", flags.json ? "json" : "hcl2"},
+                             {"VariableFlags", std::move(set)},
+                             {"Variables", std::move(files)}};
+}
+
+bool is_api_json(const std::string& bytes) {
+  const auto value = parse_json(core::hcl::decode_text(bytes));
+  return value && (at(*value, "Job").is_object() || has(*value, "TaskGroups"));
+}
+
+void null_for_empty_texts(Json& block) {
+  if (auto* const list = block.if_array())
+    for (Json& item : *list) null_for_empty_texts(item);
+  if (auto* const fields = block.if_object())
+    for (auto& field : *fields)
+      if (field.value() == "") field.value() = nullptr;
+}
+
+// HashiCorp's servers fill in what is null, and take "" for a value.
+void leave_defaults_to_servers(Json& job) {
+  for (const char* key : {"Region", "Namespace", "NodePool"})
+    if (text(job, key).empty()) job.at(key) = nullptr;
+  null_for_empty_texts(job.at("Periodic"));
+  for (std::size_t i = 0; i < size(at(job, "TaskGroups")); ++i) {
+    auto* const tasks = job.at("TaskGroups").at(i).at("Tasks").if_array();
+    if (tasks == nullptr) continue;
+    for (Json& task : *tasks)
+      for (const char* key : {"Artifacts", "Templates", "Vault", "VolumeMounts"}) null_for_empty_texts(task.at(key));
+  }
+}
+
+// Groups and tasks get policies from what is around them, and from the job's type. With those filled in, an edit of the
+// job's own would change nothing.
+void take_back_inherited(Json& job, const Json& written) {
+  const auto take_back = [](Json& full, const Json& given, std::initializer_list<std::string_view> keys) {
+    for (const std::string_view key : keys) full.as_object()[key] = at(given, key);
+  };
+  take_back(job, written, {"Type", "Priority", "Update", "Migrate", "Reschedule"});
+  for (std::size_t i = 0; i < items(written, "TaskGroups").size(); ++i) {
+    const Json& given = items(written, "TaskGroups")[i];
+    Json& group = job.at("TaskGroups").at(i);
+    take_back(group, given, {"Update", "Migrate", "ReschedulePolicy", "RestartPolicy"});
+    for (std::size_t k = 0; k < items(given, "Tasks").size(); ++k)
+      take_back(group.at("Tasks").at(k), items(given, "Tasks")[k], {"RestartPolicy"});
+  }
+}
+
+std::expected<Json, std::string> job_in_file(Call& call, const std::string& path, const JobFileFlags& flags,
+                                             Json* source) {
+  constexpr std::string_view file_scheme = "file://";
+  if (path.starts_with(file_scheme)) return job_in_file(call, path.substr(file_scheme.size()), flags, source);
+  const std::string shown = without_password(path);
+  std::string bytes;
+  if (path == "-") {
+    bytes = call.io().read_all();
+  } else if (is_url(path)) {
+    auto body = download(call.io(), path);
+    if (!body) return std::unexpected(fmt::format("Error getting jobfile from {}: {}", quoted(shown), body.error()));
+    bytes = std::move(*body);
+  } else {
+    auto read = read_file(call.io(), path, max_input_bytes);
+    if (!read) {
+      return std::unexpected(fmt::format("Error getting jobfile from {}: source path error: stat {}: {}", quoted(path),
+                                         path, read.error()));
+    }
+    bytes = std::move(*read);
+  }
+  if (source != nullptr) *source = source_of(bytes, flags);
+  const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
+  if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
+  const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);
+  boost::json::object written;
+  auto job = core::jobspec::parse_job(
+      bytes, name,
+      {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions, .as_written = &written});
+  if (!job) {
+    std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
+    if (is_api_json(bytes)) why += "\nThe file holds a job in the JSON of the HTTP API: give -json to read it";
+    return std::unexpected(std::move(why));
+  }
+  if (job->periodic)
+    job->periodic->spec_type = "cron";  // job files have no other, and HashiCorp's servers want it said
+  Json out = core::describe::to_json(*job);
+  leave_defaults_to_servers(out);
+  if (flags.without_inherited) take_back_inherited(out, written);
+  return out;
+}
+
+}  // namespace
+
+void JobFileFlags::add_to(config::Flags& flags) {
+  using Taken = std::expected<void, std::string>;
+  flags.add("json", json, "The file holds the JSON of the HTTP API rather than HCL.");
+  flags.add("hcl2-strict", strict, "Refuse values for variables that the file does not declare. Default true.");
+  flags.add("vault-namespace", vault_namespace, "The namespace of Vault for the job, in place of the file's.", "name");
+  flags.add("consul-namespace", consul_namespace, "The namespace of Consul for the job, in place of the file's.",
+            "name");
+  flags.add("var", "name=value", "Sets a variable of the job file. May be given several times.",
+            [this](std::string_view given) -> Taken {
+              const auto equals = given.find('=');
+              if (equals == std::string_view::npos || equals == 0) return std::unexpected("it is not name=value");
+              variables.push_back({VariableInput::From::flag, std::string(given.substr(0, equals)),
+                                   std::string(given.substr(equals + 1))});
+              repeated += fmt::format("-var={} ", quoted(given));
+              return {};
+            });
+  flags.add("var-file", "path", "A file of values for variables. May be given several times.",
+            [this](std::string_view given) -> Taken {
+              auto bytes = read_file({}, std::string(given), max_input_bytes);
+              if (!bytes) return std::unexpected(bytes.error());
+              variables.push_back({VariableInput::From::file, std::string(given), std::move(*bytes)});
+              repeated += fmt::format("-var-file={} ", quoted(given));
+              return {};
+            });
+}
+
+std::expected<Json, std::string> read_job(Call& call, const std::string& path, const JobFileFlags& flags,
+                                          Json* source) {
+  auto job = job_in_file(call, path, flags, source);
+  if (!job) return job;
+  if (!flags.vault_namespace.empty()) job->as_object()["VaultNamespace"] = flags.vault_namespace;
+  if (!flags.consul_namespace.empty()) job->as_object()["ConsulNamespace"] = flags.consul_namespace;
+  return job;
+}
+
+Json validated_alone(const Json& job) {
+  boost::json::object out{{"DriverConfigValidated", false}};
+  auto read = core::jobspec::job_from_json(job.as_object());
+  if (!read) {
+    out["Error"] = read.error();
+    return out;
+  }
+  core::jobspec::canonicalize(*read);
+  core::jobspec::Validation found = core::jobspec::validate(*read);
+  if (std::string why = core::jobspec::refused_here(*read); !why.empty()) found.errors.push_back(std::move(why));
+  out["Error"] = found.error_text();
+  out["Warnings"] = found.warning_text();
+  return out;
+}
+
+}  // namespace agent::cli

@@ -1,0 +1,102 @@
+// job allocs, job history: what a job runs, and what it was.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "agent/cli/commands.hpp"
+#include "agent/cli/jobs/eval_format.hpp"
+#include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/plan_format.hpp"
+#include "agent/cli/lookup.hpp"
+#include "agent/cli/output/times.hpp"
+
+namespace agent::cli {
+namespace {
+
+struct HistoryFlags {
+  bool diff = false, full = false;
+  std::string version, diff_tag, diff_version;
+};
+
+std::string format_version(const Json& job, const Json& diff, bool full, const Paint& paint) {
+  std::vector<Row> rows{{"Version", std::to_string(number(job, "Version"))},
+                        {"Stable", truth(job, "Stable") ? "true" : "false"},
+                        {"Submit Date", format_time(number(job, "SubmitTime"))}};
+  if (const auto tag = text(at(job, {"VersionTag", "Name"})); !tag.empty()) rows.push_back({"Tag Name", tag});
+  if (const auto remark = text(at(job, {"VersionTag", "Description"})); !remark.empty())
+    rows.push_back({"Tag Description", remark});
+  if (diff.is_object() && text(diff, "Type") != "None")
+    rows.push_back({"Diff", "\n" + trimmed(format_job_diff(diff, false, paint))});
+  if (full) rows.push_back({"Full", "JSON Job:\n" + pretty(job)});
+  return format_pairs(rows);
+}
+
+int show_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
+  const auto versions = items(answer, "Versions");
+  const auto diffs = items(answer, "Diffs");  // each to the version before; the oldest has none
+  std::string out;
+  for (std::size_t i = 0; i < versions.size(); ++i) {
+    if (!flags.version.empty() && std::to_string(number(versions[i], "Version")) != flags.version) continue;
+    if (!out.empty()) out += "\n\n";
+    out += format_version(versions[i], i < diffs.size() ? diffs[i] : Json(), flags.full, call.paint());
+  }
+  if (out.empty()) return call.fail("Error printing job history for non-existing job or job version");
+  call.output(out);
+  return 0;
+}
+
+int print_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
+  if (flags.version.empty()) return call.print_formatted(at(answer, "Versions"));
+  for (const auto& version : items(answer, "Versions"))
+    if (std::to_string(number(version, "Version")) == flags.version) return call.print_formatted(version);
+  return call.print_formatted(nullptr);
+}
+
+}  // namespace
+
+int job_allocs(Call& call) {
+  bool all = false, verbose = false;
+  call.flags.add("all", all, "Show allocations of earlier jobs of this name too.");
+  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.formats();
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
+  const auto id = find_job(call, trimmed(call.args[0]));
+  if (!id) return id.error();
+  auto allocs = call.api().get("/v1/job/" + url_escaped(*id) + "/allocations", Query{{"all", all ? "true" : "false"}});
+  if (!allocs) return call.fail("Error retrieving allocations: " + allocs.error().text);
+  if (call.wants_format()) return call.print_formatted(sorted_newest_first(*allocs));
+  call.output(format_allocs(*allocs, true, call.style(verbose)));
+  return 0;
+}
+
+int job_history(Call& call) {
+  HistoryFlags flags;
+  call.flags.add("p", flags.diff, "Show what each version changed.");
+  call.flags.add("diff-tag", flags.diff_tag, "With -p: compare all versions with the one of this name.");
+  call.flags.add("diff-version", flags.diff_version, "With -p: compare all versions with this one.");
+  call.flags.add("full", flags.full, "Show each version whole.");
+  call.flags.add("version", flags.version, "Show this version only.");
+  call.formats();
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
+  if (call.wants_format() && (flags.diff || flags.full))
+    return call.fail("-json and -t are exclusive with -p and -full");
+  if (!flags.diff && !(flags.diff_tag + flags.diff_version).empty())
+    return call.usage("-diff-tag and -diff-version can only be used with -p");
+  if (!flags.diff_tag.empty() && !flags.diff_version.empty())
+    return call.usage("-diff-tag and -diff-version are mutually exclusive");
+  for (const auto& given : {flags.version, flags.diff_version})
+    if (!std::ranges::all_of(given, [](char c) { return c >= '0' && c <= '9'; }))
+      return call.fail(fmt::format("Error parsing version value {}", quoted(given)));
+  const auto id = find_job(call, trimmed(call.args[0]));
+  if (!id) return id.error();
+  Query query{{"diffs", flags.diff ? "true" : "false"}};
+  if (!flags.diff_tag.empty()) query["diff_tag"] = flags.diff_tag;
+  if (!flags.diff_version.empty()) query["diff_version"] = flags.diff_version;
+  auto answer = call.api().get("/v1/job/" + url_escaped(*id) + "/versions", query);
+  if (!answer) return call.fail("Error retrieving job versions: " + answer.error().text);
+  return call.wants_format() ? print_versions(call, *answer, flags) : show_versions(call, *answer, flags);
+}
+
+}  // namespace agent::cli

@@ -1,0 +1,108 @@
+// job dispatch, job periodic force.
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "agent/cli/commands.hpp"
+#include "agent/cli/files.hpp"
+#include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/monitor.hpp"
+#include "agent/cli/lookup.hpp"
+#include "core/base/base64.hpp"
+
+namespace agent::cli {
+namespace {
+
+/// The payload's bytes, from a file or "-".
+std::expected<std::string, std::string> payload_of(Call& call) {
+  if (call.args.size() < 2) return "";
+  if (call.args[1] == "-") return call.io().read_all();
+  return read_file(call.io(), call.args[1]);
+}
+
+/// Prints how the allocations of a job do whenever that changes, until it is over. The exit code: 2 if some failed.
+int wait_for_job(Call& call, const std::string& id) {
+  constexpr std::int64_t pause = 1'000'000'000;
+  const std::string path = "/v1/job/" + url_escaped(id);
+  for (std::string told;; call.io().sleep(pause)) {
+    const auto job = call.api().get(path);
+    const auto summary = job ? call.api().get(path + "/summary") : job;
+    if (!summary) return call.fail("Error querying allocations: " + summary.error().text);
+    std::vector<Row> rows{{"Task Group", "Queued", "Complete", "Failed", "Running", "Starting", "Lost", "Unknown"}};
+    bool failed = false;
+    for (const auto& [group, counts] : members(*summary, "Summary")) {
+      Row row{group};
+      for (std::size_t i = 1; i < rows[0].size(); ++i) row.push_back(std::to_string(number(*counts, rows[0][i])));
+      rows.push_back(std::move(row));
+      failed = failed || number(*counts, "Failed") > 0;
+    }
+    const std::string shown = format_table(rows);
+    if (std::exchange(told, shown) != shown) call.output("\n" + format_time(call.io().now()) + "\n" + shown);
+    if (text(*job, "Status") == "dead") return failed ? 2 : 0;
+  }
+}
+
+}  // namespace
+
+int job_dispatch(Call& call) {
+  bool detach = false, verbose = false, wait = false;
+  std::string token, id_prefix;
+  std::vector<std::string> meta;
+  std::int64_t priority = 0;
+  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
+  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("wait", wait, "Follow the new job until it is over. Exit code 2: an allocation failed.");
+  call.flags.add("meta", meta, "KEY=VALUE that the job wants to be told. May be given several times.");
+  call.flags.add("idempotency-token", token, "Whoever asks again with the same token gets the same job.");
+  call.flags.add("id-prefix-template", id_prefix, "What the new job's id has before the time.");
+  call.flags.add("priority", priority, "The new job's priority; otherwise that of the parameterized job.");
+  call.takes_ui_flag();
+  if (!call.parse()) return call.exit();
+  if (call.args.empty() || call.args.size() > 2)
+    return call.usage("This command takes one or two argument: <parameterized job> [input source]");
+  const auto payload = payload_of(call);
+  if (!payload) return call.fail(fmt::format("Error reading input data {}: {}", quoted(call.args[1]), payload.error()));
+  boost::json::object told;
+  for (const auto& one : meta) {
+    const auto equals = one.find('=');
+    if (equals == std::string::npos) return call.fail("Error parsing meta value: " + one);
+    told[one.substr(0, equals)] = one.substr(equals + 1);
+  }
+  const auto job = find_job(call, trimmed(call.args[0]), JobKind::parameterized);
+  if (!job) return job.error();
+  const Json body = boost::json::object{{"JobID", *job},
+                                        {"Payload", core::base::to_base64(*payload)},
+                                        {"Meta", std::move(told)},
+                                        {"IdPrefixTemplate", id_prefix},
+                                        {"Priority", priority}};
+  const Query query = token.empty() ? Query{} : Query{{"idempotency_token", token}};
+  auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/dispatch", query, &body);
+  if (!answer) return call.fail("Failed to dispatch job: " + answer.error().text);
+  const auto eval = text(*answer, "EvalID");
+  std::vector<Row> rows{{"Dispatched Job ID", text(*answer, "DispatchedJobID")}};
+  if (!eval.empty()) rows.push_back({"Evaluation ID", call.style(verbose).id(eval)});
+  call.output(format_pairs(rows));
+  if (detach || eval.empty()) return 0;
+  call.output("");
+  const int code = monitor_evaluation(call, eval, verbose);
+  return wait && code == 0 ? wait_for_job(call, text(*answer, "DispatchedJobID")) : code;
+}
+
+int job_periodic_force(Call& call) {
+  bool detach = false, verbose = false;
+  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
+  call.flags.add("verbose", verbose, "Show whole ids.");
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <job id>");
+  const auto job = find_job(call, trimmed(call.args[0]), JobKind::periodic);
+  if (!job) return job.error();
+  auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/periodic/force");
+  if (!answer) return call.fail(fmt::format("Error forcing periodic job {}: {}", quoted(*job), answer.error().text));
+  const auto eval = text(*answer, "EvalID");
+  if (!detach && !eval.empty()) return monitor_evaluation(call, eval, verbose);
+  call.output("Force periodic successful");
+  call.output("Evaluation ID: " + eval);
+  return 0;
+}
+
+}  // namespace agent::cli

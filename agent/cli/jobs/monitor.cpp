@@ -1,0 +1,159 @@
+#include "agent/cli/jobs/monitor.hpp"
+
+#include <fmt/format.h>
+
+#include "agent/cli/jobs/deployment_format.hpp"
+#include "agent/cli/jobs/placement.hpp"
+#include "agent/cli/output/times.hpp"
+
+namespace agent::cli {
+namespace {
+
+constexpr std::int64_t poll_interval = 1'000'000'000;
+constexpr int max_evaluations = 1000;  // followed from one to the next
+
+std::string heading(std::int64_t now, const std::string& words) { return "==> " + format_time(now) + ": " + words; }
+std::string detail(std::int64_t now, const std::string& words) { return "    " + format_time(now) + ": " + words; }
+
+}  // namespace
+
+std::vector<std::string> EvalMonitor::update(const Json& eval, const Json& allocs, std::int64_t now) {
+  std::vector<std::string> out;
+  const auto tell_once = [&](std::string& told, std::string value, const char* words, bool is_id) {
+    if (told.empty() && !value.empty()) {
+      out.push_back(detail(now, fmt::format("{} {}", words, quoted(is_id ? style_.id(value) : value))));
+    }
+    told = std::move(value);
+  };
+  tell_once(told_.node, text(eval, "NodeID"), "Evaluation triggered by node", true);
+  tell_once(told_.job, text(eval, "JobID"), "Evaluation triggered by job", false);
+  tell_once(told_.deployment, text(eval, "DeploymentID"), "Evaluation within deployment:", true);
+  for (auto& line : update_allocs(allocs, number(eval, "CreateIndex"), now)) out.push_back(std::move(line));
+  const auto status = text(eval, "Status");
+  if (status != "pending" && status != told_.status) {
+    out.push_back(
+        detail(now, fmt::format("Evaluation status changed: {} -> {}", quoted(told_.status), quoted(status))));
+  }
+  told_.status = status;
+  return out;
+}
+
+std::vector<std::string> EvalMonitor::update_allocs(const Json& allocs, std::int64_t eval_index, std::int64_t now) {
+  std::vector<std::string> out;
+  for (const auto& alloc : items(allocs)) {
+    const auto id = text(alloc, "ID");
+    const auto status = text(alloc, "ClientStatus");
+    const auto known = told_.allocs.find(id);
+    const auto where =
+        fmt::format("node {}, group {}", quoted(style_.id(text(alloc, "NodeID"))), quoted(text(alloc, "TaskGroup")));
+    if (known == told_.allocs.end()) {
+      // One that is older than the evaluation was there before and has been changed by it.
+      if (number(alloc, "CreateIndex") < eval_index) {
+        out.push_back(detail(now, fmt::format("Allocation {} modified: {}", quoted(style_.id(id)), where)));
+      } else if (text(alloc, "DesiredStatus") == "run") {
+        out.push_back(detail(now, fmt::format("Allocation {} created: {}", quoted(style_.id(id)), where)));
+      }
+    } else if (known->second != status) {
+      const auto why = text(alloc, "ClientDescription");
+      out.push_back(
+          detail(now, fmt::format("Allocation {} status changed: {} -> {}{}", quoted(style_.id(id)),
+                                  quoted(known->second), quoted(status), why.empty() ? "" : " (" + why + ")")));
+    }
+    told_.allocs[id] = status;
+  }
+  return out;
+}
+
+bool EvalMonitor::ended(const Json& eval) {
+  const auto status = text(eval, "Status");
+  return status == "complete" || status == "failed" || status == "canceled" || status == "cancelled";
+}
+
+std::vector<std::string> EvalMonitor::conclude(const Json& eval, std::int64_t now) const {
+  auto end = fmt::format("Evaluation {} finished with status {}", quoted(style_.id(text(eval, "ID"))),
+                         quoted(text(eval, "Status")));
+  const auto& failed = at(eval, "FailedTGAllocs");
+  if (size(failed) == 0) return {heading(now, end)};
+  std::vector<std::string> out{heading(now, end + " but failed to place all allocations:")};
+  for (const auto& group : format_failed_groups(failed, false, "  ")) {
+    const auto lines = lines_of(group);
+    for (const auto& line : lines) out.push_back(&line == &lines.front() ? detail(now, line) : "    " + line);
+  }
+  if (const auto blocked = text(eval, "BlockedEval"); !blocked.empty()) {
+    out.push_back(detail(now, fmt::format("Evaluation {} waiting for additional capacity to place remainder",
+                                          quoted(style_.id(blocked)))));
+  }
+  return out;
+}
+
+int monitor_evaluation(Call& call, std::string id, bool verbose) {
+  const auto style = call.style(verbose);
+  bool unplaced = false;
+  std::string deployment;
+  for (int followed = 0; followed < max_evaluations; ++followed) {
+    EvalMonitor monitor(verbose);
+    call.output(heading(call.io().now(), "Monitoring evaluation " + quoted(style.id(id))));
+    Json eval;
+    while (true) {
+      auto answer = call.api().get("/v1/evaluation/" + url_escaped(id));
+      if (!answer && answer.error().status == 404) {
+        return call.fail(heading(call.io().now(), "No evaluation with id " + quoted(id) + " found"));
+      }
+      if (!answer) return call.fail(heading(call.io().now(), "Error reading evaluation: " + answer.error().text));
+      eval = std::move(*answer);
+      auto allocs = call.api().get("/v1/evaluation/" + url_escaped(id) + "/allocations");
+      if (!allocs) return call.fail(heading(call.io().now(), "Error reading allocations: " + allocs.error().text));
+      for (const auto& line : monitor.update(eval, *allocs, call.io().now())) call.output(line);
+      if (EvalMonitor::ended(eval)) break;
+      if (!eval.is_object())
+        return call.fail(heading(call.io().now(), "Error reading evaluation: the answer is no evaluation"));
+      call.io().sleep(poll_interval);
+    }
+    for (const auto& line : monitor.conclude(eval, call.io().now())) call.output(line);
+    unplaced = unplaced || size(at(eval, "FailedTGAllocs")) > 0;
+    deployment = text(eval, "DeploymentID");
+    id = text(eval, "NextEval");
+    if (id.empty()) break;
+    if (const auto wait = number(eval, "Wait"); wait > 0) {
+      call.output(heading(call.io().now(),
+                          fmt::format("Monitoring next evaluation {} in {}", quoted(style.id(id)), go_duration(wait))));
+      call.io().sleep(wait);
+    }
+  }
+  if (unplaced) return 2;
+  if (deployment.empty()) return 0;
+  call.output(heading(call.io().now(), "Monitoring deployment " + quoted(style.id(deployment))));
+  return monitor_deployment(call, deployment, verbose) ? 0 : 1;
+}
+
+bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration pause) {
+  const auto style = call.style(verbose);
+  std::string told;
+  while (true) {
+    auto deployment = call.api().get("/v1/deployment/" + url_escaped(id));
+    if (!deployment) {
+      call.fail(heading(call.io().now(), "Error fetching deployment: " + deployment.error().text));
+      return false;
+    }
+    const auto shown = format_whole_deployment(*deployment, style);
+    if (std::exchange(told, shown) != shown) call.output("\n" + format_time(call.io().now()) + "\n" + shown);
+    const auto status = text(*deployment, "Status");
+    if (status == "successful") return true;
+    if (status == "cancelled" || status == "blocked") return false;
+    if (status != "failed") {
+      call.io().sleep(pause.count());
+      continue;
+    }
+    // Where a group has auto_revert, an older version of the job comes back, with a deployment of its own.
+    call.io().sleep(pause.count());
+    auto next = call.api().get("/v1/job/" + url_escaped(text(*deployment, "JobID")) + "/deployment");
+    if (!next || !next->is_object() || text(*next, "ID") == id) return false;
+    id = text(*next, "ID");
+    call.output("");
+    if (text(*next, "Status") == "successful") return false;
+    monitor_deployment(call, id, verbose, pause);
+    return false;
+  }
+}
+
+}  // namespace agent::cli

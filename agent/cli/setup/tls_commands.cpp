@@ -1,0 +1,201 @@
+// tls ca create, tls ca info, tls cert create, tls cert info.
+#include <ctime>
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "agent/cli/commands.hpp"
+#include "agent/cli/files.hpp"
+#include "agent/cli/output/columns.hpp"
+#include "agent/cli/setup/certificates.hpp"
+
+namespace agent::cli {
+namespace {
+
+constexpr std::int64_t authority_days = 1825;
+constexpr std::int64_t certificate_days = 365;
+constexpr int for_all_to_read = 0644;
+constexpr int for_its_owner = 0600;
+
+/// A certificate and its key under new names; 1 and an error when a file is there or cannot be written.
+int save(Call& call, const KeyPair& made, const std::string& kind, const std::string& certificate,
+         const std::string& key) {
+  if (const auto written = write_new_file(call.io(), certificate, made.certificate, for_all_to_read); !written)
+    return call.fail(fmt::format("Error writing {}: {}", certificate, written.error()));
+  call.output(fmt::format("==> {} saved to{} {}", kind, kind.starts_with("CA") ? ":" : "", certificate));
+  if (const auto written = write_new_file(call.io(), key, made.key, for_its_owner); !written)
+    return call.fail(fmt::format("Error writing {}: {}", key, written.error()));
+  call.output(fmt::format("==> {} key saved to{} {}", kind, kind.starts_with("CA") ? ":" : "", key));
+  return 0;
+}
+
+std::string go_list(const std::vector<std::string>& items) { return fmt::format("[{}]", fmt::join(items, " ")); }
+
+std::string go_time(std::int64_t unix) {
+  return fmt::format("{:%Y-%m-%d %H:%M:%S} +0000 UTC", fmt::gmtime(static_cast<std::time_t>(unix)));
+}
+
+std::vector<Row> basic_rows(const CertificateInfo& info) {
+  return {{"Serial Number", info.serial_number},
+          {"Issuer CN", info.issuer},
+          {"Common Name", info.subject},
+          {"Expiry Date", go_time(info.expires_unix)}};
+}
+
+std::expected<CertificateInfo, std::string> read_one(Call& call, const char* kind) {
+  const auto bytes = read_file(call.io(), call.args[0], max_input_bytes);
+  if (!bytes)
+    return std::unexpected(fmt::format("Error reading {} file: open {}: {}", kind, call.args[0], bytes.error()));
+  return read_certificate(*bytes);
+}
+
+}  // namespace
+
+int tls_ca_create(Call& call) {
+  NewAuthority wanted{.subject = {}, .common_name = "", .days = authority_days, .permitted_domains = {}};
+  std::string domain = "nomad";
+  std::vector<std::string> more_domains;
+  bool constrained = false;
+  std::string country;
+  std::string postal_code;
+  std::string province;
+  std::string locality;
+  std::string street_address;
+  std::string organization;
+  std::string unit;
+  call.flags
+      .add("additional-domain", more_domains,
+           "A further domain that the authority may sign names of, with -name-constraint. May be repeated.", "domain")
+      .add("common-name", wanted.common_name, "The authority's name. Default \"Nomad Agent CA\".", "name")
+      .add("country", country, "Its country.", "code")
+      .add("days", wanted.days, "For how many days it is valid. Default 1825.")
+      .add("domain", domain, "The cluster's domain, with -name-constraint. Default \"nomad\".", "domain")
+      .add("locality", locality, "Its town.", "name")
+      .add("name-constraint", constrained,
+           "The authority may sign names of -domain, -additional-domain, \"nomad\" and \"localhost\" only.")
+      .add("organization", organization, "Its organization.", "name")
+      .add("organizational-unit", unit, "The part of that.", "name")
+      .add("postal-code", postal_code, "Its postal code.", "code")
+      .add("province", province, "Its province or state.", "name")
+      .add("street-address", street_address, "Its street.", "text");
+  if (!call.parse()) return call.exit();
+  if (!call.args.empty()) return call.usage("This command takes no arguments");
+  const bool custom =
+      !(wanted.common_name + country + postal_code + province + locality + street_address + organization + unit)
+           .empty();
+  if (custom)
+    for (const auto& [flag, value] : {std::pair<const char*, const std::string&>{"common-name", wanted.common_name},
+                                      {"country", country},
+                                      {"organization", organization},
+                                      {"organizational-unit", unit}})
+      if (value.empty()) return call.usage(fmt::format("Please provide the -{} flag when customizing the CA", flag));
+  if (wanted.days <= 0) return call.usage("-days must be positive");
+  if ((domain != "nomad" || !more_domains.empty()) && !constrained)
+    return call.fail("Please provide the -name-constraint flag to use a custom domain constraint");
+  if (domain == "nomad" && constrained)
+    return call.fail("Please provide the -domain flag if you want to enable custom domain constraints");
+  const std::string certificate = domain + "-agent-ca.pem";
+  const std::string key = domain + "-agent-ca-key.pem";
+  if (file_exists(call.io(), certificate))
+    return call.fail(fmt::format("CA certificate file '{}' already exists", certificate));
+  if (file_exists(call.io(), key)) return call.fail(fmt::format("CA key file '{}' already exists", key));
+  if (!custom) {
+    wanted.common_name = "Nomad Agent CA";
+    unit = "Nomad";
+  }
+  wanted.subject = {
+      {"C", country},      {"ST", province}, {"L", locality}, {"street", street_address}, {"postalCode", postal_code},
+      {"O", organization}, {"OU", unit}};
+  if (constrained) {
+    wanted.permitted_domains = {domain, "localhost", "nomad"};
+    wanted.permitted_domains.insert(wanted.permitted_domains.end(), more_domains.begin(), more_domains.end());
+  }
+  const auto made = make_authority(wanted);
+  if (!made) return call.fail(made.error());
+  return save(call, *made, "CA certificate", certificate, key);
+}
+
+int tls_cert_create(Call& call) {
+  NewCertificate wanted{.common_name = "", .days = certificate_days, .dns_names = {}, .ip_addresses = {}};
+  std::string ca;
+  std::string ca_key;
+  std::string domain = "nomad";
+  std::string region = "global";
+  if (const auto set = call.io().environment.find("NOMAD_REGION");
+      set != call.io().environment.end() && !set->second.empty())
+    region = set->second;
+  bool server = false;
+  bool client = false;
+  bool cli = false;
+  call.flags
+      .add("additional-dnsname", wanted.dns_names,
+           "A further name that the certificate is valid for. \"localhost\" always is one. May be repeated.", "name")
+      .add("additional-ipaddress", wanted.ip_addresses,
+           "A further IP address that it is valid for. Of agents, 127.0.0.1 always is one. May be repeated.", "ip")
+      .add("ca", ca, "The authority's certificate. Default DOMAIN-agent-ca.pem.", "file")
+      .add("cli", cli, "For the command line.")
+      .add("client", client, "For a client.")
+      .add("days", wanted.days, "For how many days it is valid. Default 365.")
+      .add("domain", domain, "The last part of the name. Default \"nomad\", which agents ask for.", "domain")
+      .add("key", ca_key, "The authority's key. Default DOMAIN-agent-ca-key.pem.", "file")
+      .add("region", region, "The region that it is for. Default \"global\", or NOMAD_REGION.", "name")
+      .add("server", server, "For a server.");
+  if (!call.parse()) return call.exit();
+  if (!call.args.empty()) return call.usage("This command takes no arguments");
+  if (int{server} + int{client} + int{cli} != 1) return call.usage("Please provide either -server, -client, or -cli");
+  if (wanted.days <= 0) return call.usage("-days must be positive");
+  const std::string role = server ? "server" : client ? "client" : "cli";
+  wanted.common_name = fmt::format("{}.{}.{}", role, region, domain);
+  wanted.dns_names.push_back(wanted.common_name);
+  wanted.dns_names.emplace_back("localhost");
+  if (!cli) wanted.ip_addresses.emplace_back("127.0.0.1");
+  const std::string certificate = fmt::format("{}-{}-{}.pem", region, role, domain);
+  const std::string key = fmt::format("{}-{}-{}-key.pem", region, role, domain);
+  if (file_exists(call.io(), certificate))
+    return call.fail(fmt::format("Certificate file '{}' already exists", certificate));
+  if (file_exists(call.io(), key)) return call.fail(fmt::format("Key file '{}' already exists", key));
+  if (ca.empty()) ca = domain + "-agent-ca.pem";
+  if (ca_key.empty()) ca_key = domain + "-agent-ca-key.pem";
+  auto authority = read_file(call.io(), ca, max_input_bytes);
+  if (!authority) return call.fail(fmt::format("Error reading CA: open {}: {}", ca, authority.error()));
+  auto signer = read_file(call.io(), ca_key, max_input_bytes);
+  if (!signer) return call.fail(fmt::format("Error reading CA key: open {}: {}", ca_key, signer.error()));
+  if (server)
+    call.error(
+        "==> WARNING: who has a server's certificate and its key can become a server, and read and\n"
+        "    change all that the cluster knows. Keep both on the servers only, as safe as the CA key.");
+  call.output(fmt::format("==> Using CA file {} and CA key {}", ca, ca_key));
+  const auto made = make_certificate(wanted, {std::move(*authority), std::move(*signer)});
+  if (!made) return call.fail(made.error());
+  return save(call, *made,
+              server   ? "Server Certificate"
+              : client ? "Client Certificate"
+                       : "CLI Certificate",
+              certificate, key);
+}
+
+int tls_ca_info(Call& call) {
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
+  const auto info = read_one(call, "CA");
+  if (!info) return call.fail(info.error());
+  std::vector<Row> rows = basic_rows(*info);
+  rows.push_back({"Permitted DNS Domains", go_list(info->permitted_domains)});
+  call.output(format_table(rows));
+  return 0;
+}
+
+int tls_cert_info(Call& call) {
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
+  const auto info = read_one(call, "certificate");
+  if (!info) return call.fail(info.error());
+  std::vector<Row> rows = basic_rows(*info);
+  rows.push_back({"DNS Names", go_list(info->dns_names)});
+  rows.push_back({"IP Addresses", go_list(info->ip_addresses)});
+  call.output(format_table(rows));
+  return 0;
+}
+
+}  // namespace agent::cli

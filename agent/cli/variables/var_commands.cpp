@@ -1,0 +1,136 @@
+// var get, init, list, purge.
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "agent/cli/commands.hpp"
+#include "agent/cli/example_file.hpp"
+#include "agent/cli/list_flags.hpp"
+#include "agent/cli/variables/var_format.hpp"
+
+namespace agent::cli {
+namespace {
+
+constexpr std::string_view example_var_hcl =
+    R"(# Where the variable is to be, unless `nomad var put` names another path.
+# path = "path/to/variable"
+
+# Its namespace, unless -namespace names another.
+# namespace = "default"
+
+# The items are all that is needed. They are encrypted as a whole. Names without dots are easier to use in templates.
+items {
+  key1 = "value 1"
+  key2 = "value 2"
+}
+)";
+
+constexpr std::string_view example_var_json = R"({
+  "Namespace": "default",
+  "Path": "path/to/variable",
+  "Items": {
+    "key1": "value 1",
+    "key2": "value 2"
+  }
+}
+)";
+
+std::string format_vars(const Json& list) {
+  if (items(list).empty()) return "No matching variables found";
+  std::vector<Row> rows{{"Namespace", "Path", "Last Updated"}};
+  for (const Json& one : items(list))
+    rows.push_back({text(one, "Namespace"), text(one, "Path"), format_time(number(one, "ModifyTime"))});
+  std::sort(rows.begin() + 1, rows.end());
+  return format_table(rows);
+}
+
+std::string format_paths(const Json& list, bool with_namespaces) {
+  std::vector<Row> rows;
+  for (const Json& one : items(list))
+    rows.push_back(with_namespaces ? Row{text(one, "Namespace"), text(one, "Path")} : Row{text(one, "Path")});
+  return format_table(rows);
+}
+
+}  // namespace
+
+int var_get(Call& call) {
+  VarOutput shown;
+  std::string item;
+  shown.add_to(call, "table");
+  call.flags.add("item", item, "Print the value of this item alone, and no newline after it.", "name");
+  call.takes_ui_flag();
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
+  if (const std::string mistake = shown.mistake(); !mistake.empty()) return call.usage(mistake);
+  if (call.api().options().name_space == "*") return call.fail(no_wildcard);
+  const auto variable = call.api().get(var_path(call.args[0]));
+  if (!variable && variable.error().status == 404) return call.fail("Variable not found");
+  if (!variable) return call.fail("Error retrieving variable: " + variable.error().text);
+  if (item.empty()) return shown.print(call, *variable);
+  const Json& value = at(*variable, {"Items", item});
+  if (!value.is_string()) return call.fail(fmt::format("Variable does not contain {} item", quoted(item)));
+  call.io().out(text(value));
+  return 0;
+}
+
+int var_init(Call& call) {
+  return init_specification(call, {.what = "variable specification",
+                                   .stem = "spec.nv",
+                                   .hcl = std::string(example_var_hcl),
+                                   .json = std::string(example_var_json)});
+}
+
+int var_list(Call& call) {
+  std::string form = call.io().is_terminal ? "table" : "json";
+  std::string words;
+  ListFlags flags;
+  call.flags.add("out", form,
+                 "How to print the list: go-template, json, table or terse. Default json, and table on a "
+                 "terminal.",
+                 "form");
+  call.flags.add("template", words, "The template for -out=go-template.", "template");
+  call.flags.add("filter", flags.filter, "An expression that what is listed must meet.");
+  call.flags.add("per-page", flags.per_page, "How many to list at most.");
+  call.flags.add("page-token", flags.token, "Where to go on, as the page before has said.");
+  call.takes_ui_flag();
+  if (!call.parse()) return call.exit();
+  if (call.args.size() > 1) return call.usage("This command takes flags and either no arguments or one: <prefix>");
+  if (form != "go-template" && form != "json" && form != "table" && form != "terse")
+    return call.usage(R"(Invalid value for "-out"; valid values are [go-template, json, table, terse])");
+  if ((form == "go-template") == words.empty())
+    return call.usage(words.empty() ? "A template must be supplied using '-template' when using go-template formatting"
+                                    : "The '-template' flag is only valid when using 'go-template' formatting");
+  Query query = flags.query();
+  if (!call.args.empty()) query["prefix"] = call.args[0];
+  const auto list = call.api().get("/v1/vars", query);
+  if (!list) return call.fail("Error retrieving vars: " + list.error().text);
+  const std::string& next = call.api().next_token();
+  if (form == "json") {
+    const Json page = {{"Data", *list}, {"QueryMeta", {{"NextToken", next}}}};
+    call.output(pretty(flags.per_page > 0 ? page : *list));
+    return 0;
+  }
+  if (form == "go-template" && call.print_by_template(*list, words) != 0) return 1;
+  if (form == "table") call.output(format_vars(*list));
+  if (form == "terse") call.output(format_paths(*list, call.api().options().name_space == "*"));
+  if (!next.empty()) call.warn("Next page token: " + next);
+  return 0;
+}
+
+int var_purge(Call& call) {
+  std::optional<std::int64_t> index;
+  call.flags.add("check-index", index, "Do it only if the variable's modify index is this.");
+  if (!call.parse()) return call.exit();
+  if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
+  if (call.api().options().name_space == "*") return call.fail(no_wildcard);
+  const auto done = call.api().remove(var_path(call.args[0]), index ? Query{{"cas", std::to_string(*index)}} : Query{});
+  if (!done && done.error().status == 409 && index)
+    return tell_var_conflict(call, static_cast<std::uint64_t>(*index), done.error().body);
+  if (!done) return call.fail("Error purging variable: " + done.error().text);
+  call.output(fmt::format("Successfully purged variable {}!", quoted(call.args[0])));
+  return 0;
+}
+
+}  // namespace agent::cli

@@ -1,0 +1,180 @@
+// var lock: runs a program on this machine while a variable is locked for it.
+#include <csignal>
+#include <cstdlib>
+#include <optional>
+
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+
+#include "agent/cli/commands.hpp"
+#include "agent/cli/variables/var_format.hpp"
+#include "agent/cli/variables/var_spec.hpp"
+#include "core/describe/text.hpp"
+
+namespace agent::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::int64_t look_at_program_every = 50'000'000;  // nanoseconds
+constexpr std::int64_t between_tries = 1'000'000'000;       // nanoseconds, after an error of the servers
+constexpr std::int64_t shortest_wait = 1'000'000;           // nanoseconds
+
+// To be passed on to the program; 0: none.
+volatile std::sig_atomic_t caught_signal = 0;
+void catch_signal(int signal) { caught_signal = signal; }
+
+struct LockFlags {
+  core::Duration ttl = 15s;
+  core::Duration delay = 15s;
+  core::Duration backoff{};
+  std::int64_t tries = 5;
+  bool shell = true, early_return = false, verbose = false;
+};
+
+std::expected<pid_t, std::string> started(const std::vector<std::string>& words, bool in_shell) {
+  std::vector<std::string> command = words;
+  if (in_shell) {
+    const char* const shell = std::getenv("SHELL");
+    command = {shell != nullptr && *shell != '\0' ? shell : "/bin/sh", "-c", join(words, " ")};
+  }
+  std::vector<char*> arguments;
+  for (std::string& word : command) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  pid_t out = 0;
+  const int error = posix_spawnp(&out, arguments[0], nullptr, nullptr, arguments.data(), environ);
+  if (error != 0) return std::unexpected(std::string(std::strerror(error)));
+  return out;
+}
+
+class VariableLock {
+ public:
+  VariableLock(Call& call, const VarSpec& spec, const LockFlags& flags) : call_(call), flags_(flags) {
+    path_ = var_path(spec.path);
+    body_ = var_body(spec);
+    if (spec.items.empty()) body_.get_object().erase("Items");  // what is there stays
+    body_.get_object()["Lock"] = {{"TTL", core::describe::duration_text(flags.ttl)},
+                                  {"LockDelay", core::describe::duration_text(flags.delay)}};
+  }
+
+  /// False: another holds it.
+  std::expected<bool, std::string> acquire() {
+    const auto done = ask("lock-acquire");
+    if (!done && done.error().status == 409) return false;
+    if (!done) return std::unexpected(done.error().text);
+    body_.get_object()["Lock"] = at(*done, "Lock");
+    return true;
+  }
+  std::expected<void, std::string> renew() {
+    const auto done = ask("lock-renew");
+    if (!done) return std::unexpected(done.error().text);
+    return {};
+  }
+  std::expected<void, std::string> release() {
+    body_.get_object().erase("Items");
+    const auto done = ask("lock-release");
+    if (!done) return std::unexpected("lock release: " + done.error().text);
+    return {};
+  }
+
+ private:
+  // Errors of the servers are ridden out.
+  std::expected<Json, ApiError> ask(const std::string& operation) {
+    for (std::int64_t left = flags_.tries;; --left) {
+      auto done = call_.api().put(path_, {{operation, ""}}, &body_);
+      if (done || left <= 0 || (done.error().status != 0 && done.error().status < 500)) return done;
+      call_.io().sleep(between_tries);
+    }
+  }
+
+  Call& call_;
+  const LockFlags& flags_;
+  std::string path_;
+  Json body_;
+};
+
+// The program runs until it ends or the lock is lost. The error is to be printed.
+std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, const LockFlags& flags,
+                                            const std::vector<std::string>& words) {
+  struct sigaction action{};
+  action.sa_handler = catch_signal;
+  sigaction(SIGINT, &action, nullptr);
+  sigaction(SIGTERM, &action, nullptr);
+  const auto program = started(words, flags.shell);
+  if (!program) return std::unexpected("error executing protected function " + program.error());
+  const std::int64_t renew_every = flags.ttl.count() / 10 * 7;
+  std::int64_t renew_at = call.io().now() + renew_every;
+  std::string lost;
+  for (int status = 0;;) {
+    if (waitpid(*program, &status, WNOHANG) == *program) {
+      if (!lost.empty()) return std::unexpected("error renewing the lease: " + lost);
+      if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
+      return std::unexpected(fmt::format(
+          "error executing protected function {} {}",
+          WIFEXITED(status) ? "exit status" : "signal:", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status)));
+    }
+    if (const int signal = caught_signal; signal != 0) {
+      caught_signal = 0;
+      kill(*program, signal);
+    }
+    if (lost.empty() && call.io().now() >= renew_at) {
+      renew_at = call.io().now() + renew_every;
+      if (const auto renewed = lock.renew(); !renewed) {
+        lost = renewed.error();
+        kill(*program, SIGKILL);
+      }
+    }
+    call.io().sleep(look_at_program_every);
+  }
+}
+
+}  // namespace
+
+int var_lock(Call& call) {
+  LockFlags flags;
+  call.flags.add("ttl", flags.ttl, "How long the variable stays locked without a renewal.");
+  call.flags.add("delay", flags.delay, "How long nobody gets a lock that was not renewed.");
+  call.flags.add("max-retry", flags.tries, "How often to try again when the servers fail.");
+  call.flags.add("early-return", flags.early_return, "End when another holds the lock, rather than wait for it.");
+  call.flags.add("backoff", flags.backoff, "How long to wait between two tries to get it. Default 1.1 times the ttl.");
+  call.flags.add("shell", flags.shell, "Run the program by a shell: that of SHELL, or /bin/sh.");
+  call.flags.add("verbose", flags.verbose, "Say on standard error what is done.");
+  std::string form;
+  call.flags.add("out", form, "Has no effect, as in Nomad: the variable is not printed.", "form");
+  if (!call.parse()) return call.exit();
+  if (call.api().options().name_space == "*") return call.fail(no_wildcard);
+  if (call.args.size() < 2)
+    return call.usage(fmt::format("Not enough arguments (expected >2, got {})", call.args.size()));
+  if (!call.io().runs_programs) return call.fail("Programs cannot be run here");
+
+  const auto note = [&](const std::string& words) {
+    if (flags.verbose) call.io().err(words + "\n");
+  };
+  VarSpecReader reader(call, "json", note);
+  std::vector<std::string> args = call.args;
+  const auto spec = reader.take(args, false);
+  if (!spec) return call.fail(spec.error());
+  if (args.empty()) return call.fail("need an executable to run");
+  VariableLock lock(call, *spec, flags);
+  note("Attempting to acquire lock");
+  for (;;) {
+    const auto acquired = lock.acquire();
+    if (!acquired) return call.fail("Lock error:locks: " + acquired.error());
+    if (*acquired) break;
+    if (flags.early_return) return 0;
+    call.io().sleep(std::max(shortest_wait,
+                             flags.backoff > core::Duration{} ? flags.backoff.count() : flags.ttl.count() / 10 * 11));
+  }
+  note("Variable locked, ready to execute: " + join(args, " "));
+  const auto ran = run_locked(call, lock, flags, args);
+  note("Releasing the lock");
+  const auto released = lock.release();
+  if (!ran) return call.fail("Lock error:locks: " + ran.error());
+  return released ? 0 : call.fail("Lock error:" + released.error());
+}
+
+}  // namespace agent::cli

@@ -1,0 +1,282 @@
+// The routes by which people log in: with a JSON web token, or by way of an OpenID provider.
+//
+// What others have to be asked for over HTTP is an outcome (FetchDocument): the request is routed again with it.
+// Nothing is kept between the two halves of an OpenID login: what must not be guessed is made of the client's nonce and
+// of what only this server knows.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+
+#include "core/api/acl/acl_shapes.hpp"
+#include "core/api/acl/login.hpp"
+#include "core/api/call.hpp"
+#include "core/api/routes.hpp"
+#include "core/base/base64.hpp"
+#include "core/base/url.hpp"
+#include "core/crypto/seal.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+constexpr Duration fetch_timeout = 20s;
+constexpr std::uint64_t longest_document = 1 << 20;
+constexpr int max_redirects = 10;
+constexpr std::string_view discovery_path = "/.well-known/openid-configuration";
+
+template <class T>
+using Known = std::expected<T, Outcome>;
+
+std::string text_in(const json::object& object, std::string_view name) {
+  const json::value* const found = object.if_contains(name);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+}
+
+/// What a call gives: an outcome as long as it is not here. `key` tells it from the request's other calls.
+Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wanted, std::string key) {
+  if (const auto found = call.request.fetched.find(key); found != call.request.fetched.end()) return &found->second;
+  wanted.timeout = fetch_timeout;
+  wanted.answer_limit = longest_document;
+  wanted.headers["User-Agent"] = {"nomad"};
+  return std::unexpected(FetchDocument{std::move(wanted), std::move(key)});
+}
+
+// Where a redirect leads; empty if the answer is none, or if it would leave HTTPS.
+std::string redirected(const std::string& url, const world::HttpAnswered& answer) {
+  const auto location = answer.headers.find("location");
+  if (answer.status / 100 != 3 || location == answer.headers.end()) return "";
+  std::string next = location->second;
+  const std::size_t host = url.find("//");
+  if (next.starts_with("//"))
+    next.insert(0, url.substr(0, host));
+  else if (next.starts_with('/'))
+    next.insert(0, url.substr(0, url.find('/', host + 2)));
+  else if (!next.contains("://"))
+    next.insert(0, url.substr(0, url.substr(0, url.find('?')).rfind('/') + 1));
+  return url.starts_with("https://") && !next.starts_with("https://") ? "" : next;
+}
+
+/// The JSON object that a call gives: an outcome as long as it is not here, and where there is none.
+Known<json::object> document(const Call& call, world::CallHttp wanted, const std::string& way = "") {
+  auto found = answer_to(call, wanted, way + wanted.url);
+  // Credentials are not taken to another address.
+  const bool is_public = wanted.method == "GET" && wanted.headers.empty();
+  for (int redirects = 0; found && is_public && redirects < max_redirects; ++redirects) {
+    const std::string next = redirected(wanted.url, **found);
+    if (next.empty()) break;
+    wanted.url = next;
+    found = answer_to(call, wanted, next);
+  }
+  if (!found) return std::unexpected(std::move(found.error()));
+  const world::HttpAnswered& answer = **found;
+  const auto failed = [&](const std::string& why) {
+    return std::unexpected(Outcome{failure(500, fmt::format("{}: {}", wanted.url, why))});
+  };
+  if (!answer.error.empty()) return failed(answer.error);
+  if (answer.status != 200) return failed(fmt::format("{} {}", answer.status, answer.body.substr(0, 200)));
+  boost::system::error_code error;
+  json::value value = json::parse(answer.body, error);
+  if (error || !value.is_object()) return failed("it is no JSON object");
+  return std::move(value.get_object());
+}
+
+world::CallHttp get(std::string url, std::string authorities) {
+  world::CallHttp out;
+  out.url = std::move(url);
+  out.tls.ca_pem = std::move(authorities);
+  return out;
+}
+
+std::string all_of(const std::vector<std::string>& certificates) {
+  std::string out;
+  for (const std::string& pem : certificates) out += pem.ends_with('\n') ? pem : pem + '\n';
+  return out;
+}
+
+Known<json::object> provider_of(const Call& call, const model::AuthMethodConfig& config) {
+  std::string url = config.oidc_discovery_url;
+  if (url.ends_with('/')) url.pop_back();
+  auto found = document(call, get(url + std::string(discovery_path), all_of(config.discovery_ca_pem)));
+  if (found && text_in(*found, "issuer") != config.oidc_discovery_url && text_in(*found, "issuer") != url)
+    return std::unexpected(
+        Outcome{failure(500, fmt::format("oidc: issuer did not match the issuer returned by provider, expected \"{}\" "
+                                         "got \"{}\"",
+                                         config.oidc_discovery_url, text_in(*found, "issuer")))});
+  return found;
+}
+
+Known<json::array> keys_at(const Call& call, const std::string& url, const std::string& authorities) {
+  auto set = document(call, get(url, authorities));
+  if (!set) return std::unexpected(std::move(set.error()));
+  const json::value* const keys = set->if_contains("keys");
+  return keys != nullptr && keys->is_array() ? keys->get_array() : json::array{};
+}
+
+Known<json::array> keys_of(const Call& call, const model::AuthMethodConfig& config) {
+  if (!config.jwt_validation_pub_keys.empty()) {
+    json::array out;
+    for (const std::string& pem : config.jwt_validation_pub_keys) out.emplace_back(pem);
+    return out;
+  }
+  if (!config.jwks_url.empty()) return keys_at(call, config.jwks_url, config.jwks_ca_cert);
+  auto provider = provider_of(call, config);
+  if (!provider) return std::unexpected(std::move(provider.error()));
+  return keys_at(call, text_in(*provider, "jwks_uri"), all_of(config.discovery_ca_pem));
+}
+
+Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::object& body) {
+  const std::string name = text_in(body, "AuthMethodName");
+  if (name.empty()) return std::unexpected(Outcome{failure(400, "missing auth method name")});
+  auto method = call.state().row<state::AuthMethods>(name);
+  if (method == nullptr)
+    return std::unexpected(Outcome{failure(400, fmt::format("auth-method \"{}\" not found", name))});
+  return method;
+}
+
+/// Makes the token that the claims are good for.
+Outcome let_in(Call& call, const model::AuthMethod& method, const json::object& claims) {
+  const auto seen = mapped(claims, method.config);
+  if (!seen) return failure(500, seen.error());
+  auto token = token_by_rules(call.state(), method, *seen, call.now.wall, call.budget);
+  if (!token) return failure(400, token.error());
+  token->accessor_id = call.rng.uuid();
+  token->secret_id = new_secret(call);
+  return Write{state::PutRows{{row_entry<state::AclTokenRecord>(*token)}, call.now.wall},
+               shows_token(token->accessor_id, call.query.pretty())};
+}
+
+// --- OpenID: the state, the nonce and the verifier of one login
+
+struct Secrets {
+  std::string state;
+  std::string nonce;
+  std::string verifier;
+};
+Secrets secrets_of(const Call& call, const std::string& client_nonce) {
+  const auto made = [&](const char* label) { return call.view.new_secret(client_nonce + label); };
+  // A verifier has 43 characters at least (RFC 7636).
+  return {made(" state"), made(" nonce"), made(" verifier") + made(" more")};
+}
+
+std::string parameter(std::string_view name, std::string_view value) {
+  return fmt::format("{}={}", name, base::url_escaped(value));
+}
+
+// A provider takes the client's secret in a header or in the form, and need not say which. The header is tried first.
+Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfig& config, const std::string& endpoint,
+                                  const json::object& body, const Secrets& secrets) {
+  world::CallHttp in_form = get(endpoint, all_of(config.discovery_ca_pem));
+  in_form.method = "POST";
+  in_form.headers = {{"Content-Type", {"application/x-www-form-urlencoded"}}};
+  in_form.body = "grant_type=authorization_code&" + parameter("code", text_in(body, "Code")) + "&" +
+                 parameter("redirect_uri", text_in(body, "RedirectURI"));
+  if (config.oidc_enable_pkce) in_form.body += "&" + parameter("code_verifier", secrets.verifier);
+  world::CallHttp in_header = in_form;
+  in_header.headers["Authorization"] = {"Basic " + base::to_base64(base::url_escaped(config.oidc_client_id) + ":" +
+                                                                   base::url_escaped(config.oidc_client_secret))};
+  const auto first = answer_to(call, in_header, endpoint);
+  if (!first || (*first)->status / 100 != 4) return document(call, std::move(in_header));
+  in_form.body += "&" + parameter("client_id", config.oidc_client_id);
+  if (!config.oidc_client_secret.empty()) in_form.body += "&" + parameter("client_secret", config.oidc_client_secret);
+  return document(call, std::move(in_form), "form ");
+}
+
+}  // namespace
+
+Outcome acl_login(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  auto method = method_named(call, *body);
+  if (!method) return std::move(method.error());
+  const std::string token = text_in(*body, "LoginToken");
+  if (token.empty()) return failure(400, "invalid login request: missing login token");
+  const model::AuthMethod& by = **method;
+  if (by.type != "JWT") return failure(400, fmt::format("unsupported auth-method type: {}", by.type));
+  auto keys = keys_of(call, by.config);
+  if (!keys) return std::move(keys.error());
+  const auto claims = claims_of(token, *keys, expected_of(by.config), call.now.wall);
+  if (!claims) return failure(401, fmt::format("unable to validate provided token: {}", claims.error()));
+  return let_in(call, by, *claims);
+}
+
+Outcome acl_oidc_auth_url(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  auto method = method_named(call, *body);
+  if (!method) return std::move(method.error());
+  const model::AuthMethodConfig& config = (*method)->config;
+  const std::string back_to = text_in(*body, "RedirectURI");
+  const std::string client_nonce = text_in(*body, "ClientNonce");
+  if (client_nonce.empty() || back_to.empty())
+    return failure(400, "invalid OIDC auth-url request: missing client nonce or redirect URI");
+  if (std::ranges::find(config.allowed_redirect_uris, back_to) == config.allowed_redirect_uris.end())
+    return failure(500, fmt::format("failed to generate auth URL: redirect_uri \"{}\" is not allowed", back_to));
+  auto provider = provider_of(call, config);
+  if (!provider) return std::move(provider.error());
+  const Secrets secrets = secrets_of(call, client_nonce);
+  std::string scopes = "openid";
+  for (const std::string& scope : config.oidc_scopes)
+    if (scope != "openid") scopes += " " + scope;
+  std::string url = text_in(*provider, "authorization_endpoint");
+  url += url.find('?') == std::string::npos ? '?' : '&';
+  url += parameter("client_id", config.oidc_client_id) + "&" + parameter("nonce", secrets.nonce) + "&" +
+         parameter("redirect_uri", back_to) + "&response_type=code&" + parameter("scope", scopes) + "&" +
+         parameter("state", secrets.state);
+  if (config.oidc_enable_pkce)
+    url += "&" + parameter("code_challenge", base::to_base64url(crypto::sha256(secrets.verifier))) +
+           "&code_challenge_method=S256";
+  return json_answer(call, json::object{{"AuthURL", url}});
+}
+
+Outcome acl_oidc_complete(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  auto method = method_named(call, *body);
+  if (!method) return std::move(method.error());
+  const model::AuthMethodConfig& config = (*method)->config;
+  auto provider = provider_of(call, config);
+  if (!provider) return std::move(provider.error());
+  const Secrets secrets = secrets_of(call, text_in(*body, "ClientNonce"));
+  if (text_in(*body, "State") != secrets.state) return failure(500, "no OIDC request found for client nonce");
+  const std::string authorities = all_of(config.discovery_ca_pem);
+
+  auto answer = exchange_code(call, config, text_in(*provider, "token_endpoint"), *body, secrets);
+  if (!answer) return std::move(answer.error());
+  auto keys = keys_at(call, text_in(*provider, "jwks_uri"), authorities);
+  if (!keys) return std::move(keys.error());
+
+  const auto refused = [](const std::string& why) {
+    return failure(500, "failed to exchange token with provider: " + why);
+  };
+  ExpectedToken expected = expected_of(config);
+  const std::string issuer = text_in(*provider, "issuer");
+  if (!expected.issuers.empty() && std::ranges::find(expected.issuers, issuer) == expected.issuers.end())
+    return refused(fmt::format("invalid JWT issuer: \"{}\" is not in BoundIssuer", issuer));
+  expected.issuers = {issuer};
+  auto claims = claims_of(text_in(*answer, "id_token"), *keys, expected, call.now.wall);
+  if (!claims) return refused(claims.error());
+  if (const std::string why = why_not_for_client(*claims, config.oidc_client_id); !why.empty()) return refused(why);
+  if (text_in(*claims, "sub").empty()) return refused("the token has no subject (sub) claim");
+  if (text_in(*claims, "nonce") != secrets.nonce) return refused("the token has another nonce");
+  const std::string about_user = text_in(*provider, "userinfo_endpoint");
+  if (!config.oidc_disable_user_info && !about_user.empty()) {
+    world::CallHttp ask = get(about_user, authorities);
+    ask.headers = {{"Authorization", {"Bearer " + text_in(*answer, "access_token")}}};
+    auto user = document(call, std::move(ask));
+    if (!user) return std::move(user.error());
+    // OpenID Connect Core 5.3.2: the access token may have been swapped for another user's.
+    if (text_in(*user, "sub") != text_in(*claims, "sub"))
+      return failure(500, "failed to retrieve the user info claims: their subject (sub) is not that of the ID token");
+    for (const auto& [name, value] : *user)
+      if (name != "iss" && name != "sub") (*claims)[name] = value;
+  }
+  return let_in(call, **method, *claims);
+}
+
+}  // namespace core::api

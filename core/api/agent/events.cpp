@@ -1,0 +1,219 @@
+#include "core/api/agent/events.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/api/acl/acl_shapes.hpp"
+#include "core/api/routes.hpp"
+#include "core/api/shapes.hpp"
+#include "core/api/variables/variable_shape.hpp"
+#include "core/api/volumes/shapes.hpp"
+#include "core/base/utf8.hpp"
+#include "core/describe/json.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view everything_there_is = "*";
+
+struct Told {
+  std::string_view topic;
+  std::string key;
+  std::string namespace_;
+  std::vector<std::string> related;  // that a subscription may name as well
+};
+
+Told about(const model::Node& node) { return {"Node", node.id, "", {}}; }
+Told about(const model::Job& job) { return {"Job", job.id, job.namespace_, {}}; }
+Told about(const model::Evaluation& eval) {
+  return {"Evaluation", eval.id, eval.namespace_, {eval.job_id, eval.deployment_id}};
+}
+Told about(const model::Allocation& alloc) {
+  return {"Allocation", alloc.id, alloc.namespace_, {alloc.job_id, alloc.deployment_id}};
+}
+Told about(const model::Deployment& deployment) {
+  return {"Deployment", deployment.id, deployment.namespace_, {deployment.job_id}};
+}
+
+Told about(const model::AclPolicy& policy) { return {"ACLPolicy", policy.name, "", {}}; }
+Told about(const model::AclToken& token) { return {"ACLToken", token.accessor_id, "", {}}; }
+Told about(const model::AclRole& role) { return {"ACLRole", role.id, "", {role.name}}; }
+Told about(const model::AuthMethod& method) { return {"ACLAuthMethod", method.name, "", {}}; }
+Told about(const model::BindingRule& rule) { return {"ACLBindingRule", rule.id, "", {rule.auth_method}}; }
+Told about(const model::NodePool& pool) { return {"NodePool", pool.name, "", {}}; }
+Told about(const model::Variable& variable) { return {"Variable", variable.path, variable.namespace_, {}}; }
+Told about(const model::DynamicHostVolume& volume) {
+  return {"HostVolume", volume.id, volume.namespace_, {volume.id, volume.name, volume.plugin_id}};
+}
+Told about(const server::VolumeOfPlugin& row) {
+  const model::CsiVolume& volume = *row.volume;
+  return {"CSIVolume", volume.id, volume.namespace_, {volume.id, volume.name, volume.plugin_id}};
+}
+Told about(const state::CsiPlugin& plugin) { return {"CSIPlugin", plugin.id, "", {plugin.id}}; }
+Told about(const server::OfferedService& service) {
+  return {"Service", service.instance.id, service.alloc->namespace_, {service.alloc->job_id, service.instance.name}};
+}
+
+json::value shown(const server::OfferedService& service) {
+  return service_json(*service.alloc, service.instance, service.datacenter);
+}
+json::value shown(const model::Node& node) { return node_json(node); }
+json::value shown(const model::Job& job) { return job_json(job); }
+json::value shown(const model::Evaluation& eval) { return eval_json(eval); }
+json::value shown(const model::AclPolicy& policy) { return policy_json(policy, Shown::whole); }
+json::value shown(const model::AclRole& role) { return role_json(role); }
+json::value shown(const model::AuthMethod& method) { return auth_method_json(method, Shown::whole); }
+json::value shown(const model::BindingRule& rule) { return binding_rule_json(rule, Shown::whole); }
+json::value shown(const model::AclToken& token) {
+  json::value out = describe::to_json(token);
+  out.as_object()["SecretID"] = "";
+  return out;
+}
+json::value shown(const model::NodePool& pool) { return describe::to_json(pool); }
+json::value shown(const model::Deployment& deployment) { return describe::to_json(deployment); }
+// Without its job, which is large.
+json::value shown(const model::Allocation& alloc) {
+  json::value out = alloc_json(alloc);
+  out.as_object()["Job"] = nullptr;
+  return out;
+}
+
+template <class Row>
+json::object event_payload(const Row& row, std::string_view topic, bool deleted) {
+  json::object out{{topic == "ACLAuthMethod" ? "AuthMethod" : topic, shown(row)}};
+  if (deleted && topic == "Job") out["Deleted"] = true;
+  return out;
+}
+json::object event_payload(const model::Allocation& alloc, std::string_view topic, bool) {
+  json::object out{{topic, shown(alloc)}};
+  if (alloc.client_description == "allocation exceeded max_run_duration") {
+    out["Timeout"] = true;
+    out["TimeoutReason"] = alloc.client_description;
+  }
+  return out;
+}
+// Never the items, and not the lock, whose ID lets its holder write.
+json::object event_payload(const model::Variable& variable, std::string_view, bool deleted) {
+  json::object metadata = variable_stub(variable);
+  metadata.erase("Lock");
+  return {{"Metadata", std::move(metadata)}, {"Deleted", deleted}};
+}
+
+json::object event_payload(const model::DynamicHostVolume& volume, std::string_view, bool) {
+  return {{"Volume", volumes::volume_json(volume)}};
+}
+json::object event_payload(const server::VolumeOfPlugin& row, std::string_view, bool) {
+  return {{"Volume", volumes::volume_json(*row.volume, row.plugin)}};
+}
+json::object event_payload(const state::CsiPlugin& plugin, std::string_view, bool) {
+  return {{"Plugin", volumes::plugin_json(plugin)}};
+}
+
+/// What a topic asks for in a namespace.
+acl::NamespaceCapability capability_for(std::string_view topic) {
+  if (topic == "HostVolume") return "host-volume-read";
+  if (topic == "CSIVolume") return "csi-read-volume";
+  return "read-job";
+}
+
+bool may_see(const Told& told, const acl::Rights& rights) {
+  if (rights.is_management()) return true;
+  if (told.topic == "Node") return rights.on_nodes().may("read");
+  if (told.topic == "NodePool") return rights.in_node_pool(told.key).may("read");
+  if (told.topic == "Variable") return rights.on_variable(told.namespace_, told.key, std::nullopt).may("list");
+  if (told.topic == "CSIPlugin") return rights.in_namespace("*").may("read-job");
+  if (told.topic.starts_with("ACL")) return false;
+  return !told.namespace_.empty() && rights.in_namespace(told.namespace_).may(capability_for(told.topic));
+}
+
+bool is_wanted(const Told& told, const FollowEvents& wanted) {
+  if (wanted.rights != nullptr && !may_see(told, *wanted.rights)) return false;
+  if (wanted.namespace_ != everything_there_is && !told.namespace_.empty() && told.namespace_ != wanted.namespace_)
+    return false;
+  return std::ranges::any_of(wanted.topics, [&](const auto& one) {
+    const auto& [topic, key] = one;
+    if (topic != everything_there_is && topic != told.topic) return false;
+    return key == everything_there_is || key == told.key || std::ranges::find(told.related, key) != told.related.end();
+  });
+}
+
+}  // namespace
+
+bool may_follow(const FollowEvents& wanted) {
+  const acl::Rights& rights = *wanted.rights;
+  if (rights.is_management()) return true;
+  return std::ranges::all_of(wanted.topics, [&](const auto& one) {
+    const std::string& topic = one.first;
+    if (topic == "Node") return rights.on_nodes().may("read");
+    if (topic == "NodePool") return rights.in_node_pool("*").may("read");
+    if (topic == "Variable") return true;  // as in the list of variables, each path is checked
+    if (topic == "Operator") return rights.as_operator().may("read");
+    if (topic.starts_with("ACL")) return false;
+    return rights.in_namespace(wanted.namespace_).may(capability_for(topic));
+  });
+}
+
+std::string line_of(const server::Changes& changes, const FollowEvents& wanted) {
+  json::array events;
+  for (const server::Change& change : changes.rows)
+    std::visit(
+        [&](const auto& row) {
+          const Told told = about(*row);
+          if (!is_wanted(told, wanted)) return;
+          json::array related;
+          for (const std::string& key : told.related) related.emplace_back(key);
+          events.push_back(json::object{{"Topic", told.topic},
+                                        {"Type", change.type.empty() ? changes.type : change.type},
+                                        {"Key", told.key},
+                                        {"Namespace", told.namespace_},
+                                        {"FilterKeys", related.empty() ? json::value() : json::value(related)},
+                                        {"Index", changes.index},
+                                        {"Payload", event_payload(*row, told.topic, change.deleted)}});
+        },
+        change.row);
+  if (events.empty()) return {};
+  const auto line = [&](json::array some) {
+    return base::valid_utf8(json::serialize(json::object{{"Index", changes.index}, {"Events", std::move(some)}})) +
+           "\n";
+  };
+  if (changes.type != "EvaluationUpdated") return line(std::move(events));
+  // One command ends an evaluation and creates its follow-ups. Nomad writes them one by one, and its readers expect
+  // that.
+  std::string lines;
+  for (const json::value& event : events) lines += line(json::array(1, event));
+  return lines;
+}
+
+// topic=Node&topic=Allocation:web
+Outcome event_stream(Call& call) {
+  const auto index = call.query.number("index", 0);
+  if (!index) return failure(400, fmt::format("Unable to parse index: \"{}\"", index.error()));
+  FollowEvents out{.index = *index,
+                   .topics = {},
+                   .namespace_ = call.namespace_(),
+                   .rights = call.identity.rights,
+                   .secret = secret_of(call.request)};
+  for (const std::string& topic : call.query.all("topic")) {
+    const auto colon = topic.find(':');
+    const std::string key = colon == std::string::npos ? std::string(everything_there_is) : topic.substr(colon + 1);
+    if (colon == 0 || key.empty() || topic.empty() || key.find(':') != std::string::npos)
+      return failure(400, fmt::format("Invalid topic query: error parsing topics: Invalid key value pair for topic, "
+                                      "topic: {}",
+                                      topic));
+    out.topics.emplace_back(topic.substr(0, colon), key);
+  }
+  if (out.topics.empty()) out.topics.emplace_back(everything_there_is, everything_there_is);
+  if (!may_follow(out)) return permission_denied();
+  return out;
+}
+
+}  // namespace core::api

@@ -1,0 +1,102 @@
+// The workload identities of a task, signed for the client that runs it. This is between clients and servers: Nomad has
+// an RPC for it. The client shows its node's identity, or its secret.
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+
+#include "core/api/routes.hpp"
+#include "core/api/variables/variable_shape.hpp"
+#include "core/base/rng.hpp"
+#include "core/describe/hash.hpp"
+#include "core/keyring/extra_claims.hpp"
+#include "core/keyring/identities.hpp"
+#include "core/keyring/node_identities.hpp"
+#include "core/keyring/root_keys.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+constexpr Duration until_rsa_is_there = 10s;  // on a slow machine; then the other key signs
+
+const model::Task* task_named(const model::Allocation& alloc, const std::string& name) {
+  if (alloc.job == nullptr) return nullptr;
+  for (const model::TaskGroup& group : alloc.job->task_groups)
+    if (group.name == alloc.task_group)
+      for (const model::Task& task : group.tasks)
+        if (task.name == name) return &task;
+  return nullptr;
+}
+
+// Tokens without an end are not renewed with others, which have one: the same comes again, as long as the root key is
+// the same, and no task is restarted for a new one.
+std::string lasting_token_id(const model::Allocation& alloc, const std::string& task, const std::string& identity) {
+  const std::string whose = fmt::format("{}/{}/{}", alloc.id, task, identity);
+  return base::uuid_of(describe::hash_of(whose), describe::hash_of(whose + '/'));
+}
+
+}  // namespace
+
+Outcome first_root_key(Call& call) {
+  state::PutRows first{{keyring::row_of(call.view.make_root_key(call.rng.uuid(), call.now.wall))}, call.now.wall};
+  return Write{.command = std::move(first),
+               .answer = [](std::uint64_t, const state::Applied&,
+                            const state::State&) { return failure(500, "keyring has not been initialized yet"); },
+               .then_again = true};
+}
+
+Outcome client_introduction(Call& call) {
+  const auto body = body_object(call.request, true);
+  if (!body) return body.error();
+  const auto ttl = number_member(*body, "TTL");
+  if (!ttl) return ttl.error();
+  const auto name = text_member(*body, "NodeName");
+  if (!name) return name.error();
+  const auto pool = text_member(*body, "NodePool");
+  if (!pool) return pool.error();
+  if (keyring::active_key(call.state()) == nullptr) return first_root_key(call);
+  const auto [usual, longest] = call.view.introduction_ttls();
+  const Duration valid = std::min(*ttl > 0 ? Duration{*ttl} : usual, longest);
+  const json::object claims =
+      keyring::introduction_claims(*name, pool->empty() ? "default" : *pool, valid,
+                                   {call.view.region(), call.view.issuer()}, call.rng.uuid(), call.now.wall);
+  return json_answer(call, json::object{{"JWT", keyring::sign_claims(call.state(), claims)}});
+}
+
+Outcome task_identities(Call& call) {
+  const auto alloc = call.state().alloc(call.id);
+  const auto node = alloc != nullptr ? call.state().node(alloc->node_id) : nullptr;
+  const auto secret = call.request.headers.find("x-nomad-node-secret");
+  const bool is_its_client = node != nullptr && secret != call.request.headers.end() &&
+                             keyring::is_shown_by(call.state(), *node, secret->second, call.now.wall);
+  if (!is_its_client) return failure(403, "Permission denied");
+  const auto named = call.request.headers.find("x-nomad-task");
+  const std::string name = named != call.request.headers.end() ? named->second : "";
+  const model::Task* const task = task_named(*alloc, name);
+  if (task == nullptr) return failure(404, "task not found");
+  const auto root = keyring::active_key(call.state());
+  if (root == nullptr) return first_root_key(call);
+  const Instant patience = call.first_asked + until_rsa_is_there;
+  if (call.view.signs_with_rsa() && root->wrapped_rsa.data.empty() && !call.timed_out && call.now.instant < patience)
+    return Wait{{everything(state::Table::root_keys)}, patience};
+  const keyring::Issuer issuer{call.view.region(), call.view.issuer()};
+  json::object tokens;
+  Duration shortest{};  // zero: they have no end
+  const auto add = [&](const model::WorkloadIdentity& identity) {
+    if (identity.ttl > Duration{} && (shortest == Duration{} || identity.ttl < shortest)) shortest = identity.ttl;
+    const bool ends = identity.ttl > Duration{};
+    const std::string token_id = ends ? call.rng.uuid() : lasting_token_id(*alloc, name, identity.name);
+    const WallTime begins = ends ? call.now.wall : WallTime{alloc->create_time};
+    json::object extra = keyring::extra_claims(call.state(), *alloc, *alloc->job, name, identity);
+    const json::object claims =
+        keyring::claims_of(*alloc, *alloc->job, name, identity, issuer, token_id, begins, std::move(extra));
+    tokens[identity.name.empty() ? "default" : identity.name] = keyring::sign_claims(call.state(), claims);
+  };
+  add(task->identity.value_or(model::WorkloadIdentity{}));
+  for (const model::WorkloadIdentity& identity : task->identities) add(identity);
+  return json_answer(call, json::object{{"Tokens", std::move(tokens)}, {"RenewAfter", (shortest / 2).count()}});
+}
+
+}  // namespace core::api

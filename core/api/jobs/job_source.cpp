@@ -1,0 +1,82 @@
+#include "core/api/jobs/job_source.hpp"
+
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/routes.hpp"
+#include "core/describe/json.hpp"
+#include "core/state/schema.hpp"
+#include "core/state/watch.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+std::string key_of(const Call& call, std::uint64_t version) {
+  return state::version_key(state::job_key(call.namespace_(), call.id), version);
+}
+
+// "1.5 MB", as people read it.
+std::string size_of_source(std::uint64_t bytes) {
+  static constexpr std::array units{"B", "kB", "MB", "GB"};
+  double size = static_cast<double>(bytes);
+  std::size_t unit = 0;
+  while (size >= 1000 && unit + 1 < units.size()) {
+    size /= 1000;
+    ++unit;
+  }
+  return unit == 0 || size >= 10 ? fmt::format("{:.0f} {}", size, units[unit])
+                                 : fmt::format("{:.1f} {}", size, units[unit]);
+}
+
+}  // namespace
+
+std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const Call& call, const json::object& body,
+                                                                         std::vector<std::string>& warnings) {
+  const json::value* const given = member(body, "Submission");
+  if (given == nullptr) return nullptr;
+  if (!given->is_object()) return std::unexpected(failure(400, "Submission: wanted an object"));
+  const json::object& submission = given->get_object();
+  auto out = std::make_shared<model::JobSource>();
+  std::uint64_t size = 0;
+  for (const auto& [name, to] :
+       {std::pair{"Source", &out->source}, {"Format", &out->format}, {"Variables", &out->variables}}) {
+    auto text = text_member(submission, name);
+    if (!text) return std::unexpected(std::move(text.error()));
+    *to = std::move(*text);
+    size += to->size();
+  }
+  if (const json::value* const flags = member(submission, "VariableFlags")) {
+    if (!flags->is_object()) return std::unexpected(failure(400, "VariableFlags: wanted an object"));
+    for (const auto& [name, value] : flags->get_object()) {
+      if (!value.is_string()) return std::unexpected(failure(400, "VariableFlags: wanted texts"));
+      size += name.size() + value.get_string().size();
+      out->variable_flags.emplace(name, value.get_string());
+    }
+  }
+  const std::uint64_t most = call.view.job_limits().max_source_bytes;
+  if (size <= most) return out;
+  warnings.push_back(fmt::format("job source size of {} exceeds maximum of {} and will be discarded",
+                                 size_of_source(size), size_of_source(most)));
+  return nullptr;
+}
+
+state::Ref<model::JobSource> source_of(const Call& call, std::uint64_t version) {
+  return call.state().row<state::JobSources>(key_of(call, version));
+}
+
+Outcome job_submission(Call& call) {
+  const auto version = call.query.has("version") ? call.query.number("version", 0) : std::unexpected(std::string());
+  if (!version) return failure(400, "Unable to parse job submission version parameter");
+  const auto source = source_of(call, *version);
+  return read(call, source != nullptr ? source->job_modify_index : index_of(call, state::Table::job_sources),
+              {state::watch::row<state::JobSources>(key_of(call, *version))}, [&call, source] {
+                return source == nullptr ? failure(404, "job source not found")
+                                         : json_answer(call, describe::to_json(*source));
+              });
+}
+
+}  // namespace core::api

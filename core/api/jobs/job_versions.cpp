@@ -1,0 +1,141 @@
+// The versions of a job, what each changed, and the names that operators give them so that they can go back to them.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/jobs/spec.hpp"
+#include "core/api/routes.hpp"
+#include "core/api/shapes.hpp"
+#include "core/state/watch.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+namespace watch = state::watch;
+using state::Table;
+
+struct Named {
+  std::string job;
+  std::string tag;
+};
+
+// Of "web/versions/golden", as the path has it.
+std::optional<Named> named_in(std::string_view id) {
+  constexpr std::string_view between = "/versions/";
+  const auto at = id.rfind(between);
+  if (at == 0 || at == std::string_view::npos || at + between.size() == id.size()) return std::nullopt;
+  return Named{std::string(id.substr(0, at)), std::string(id.substr(at + between.size()))};
+}
+
+Write tag_version(const Call& call, const Named& named, std::uint64_t version,
+                  std::optional<model::JobVersionTag> tag) {
+  json::object shown{{"Name", tag ? tag->name : ""},
+                     {"Description", tag ? tag->description : ""},
+                     {"TaggedTime", tag ? tag->tagged_time : 0}};
+  const bool pretty = call.query.pretty();
+  return Write{
+      state::TagJobVersion{call.namespace_(), named.job, version, std::move(tag), call.now.wall},
+      [pretty, shown = std::move(shown)](std::uint64_t index, const state::Applied& applied, const state::State&) {
+        return applied.error.empty() ? written(shown, index, pretty) : failure(400, applied.error);
+      }};
+}
+
+using Versions = std::vector<state::Ref<model::Job>>;  // newest first
+
+/// What all versions are compared with: nothing, where each is compared with the one before it.
+std::expected<state::Ref<model::Job>, Answer> compared_with(const Call& call, const Versions& versions) {
+  const std::string tag = call.query.get("diff_tag");
+  if (tag.empty() && call.query.get("diff_version").empty()) return nullptr;
+  const auto number = call.query.number("diff_version", 0);
+  if (!number) return std::unexpected(failure(400, "diff_version must be a whole number"));
+  const auto is_meant = [&](const auto& job) {
+    return tag.empty() ? job->version == *number : job->version_tag && job->version_tag->name == tag;
+  };
+  const auto found = std::ranges::find_if(versions, is_meant);
+  if (found != versions.end()) return *found;
+  return std::unexpected(failure(
+      404, tag.empty() ? fmt::format("version {} not found", *number) : fmt::format("tag \"{}\" not found", tag)));
+}
+
+json::array diffs_of(const Versions& versions, const state::Ref<model::Job>& with) {
+  json::array out;
+  for (std::size_t i = 0; i < versions.size(); ++i)
+    if (with != nullptr || i + 1 < versions.size())
+      out.push_back(diff_json(with != nullptr ? with.get() : versions[i + 1].get(), versions[i].get()));
+  return out;
+}
+
+}  // namespace
+
+Outcome job_versions(Call& call) {
+  Versions versions;
+  std::uint64_t newest_change = 0;  // an old version may get a name later
+  call.state().job_versions(call.namespace_(), call.id, [&](const auto& job) {
+    versions.push_back(job);
+    newest_change = std::max(newest_change, job->modify_index);
+    return true;
+  });
+  const std::uint64_t index = !versions.empty() ? newest_change : call.state().table_index(Table::job_versions);
+  return read(call, index, {watch::job_versions(call.namespace_(), call.id)}, [&] {
+    if (versions.empty()) return failure(404, "job versions not found");
+    json::value diffs = nullptr;
+    if (call.query.flag("diffs")) {
+      const auto with = compared_with(call, versions);
+      if (!with) return with.error();
+      if (auto all = diffs_of(versions, *with); !all.empty()) diffs = std::move(all);
+    }
+    json::array shown;
+    for (const auto& job : versions) {
+      shown.push_back(job_json(*job));
+      // Twice: its differences are of the same size.
+      for (int times = 0; times < 2; ++times)
+        if (!spend_on_json(call.budget, shown.back(), true)) return over_budget(call.budget);
+    }
+    return json_answer(call, json::object{{"Versions", std::move(shown)},
+                                          {"Diffs", std::move(diffs)},
+                                          {"Index", index},
+                                          {"LastContact", last_contact_ms(call.view)},
+                                          {"KnownLeader", knows_leader(call.view)}});
+  });
+}
+
+Outcome job_tag(Call& call) {
+  const auto named = named_in(call.id);
+  if (!named) return Answer{404, {}, ""};
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto version = number_member(*body, "Version");
+  if (!version) return version.error();
+  const auto latest = bool_member(*body, "Latest");
+  if (!latest) return latest.error();
+  auto description = text_member(*body, "Description");
+  if (!description) return description.error();
+  if (*version < 0) return failure(400, "Version: wanted a whole number");
+  if (*latest && *version > 0)
+    return failure(400, fmt::format("version must be zero when tagging latest, got: {}", *version));
+  const auto job = call.state().job(call.namespace_(), named->job);
+  if (job == nullptr) return failure(404, fmt::format("job \"{}\" not found", named->job));
+  model::JobVersionTag tag{.name = named->tag,
+                           .description = std::move(*description),
+                           .tagged_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0};
+  return tag_version(call, *named, *latest ? job->version : static_cast<std::uint64_t>(*version), std::move(tag));
+}
+
+Outcome job_untag(Call& call) {
+  const auto named = named_in(call.id);
+  if (!named) return Answer{404, {}, ""};
+  std::optional<std::uint64_t> version;
+  call.state().job_versions(call.namespace_(), named->job, [&](const auto& job) {
+    if (job->version_tag && job->version_tag->name == named->tag) version = job->version;
+    return !version;
+  });
+  if (!version) return failure(404, fmt::format("tag \"{}\" not found on job \"{}\"", named->tag, named->job));
+  return tag_version(call, *named, *version, std::nullopt);
+}
+
+}  // namespace core::api

@@ -1,0 +1,162 @@
+// Jobs that are there, changed: stopped, looked at again, taken back.
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/jobs/job_intake.hpp"
+#include "core/api/jobs/job_source.hpp"
+#include "core/api/routes.hpp"
+#include "core/api/volumes/routes.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+// A parameter without a value says yes; one with a wrong value must not pass for no.
+std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
+  const auto said = call.query.boolean(name, call.query.has(name));
+  if (said) return *said;
+  return std::unexpected(
+      failure(400, fmt::format("Failed to parse value of \"{}\" ({}) as a bool", name, said.error())));
+}
+
+}  // namespace
+
+Outcome job_deregister(Call& call) {
+  const auto priority = call.query.number("eval_priority", 0);
+  const std::int32_t max_priority = call.view.job_limits().max_priority;
+  if (!priority || std::cmp_greater(*priority, max_priority))
+    return failure(400, fmt::format("eval_priority must be a whole number between 1 and {}", max_priority));
+  const auto purge = switch_of(call, "purge");
+  if (!purge) return purge.error();
+  const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
+  if (!no_shutdown_delay) return no_shutdown_delay.error();
+  const auto job = call.state().job(call.namespace_(), call.id);
+  // What is not there need not be stopped: programs that clean up do not ask before.
+  if (job == nullptr)
+    return written(
+        {{"EvalID", ""}, {"EvalCreateIndex", 0}, {"JobModifyIndex", 0}, {"VolumeEvalID", ""}, {"VolumeEvalIndex", 0}},
+        call.state().index(), call.query.pretty());
+  state::DeregisterJob command{.namespace_ = call.namespace_(),
+                               .job_id = call.id,
+                               .purge = *purge,
+                               .eval = std::nullopt,
+                               .time = call.now.wall,
+                               .no_shutdown_delay = *no_shutdown_delay};
+  if (!job->is_periodic() && !job->is_parameterized()) {
+    command.eval = new_eval(call, *job, model::EvalTrigger::job_deregister);
+    if (*priority > 0) command.eval->priority = static_cast<std::int32_t>(*priority);
+  }
+  const std::string eval_id = command.eval ? command.eval->id : "";
+  const bool pretty = call.query.pretty();
+  return Write{std::move(command),
+               [eval_id, pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
+                 if (!applied.error.empty()) return failure(500, applied.error);
+                 return written({{"EvalID", eval_id},
+                                 {"EvalCreateIndex", eval_id.empty() ? 0 : index},
+                                 {"JobModifyIndex", index},
+                                 {"VolumeEvalID", ""},
+                                 {"VolumeEvalIndex", 0}},
+                                index, pretty);
+               }};
+}
+
+Outcome job_evaluate(Call& call) {
+  const auto body = body_object(call.request, true);
+  if (!body) return body.error();
+  const auto named = text_member(*body, "JobID");
+  if (!named) return named.error();
+  if (!named->empty() && *named != call.id) return failure(400, "JobID not same as job name");
+  bool force = false;
+  if (const auto* options = member(*body, "EvalOptions"); options != nullptr && options->is_object()) {
+    const auto wanted = bool_member(options->get_object(), "ForceReschedule");
+    if (!wanted) return wanted.error();
+    force = *wanted;
+  }
+  const auto job = call.state().job(call.namespace_(), call.id);
+  if (job == nullptr) return failure(404, "job not found");
+  if (job->is_periodic()) return failure(500, "can't evaluate periodic job");
+  if (job->is_parameterized()) return failure(500, "can't evaluate parameterized job");
+  const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::job_register);
+  auto answer = registered(eval.id, "", call.query.pretty());
+  if (!force) return Write{state::UpdateEvals{{eval}, call.now.wall}, std::move(answer)};
+  // Failed allocations that nothing has replaced are placed again at once, whatever their policy says.
+  state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
+  call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
+    if (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal() &&
+        alloc->next_allocation.empty()) {
+      model::DesiredTransition transition = alloc->desired_transition;
+      transition.force_reschedule = true;
+      command.transitions.emplace(alloc->id, transition);
+    }
+    return true;
+  });
+  return Write{std::move(command), std::move(answer)};
+}
+
+// The job that a body names, and its version.
+std::expected<state::Ref<model::Job>, Answer> version_in(const Call& call, const json::object& body) {
+  const auto named = text_member(body, "JobID");
+  if (!named) return std::unexpected(named.error());
+  if (named->empty()) return std::unexpected(failure(400, "JobID must be specified"));
+  if (*named != call.id) return std::unexpected(failure(400, "Job ID does not match"));
+  const auto version = number_member(body, "JobVersion");
+  if (!version) return std::unexpected(version.error());
+  auto job = *version < 0 ? nullptr
+                          : call.state().job_version(call.namespace_(), call.id, static_cast<std::uint64_t>(*version));
+  if (job != nullptr) return job;
+  return std::unexpected(failure(500, fmt::format("job \"{}\" in namespace \"{}\" at version {} not found", call.id,
+                                                  call.namespace_(), *version)));
+}
+
+// An older version is registered again, and so is the newest one.
+Outcome job_revert(Call& call) {
+  if (auto refused = refused_by_operators(call)) return std::move(*refused);
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto current = call.state().job(call.namespace_(), call.id);
+  if (current == nullptr) return failure(500, fmt::format("job \"{}\" not found", call.id));
+  const auto wanted = version_in(call, *body);
+  if (!wanted) return wanted.error();
+  if ((*wanted)->version == current->version) return failure(500, "can't revert to current version");
+  if (member(*body, "EnforcePriorVersion") != nullptr) {
+    const auto enforced = number_member(*body, "EnforcePriorVersion");
+    if (!enforced) return enforced.error();
+    if (std::cmp_not_equal(*enforced, current->version))
+      return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
+  }
+  if (!volumes::may_use_volumes(call, **wanted)) return permission_denied();
+  model::Job job = **wanted;
+  job.version_tag.reset();
+  job.stable = false;  // until a deployment of it has gone well
+  job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
+  std::optional<model::Evaluation> eval;
+  if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
+  auto answer = registered(eval ? eval->id : "", "", call.query.pretty());
+  // Refused when somebody else has registered it in between: their change would be lost.
+  return Write{state::RegisterJob{std::move(job),
+                                  current->job_modify_index,
+                                  std::move(eval),
+                                  call.now.wall,
+                                  {},
+                                  source_of(call, (*wanted)->version)},
+               std::move(answer)};
+}
+
+Outcome job_stable(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto job = version_in(call, *body);
+  if (!job) return job.error();
+  const auto stable = bool_member(*body, "Stable");
+  if (!stable) return stable.error();
+  const bool pretty = call.query.pretty();
+  return Write{state::SetJobStability{(*job)->namespace_, (*job)->id, (*job)->version, *stable, call.now.wall},
+               [pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
+                 return applied.error.empty() ? written({}, index, pretty) : failure(500, applied.error);
+               }};
+}
+
+}  // namespace core::api

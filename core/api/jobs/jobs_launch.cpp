@@ -1,0 +1,167 @@
+// Jobs that are made of others: dispatched with a payload, or launched though their time has not come.
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/api/jobs/job_intake.hpp"
+#include "core/api/routes.hpp"
+#include "core/base/base64.hpp"
+#include "core/base/snappy.hpp"
+#include "core/server/launches.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t largest_payload = 16 * 1024;
+constexpr std::int64_t second = 1'000'000'000;
+
+/// What a job is dispatched with.
+struct Order {
+  std::string payload;
+  std::map<std::string, std::string> meta;
+  std::string id_prefix;
+  std::int32_t priority = 0;
+};
+
+std::expected<Order, Answer> order_in(const json::object& body, std::int32_t max_priority) {
+  Order out;
+  const auto payload = text_member(body, "Payload");
+  if (!payload) return std::unexpected(payload.error());
+  const auto bytes = base::from_base64(*payload);
+  if (!bytes) return std::unexpected(failure(400, "Payload: wanted base64"));
+  out.payload = *bytes;
+  if (const json::value* const meta = member(body, "Meta"); meta != nullptr) {
+    if (!meta->is_object()) return std::unexpected(failure(400, "Meta: wanted an object"));
+    for (const auto& [key, value] : meta->get_object()) {
+      if (!value.is_string())
+        return std::unexpected(failure(400, fmt::format("Meta.{}: wanted a string", std::string_view(key))));
+      out.meta.emplace(key, value.get_string());
+    }
+  }
+  const auto id_prefix = text_member(body, "IdPrefixTemplate");
+  if (!id_prefix) return std::unexpected(id_prefix.error());
+  out.id_prefix = *id_prefix;
+  const auto priority = number_member(body, "Priority");
+  if (!priority || *priority < 0 || *priority > max_priority)
+    return std::unexpected(failure(400, fmt::format("dispatch job priority must be between [1, {}]", max_priority)));
+  out.priority = static_cast<std::int32_t>(*priority);
+  return out;
+}
+
+/// Why the job does not take it; empty when it does.
+std::string mistake_in(const model::ParameterizedJobConfig& wants, const Order& order) {
+  if (wants.payload == "required" && order.payload.empty())
+    return "Payload is not provided but required by parameterized job";
+  if (wants.payload == "forbidden" && !order.payload.empty())
+    return "Payload provided but forbidden by parameterized job";
+  if (order.payload.size() > largest_payload)
+    return fmt::format("Payload exceeds maximum size; {} > {}", order.payload.size(), largest_payload);
+  std::set<std::string_view> permitted(wants.meta_required.begin(), wants.meta_required.end());
+  permitted.insert(wants.meta_optional.begin(), wants.meta_optional.end());
+  std::vector<std::string> strange, missing;
+  for (const auto& [key, value] : order.meta)
+    if (!permitted.contains(key)) strange.push_back(key);
+  if (!strange.empty())
+    return fmt::format("Dispatch request included unpermitted metadata keys: [{}]", fmt::join(strange, " "));
+  for (const std::string& key : wants.meta_required)
+    if (!order.meta.contains(key)) missing.push_back(key);
+  return missing.empty() ? ""
+                         : fmt::format("Dispatch did not provide required meta keys: [{}]", fmt::join(missing, " "));
+}
+
+Answer dispatched(const std::string& job_id, std::uint64_t create_index, const std::string& eval_id,
+                  std::uint64_t index, bool pretty) {
+  return written({{"DispatchedJobID", job_id},
+                  {"EvalID", eval_id},
+                  {"EvalCreateIndex", eval_id.empty() ? 0 : index},
+                  {"JobCreateIndex", create_index}},
+                 index, pretty);
+}
+
+Outcome dispatch_order(Call& call, const Order& order) {
+  if (auto refused = refused_by_operators(call)) return std::move(*refused);
+  const auto parent = call.state().job(call.namespace_(), call.id);
+  if (parent == nullptr) return failure(500, "parameterized job not found");
+  if (!parent->is_parameterized())
+    return failure(500, fmt::format("Specified job \"{}\" is not a parameterized job", call.id));
+  if (parent->stop) return failure(500, fmt::format("Specified job \"{}\" is stopped", call.id));
+  if (std::string why = mistake_in(*parent->parameterized_job, order); !why.empty()) return failure(500, why);
+
+  const bool pretty = call.query.pretty();
+  const std::string token = call.query.get("idempotency_token");
+  const std::string before = call.id + "/dispatch-";
+  if (!token.empty()) {
+    // Who asks again with the same token gets the job that the first time has made.
+    state::Ref<model::Job> made;
+    call.state().jobs(call.namespace_(), before, [&](const state::Ref<model::Job>& job) {
+      if (job->parent_id == call.id && job->dispatch_idempotency_token == token) made = job;
+      return made == nullptr;
+    });
+    if (made != nullptr) return dispatched(made->id, made->create_index, "", made->modify_index, pretty);
+  }
+
+  model::Job job = *parent;
+  job.id = fmt::format("{}{}{}{}-{}", before, order.id_prefix, order.id_prefix.empty() ? "" : "-",
+                       call.now.wall.unix_ns / second, call.rng.uuid().substr(0, 8));
+  job.parent_id = parent->id;
+  job.name = job.id;
+  job.submit_time = call.now.wall.unix_ns;
+  job.dispatched = true;
+  job.stable = false;
+  job.status = model::JobStatus::pending;
+  job.status_description.clear();
+  job.dispatch_idempotency_token = token;
+  if (order.priority != 0) job.priority = order.priority;
+  for (const auto& [key, value] : order.meta) job.meta.insert_or_assign(key, value);
+  job.payload.data = base::snappy_block(order.payload);
+  std::optional<model::Evaluation> eval;
+  if (!job.is_periodic()) eval = new_eval(call, job, model::EvalTrigger::job_register);
+  const std::string id = job.id;
+  return Write{state::RegisterJob{std::move(job), {}, eval, call.now.wall},
+               [id, eval_id = eval ? eval->id : "", pretty](std::uint64_t index, const state::Applied& applied,
+                                                            const state::State&) {
+                 if (!applied.error.empty()) return failure(500, applied.error);
+                 return dispatched(id, index, eval_id, index, pretty);
+               }};
+}
+
+}  // namespace
+
+Outcome job_dispatch(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto named = text_member(*body, "JobID");
+  if (!named) return named.error();
+  if (!named->empty() && *named != call.id) return failure(400, "Job ID does not match");
+  const auto order = order_in(*body, call.view.job_limits().max_priority);
+  if (!order) return order.error();
+  return dispatch_order(call, *order);
+}
+
+Outcome job_dispatch_payload(Call& call) { return dispatch_order(call, {call.request.body, {}, {}, 0}); }
+
+Outcome job_periodic_force(Call& call) {
+  const auto job = call.state().job(call.namespace_(), call.id);
+  if (job == nullptr) return failure(500, "job not found");
+  if (!job->is_periodic()) return failure(500, "can't force launch non-periodic job");
+  if (!job->periodic->enabled || job->stop)
+    return failure(500, fmt::format("can't force run non-tracked job \"{}\" ({})", call.id, call.namespace_()));
+  // Its children are named by the second of their launch, and this one may have one already.
+  WallTime launch = call.now.wall;
+  while (call.state().job(job->namespace_, server::child_id(*job, launch)) != nullptr) launch = launch + -1s;
+  state::LaunchJob command = server::launch_of(*job, launch, true, call.now, call.rng);
+  command.launch = call.now.wall;
+  const std::string eval_id = command.eval ? command.eval->id : "";
+  const bool pretty = call.query.pretty();
+  return Write{std::move(command),
+               [eval_id, pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
+                 if (!applied.error.empty()) return failure(500, applied.error);
+                 return written({{"EvalID", eval_id}, {"EvalCreateIndex", index}}, index, pretty);
+               }};
+}
+
+}  // namespace core::api

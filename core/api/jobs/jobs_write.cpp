@@ -1,0 +1,378 @@
+// Jobs that come in: parsed, checked, registered, planned.
+#include <algorithm>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include <boost/json/array.hpp>
+
+#include "core/api/jobs/job_intake.hpp"
+#include "core/api/jobs/job_source.hpp"
+#include "core/api/jobs/server_fields.hpp"
+#include "core/api/jobs/spec.hpp"
+#include "core/api/namespaces/namespaces.hpp"
+#include "core/api/routes.hpp"
+#include "core/api/shapes.hpp"
+#include "core/api/volumes/routes.hpp"
+#include "core/describe/json.hpp"
+#include "core/model/consul_wish.hpp"
+#include "core/server/dry_run.hpp"
+#include "core/server/launches.hpp"
+#include "core/server/row_limits.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+
+// The region that job files name when they name none: any region's own.
+constexpr std::string_view any_region = "global";
+
+struct Intake {
+  model::Job job;
+  std::vector<std::string> warnings;
+};
+
+// The first that says anything: the query, the request, the job, as Nomad ranks them.
+std::string first_named(std::string in_query, const std::string& in_request, const std::string& in_job) {
+  if (!in_query.empty()) return in_query;
+  return !in_request.empty() ? in_request : in_job;
+}
+
+// These strings are copied to each part below them, as a default or into a message, so a long one would be multiplied.
+std::optional<Answer> refusal_of_names(const model::Job& job) {
+  constexpr std::size_t max_name_bytes = 1024;
+  std::size_t longest = std::max({job.id.size(), job.name.size(), job.namespace_.size(), job.type.size(),
+                                  job.update ? job.update->health_check.size() : 0});
+  const auto look_at = [&](const auto& owner) {
+    longest = std::max({longest, owner.name.size(), owner.restart_policy ? owner.restart_policy->mode.size() : 0});
+    for (const model::Service& service : owner.services)
+      longest = std::max({longest, service.name.size(), service.on_update.size()});
+  };
+  for (const model::TaskGroup& group : job.task_groups) {
+    look_at(group);
+    for (const model::Task& task : group.tasks) look_at(task);
+  }
+  if (longest <= max_name_bytes) return std::nullopt;
+  return failure(400, fmt::format("an ID, name or mode in the job has {} bytes, and the limit is {} bytes", longest,
+                                  max_name_bytes));
+}
+
+// What a registration would be refused with.
+std::string refusal_of_size(const model::Job& job) {
+  state::RegisterJob command;
+  command.job = job;
+  return server::refusal_of_rows(std::move(command));
+}
+
+// The body's Job, complete and for this region; an outcome where that is the end of it. `needed`: in its namespace.
+std::expected<model::Job, Outcome> job_in(const Call& call, const json::object& body, acl::NamespaceCapability needed) {
+  const json::value* given = member(body, "Job");
+  if (given == nullptr) return std::unexpected(failure(400, "Job must be specified"));
+  const auto asked_region = text_member(body, "Region");
+  if (!asked_region) return std::unexpected(asked_region.error());
+  const auto asked_namespace = text_member(body, "Namespace");
+  if (!asked_namespace) return std::unexpected(asked_namespace.error());
+  // The router has brought the request to the region that its query names.
+  const auto in_job = [&](std::string_view name) {
+    return given->is_object() ? text_member(given->get_object(), name).value_or("") : "";
+  };
+  const std::string region = first_named(call.query.get("region"), *asked_region, in_job("Region"));
+  if (!region.empty() && region != any_region && region != call.view.region() && call.query.get("region").empty())
+    return std::unexpected(ToRegion{region});
+  std::string namespace_ = first_named(call.query.get("namespace"), *asked_namespace, in_job("Namespace"));
+  if (namespace_.empty()) namespace_ = model::default_namespace;
+  if (!call.may(needed, namespace_)) return std::unexpected(permission_denied());
+  auto job = job_of_json(*given);
+  if (!job) return std::unexpected(failure(400, job.error()));
+  if (!call.id.empty() && call.id != job->id) return std::unexpected(failure(400, "Job ID does not match name"));
+  job->region = call.view.region();
+  job->namespace_ = std::move(namespace_);
+  if (auto refusal = refusal_of_names(*job)) return std::unexpected(std::move(*refusal));
+  const auto stored = call.view.state() != nullptr ? call.state().job(job->namespace_, job->id) : nullptr;
+  reset_server_fields(*job, stored.get());
+  // A client knows of none.
+  const auto in = call.view.state() != nullptr ? call.state().find_namespace(job->namespace_) : nullptr;
+  if (in != nullptr) take_default_pool(*in, *job);
+  if (job->priority == 0) job->priority = call.view.job_limits().default_priority;
+  complete_job(*job);
+  jobspec::add_vault_identities(*job, call.view.vaults());
+  return std::move(*job);
+}
+
+// Jobs are run without a Consul, too, but then nobody finds their services there.
+std::optional<std::string> consul_warning(const model::Job& job, const state::State& state) {
+  std::string groups;
+  for (const model::TaskGroup& group : job.task_groups)
+    if (std::ranges::any_of(group.constraints, model::is_wish_for_consul))
+      groups += fmt::format("{}\"{}\"", groups.empty() ? "" : ", ", group.name);
+  if (groups.empty()) return std::nullopt;
+  bool found = false;
+  state.nodes("", [&](const state::Ref<model::Node>& node) {
+    found = node->attributes.contains(model::consul_attribute);
+    return !found;
+  });
+  if (found) return std::nullopt;
+  return fmt::format(
+      "no client has a Consul, so services of the provider consul are not registered: the provider nomad has them "
+      "listed "
+      "(group {})",
+      groups);
+}
+
+std::expected<Intake, Outcome> checked_job(const Call& call, const json::object& body,
+                                           acl::NamespaceCapability needed) {
+  auto job = job_in(call, body, needed);
+  if (!job) return std::unexpected(std::move(job.error()));
+  if (needed.name() == "register-job" && !volumes::may_use_volumes(call, *job))
+    return std::unexpected(permission_denied());
+  if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
+  Verdict verdict = judge_job(*job, call.view.job_limits());
+  if (!verdict.errors.empty()) return std::unexpected(failure(500, errors_text(verdict.errors)));
+  if (const std::string why = jobspec::refusal_by_vault(*job, call.view.vaults(), verdict.warnings); !why.empty())
+    return std::unexpected(failure(500, why));
+  if (auto warning = consul_warning(*job, call.state())) verdict.warnings.push_back(std::move(*warning));
+  const auto in = call.state().find_namespace(job->namespace_);
+  if (in == nullptr)
+    return std::unexpected(
+        failure(500, fmt::format("job \"{}\" is in nonexistent namespace \"{}\"", job->id, job->namespace_)));
+  if (const std::string why = refusal_of(*job, *in); !why.empty()) return std::unexpected(failure(500, why));
+  if (const std::string why = refusal_of(*job); !why.empty()) return std::unexpected(failure(400, why));
+  const auto before = call.state().job(job->namespace_, job->id);
+  // One whose last node is gone is no mistake of who registers its job again.
+  if (call.state().node_pool(job->node_pool) == nullptr && (before == nullptr || before->node_pool != job->node_pool))
+    return std::unexpected(
+        failure(500, fmt::format("job \"{}\" is in nonexistent node pool \"{}\"", job->id, job->node_pool)));
+  if (before != nullptr)
+    if (const std::string why = refusal_of_change(*before, *job); !why.empty())
+      return std::unexpected(failure(500, why));
+  return Intake{std::move(*job), std::move(verdict.warnings)};
+}
+
+// "EnforceIndex" and "JobModifyIndex" together; an error names the member.
+std::expected<std::optional<std::uint64_t>, Answer> enforced_index(const json::object& body) {
+  const auto enforce = bool_member(body, "EnforceIndex");
+  if (!enforce) return std::unexpected(enforce.error());
+  if (!*enforce) return std::nullopt;
+  const auto index = number_member(body, "JobModifyIndex");
+  if (!index || *index < 0) return std::unexpected(failure(400, "JobModifyIndex: wanted a whole number"));
+  return static_cast<std::uint64_t>(*index);
+}
+
+// What a registration wants to stay as it is on the servers, where the job has it already.
+struct Preserved {
+  bool counts = false;
+  bool resources = false;
+};
+
+std::expected<Preserved, Answer> preserved_in(const json::object& body) {
+  const auto counts = bool_member(body, "PreserveCounts");
+  if (!counts) return std::unexpected(counts.error());
+  const auto resources = bool_member(body, "PreserveResources");
+  if (!resources) return std::unexpected(resources.error());
+  return Preserved{*counts, *resources};
+}
+
+void preserve(const Preserved& what, const model::Job& stored, model::Job& job) {
+  for (model::TaskGroup& group : job.task_groups) {
+    const model::TaskGroup* const before = stored.find_group(group.name);
+    if (before == nullptr) continue;
+    if (what.counts) group.count = before->count;
+    if (!what.resources) continue;
+    for (model::Task& task : group.tasks) {
+      const auto same = std::ranges::find(before->tasks, task.name, &model::Task::name);
+      if (same != before->tasks.end()) task.resources = same->resources;
+    }
+  }
+}
+
+json::value metrics_json(const std::map<std::string, model::AllocMetric>& metrics) {
+  if (metrics.empty()) return nullptr;
+  json::object out;
+  for (const auto& [group, metric] : metrics) out[group] = describe::to_json(metric);
+  return out;
+}
+
+// In advance, for the scheduler cannot be stopped halfway: each group looks at each node, and each placement is built.
+bool spend_on_planning(const Call& call, const model::Job& job) {
+  const std::uint64_t nodes = call.state().node_count();
+  const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
+  for (const model::TaskGroup& group : job.task_groups) {
+    const std::uint64_t placements =
+        on_all_nodes ? nodes : static_cast<std::uint64_t>(std::max(group.count.value_or(1), 0));
+    std::uint64_t rules = 1 + job.constraints.size() + group.constraints.size();
+    for (const model::Task& task : group.tasks) rules += task.constraints.size();
+    const std::uint64_t parts = placements * (1 + group.tasks.size());
+    if (!call.budget.spend(20 * nodes * rules + 500 * parts, 2048 * parts)) return false;
+  }
+  return true;
+}
+
+/// The allocations that the plan would evict to make room.
+json::value preempted_json(const model::Plan& plan, const state::State& state) {
+  json::array out;
+  for (const model::Allocation& placed : plan.placements)
+    for (const std::string& id : placed.preempted_allocations)
+      if (const auto alloc = state.alloc(id); alloc != nullptr && !alloc->server_terminal())
+        out.push_back(alloc_stub(*alloc, false, true));
+  return out.empty() ? json::value() : json::value(std::move(out));
+}
+
+}  // namespace
+
+WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
+  return [eval_id = std::move(eval_id), warnings = std::move(warnings), pretty](
+             std::uint64_t index, const state::Applied& applied, const state::State& state) {
+    if (!applied.error.empty()) return failure(500, applied.error);
+    // As the evaluation was told: the job itself may have been registered once more by now.
+    const auto eval = state.eval(eval_id);
+    return written({{"EvalID", eval_id},
+                    {"EvalCreateIndex", eval_id.empty() ? 0 : index},
+                    {"JobModifyIndex", eval != nullptr ? eval->job_modify_index : index},
+                    {"Warnings", warnings}},
+                   index, pretty);
+  };
+}
+
+std::optional<Answer> refused_by_operators(const Call& call) {
+  if (!call.state().scheduler_config().reject_job_registration) return std::nullopt;
+  // Who may do everything may do this still, where ACLs tell them from others.
+  if (call.view.acl().enabled && call.identity.rights->is_management()) return std::nullopt;
+  return failure(403, "Job registration, dispatch, and scale are disabled by the scheduler configuration");
+}
+
+Outcome job_register(Call& call) {
+  if (auto refused = refused_by_operators(call)) return std::move(*refused);
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  auto enforced = enforced_index(*body);
+  if (!enforced) return enforced.error();
+  const auto preserved = preserved_in(*body);
+  if (!preserved) return preserved.error();
+  const auto priority = number_member(*body, "EvalPriority");
+  const std::int32_t max_priority = call.view.job_limits().max_priority;
+  if (!priority || *priority < 0 || *priority > max_priority)
+    return failure(400, fmt::format("EvalPriority: wanted a whole number between 1 and {}", max_priority));
+  auto intake = checked_job(call, *body, "register-job");
+  if (!intake) return std::move(intake.error());
+
+  model::Job& job = intake->job;
+  const auto stored = call.state().job(job.namespace_, job.id);
+  if (stored != nullptr && stored->type != job.type)
+    return failure(500, fmt::format("cannot update job from type \"{}\" to \"{}\"", stored->type, job.type));
+  // What is preserved is the stored job's only for as long as nobody registers another.
+  const bool rests_on_stored = preserved->counts || preserved->resources;
+  const bool again = rests_on_stored && !enforced->has_value();
+  if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
+  if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
+  job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
+  // What is launched or dispatched is a job of its own, with an evaluation of its own.
+  std::optional<model::Evaluation> eval;
+  if (!job.is_periodic() && !job.is_parameterized()) {
+    eval = new_eval(call, job, model::EvalTrigger::job_register);
+    if (*priority > 0) eval->priority = static_cast<std::int32_t>(*priority);
+  }
+  auto source = source_in(call, *body, intake->warnings);
+  if (!source) return std::move(source.error());
+  auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());
+  return Write{state::RegisterJob{std::move(job), *enforced, std::move(eval), call.now.wall, {}, std::move(*source)},
+               std::move(answer), again};
+}
+
+Outcome jobs_register(Call& call) { return job_register(call); }
+
+Outcome jobs_parse(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto text = text_member(*body, "JobHCL");
+  if (!text) return text.error();
+  if (text->empty()) return failure(400, "Job spec is empty");
+  const auto variables = text_member(*body, "Variables");
+  if (!variables) return variables.error();
+  const auto canonicalize = bool_member(*body, "Canonicalize");
+  if (!canonicalize) return canonicalize.error();
+  auto job = job_of_text(*text, *variables, call.rng, call.budget);
+  if (!job) return failure(400, job.error());
+  if (*canonicalize) {
+    if (auto refusal = refusal_of_names(*job)) return std::move(*refusal);
+    if (job->region.empty()) job->region = any_region;
+    if (job->namespace_.empty()) job->namespace_ = model::default_namespace;
+    complete_job(*job);
+  }
+  json::value shown = job_json(*job);
+  json::object& out = shown.as_object();
+  // Not known before a server has the job.
+  out["Status"] = "";
+  out["SubmitTime"] = nullptr;
+  if (!*canonicalize)
+    for (const auto name : {"Region", "Namespace"})
+      if (out.at(name) == "") out[name] = nullptr;
+  // Of the whole job in the API's form; groups have them.
+  out["Migrate"] = nullptr;
+  out["Reschedule"] = nullptr;
+  return json_answer(call, shown);
+}
+
+Outcome job_validate(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  auto job = job_in(call, *body, "read-job");
+  if (!job) return std::move(job.error());
+  Verdict verdict = judge_job(*job, call.view.job_limits());
+  if (std::string why = refusal_of(*job); !why.empty()) verdict.errors.push_back(std::move(why));
+  if (std::string why = refusal_of_size(*job); !why.empty()) verdict.errors.push_back(std::move(why));
+  json::value errors = nullptr;
+  if (!verdict.errors.empty()) {
+    errors = json::array{};
+    for (const std::string& error : verdict.errors) errors.get_array().push_back(json::string(error));
+  }
+  return json_answer(call, json::object{{"DriverConfigValidated", true},
+                                        {"ValidationErrors", std::move(errors)},
+                                        {"Error", errors_text(verdict.errors)},
+                                        {"Warnings", warnings_text(verdict.warnings)},
+                                        {"Index", 0},
+                                        {"LastContact", 0},
+                                        {"KnownLeader", false}});
+}
+
+Outcome job_plan(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  const auto diff = bool_member(*body, "Diff");
+  if (!diff) return diff.error();
+  auto intake = checked_job(call, *body, "plan-job");
+  if (!intake) return std::move(intake.error());
+  model::Job& job = intake->job;
+  if (std::string why = refusal_of_size(job); !why.empty()) return failure(413, std::move(why));
+  if (!spend_on_planning(call, job)) return over_budget(call.budget);
+  auto scheduled = server::dry_run(call.state(), job, call.view.knows_deployments(), call.now, call.rng);
+  if (!scheduled) return failure(500, scheduled.error());
+  const model::Plan& plan = scheduled->plan;
+
+  const auto stored = call.state().job(job.namespace_, job.id);
+  const std::uint64_t job_index = stored != nullptr ? stored->job_modify_index : 0;
+  // Of the job where there is one: what a registration that enforces the plan's index gives back.
+  const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
+  const auto next = server::next_launch(job, call.now.wall);
+  json::object groups;
+  for (const auto& [group, updates] : plan.annotations) groups[group] = describe::to_json(updates);
+  // Evaluations that a registration would leave behind, waiting for capacity or for their time.
+  json::array created;
+  for (const model::Evaluation& one : scheduled->follow_ups) created.push_back(eval_json(one));
+  if (scheduled->blocked) created.push_back(eval_json(*scheduled->blocked));
+  json::object annotations{{"DesiredTGUpdates", groups.empty() ? json::value() : json::value(std::move(groups))},
+                           {"PreemptedAllocs", preempted_json(plan, call.state())}};
+  Answer out = json_answer(
+      call, json::object{{"Annotations", std::move(annotations)},
+                         {"FailedTGAllocs", metrics_json(scheduled->eval.failed_tg_allocs)},
+                         {"JobModifyIndex", job_index},
+                         {"CreatedEvals", created.empty() ? json::value() : json::value(std::move(created))},
+                         {"Diff", *diff ? diff_json(stored.get(), &job, plan.annotations) : json::value()},
+                         {"NextPeriodicLaunch", next ? describe::to_json(*next) : json::value()},
+                         {"Warnings", warnings_text(intake->warnings)},
+                         {"Index", index}});
+  out.headers["X-Nomad-Index"] = std::to_string(index);
+  return out;
+}
+
+}  // namespace core::api

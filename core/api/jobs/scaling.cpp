@@ -1,0 +1,259 @@
+// Groups that are given another count, and the policies by which an autoscaler does it.
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/jobs/job_intake.hpp"
+#include "core/api/routes.hpp"
+#include "core/describe/hash.hpp"
+#include "core/describe/json.hpp"
+#include "core/server/row_limits.hpp"
+#include "core/state/watch.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+namespace watch = state::watch;
+using state::Table;
+
+/// A policy is a part of its job and has no row of its own: its id is made of what it scales, and stays the same.
+std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
+  describe::Hasher hasher;
+  for (const std::string_view part : {std::string_view(job.namespace_), std::string_view(job.id),
+                                      std::string_view(group.name), std::string_view(group.scaling->type)})
+    hasher.add(part);
+  hasher.add(job.create_index);
+  return Rng(hasher.value()).uuid();
+}
+
+json::object policy_stub(const model::Job& job, const model::TaskGroup& group) {
+  const model::ScalingPolicy& policy = *group.scaling;
+  return {{"ID", policy_id(job, group)},
+          {"Enabled", policy.enabled},
+          {"Type", policy.type},
+          {"Target", {{"Namespace", job.namespace_}, {"Job", job.id}, {"Group", group.name}}},
+          {"CreateIndex", job.create_index},
+          {"ModifyIndex", job.job_modify_index}};
+}
+
+json::object policy_json(const model::Job& job, const model::TaskGroup& group) {
+  json::object out = policy_stub(job, group);
+  out["Policy"] = group.scaling->policy;
+  out["Min"] = group.scaling->min.value_or(0);
+  out["Max"] = group.scaling->max;
+  return out;
+}
+
+/// Calls visit(job, group) for each group that has a policy.
+template <class Visit>
+void for_each_policy(const state::State& state, const std::string& namespace_, Visit visit) {
+  state.jobs(namespace_, "", [&](const state::Ref<model::Job>& job) {
+    for (const model::TaskGroup& group : job->task_groups)
+      if (group.scaling) visit(job, group);
+    return true;
+  });
+}
+
+json::object event_json(const model::ScalingEvent& event) {
+  return {{"Time", event.time.unix_ns},
+          {"Count", event.count ? json::value(*event.count) : json::value(nullptr)},
+          {"PreviousCount", event.previous_count},
+          {"Message", event.message},
+          {"Error", event.error},
+          {"Meta", event.meta},
+          {"EvalID", event.eval_id.empty() ? json::value(nullptr) : json::value(event.eval_id)},
+          {"CreateIndex", event.create_index}};
+}
+
+/// Null where there are none.
+json::value events_of(const model::JobScalingEvents* events, const std::string& group) {
+  json::array out;
+  if (events != nullptr)
+    for (const model::ScalingEvent& event : events->events)
+      if (event.task_group == group) out.push_back(event_json(event));
+  return out.empty() ? json::value(nullptr) : json::value(std::move(out));
+}
+
+struct ScalingOrder {
+  std::string group;
+  std::int64_t job_modify_index = 0;  // 0: whichever it has
+  model::ScalingEvent event;
+};
+
+std::expected<ScalingOrder, Answer> order_in(const Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return std::unexpected(body.error());
+  ScalingOrder out;
+  if (const auto* target = member(*body, "Target"); target != nullptr && target->is_object()) {
+    const auto group = text_member(target->get_object(), "Group");
+    if (!group) return std::unexpected(group.error());
+    const auto job = text_member(target->get_object(), "Job");
+    if (!job) return std::unexpected(job.error());
+    if (!job->empty() && *job != call.id) return std::unexpected(failure(400, "job ID in payload did not match URL"));
+    out.group = *group;
+  }
+  if (out.group.empty()) return std::unexpected(failure(400, "missing task group name for scaling action"));
+  const auto count = number_member(*body, "Count");
+  if (!count) return std::unexpected(count.error());
+  const auto message = text_member(*body, "Message");
+  if (!message) return std::unexpected(message.error());
+  const auto error = bool_member(*body, "Error");
+  if (!error) return std::unexpected(error.error());
+  const auto index = number_member(*body, "JobModifyIndex");
+  if (!index) return std::unexpected(index.error());
+  out.job_modify_index = *index;
+  out.event = {.task_group = out.group, .time = call.now.wall, .message = *message, .error = *error};
+  if (const auto* meta = member(*body, "Meta"); meta != nullptr) out.event.meta = *meta;
+  if (std::string why = server::refusal_of_event(out.event); !why.empty())
+    return std::unexpected(failure(413, std::move(why)));
+  if (const auto* given = member(*body, "Count"); given == nullptr || given->is_null()) return out;
+  if (*count < 0) return std::unexpected(failure(400, "scaling action count can't be negative"));
+  if (*error) return std::unexpected(failure(400, "scaling action should not contain count if error is true"));
+  if (const std::int64_t most = call.view.job_limits().max_count; *count > most)
+    return std::unexpected(failure(400, fmt::format("group count must be at most {}", most)));
+  out.event.count = *count;
+  return out;
+}
+
+/// Why the group cannot have this count.
+std::optional<Answer> why_not(const Call& call, const model::Job& job, const model::TaskGroup& group,
+                              const ScalingOrder& order) {
+  const std::int64_t count = *order.event.count;
+  if (job.type == "system" && count > 1)
+    return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
+  std::int64_t total = count - group.count.value_or(0);
+  for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
+  if (const std::int64_t most = call.view.job_limits().max_count; total > most && count > group.count)
+    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, most));
+  if (group.scaling && group.scaling->min && count < *group.scaling->min)
+    return failure(
+        400, fmt::format("group count was less than scaling policy minimum: {} < {}", count, *group.scaling->min));
+  if (group.scaling && count > group.scaling->max)
+    return failure(
+        400, fmt::format("group count was greater than scaling policy maximum: {} > {}", count, group.scaling->max));
+  const auto deployment = call.state().latest_deployment(job.namespace_, job.id);
+  if (deployment != nullptr && deployment->active() && deployment->job_create_index == job.create_index)
+    return failure(400, "job scaling blocked due to active deployment");
+  if (order.job_modify_index != 0 && std::cmp_not_equal(order.job_modify_index, job.job_modify_index))
+    return failure(400, fmt::format("Enforcing job modify index {}: job exists with conflicting job modify index: {}",
+                                    order.job_modify_index, job.job_modify_index));
+  return std::nullopt;
+}
+
+/// What is answered where nothing but the event was noted.
+WriteAnswer noted(std::uint64_t job_modify_index, bool pretty) {
+  return [=](std::uint64_t index, const state::Applied& applied, const state::State&) {
+    if (!applied.error.empty()) return failure(500, applied.error);
+    return written({{"EvalID", ""}, {"EvalCreateIndex", 0}, {"JobModifyIndex", job_modify_index}, {"Warnings", ""}},
+                   index, pretty);
+  };
+}
+
+}  // namespace
+
+Outcome job_scale(Call& call) {
+  if (auto refused = refused_by_operators(call)) return std::move(*refused);
+  auto order = order_in(call);
+  if (!order) return order.error();
+  const auto stored = call.state().job(call.namespace_(), call.id);
+  if (stored == nullptr) return failure(404, fmt::format("job \"{}\" not found", call.id));
+  model::Job job = *stored;
+  const auto group = std::ranges::find(job.task_groups, order->group, &model::TaskGroup::name);
+  if (group == job.task_groups.end())
+    return failure(400, fmt::format("task group \"{}\" specified for scaling does not exist in job", order->group));
+  order->event.previous_count = group->count.value_or(1);
+  std::optional<model::Evaluation> eval;
+  if (order->event.count) {
+    if (auto no = why_not(call, job, *group, *order)) return std::move(*no);
+    group->count = static_cast<std::int32_t>(*order->event.count);
+    job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
+    if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_scaling);
+    if (eval) order->event.eval_id = eval->id;
+  }
+  auto answer = order->event.count ? registered(order->event.eval_id, "", call.query.pretty())
+                                   : noted(stored->job_modify_index, call.query.pretty());
+  // Refused when somebody else has registered it in between: their change would be lost.
+  const auto events = call.state().scaling_events(job.namespace_, job.id);
+  const std::uint64_t dropped = events != nullptr ? server::events_to_drop(*events, order->event) : 0;
+  return Write{state::RegisterJob{std::move(job), stored->job_modify_index, eval, call.now.wall,
+                                  std::move(order->event), nullptr, dropped},
+               std::move(answer)};
+}
+
+Outcome job_scale_status(Call& call) {
+  const state::State& state = call.state();
+  const auto job = state.job(call.namespace_(), call.id);
+  const auto events = state.scaling_events(call.namespace_(), call.id);
+  const std::uint64_t index =
+      std::max({job != nullptr ? job->modify_index : state.table_index(Table::jobs),
+                job != nullptr ? state.table_index(Table::allocs) : 0, events != nullptr ? events->modify_index : 0});
+  return read(call, index,
+              {watch::job(call.namespace_(), call.id), watch::job_allocs(call.namespace_(), call.id),
+               watch::scaling_events(call.namespace_(), call.id)},
+              [&] {
+                if (job == nullptr) return failure(404, "job not found");
+                struct Count {
+                  std::int64_t placed = 0, running = 0, healthy = 0, unhealthy = 0;
+                };
+                std::map<std::string, Count> counts;
+                state.allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
+                  if (alloc->terminal()) return true;
+                  Count& count = counts[alloc->task_group];
+                  ++count.placed;
+                  if (alloc->client_status == model::ClientStatus::running) ++count.running;
+                  if (alloc->deployment_status && alloc->deployment_status->healthy)
+                    ++(*alloc->deployment_status->healthy ? count.healthy : count.unhealthy);
+                  return true;
+                });
+                json::object groups;
+                for (const auto& group : job->task_groups) {
+                  const Count& count = counts[group.name];
+                  groups[group.name] = json::object{
+                      {"Desired", group.count.value_or(1)}, {"Placed", count.placed},
+                      {"Running", count.running},           {"Healthy", count.healthy},
+                      {"Unhealthy", count.unhealthy},       {"Events", events_of(events.get(), group.name)}};
+                }
+                return json_answer(call, json::object{{"JobID", job->id},
+                                                      {"Namespace", job->namespace_},
+                                                      {"JobCreateIndex", job->create_index},
+                                                      {"JobModifyIndex", job->modify_index},
+                                                      {"JobStopped", job->stop},
+                                                      {"TaskGroups", std::move(groups)}});
+              });
+}
+
+Outcome scaling_policies(Call& call) {
+  auto page = Page::of(call);
+  if (!page) return page.error();
+  const std::string job_id = call.query.get("job");
+  const std::string type = call.query.get("type");
+  const std::string id = id_prefix(call);
+  return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
+    for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
+      if (!call.is_listed(job->namespace_)) return;
+      if (!job_id.empty() && job->id != job_id) return;
+      if (!type.empty() && group.scaling->type != type) return;
+      if (const std::string own = policy_id(*job, group); own.starts_with(id))
+        page->add(*job, own, job->create_index, [job, &group] { return policy_stub(*job, group); });
+    });
+    return page->answer(call);
+  });
+}
+
+Outcome scaling_policy(Call& call) {
+  return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
+    std::optional<json::object> found;
+    for_each_policy(call.state(), "*", [&](const auto& job, const model::TaskGroup& group) {
+      if (!found && policy_id(*job, group) == call.id && call.may("read-scaling-policy", job->namespace_))
+        found = policy_json(*job, group);
+    });
+    return found ? json_answer(call, std::move(*found)) : failure(404, "policy not found");
+  });
+}
+
+}  // namespace core::api

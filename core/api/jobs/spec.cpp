@@ -1,0 +1,63 @@
+#include "core/api/jobs/spec.hpp"
+
+#include "core/describe/json.hpp"
+#include "core/hcl/hcl.hpp"
+#include "core/jobspec/jobspec.hpp"
+#include "core/jobspec/support.hpp"
+
+namespace core::api {
+
+std::expected<model::Job, std::string> job_of_json(const boost::json::value& value) {
+  if (!value.is_object()) return std::unexpected("Job: wanted an object");
+  return jobspec::job_from_json(value.get_object());
+}
+
+void complete_job(model::Job& job) {
+  jobspec::canonicalize(job, job.region, job.namespace_);
+  jobspec::add_implied_constraints(job);
+}
+
+Verdict judge_job(const model::Job& job, const server::JobLimits& limits) {
+  jobspec::Validation found =
+      jobspec::validate(job, {.max_count = limits.max_count, .max_priority = limits.max_priority});
+  return {std::move(found.errors), std::move(found.warnings)};
+}
+
+std::string refusal_of(const model::Job& job) { return jobspec::refused_here(job); }
+
+std::string refusal_of_change(const model::Job& before, const model::Job& after) {
+  return jobspec::refused_change(before, after);
+}
+
+std::string errors_text(const std::vector<std::string>& errors) {
+  return errors.empty() ? std::string{} : jobspec::multi_error(errors);
+}
+
+std::string warnings_text(const std::vector<std::string>& warnings) { return jobspec::multi_warning(warnings); }
+
+std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
+                                                   base::Budget& budget) {
+  // Larger files are refused by the parser. Its tree takes up to 150 times the bytes (core/hcl/limits.hpp).
+  const std::uint64_t parsed =
+      std::min(text.size(), hcl::max_source_bytes) + std::min(variables.size(), hcl::max_source_bytes);
+  if (!budget.spend(30 * parsed, 100 * parsed)) return std::unexpected("");
+  const std::uint64_t steps = std::min(hcl::max_evaluation_steps, budget.steps_left() + 1);
+  hcl::Budget evaluation(steps);
+  hcl::Functions functions;
+  functions["uuidv4"].call = [&rng](hcl::Arguments, hcl::Budget&) -> hcl::CallResult { return hcl::Value(rng.uuid()); };
+  jobspec::ParseJobOptions options{.functions = &functions, .budget = &evaluation};
+  if (!variables.empty()) options.variables.push_back({jobspec::VariableInput::From::file, "variables.hcl", variables});
+  auto job = jobspec::parse_job(text, "input.hcl", options);
+  budget.spend(steps - evaluation.left(), steps - evaluation.left());
+  if (!job) return std::unexpected("Failed to parse job: " + hcl::one_line(job.error()));
+  return std::move(*job);
+}
+
+boost::json::value diff_json(const model::Job* before, const model::Job* after,
+                             const std::map<std::string, model::DesiredUpdates>& updates) {
+  jobspec::JobDiff difference = jobspec::diff(before, after);
+  if (!updates.empty()) jobspec::annotate(difference, updates);
+  return describe::to_json(difference);
+}
+
+}  // namespace core::api

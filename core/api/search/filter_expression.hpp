@@ -1,0 +1,41 @@
+// A filter as it was parsed. The folder's own.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/api/search/filter.hpp"
+
+namespace re2 {
+class RE2;
+}
+
+namespace core::api {
+
+enum class FilterOperator : std::uint8_t { equal, in, matches, is_empty, is_nil };
+
+struct Filter::Expression {
+  enum class Kind : std::uint8_t { all_of, any_of, match, some, every };
+  Kind kind = Kind::match;
+  std::vector<Expression> parts;  // of all_of and any_of; what some and every ask of each element
+
+  std::vector<std::string> selector;  // ["TaskStates", "web", "State"]
+  FilterOperator op = FilterOperator::equal;
+  bool negated = false;
+  std::string value;
+  std::shared_ptr<const re2::RE2> pattern;
+
+  // What some and every call a list's element or a map's key; with two names, the key and the value.
+  std::string key_name;
+  std::string value_name;
+
+  std::string selector_text() const {
+    std::string out;
+    for (const std::string& part : selector) out += (out.empty() ? "" : ".") + part;
+    return out;
+  }
+};
+
+}  // namespace core::api

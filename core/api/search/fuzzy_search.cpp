@@ -1,0 +1,245 @@
+// Search by any part of a name, in jobs also by those of their groups, tasks and services, and by what tasks run.
+#include <algorithm>
+#include <array>
+#include <map>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include <boost/json/array.hpp>
+
+#include "core/api/routes.hpp"
+#include "core/api/variables/variable_access.hpp"
+#include "core/api/volumes/search.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+using state::Table;
+
+constexpr std::size_t shortest_text = 2;
+constexpr std::size_t most_found = 100;  // of a kind
+
+char in_lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+struct Match {
+  std::size_t at = 0;  // where the text stands in the name
+  std::string name;
+  std::vector<std::string> scope;  // whose it is, from the namespace down
+
+  // First what begins so, then short names.
+  using Order = std::tuple<std::size_t, std::size_t, const std::string&, const std::vector<std::string>&>;
+  Order order() const { return {at, name.size(), name, scope}; }
+};
+
+class FuzzySearch {
+ public:
+  FuzzySearch(const Call& call, std::string text) : call_(call), text_(std::move(text)) {
+    std::ranges::transform(text_, text_.begin(), in_lower_case);
+  }
+
+  // The kinds that were looked for are in the answer, found or not.
+  void look_for(std::string_view kind, Table table) {
+    truncated_.emplace(kind, false);
+    index_ = std::max(index_, call_.state().table_index(table));
+  }
+  void consider(std::string_view kind, const std::string& name, std::vector<std::string> scope) {
+    if (name.size() < text_.size()) return;
+    if (!call_.budget.spend(1 + (name.size() - text_.size() + 1) * text_.size() / 8)) return;
+    const auto found = std::ranges::search(name, text_, {}, in_lower_case);
+    if (found.empty()) return;
+    if (!call_.budget.spend(100, 256 + name.size())) return;
+    const auto at = static_cast<std::size_t>(found.begin() - name.begin());
+    found_[std::string(kind)].push_back({at, name, std::move(scope)});
+  }
+  void consider_job(const model::Job& job) {
+    consider("jobs", job.name, {job.namespace_, job.id});
+    for (const model::TaskGroup& group : job.task_groups) {
+      consider("groups", group.name, {job.namespace_, job.id});
+      for (const model::Service& service : group.services)
+        consider("services", service.name, {job.namespace_, job.id, group.name});
+      for (const model::Task& task : group.tasks) {
+        const std::vector<std::string> in_task{job.namespace_, job.id, group.name, task.name};
+        consider("tasks", task.name, {job.namespace_, job.id, group.name});
+        for (const model::Service& service : task.services) consider("services", service.name, in_task);
+        consider_program(task, in_task);
+      }
+    }
+  }
+  void take_ids(std::string_view kind, std::vector<std::string> ids) {
+    for (std::string& id : ids) found_[std::string(kind)].push_back({0, std::move(id), {}});
+  }
+
+  Answer answer() {
+    json::object matches;
+    json::object truncations;
+    for (const auto& [kind, truncated] : truncated_) truncations[kind] = truncated;
+    for (auto& [kind, found] : found_) {
+      std::ranges::sort(found, {}, &Match::order);
+      if (found.size() > most_found) truncations[kind] = true;
+      json::array& out = matches[kind].emplace_array();
+      for (const Match& match : found) {
+        if (out.size() == most_found) break;
+        json::object one{{"ID", match.name}};
+        if (!match.scope.empty()) one["Scope"] = json::array(match.scope.begin(), match.scope.end());
+        out.push_back(std::move(one));
+      }
+    }
+    Answer out = json_answer(call_, json::object{{"Matches", std::move(matches)},
+                                                 {"Truncations", std::move(truncations)},
+                                                 {"Index", index_},
+                                                 {"LastContact", last_contact_ms(call_.view)},
+                                                 {"KnownLeader", knows_leader(call_.view)}});
+    add_query_headers(call_, index_, out);
+    return out;
+  }
+
+ private:
+  void consider_program(const model::Task& task, const std::vector<std::string>& scope) {
+    struct Key {
+      std::string_view driver, key, kind;
+    };
+    static constexpr std::array keys{Key{"docker", "image", "images"}, Key{"exec", "command", "commands"},
+                                     Key{"raw_exec", "command", "commands"}, Key{"java", "class", "classes"}};
+    const auto row = std::ranges::find(keys, task.driver, &Key::driver);
+    if (row == keys.end() || !task.config.is_object()) return;
+    const json::value* const value = task.config.get_object().if_contains(row->key);
+    if (value != nullptr && value->is_string()) consider(row->kind, std::string(value->get_string()), scope);
+  }
+
+  const Call& call_;
+  std::string text_;
+  std::uint64_t index_ = 0;
+  std::map<std::string, bool, std::less<>> truncated_;
+  std::map<std::string, std::vector<Match>> found_;
+};
+
+// The ids that begin so: of what has no name.
+template <auto visit_rows>
+std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
+  std::vector<std::string> out;
+  (call.state().*visit_rows)(stored_id(prefix), [&](const auto& row) {
+    if (call.is_listed(row->namespace_)) out.push_back(row->id);
+    return out.size() <= most_found;
+  });
+  return out;
+}
+
+void look_at_jobs(Call& call, const std::string&, FuzzySearch& search) {
+  call.state().jobs(call.namespace_(), "", [&](const auto& job) {
+    if (call.is_listed(job->namespace_)) search.consider_job(*job);
+    return true;
+  });
+}
+void look_at_allocs(Call& call, const std::string&, FuzzySearch& search) {
+  call.state().allocs("", [&](const auto& alloc) {
+    if (call.is_listed(alloc->namespace_)) search.consider("allocs", alloc->name, {alloc->namespace_, alloc->id});
+    return true;
+  });
+}
+void look_at_nodes(Call& call, const std::string&, FuzzySearch& search) {
+  call.state().nodes("", [&](const auto& node) {
+    search.consider("nodes", node->name, {node->id});
+    return true;
+  });
+}
+void look_at_node_pools(Call& call, const std::string&, FuzzySearch& search) {
+  for (const auto& [name, pool] : call.state().node_pools())
+    if (call.identity.rights->in_node_pool(name).may("read")) search.consider("node_pools", name, {name});
+}
+void look_at_namespaces(Call& call, const std::string&, FuzzySearch& search) {
+  for (const auto& [name, namespace_] : call.state().namespaces())
+    if (call.identity.rights->in_namespace(name).may_anything()) search.consider("namespaces", name, {});
+}
+void look_at_variables(Call& call, const std::string&, FuzzySearch& search) {
+  const std::string wanted = call.namespace_();
+  call.state().rows<state::Variables>(wanted == "*" ? "" : state::pair_key(wanted, ""), [&](const auto& variable) {
+    if (may_use_variable(call, "list", variable->namespace_, variable->path))
+      search.consider("vars", variable->path, {variable->namespace_, variable->path});
+    return true;
+  });
+}
+void look_at_evals(Call& call, const std::string& text, FuzzySearch& search) {
+  search.take_ids("evals", ids_with<&state::State::evals>(call, text));
+}
+void look_at_deployments(Call& call, const std::string& text, FuzzySearch& search) {
+  search.take_ids("deployment", ids_with<&state::State::deployments>(call, text));
+}
+
+void look_at_host_volumes(Call& call, const std::string&, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_host_volumes(call))
+    search.consider("host_volumes", one.name, {one.namespace_, one.id});
+}
+
+void look_at_csi_volumes(Call& call, const std::string& text, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_csi_volumes(call))
+    if (one.id.starts_with(text)) search.take_ids("volumes", {one.id});
+}
+
+void look_at_plugins(Call& call, const std::string&, FuzzySearch& search) {
+  for (const volumes::Found& one : volumes::find_plugins(call)) search.consider("plugins", one.id, {});
+}
+
+struct SearchedKind {
+  std::string_view name;
+  Table table;
+  void (*look)(Call&, const std::string& text, FuzzySearch&);
+};
+constexpr std::array kinds{SearchedKind{"allocs", Table::allocs, look_at_allocs},
+                           SearchedKind{"deployment", Table::deployments, look_at_deployments},
+                           SearchedKind{"evals", Table::evals, look_at_evals},
+                           SearchedKind{"host_volumes", Table::host_volumes, look_at_host_volumes},
+                           SearchedKind{"jobs", Table::jobs, look_at_jobs},
+                           SearchedKind{"namespaces", Table::namespaces, look_at_namespaces},
+                           SearchedKind{"node_pools", Table::node_pools, look_at_node_pools},
+                           SearchedKind{"nodes", Table::nodes, look_at_nodes},
+                           SearchedKind{"plugins", Table::nodes, look_at_plugins},
+                           SearchedKind{"vars", Table::variables, look_at_variables},
+                           SearchedKind{"volumes", Table::csi_volumes, look_at_csi_volumes}};
+
+// What the caller sees nothing of is left out; where it is all that he asks for, he is told.
+bool may_look_at(const Call& call, const SearchedKind& kind) {
+  if (const auto may = volumes::may_search(call, kind.name)) return *may;
+  if (kind.table == Table::nodes) return call.identity.rights->on_nodes().may("read");
+  if (kind.table == Table::namespaces || kind.table == Table::node_pools || kind.table == Table::variables) return true;
+  return call.namespace_() == "*" || call.may("read-job", call.namespace_());
+}
+
+}  // namespace
+
+Outcome fuzzy_search(Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return body.error();
+  if (auto wrong = take_namespace(call, *body)) return std::move(*wrong);
+  const auto text = text_member(*body, "Text");
+  if (!text) return text.error();
+  const auto wanted = text_member(*body, "Context");
+  if (!wanted) return wanted.error();
+  if (text->size() < shortest_text)
+    return failure(
+        500, fmt::format("fuzzy search query must be at least {} characters, got {}", shortest_text, text->size()));
+  const bool all = wanted->empty() || *wanted == "all";
+  FuzzySearch search(call, *text);
+  bool is_known = false;
+  bool may = false;
+  for (const SearchedKind& kind : kinds) {
+    if (!all && kind.name != *wanted) continue;
+    is_known = true;
+    if (!may_look_at(call, kind)) continue;
+    may = true;
+    search.look_for(kind.name, kind.table);
+    kind.look(call, *text, search);
+  }
+  if (!is_known)
+    return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs "
+                                    "namespaces node_pools nodes plugins vars volumes]; got \"{}\"",
+                                    *wanted));
+  return may ? search.answer() : permission_denied();
+}
+
+}  // namespace core::api

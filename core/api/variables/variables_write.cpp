@@ -1,0 +1,266 @@
+// Variables: written, removed and locked. What stands in the way is looked for in the state of a leader that a quorum
+// has just confirmed, and told with the variable that is there; the command looks again, for another may come first.
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/routes.hpp"
+#include "core/api/variables/variable_access.hpp"
+#include "core/api/variables/variable_shape.hpp"
+#include "core/describe/text.hpp"
+
+namespace core::api {
+namespace {
+
+namespace json = boost::json;
+using model::VariableChange;
+using state::Variables;
+
+constexpr std::size_t largest_variable = 65'536;  // names and values together
+constexpr Duration default_lock_time = 15s;       // of both the ttl and the delay
+constexpr Duration shortest_lock = 10s;
+constexpr Duration longest_lock = 24h;
+
+struct WantedVariable {
+  std::string namespace_;
+  std::string path;
+  keyring::Items items;
+  bool has_lock = false;
+  model::VariableLock lock;
+  std::uint64_t index = 0;
+};
+
+std::expected<Duration, Answer> lock_time_in(const json::object& lock, std::string_view name) {
+  const json::value* const value = member(lock, name);
+  if (value == nullptr) return Duration{};
+  if (value->is_int64()) return Duration{value->get_int64()};
+  if (!value->is_string()) return std::unexpected(failure(400, fmt::format("Lock.{}: wanted a duration", name)));
+  if (value->get_string().empty()) return Duration{};
+  const auto time = describe::parse_duration(std::string(value->get_string()));
+  if (!time)
+    return std::unexpected(
+        failure(400, fmt::format("time: invalid duration \"{}\"", std::string(value->get_string()))));
+  return *time;
+}
+
+std::expected<void, Answer> read_lock(const json::value& value, WantedVariable& out) {
+  if (!value.is_object()) return std::unexpected(failure(400, "Lock: wanted an object"));
+  out.has_lock = true;
+  const auto id = text_member(value.get_object(), "ID");
+  if (!id) return std::unexpected(id.error());
+  const auto ttl = lock_time_in(value.get_object(), "TTL");
+  if (!ttl) return std::unexpected(ttl.error());
+  const auto delay = lock_time_in(value.get_object(), "LockDelay");
+  if (!delay) return std::unexpected(delay.error());
+  out.lock.id = *id;
+  out.lock.ttl = *ttl;
+  out.lock.lock_delay = *delay;
+  return {};
+}
+
+std::expected<WantedVariable, Answer> wanted_variable(const Call& call) {
+  const auto body = body_object(call.request);
+  if (!body) return std::unexpected(body.error());
+  const auto namespace_ = text_member(*body, "Namespace");
+  if (!namespace_) return std::unexpected(namespace_.error());
+  WantedVariable out;
+  out.namespace_ = namespace_->empty() ? call.namespace_() : *namespace_;
+  out.path = call.id;
+  if (const json::value* const items = member(*body, "Items")) {
+    if (!items->is_object()) return std::unexpected(failure(400, "Items: wanted an object of strings"));
+    for (const auto& [name, value] : items->get_object()) {
+      if (!value.is_string()) return std::unexpected(failure(400, fmt::format("Items.{}: wanted a string", name)));
+      out.items.emplace(name, value.get_string());
+    }
+  }
+  if (const json::value* const lock = member(*body, "Lock"))
+    if (auto read = read_lock(*lock, out); !read) return std::unexpected(read.error());
+  return out;
+}
+
+std::size_t size_of_items(const keyring::Items& items) {
+  std::size_t out = 0;
+  for (const auto& [name, value] : items) out += name.size() + value.size();
+  return out;
+}
+
+// Nothing: it may be stored so.
+std::optional<Answer> refusal_of_variable(const WantedVariable& wanted, VariableChange change) {
+  const auto no = [](std::string why) { return failure(400, std::move(why)); };
+  if (wanted.namespace_ == "*") return no("can not target wildcard (\"*\")namespace");
+  if (size_of_items(wanted.items) > largest_variable) return no("variables are limited to 64KiB in total size");
+  if (std::string why = bad_variable_path(wanted.path); !why.empty()) return no(std::move(why));
+  if (change != VariableChange::acquire_lock) return std::nullopt;
+  if (wanted.lock.ttl < Duration{} || wanted.lock.lock_delay < Duration{})
+    return no("Lock delay and TTL must be positive");
+  if (wanted.lock.ttl < shortest_lock || wanted.lock.ttl > longest_lock)
+    return no("TTL must be between 10 seconds and 24 hours");
+  return std::nullopt;
+}
+
+model::Variable variable_of(const WantedVariable& wanted) {
+  model::Variable out;
+  out.namespace_ = wanted.namespace_;
+  out.path = wanted.path;
+  out.lock = wanted.lock;
+  out.modify_index = wanted.index;
+  return out;
+}
+
+Answer conflict(const Call& call, const json::object& with, std::uint64_t index) {
+  Answer out = json_answer(call, with, 409);
+  out.headers["X-Nomad-Index"] = std::to_string(index);
+  return out;
+}
+
+// What stands in the way; nothing: nothing does.
+std::optional<Outcome> conflict_of(const Call& call, const WantedVariable& wanted, VariableChange change) {
+  const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
+  const bool compares = change == VariableChange::cas || change == VariableChange::remove_cas;
+  const bool differs = compares && wanted.index != (before != nullptr ? before->modify_index : 0);
+  const bool is_locked = before != nullptr && !before->lock.id.empty() && before->lock.id != wanted.lock.id;
+  if (!differs && !is_locked) return std::nullopt;
+  // One that leads no more would tell of what was.
+  if (!call.request.verified) return VerifyLeader{};
+  json::object with = no_variable(wanted.namespace_, wanted.path);
+  if (!differs || before == nullptr) return conflict(call, with, call.state().index());
+  if (!may_use_variable(call, "read", wanted.namespace_, wanted.path))
+    return conflict(call, variable_stub(*before), before->modify_index);
+  const auto opened = opened_variable(call.state(), *before);
+  if (!opened) return opened.error();
+  return conflict(call, *opened, before->modify_index);
+}
+
+Answer refused_change(const std::string& error) {
+  const bool is_conflict = error.starts_with("cas error") || error.starts_with("variable is locked");
+  return failure(is_conflict ? 409 : 500, error);
+}
+
+// The change as a command; it answers with the variable as it was written.
+Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange change) {
+  const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
+  model::Variable next = variable_of(wanted);
+  keyring::Items items = wanted.items;
+  const bool has_items = !items.empty();
+  if (has_items && !keyring::seal_items(call.state(), items, call.rng, next)) return first_root_key(call);
+  if (!has_items && change == VariableChange::acquire_lock && before != nullptr)
+    items = keyring::open_items(call.state(), *before).value_or(keyring::Items{});
+  if (change == VariableChange::release_lock) items.clear();
+  const auto answer = [next, items, before, pretty = call.query.pretty(), time = call.now.wall](
+                          std::uint64_t index, const state::Applied& applied, const state::State& state) {
+    if (!applied.error.empty()) return refused_change(applied.error);
+    const auto now = state.row<Variables>(Variables::key(next));
+    model::Variable written = next;
+    written.create_index = before != nullptr ? before->create_index : index;
+    written.create_time = before != nullptr ? before->create_time : time;
+    written.modify_index = index;
+    written.modify_time = time;
+    // Another change may have come since.
+    if (now != nullptr && now->modify_index == index) written = *now;
+    Answer out = json_answer(with_items(variable_stub(written), items), pretty);
+    out.headers["X-Nomad-Index"] = std::to_string(written.modify_index);
+    return out;
+  };
+  return Write{.command = state::ChangeVariable{change, std::move(next), call.now.wall},
+               .answer = answer,
+               .again_when_refused = true};
+}
+
+Outcome acquire_lock(Call& call, WantedVariable wanted) {
+  if (wanted.lock.id.empty()) wanted.lock.id = call.rng.uuid();
+  if (wanted.lock.ttl == Duration{}) wanted.lock.ttl = default_lock_time;
+  if (wanted.lock.lock_delay == Duration{}) wanted.lock.lock_delay = default_lock_time;
+  if (auto refused = refusal_of_variable(wanted, VariableChange::acquire_lock)) return *refused;
+  if (auto other = conflict_of(call, wanted, VariableChange::acquire_lock)) return std::move(*other);
+  return write_variable(call, wanted, VariableChange::acquire_lock);
+}
+
+Outcome release_lock(Call& call, const WantedVariable& wanted) {
+  if (wanted.lock.id.empty()) return failure(400, "missing lock information");
+  if (!wanted.items.empty()) return failure(400, "lock release operation doesn't take variable items");
+  if (auto refused = refusal_of_variable(wanted, VariableChange::release_lock)) return *refused;
+  const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
+  if (before == nullptr) return failure(500, "variable doesn't exist");
+  if (before->lock.id.empty()) return failure(500, "variable doesn't hold a lock");
+  if (auto other = conflict_of(call, wanted, VariableChange::release_lock)) return std::move(*other);
+  return write_variable(call, wanted, VariableChange::release_lock);
+}
+
+Outcome renew_lock(Call& call, const WantedVariable& wanted) {
+  if (wanted.lock.id.empty()) return failure(500, "1 error occurred:\n\t* missing lock ID\n\n");
+  const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
+  if (before == nullptr) return failure(404, "variable doesn't exist");
+  if (before->lock.id.empty()) return failure(409, "variable doesn't hold a lock");
+  if (before->lock.id != wanted.lock.id || before->lock.free_at.is_set())
+    return failure(409, "attempting to modify locked variable");
+  const auto answer = [stub = variable_stub(*before), index = before->modify_index, pretty = call.query.pretty()](
+                          std::uint64_t, const state::Applied& applied, const state::State&) {
+    if (!applied.error.empty()) return failure(409, "attempting to modify locked variable");
+    Answer out = json_answer(stub, pretty);
+    out.headers["X-Nomad-Index"] = std::to_string(index);
+    return out;
+  };
+  return Write{.command = state::ChangeVariable{VariableChange::renew_lock, variable_of(wanted), call.now.wall},
+               .answer = answer};
+}
+
+}  // namespace
+
+Outcome variable_write(Call& call) {
+  const bool renews = call.query.has("lock-renew");
+  const bool acquires = call.query.has("lock-acquire");
+  const bool releases = call.query.has("lock-release");
+  const int operations = static_cast<int>(renews) + static_cast<int>(acquires) + static_cast<int>(releases);
+  if (operations > 1) return failure(400, "multiple lock operations");
+  const bool compares = !call.query.get("cas").empty();
+  if (compares && operations > 0) return failure(400, "CAS can't be used with lock operations");
+
+  auto wanted = wanted_variable(call);
+  if (!wanted) return wanted.error();
+  if (operations == 0 && wanted->items.empty()) return failure(400, "variable missing required Items object");
+  if (!may_use_variable(call, "write", wanted->namespace_, wanted->path)) return failure(403, "Permission denied");
+  if (renews) return renew_lock(call, *wanted);
+  if (acquires) return acquire_lock(call, std::move(*wanted));
+  if (releases) return release_lock(call, *wanted);
+
+  const bool defines_a_lock = wanted->lock.ttl != Duration{} || wanted->lock.lock_delay != Duration{};
+  if (wanted->has_lock && defines_a_lock) return failure(400, "variable should not contain lock definition");
+  const VariableChange change = compares ? VariableChange::cas : VariableChange::set;
+  if (compares) {
+    const auto index = call.query.number("cas", 0);
+    if (!index)
+      return failure(
+          400, fmt::format("can not parse cas: strconv.ParseUint: parsing \"{}\": invalid syntax", index.error()));
+    wanted->index = *index;
+  }
+  if (auto refused = refusal_of_variable(*wanted, change)) return *refused;
+  if (auto other = conflict_of(call, *wanted, change)) return std::move(*other);
+  return write_variable(call, *wanted, change);
+}
+
+Outcome variable_delete(Call& call) {
+  WantedVariable wanted;
+  wanted.namespace_ = call.namespace_();
+  wanted.path = call.id;
+  if (!may_use_variable(call, "destroy", wanted.namespace_, wanted.path)) return failure(403, "Permission denied");
+  const bool compares = !call.query.get("cas").empty();
+  if (compares) {
+    const auto index = call.query.number("cas", 0);
+    if (!index)
+      return failure(
+          400, fmt::format("can not parse cas: strconv.ParseUint: parsing \"{}\": invalid syntax", index.error()));
+    wanted.index = *index;
+  }
+  const VariableChange change = compares ? VariableChange::remove_cas : VariableChange::remove;
+  if (auto other = conflict_of(call, wanted, change)) return std::move(*other);
+  const auto answer = [](std::uint64_t index, const state::Applied& applied, const state::State&) {
+    if (!applied.error.empty()) return refused_change(applied.error);
+    return Answer{204, {{"X-Nomad-Index", std::to_string(index)}}, ""};
+  };
+  return Write{.command = state::ChangeVariable{change, variable_of(wanted), call.now.wall},
+               .answer = answer,
+               .again_when_refused = true};
+}
+
+}  // namespace core::api
