@@ -2,6 +2,6 @@
 add_library(core_world STATIC)
 target_sources(core_world
   PRIVATE tables.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES calls.hpp disk.hpp engine.hpp host.hpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES calls.hpp disk.hpp engine.hpp error_code.hpp host.hpp
     machine.hpp net.hpp network.hpp process.hpp session.hpp telemetry.hpp usage.hpp work.hpp world.hpp)
 target_link_libraries(core_world PUBLIC core_base core_describe)

@@ -12,6 +12,7 @@
 #include <boost/describe/class.hpp>
 
 #include "core/base/time.hpp"
+#include "core/world/error_code.hpp"
 #include "core/world/work.hpp"
 
 namespace core::world {
@@ -46,6 +47,7 @@ struct HttpAnswered {
   std::map<std::string, std::string> headers;  // names in lower case
   std::string body;
   std::string error;  // in Go's words: "dial tcp 10.0.0.5:8080: connect: connection refused"
+  ErrorCode code{};
 };
 /// Effect: connect, and hang up. Answered by TcpConnected.
 struct ConnectTcp {
@@ -60,7 +62,7 @@ struct TcpConnected {
 
 BOOST_DESCRIBE_STRUCT(ClientTls, (), (ca_file, ca_path, cert_file, key_file, server_name, skip_verify, ca_pem))
 BOOST_DESCRIBE_STRUCT(CallHttp, (), (token, method, url, unix_socket, headers, body, tls, timeout, answer_limit))
-BOOST_DESCRIBE_STRUCT(HttpAnswered, (), (token, status, headers, body, error))
+BOOST_DESCRIBE_STRUCT(HttpAnswered, (), (token, status, headers, body, error, code))
 BOOST_DESCRIBE_STRUCT(ConnectTcp, (), (token, address, timeout))
 BOOST_DESCRIBE_STRUCT(TcpConnected, (), (token, error))
 

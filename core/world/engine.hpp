@@ -12,6 +12,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/world/error_code.hpp"
 #include "core/world/host.hpp"
 
 namespace core::world {
@@ -50,6 +51,7 @@ struct EngineAnswered {
   std::string body;
   bool more = false;
   std::string error;  // "dial unix /var/run/docker.sock: connect: no such file or directory"
+  ErrorCode code{};
 };
 /// Effect: bytes for the other side of a call that goes both ways; `ends`: there will be no more.
 struct SendToEngine {
@@ -78,7 +80,7 @@ BOOST_DESCRIBE_STRUCT(GivenPath, (), (path, exact, refusal))
 BOOST_DESCRIBE_STRUCT(CallEngine, (),
                       (call, endpoint, method, target, headers, body, body_file, in_pieces, patience, when_there,
                        both_ways, task, paths))
-BOOST_DESCRIBE_STRUCT(EngineAnswered, (), (call, status, body, more, error))
+BOOST_DESCRIBE_STRUCT(EngineAnswered, (), (call, status, body, more, error, code))
 BOOST_DESCRIBE_STRUCT(SendToEngine, (), (call, bytes, ends))
 BOOST_DESCRIBE_STRUCT(EndEngineCall, (), (call))
 BOOST_DESCRIBE_STRUCT(CollectContainerLogs, (),

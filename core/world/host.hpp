@@ -14,6 +14,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/world/error_code.hpp"
 
 namespace core::world {
 
@@ -196,6 +197,7 @@ struct AllocFileRead {
   std::string bytes;
   std::uint64_t file_size = 0;
   std::string error;
+  ErrorCode code{};
 };
 struct ListAllocDir {
   HostToken token;
@@ -216,6 +218,7 @@ struct AllocDirListed {
   HostToken token;
   std::vector<AllocFile> files;
   std::string error;
+  ErrorCode code{};
 };
 BOOST_DESCRIBE_STRUCT(Probe, (), (name, argv))
 BOOST_DESCRIBE_STRUCT(ProbeResult, (), (exit_code, output, error, path))
@@ -244,9 +247,9 @@ BOOST_DESCRIBE_STRUCT(TaskExited, (), (key, exit_code, signal, oom_killed))
 BOOST_DESCRIBE_STRUCT(SignalTask, (), (key, signal, socket, message))
 BOOST_DESCRIBE_STRUCT(KillTask, (), (key))
 BOOST_DESCRIBE_STRUCT(ReadAllocFile, (), (token, alloc_id, path, offset, limit))
-BOOST_DESCRIBE_STRUCT(AllocFileRead, (), (token, bytes, file_size, error))
+BOOST_DESCRIBE_STRUCT(AllocFileRead, (), (token, bytes, file_size, error, code))
 BOOST_DESCRIBE_STRUCT(ListAllocDir, (), (token, alloc_id, path))
 BOOST_DESCRIBE_STRUCT(AllocFile, (), (name, is_dir, size, file_mode, mod_time, uid, gid, link))
-BOOST_DESCRIBE_STRUCT(AllocDirListed, (), (token, files, error))
+BOOST_DESCRIBE_STRUCT(AllocDirListed, (), (token, files, error, code))
 
 }  // namespace core::world

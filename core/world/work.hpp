@@ -15,6 +15,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/world/error_code.hpp"
 #include "core/world/host.hpp"
 
 namespace core::world {
@@ -100,6 +101,7 @@ struct ProgramRan {
   std::string output;
   std::string errors;
   std::string error;  // why it could not run, or did not end
+  ErrorCode code{};
 };
 
 /// Effect: nobody waits for it any more. What it has left unfinished is removed.
@@ -133,7 +135,7 @@ BOOST_DESCRIBE_STRUCT(TaskFileWritten, (), (token, error))
 BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit, on_host))
 BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error))
 BOOST_DESCRIBE_STRUCT(RunProgram, (), (token, argv, env, input, inside, timeout, output_limit))
-BOOST_DESCRIBE_STRUCT(ProgramRan, (), (token, exit_code, output, errors, error))
+BOOST_DESCRIBE_STRUCT(ProgramRan, (), (token, exit_code, output, errors, error, code))
 BOOST_DESCRIBE_STRUCT(EndWork, (), (token))
 BOOST_DESCRIBE_STRUCT(OpenTaskSocket, (), (key, path))
 BOOST_DESCRIBE_STRUCT(TaskSocketFailed, (), (key, error))

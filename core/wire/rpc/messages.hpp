@@ -179,10 +179,28 @@ struct RaftCarried {
 /// this one's place. What is under way on this one is still answered. Not answered.
 struct NewConnectionWanted {};
 
-/// The call failed. `message` is Nomad's text: "No cluster leader", "node not found", ...
+enum class FailureCode {
+  unspecified,
+  not_sent,   // the call never left this agent, so it is safe to make it again
+  timed_out,  // it may have been carried out
+  no_leader,
+  node_not_found,
+  wrong_secret,
+  invalid_identity,
+  second_agent,
+  too_large,
+  refused,  // the caller may not ask this; no other server would answer differently
+};
+BOOST_DESCRIBE_ENUM(FailureCode, unspecified, not_sent, timed_out, no_leader, node_not_found, wrong_secret,
+                    invalid_identity, second_agent, too_large, refused)
+
+/// The call failed. `message` is Nomad's text, for people: "No cluster leader", "node not found", ...
 struct Failure {
   std::string message;
+  FailureCode code{};
 };
+/// What to decide by, also for a failure from an earlier release, which has no code.
+FailureCode code_of(const Failure& failure);
 
 struct BodyKinds : base::Alternatives<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted,
                                       NodeAllocs, AllocsWanted, Allocs, AllocsUpdate, Done, ApiForward, ApiReply,
@@ -219,7 +237,7 @@ BOOST_DESCRIBE_STRUCT(RaftPeersWanted, (), ())
 BOOST_DESCRIBE_STRUCT(RaftPeers, (), (server_ids, candidates))
 BOOST_DESCRIBE_STRUCT(RaftCarried, (), (from, to, message, cluster, committed_term, committed_index))
 BOOST_DESCRIBE_STRUCT(NewConnectionWanted, (), ())
-BOOST_DESCRIBE_STRUCT(Failure, (), (message))
+BOOST_DESCRIBE_STRUCT(Failure, (), (message, code))
 BOOST_DESCRIBE_STRUCT(Envelope, (), (call, reply, body))
 
 }  // namespace core::wire::rpc
