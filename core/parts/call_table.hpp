@@ -1,0 +1,75 @@
+// The bookkeeping behind Calls, without types, so that it is compiled once. Use calls.hpp.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/strong.hpp"
+#include "core/base/time.hpp"
+
+namespace core::parts {
+
+/// The number of a call. It is the token of the effect and of its answer, and is never given twice.
+using Ticket = base::Strong<struct TicketTag>;
+
+/// What a call waits for, and how long.
+struct Wait {
+  std::string what;  // completes "waiting for ...": "the CNI plugin bridge"
+  Duration limit{};
+
+  /// For an answer that may rightly never come, such as the end of a container or the next line of a stream.
+  static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
+};
+
+/// An open call, as operators see it.
+struct Waiting {
+  std::string what;
+  Instant since;
+  Instant deadline;
+};
+
+class CallTable {
+ public:
+  using OwnerId = base::Strong<struct OwnerIdTag>;
+  using Then = std::function<void(void* turn, void* answer)>;
+  /// One for each type of answer.
+  struct Kind {
+    void (*time_out)(const Then& then, void* turn, Ticket ticket, const std::string& message);
+    void (*cancel)(void* turn, Ticket ticket);
+  };
+
+  OwnerId new_owner() { return ++last_owner_; }
+  Ticket open(OwnerId owner, const Kind& kind, Instant now, Wait wait, Then then);
+  bool deliver(void* turn, Ticket ticket, const Kind& kind, void* answer, bool more);
+  void cancel(Ticket ticket);
+  void cancel_all(OwnerId owner);
+  bool is_open(Ticket ticket) const { return open_.contains(ticket); }
+  bool has_open(OwnerId owner) const;
+  void wake(void* turn, Instant now);
+  void flush(void* turn);
+  Instant deadline() const { return deadlines_.empty() ? Instant::never() : deadlines_.begin()->first; }
+  std::vector<Waiting> waits() const;
+
+ private:
+  struct Call {
+    OwnerId owner;
+    const Kind* kind;
+    Waiting waiting;
+    Then then;
+  };
+  Call close(std::map<Ticket, Call>::iterator call);
+
+  std::map<Ticket, Call> open_;
+  std::set<std::pair<OwnerId, Ticket>> by_owner_;
+  std::set<std::pair<Instant, Ticket>> deadlines_;         // of the calls that have one
+  std::vector<std::pair<Ticket, const Kind*>> cancelled_;  // of which the outside has not heard yet
+  Ticket last_ticket_;
+  OwnerId last_owner_;
+};
+
+}  // namespace core::parts

@@ -1,0 +1,76 @@
+// A list of parts. A part is a class with its own fields, a constructor from the context that all share, and as many of
+// these as it needs:
+//
+//   void on(Turn&, const SomeEvent&);   an event that answers no call; answers go to their owner (calls.hpp)
+//   void wake(Turn&);                   deadline() has come, or that of another part
+//   Instant deadline() const;
+//
+// Parts are constructed, told and woken in the order of the list, and destroyed in the opposite order.
+#pragma once
+
+#include <algorithm>
+
+#include "core/base/time.hpp"
+
+namespace core::parts {
+
+template <class Part>
+struct Slot {
+  template <class Context>
+  explicit Slot(Context& context) : part(context) {}
+  Part part;
+};
+
+// Bases, because std::tuple does not say in which order it constructs.
+template <class... Each>
+class Parts : Slot<Each>... {
+ public:
+  template <class Context>
+  explicit Parts(Context& context) : Slot<Each>(context)... {}
+
+  template <class Part>
+  Part& get() {
+    return static_cast<Slot<Part>&>(*this).part;
+  }
+  template <class Part>
+  const Part& get() const {
+    return static_cast<const Slot<Part>&>(*this).part;
+  }
+
+  /// Whether any part has an `on` for it.
+  template <class Turn, class Event>
+  static constexpr bool takes = (requires(Each& part, Turn& turn, const Event& event) { part.on(turn, event); } || ...);
+
+  /// Tells every part that has an `on` for the event. An event that no part takes does not compile.
+  template <class Turn, class Event>
+  void tell(Turn& turn, const Event& event) {
+    static_assert(takes<Turn, Event>, "no part has an on() for this event");
+    (tell_one(get<Each>(), turn, event), ...);
+  }
+
+  template <class Turn>
+  void wake(Turn& turn) {
+    (wake_one(get<Each>(), turn), ...);
+  }
+
+  Instant deadline() const { return std::min({deadline_of(get<Each>())...}); }
+
+ private:
+  template <class Part, class Turn, class Event>
+  static void tell_one(Part& part, Turn& turn, const Event& event) {
+    if constexpr (requires { part.on(turn, event); }) part.on(turn, event);
+  }
+  template <class Part, class Turn>
+  static void wake_one(Part& part, Turn& turn) {
+    if constexpr (requires { part.wake(turn); }) part.wake(turn);
+  }
+  template <class Part>
+  static Instant deadline_of(const Part& part) {
+    if constexpr (requires { part.deadline(); })
+      return part.deadline();
+    else
+      return Instant::never();
+  }
+};
+
+}  // namespace core::parts
