@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -22,15 +23,18 @@ namespace core::world {
 
 using WorkToken = base::Strong<struct WorkTokenTag>;
 
-/// What fetching may take. Past a limit it ends with an error that names it.
+/// What fetching may take; zero: no limit. Past a limit it ends with an error that names it.
 struct FetchLimits {
-  Duration time{};            // for all of it
+  Duration time{};            // in an effect: for this attempt; in the configuration: for all attempts together
   std::uint64_t bytes = 0;    // that come in, and that an archive unpacks to, each
   std::uint64_t files = 0;    // that an archive unpacks to
-  std::uint32_t retries = 0;  // of a transfer that broke
+  std::uint32_t retries = 0;  // of a transfer that broke; core counts them, and the host ignores this
 };
-/// Effect: fetch what `source` names, unpack it where it is an archive, and put it at `destination` whole or not at
-/// all. Answered by ArtifactFetched.
+/// Effect: make one attempt to download what `source` names, verify it and unpack it, all in a staging area. Nothing
+/// changes at `destination`. Answered by ArtifactFetched.
+///
+/// Whatever the answer, the staging area stays under this token until InstallArtifact or another FetchArtifact takes
+/// it over. EndWork with the token discards it, also after the answer. So does the end of the agent.
 struct FetchArtifact {
   WorkToken token;
   TaskKey key;
@@ -42,11 +46,26 @@ struct FetchArtifact {
   bool insecure = false;    // certificates are not verified
   std::string owner;        // the user that the files are given to; empty: the agent's
   FetchLimits limits;
+  /// The token of a failed attempt at the same artifact, or zero. Its staging area is taken over, and the download
+  /// continues where it broke off if the server allows that. Without such an area the download starts from nothing.
+  WorkToken resumes{};
 };
+/// Event: without `error` the artifact is staged. With one, at most one of `status` and `interrupted` is set; neither
+/// is for a wrong checksum, a bad archive, a limit or a failure of git.
 struct ArtifactFetched {
   WorkToken token;
   std::string error;
-  bool recoverable = false;  // another try may succeed
+  bool recoverable = false;  // a restart of the task may succeed; the real host sets it with every error
+  std::uint16_t status = 0;  // the HTTP status with which the server refused: 404, 503
+  bool interrupted = false;  // the name lookup or the connection failed, or the transfer broke off
+};
+/// Effect: move a staged artifact to its destination and sync it. It is atomic: after an error the destination is as it
+/// was. The staging area is gone afterwards in both cases; if there is none, that is an error. Answered by
+/// TaskFileWritten. After EndWork the artifact is there whole or not at all.
+struct InstallArtifact {
+  WorkToken token;
+  TaskKey key;
+  WorkToken staged;  // of the FetchArtifact that succeeded
 };
 
 /// Effect: replace a file as a whole. Folders on the way are made. Answered by TaskFileWritten.
@@ -65,13 +84,43 @@ struct TaskFileWritten {
   std::string error;
 };
 
+/// One change to the files of an allocation. No symbolic link is followed in `path`, and its parent folder must exist.
+struct AllocFileChange {
+  enum class Kind {
+    make_folder,   // with mode 0700; no error if the folder exists
+    write,         // `bytes` at `offset`; at offset 0 the file is first created with mode 0600, or emptied
+    make_link,     // a symbolic link to `bytes`; no error if the name exists
+    set_owner,     // `uid` and `gid`, of a link itself; an agent that is not root changes nothing, without an error
+    set_mode,      // `mode`, of a file or a folder
+    empty_folder,  // removes all that is in it; no error if there is no such folder
+    sync,          // all that was written below this folder survives a power loss
+  };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, make_folder, write, make_link, set_owner, set_mode, empty_folder, sync)
+  Kind kind = Kind::make_folder;
+  std::string path;
+  std::string bytes{};
+  std::uint64_t offset = 0;
+  std::uint32_t mode = 0;
+  std::uint32_t uid = 0;
+  std::uint32_t gid = 0;
+};
+/// Effect: make the changes in order, and stop at the first error; earlier changes stay. Effects for one allocation are
+/// carried out in the order they were sent. EndWork does not stop it. Answered by TaskFileWritten.
+struct ChangeAllocFiles {
+  WorkToken token;
+  std::string alloc_id;
+  std::vector<AllocFileChange> changes;
+};
+
 /// Effect: read a file, `limit` bytes at the most (a larger one is an error). Answered by TaskFileRead.
 struct ReadTaskFile {
   WorkToken token;
   TaskKey key;
   std::string path;
   std::uint64_t limit = 0;
-  bool on_host = false;  // `path` is any absolute path of the host: only where the operator has allowed that
+  /// `path` is any path of the host, and `key` is not used: only where the operator has allowed that. An agent without
+  /// a client can do this too.
+  bool on_host = false;
 };
 struct TaskFileRead {
   WorkToken token;
@@ -80,7 +129,7 @@ struct TaskFileRead {
 };
 
 /// Effect: run a program on the host, or within what `inside` runs in: its root, namespaces and user. Answered by
-/// ProgramRan.
+/// ProgramRan. An agent without a client can run programs on the host too.
 struct RunProgram {
   WorkToken token;
   std::vector<std::string> argv;
@@ -89,6 +138,7 @@ struct RunProgram {
   std::optional<TaskKey> inside;
   Duration timeout{};
   std::uint64_t output_limit = 0;  // of each of its outputs; what is more is dropped
+  bool inherits_env = false;       // it also gets the agent's whole environment
 };
 /// The agent's own program, for RunProgram. `own_program migrate_argument ADDRESS ALLOC_DIR FROM TO TASK...` copies the
 /// data of allocation FROM, which is on another node, into that of TO (io-real/migrate).
@@ -102,6 +152,31 @@ struct ProgramRan {
   std::string errors;
   std::string error;  // why it could not run, or did not end
   ErrorCode code{};
+};
+
+/// A running task that an agent with this state folder started on the host, in this life or an earlier one. Containers
+/// are not among them.
+struct FoundTask {
+  TaskKey key;
+  TaskHandle supervisor;  // of the process that watches it; tells two tasks with one key apart
+  /// The host's record in the state folder names this very task, or cannot be read. False after an older copy of the
+  /// folder was put back, or the folder was emptied: RecoverTask does not find such a task.
+  bool recorded = false;
+};
+/// Effect: look through the host's processes for such tasks. Answered by TasksFound.
+struct FindTasks {
+  WorkToken token;
+};
+/// Effect: kill all processes of these tasks, and wait for their end, ten seconds at most for each. No TaskExited
+/// follows. A task that has ended already is skipped. Answered by TasksFound, with all tasks that still run then.
+struct KillFoundTasks {
+  WorkToken token;
+  std::vector<FoundTask> tasks;
+};
+struct TasksFound {
+  WorkToken token;
+  std::vector<FoundTask> tasks;
+  std::string error;  // the processes could not be listed
 };
 
 /// Effect: nobody waits for it any more. What it has left unfinished is removed.
@@ -128,13 +203,20 @@ struct CloseTaskSocket {
 
 BOOST_DESCRIBE_STRUCT(FetchLimits, (), (time, bytes, files, retries))
 BOOST_DESCRIBE_STRUCT(FetchArtifact, (),
-                      (token, key, source, options, headers, mode, destination, insecure, owner, limits))
-BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable))
+                      (token, key, source, options, headers, mode, destination, insecure, owner, limits, resumes))
+BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable, status, interrupted))
+BOOST_DESCRIBE_STRUCT(InstallArtifact, (), (token, key, staged))
+BOOST_DESCRIBE_STRUCT(AllocFileChange, (), (kind, path, bytes, offset, mode, uid, gid))
+BOOST_DESCRIBE_STRUCT(ChangeAllocFiles, (), (token, alloc_id, changes))
+BOOST_DESCRIBE_STRUCT(FoundTask, (), (key, supervisor, recorded))
+BOOST_DESCRIBE_STRUCT(FindTasks, (), (token))
+BOOST_DESCRIBE_STRUCT(KillFoundTasks, (), (token, tasks))
+BOOST_DESCRIBE_STRUCT(TasksFound, (), (token, tasks, error))
 BOOST_DESCRIBE_STRUCT(WriteTaskFile, (), (token, key, path, bytes, mode, uid, gid, owner))
 BOOST_DESCRIBE_STRUCT(TaskFileWritten, (), (token, error))
 BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit, on_host))
 BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error))
-BOOST_DESCRIBE_STRUCT(RunProgram, (), (token, argv, env, input, inside, timeout, output_limit))
+BOOST_DESCRIBE_STRUCT(RunProgram, (), (token, argv, env, input, inside, timeout, output_limit, inherits_env))
 BOOST_DESCRIBE_STRUCT(ProgramRan, (), (token, exit_code, output, errors, error, code))
 BOOST_DESCRIBE_STRUCT(EndWork, (), (token))
 BOOST_DESCRIBE_STRUCT(OpenTaskSocket, (), (key, path))

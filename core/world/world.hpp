@@ -29,19 +29,20 @@ struct EventKinds
                          TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, TcpConnected,
                          NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
                          TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected,
-                         MetricsDumpRequested, ReloadEnded, LoopWasSlow> {};
+                         MetricsDumpRequested, ReloadEnded, LoopWasSlow, TasksFound> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
 struct EffectKinds
-    : base::Alternatives<SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory,
-                         FingerprintHost, MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask,
-                         ReadAllocFile, ListAllocDir, ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact,
-                         WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall,
-                         CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace,
-                         OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
-                         SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess,
-                         ContinueInspection, EndInspection, ReloadConfig, DiscoverServers> {};
+    : base::Alternatives<
+          SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory, FingerprintHost,
+          MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask, ReadAllocFile, ListAllocDir,
+          ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact, WriteTaskFile, ReadTaskFile, RunProgram,
+          EndWork, CallEngine, EndEngineCall, CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace,
+          RemoveNetworkNamespace, OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
+          SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
+          EndInspection, ReloadConfig, DiscoverServers, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks> {
+};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

@@ -139,7 +139,7 @@ void add_world_net(std::vector<ValueType>& out) {
 void add_world_process(std::vector<ValueType>& out) {
   using namespace core::world;
   add<Woken, ApiRequested, ApiReceived, ApiCancelled, Signalled, Reloaded, ReloadedSettings, ReloadEnded, Computed,
-      LoopWasSlow>(out);
+      LoopWasSlow, FoundTask, TasksFound>(out);
 }
 void add_raft(std::vector<ValueType>& out) {
   using namespace core::raft;
