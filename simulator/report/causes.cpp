@@ -65,7 +65,8 @@ std::string plain_words(std::uint8_t kind) {
                                           "has inspected its own process",
                                           "is asked to print its metrics",
                                           "has finished a reload",
-                                          "hears that its event loop was slow"};
+                                          "hears that its event loop was slow",
+                                          "has looked for running tasks"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }
