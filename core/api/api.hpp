@@ -77,6 +77,13 @@ struct AutopilotHealth {
   std::vector<AutopilotServer> servers;
 };
 
+/// A call that the agent has made and that is not answered yet.
+struct OpenCall {
+  std::string what;  // completes "waiting for ..."
+  WallTime since;
+  WallTime deadline;  // not set: there is none
+};
+
 /// What this agent can tell without asking anybody: filled by its owner, read by the routes.
 class View {
  public:
@@ -100,6 +107,8 @@ class View {
   virtual const core::telemetry::Summary* last_interval() const { return nullptr; }
   /// Whether profiles and host reports are open to everybody where ACLs are off.
   virtual bool debug_enabled() const { return false; }
+  /// What the agent waits for, oldest first.
+  virtual std::vector<OpenCall> open_calls() const { return {}; }
 
   // --- of a server ---
   /// The state as of the last applied command; null on an agent that is no server.
@@ -196,7 +205,8 @@ struct Request {
   /// Takes the place of the route's handler, with what the step before has come to: a node's answer, or an error.
   std::shared_ptr<const NextStep> next{};
   std::expected<std::string, std::string> step_result{};
-  std::uint16_t step_status = 0;  // of that answer; 500 where none came
+  std::uint16_t step_status = 0;    // of that answer; 500 where none came
+  bool step_found_no_path = false;  // the node that was called is not connected
 };
 
 struct Answer {

@@ -216,12 +216,13 @@ struct Committed {
   std::uint64_t index = 0;
   state::Applied applied;
 };
-/// Why a write is refused while leadership is handed over: nothing was written, and the next leader may be asked.
+/// The error of a write that is refused with FailureCode::leadership_transfer.
 inline constexpr std::string_view transferring_text = "leadership transfer in progress";
 struct Refused {
   Tag tag;
   std::string error;
   bool bad_request = false;  // what was asked for could never be
+  wire::rpc::FailureCode code{};
 };
 struct SnapshotSaved {
   Tag tag;

@@ -24,10 +24,14 @@
 namespace core::state {
 
 /// What applying a command came to. `error` is for the one who proposed it; nothing else has then happened.
+/// Why a command was refused, where callers tell reasons apart.
+enum class ErrorCode { unspecified, conflict, node_not_found };
+
 struct Applied {
   std::string error;
   std::vector<Touched> touched;  // sorted, each once: see watch.hpp for what to look for
   bool replaced = false;         // a restore is whole: everything is another
+  ErrorCode code{};
 };
 
 class State {

@@ -73,6 +73,10 @@ std::expected<Holder, std::string> holder_of(const state::State& state, std::str
   return Holder{std::move(token), {}, std::move(policies)};
 }
 
+bool is_unknown_token(const state::State& state, std::string_view secret) {
+  return !secret.empty() && !secret.contains('.') && state.token_by_secret(secret) == nullptr;
+}
+
 std::expected<Identity, std::string> Identities::of(const state::State& state, std::string_view secret, WallTime now) {
   if (const auto end = secret.find('/'); end != std::string_view::npos) {
     const auto node = state.node(secret.substr(0, end));

@@ -32,6 +32,8 @@ struct Holder {
 };
 /// An empty secret is everybody's: the policy "anonymous" says what it allows. The error is Nomad's.
 std::expected<Holder, std::string> holder_of(const state::State& state, std::string_view secret, WallTime now);
+/// Whether the secret has the form of an ACL token's, and the state has no such token.
+bool is_unknown_token(const state::State& state, std::string_view secret);
 
 /// Finds out who calls. What the same policies allow is worked out once.
 class Identities {

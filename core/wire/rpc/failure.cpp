@@ -16,7 +16,14 @@ FailureCode code_of(const Failure& failure) {
       {"too many allocations", FailureCode::refused}};
   for (const auto& [text, code] : released)
     if (failure.message.contains(text)) return code;
-  return FailureCode::unspecified;
+  return failure.message.starts_with("rpc error: ") ? FailureCode::unavailable : FailureCode::unspecified;
+}
+
+FailureCode code_of(const ApiReply& reply) {
+  if (reply.code != FailureCode::unspecified) return reply.code;
+  // As above.
+  const bool no_path = reply.status == 500 && reply.body.data == no_path_to_node_text;
+  return no_path ? FailureCode::no_path_to_node : FailureCode::unspecified;
 }
 
 }  // namespace core::wire::rpc

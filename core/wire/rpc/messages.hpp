@@ -27,6 +27,26 @@ namespace core::wire::rpc {
 
 using CallId = base::Strong<struct CallIdTag>;
 
+/// Why a call failed, for programs to decide by.
+enum class FailureCode {
+  unspecified,
+  not_sent,   // the call never left this agent, so it is safe to make it again
+  timed_out,  // it may have been carried out
+  no_leader,
+  node_not_found,
+  wrong_secret,
+  invalid_identity,
+  second_agent,
+  too_large,
+  refused,      // the caller may not ask this; no other server would answer differently
+  unavailable,  // the connection broke, or this server cannot answer now; it may have been carried out
+  no_path_to_node,
+  leadership_transfer,  // nothing was written, and the next leader may be asked
+};
+BOOST_DESCRIBE_ENUM(FailureCode, unspecified, not_sent, timed_out, no_leader, node_not_found, wrong_secret,
+                    invalid_identity, second_agent, too_large, refused, unavailable, no_path_to_node,
+                    leadership_transfer)
+
 /// Said once by the side that connected, before anything else.
 struct Hello {
   std::uint32_t version = 1;
@@ -149,7 +169,11 @@ struct ApiReply {
   std::map<std::string, std::string> headers;
   Bytes body;
   bool more = false;
+  FailureCode code{};  // set when the request did not reach whoever was to answer it
 };
+/// What to decide by, also for a reply from an earlier release, which has no code.
+FailureCode code_of(const ApiReply& reply);
+inline constexpr std::string_view no_path_to_node_text = "No path to node";
 /// More of what was forwarded: a message of the websocket that the request has become.
 struct ApiMore {
   Bytes message;
@@ -178,21 +202,6 @@ struct RaftCarried {
 /// From the side that accepted a connection without TLS and now wants all to speak it: another connection is to take
 /// this one's place. What is under way on this one is still answered. Not answered.
 struct NewConnectionWanted {};
-
-enum class FailureCode {
-  unspecified,
-  not_sent,   // the call never left this agent, so it is safe to make it again
-  timed_out,  // it may have been carried out
-  no_leader,
-  node_not_found,
-  wrong_secret,
-  invalid_identity,
-  second_agent,
-  too_large,
-  refused,  // the caller may not ask this; no other server would answer differently
-};
-BOOST_DESCRIBE_ENUM(FailureCode, unspecified, not_sent, timed_out, no_leader, node_not_found, wrong_secret,
-                    invalid_identity, second_agent, too_large, refused)
 
 /// The call failed. `message` is Nomad's text, for people: "No cluster leader", "node not found", ...
 struct Failure {
@@ -230,7 +239,7 @@ BOOST_DESCRIBE_STRUCT(CsiClaimGranted, (), (volume))
 BOOST_DESCRIBE_STRUCT(TokenWanted, (), (secret_id))
 BOOST_DESCRIBE_STRUCT(TokenFound, (), (token, policies))
 BOOST_DESCRIBE_STRUCT(ApiForward, (), (method, target, headers, body, node_id, hops))
-BOOST_DESCRIBE_STRUCT(ApiReply, (), (status, headers, body, more))
+BOOST_DESCRIBE_STRUCT(ApiReply, (), (status, headers, body, more, code))
 BOOST_DESCRIBE_STRUCT(ApiMore, (), (message))
 BOOST_DESCRIBE_STRUCT(Cancel, (), ())
 BOOST_DESCRIBE_STRUCT(RaftPeersWanted, (), ())
