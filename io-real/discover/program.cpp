@@ -31,7 +31,7 @@ Listed from_program(const Query& query) {
   for (char** entry = environ; *entry != nullptr; ++entry)
     if (const auto pair = core::templates::split(*entry, "=", 2); pair.size() == 2) wanted.env[pair[0]] = pair[1];
   auto started = host::start_program({}, from_environment("PATH"), wanted);
-  if (!started) return std::unexpected(started.error());
+  if (!started) return std::unexpected(started.error().text);
   boost::asio::io_context context{1};
   host::Programs programs(context);
   core::world::ProgramRan ran;

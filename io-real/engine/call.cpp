@@ -88,7 +88,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   void read_stream();
   void write_stream();
   void heard();
-  void finish(std::string error);
+  void finish(std::string error, world::ErrorCode code = {});
 
   asio::io_context& loop_;
   std::filesystem::path alloc_dir_;
@@ -140,7 +140,8 @@ void Call::Impl::connect() {
   if (!what_.when_there) heard();
   if (!endpoint_.path.empty()) {
     if (endpoint_.path.size() > max_path_bytes)
-      return finish("dial " + endpoint_.text() + ": connect: " + net::go_error(ENAMETOOLONG));
+      return finish("dial " + endpoint_.text() + ": connect: " + net::go_error(ENAMETOOLONG),
+                    world::ErrorCode::not_connected);
     return connect_to(asio::local::stream_protocol::endpoint(endpoint_.path), endpoint_.text());
   }
   resolver_.async_resolve(endpoint_.host, std::to_string(endpoint_.port),
@@ -163,7 +164,7 @@ void Call::Impl::connect_to(const asio::generic::stream_protocol::endpoint& addr
 }
 
 void Call::Impl::not_there(const std::string& why) {
-  if (!what_.when_there) return finish(why);
+  if (!what_.when_there) return finish(why, world::ErrorCode::not_connected);
   if (tries_left_ > 0) {
     --tries_left_;
     return try_again_in(soon);
@@ -297,7 +298,7 @@ void Call::Impl::write_stream() {
                     }));
 }
 
-// Something moved: silence begins anew.
+// Something moved: the silence starts again.
 void Call::Impl::heard() {
   if (what_.patience.count() <= 0) return;
   silence_.expires_after(what_.patience);
@@ -305,14 +306,15 @@ void Call::Impl::heard() {
     if (stopped) return;
     self.finish(self.reader_.header_complete()
                     ? "context deadline exceeded (Client.Timeout or context cancellation while reading body)"
-                    : "context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
+                    : "context deadline exceeded (Client.Timeout exceeded while awaiting headers)",
+                world::ErrorCode::timed_out);
   }));
 }
 
-void Call::Impl::finish(std::string error) {
+void Call::Impl::finish(std::string error, world::ErrorCode code) {
   if (ended_) return;
   end();
-  tell_({what_.call, reader_.status(), std::move(body_), false, std::move(error)});
+  tell_({what_.call, reader_.status(), std::move(body_), false, std::move(error), code});
 }
 
 Call::Call(asio::io_context& loop, std::filesystem::path alloc_dir, world::CallEngine what, Tell tell)

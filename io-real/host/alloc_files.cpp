@@ -33,27 +33,27 @@ bool is_secret(const fs::path& inside) {
 }
 
 // What it arrived at, not what was asked for, tells whether it is a secret: a link may point there.
-std::expected<Fd, std::string> open_inside(const fs::path& alloc_dir, const std::string& alloc_id,
-                                           const std::string& asked, int flags) {
-  if (!is_plain_name(alloc_id)) return std::unexpected("unknown allocation");
+std::expected<Fd, Failure> open_inside(const fs::path& alloc_dir, const std::string& alloc_id, const std::string& asked,
+                                       int flags) {
+  if (!is_plain_name(alloc_id)) return std::unexpected(Failure{"unknown allocation"});
   if (asked.size() >= PATH_MAX || asked.find('\0') != std::string::npos)
-    return std::unexpected("the path is too long or holds a NUL");
+    return std::unexpected(Failure{"the path is too long or holds a NUL"});
   const Folder root = Folder::of_allocation(alloc_dir, alloc_id);
-  if (!root) return std::unexpected(errno_text("open " + alloc_id, errno));
+  if (!root) return std::unexpected(errno_failure("open " + alloc_id, errno));
   std::string path = asked.substr(std::min(asked.find_first_not_of('/'), asked.size()));
   if (path.empty()) path = ".";
 
   Fd file = root.open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | flags);
-  if (!file && errno == EXDEV) return std::unexpected("Path escapes the alloc directory");
-  if (!file) return std::unexpected(errno_text("open " + asked, errno));
+  if (!file && errno == EXDEV) return std::unexpected(Failure{"Path escapes the alloc directory"});
+  if (!file) return std::unexpected(errno_failure("open " + asked, errno));
   const std::string arrived = root.path_of(file);
   struct stat top{};
   struct stat status{};
   const bool is_top = ::fstat(root.get(), &top) == 0 && ::fstat(file.get(), &status) == 0 &&
                       top.st_dev == status.st_dev && top.st_ino == status.st_ino;
   // A path too long to be known could be any.
-  if (arrived.empty() && !is_top) return std::unexpected("Path escapes the alloc directory");
-  if (is_secret(arrived)) return std::unexpected("Reading secret file prohibited: " + asked);
+  if (arrived.empty() && !is_top) return std::unexpected(Failure{"Path escapes the alloc directory"});
+  if (is_secret(arrived)) return std::unexpected(Failure{"Reading secret file prohibited: " + asked});
   return file;
 }
 
@@ -95,7 +95,7 @@ AllocFileRead read_alloc_file(const fs::path& alloc_dir, const core::world::Read
     return answer;
   };
   const auto file = open_inside(alloc_dir, read.alloc_id, read.path, 0);
-  if (!file) return fail(file.error());
+  if (!file) return {.token = read.token, .error = file.error().text, .code = file.error().code};
   struct stat status{};
   if (::fstat(file->get(), &status) != 0) return fail(errno_text("stat " + read.path, errno));
   if (S_ISDIR(status.st_mode)) return fail(errno_text("read " + read.path, EISDIR));
@@ -120,7 +120,7 @@ AllocFileRead read_alloc_file(const fs::path& alloc_dir, const core::world::Read
 AllocDirListed list_alloc_dir(const fs::path& alloc_dir, const core::world::ListAllocDir& list) {
   AllocDirListed answer{.token = list.token, .files = {}, .error = ""};
   auto folder = open_inside(alloc_dir, list.alloc_id, list.path, O_DIRECTORY);
-  if (!folder) return answer.error = folder.error(), answer;
+  if (!folder) return {.token = list.token, .error = folder.error().text, .code = folder.error().code};
   const int number = folder->get();
   DIR* const directory = ::fdopendir(number);
   if (directory == nullptr) return answer.error = errno_text("open " + list.path, errno), answer;

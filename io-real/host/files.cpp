@@ -104,4 +104,9 @@ std::string errno_text(std::string_view prefix, int error) {
   return std::string(prefix) + ": " + text;
 }
 
+Failure errno_failure(std::string_view prefix, int error) {
+  using enum core::world::ErrorCode;
+  return {errno_text(prefix, error), error == ENOENT ? not_found : unspecified};
+}
+
 }  // namespace io_real::host

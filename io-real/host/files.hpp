@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/world/error_code.hpp"
 #include "io-real/host/fd.hpp"
 
 namespace io_real::host {
@@ -52,5 +53,13 @@ bool is_shortage(int error);
 
 /// `prefix: what errno says`.
 std::string errno_text(std::string_view prefix, int error);
+
+/// An error as events carry it: a text for people, and a code for core.
+struct Failure {
+  std::string text;
+  core::world::ErrorCode code{};
+};
+/// With the text of errno_text.
+Failure errno_failure(std::string_view prefix, int error);
 
 }  // namespace io_real::host

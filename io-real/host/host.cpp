@@ -274,8 +274,8 @@ void Host::Impl::run_program(const world::RunProgram& effect, Programs::Done don
   aside(
       effect.inside ? effect.inside->alloc_id : "",
       [&pad = pad_, effect] { return start_program(pad.state_dir, pad.path, effect); },
-      [effect, done = std::move(done)](Impl& self, std::expected<StartedProgram, std::string> started) mutable {
-        if (!started) return done({.token = effect.token, .error = std::move(started.error())});
+      [effect, done = std::move(done)](Impl& self, std::expected<StartedProgram, Failure> started) mutable {
+        if (!started) return done({.token = effect.token, .error = started.error().text, .code = started.error().code});
         const auto program = self.programs_.add(effect, std::move(*started), std::move(done));
         if (is_probe(effect)) return;
         const auto work = self.work_.find(effect.token);

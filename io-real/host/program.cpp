@@ -60,21 +60,26 @@ namespace {
 constexpr int program_spec_fd = 3;
 constexpr int failure_fd = 4;
 
-std::expected<ProgramSpec, std::string> describe_program(const std::filesystem::path& state_dir,
-                                                         const std::string& path,
-                                                         const core::world::RunProgram& program) {
-  if (program.argv.empty() || program.argv.front().empty()) return std::unexpected("the program has no name");
+std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path& state_dir, const std::string& path,
+                                                     const core::world::RunProgram& program) {
+  if (program.argv.empty() || program.argv.front().empty()) return std::unexpected(Failure{"the program has no name"});
   ProgramSpec spec{.command = program.argv.front(), .argv = program.argv, .env = {}, .inside = {}};
   for (const auto& [name, value] : program.env) spec.env.push_back(name + '=' + value);
+  for (char** entry = environ; program.inherits_env && *entry != nullptr; ++entry)
+    if (const std::string pair = *entry; !program.env.contains(pair.substr(0, pair.find('='))))
+      spec.env.push_back(pair);
   if (program.inside) {
     const auto record = read_record(record_path(state_dir, *program.inside)).value_or(std::nullopt);
-    if (!record || record->end || record->boot_id != boot_id()) return std::unexpected("the task is not running");
+    if (!record || record->end || record->boot_id != boot_id())
+      return std::unexpected(Failure{"the task is not running"});
     spec.inside = TaskPlace{record->task.pid, record->task.start_ticks, record->groups(), record->directory,
                             record->user,     record->capabilities};
     if (record->capabilities) return spec;  // the name means a file of its root
   }
   const auto found = find_program(program.argv.front(), path);
-  if (!found) return std::unexpected("exec: \"" + program.argv.front() + "\": executable file not found in $PATH");
+  if (!found)
+    return std::unexpected(Failure{"exec: \"" + program.argv.front() + "\": executable file not found in $PATH",
+                                   core::world::ErrorCode::not_found});
   spec.command = *found;
   return spec;
 }
@@ -97,9 +102,9 @@ class Runner {
   }
 
  private:
-  [[noreturn]] static void fail(const std::string& what) {
+  [[noreturn]] static void fail(const std::string& what, int exit_code = exit_not_executed) {
     write_all(failure_fd, errno_text(what, errno));
-    ::_exit(127);
+    ::_exit(exit_code);
   }
   static bool agent_listens() {
     pollfd agent{.fd = failure_fd, .events = 0, .revents = 0};
@@ -159,7 +164,7 @@ void Runner::execute() {
   const auto command = confined ? find_program(spec_.command, path_of(spec_.env)) : std::optional(spec_.command);
   errno = ENOENT;
   if (command) execute_file(*command, spec_.argv, spec_.env);
-  fail("exec: \"" + spec_.command + '"');
+  fail("exec: \"" + spec_.command + '"', errno == ENOENT ? exit_not_found : exit_not_executed);
 }
 
 // What a program has as its input, output and errors.
@@ -252,17 +257,16 @@ std::vector<std::string> environment_of(std::int64_t pid) {
 
 }  // namespace
 
-std::expected<StartedProgram, std::string> start_program(const std::filesystem::path& state_dir,
-                                                         const std::string& path,
-                                                         const core::world::RunProgram& program) {
+std::expected<StartedProgram, Failure> start_program(const std::filesystem::path& state_dir, const std::string& path,
+                                                     const core::world::RunProgram& program) {
   const auto spec = describe_program(state_dir, path, program);
   if (!spec) return std::unexpected(spec.error());
   const Fd input = memory_file(program.input);
   Pipe output;
   Pipe errors;
-  if (!input || !open_pipe(output) || !open_pipe(errors)) return std::unexpected(errno_text("pipe", errno));
+  if (!input || !open_pipe(output) || !open_pipe(errors)) return std::unexpected(errno_failure("pipe", errno));
   auto helper = begin_program(*spec, {input.get(), std::move(output.write), std::move(errors.write)});
-  if (!helper) return std::unexpected(helper.error());
+  if (!helper) return std::unexpected(Failure{helper.error()});
   StartedProgram started{helper->pid, std::move(helper->process), std::move(output.read), std::move(errors.read),
                          std::move(helper->failure)};
   for (const Fd* end : {&started.output, &started.errors}) ::fcntl(end->get(), F_SETFL, O_NONBLOCK);
@@ -274,7 +278,7 @@ std::expected<StartedSession, std::string> start_session(const std::filesystem::
   const char* const path = ::getenv("PATH");
   auto spec =
       describe_program(state_dir, path == nullptr ? "" : path, {.argv = session.argv, .inside = session.inside});
-  if (!spec) return std::unexpected(spec.error());
+  if (!spec) return std::unexpected(spec.error().text);
   spec->env = environment_of(spec->inside->pid);
   for (const auto& [name, value] : session.env) spec->env.push_back(name + '=' + value);
   spec->terminal = session.tty;

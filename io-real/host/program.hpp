@@ -11,10 +11,14 @@
 #include "core/world/session.hpp"
 #include "core/world/work.hpp"
 #include "io-real/host/fd.hpp"
+#include "io-real/host/files.hpp"
 
 namespace io_real::host {
 
 inline constexpr const char* program_argument = "program";
+/// How the helper exits when it has written a `failure`, as a shell does.
+inline constexpr int exit_not_executed = 126;
+inline constexpr int exit_not_found = 127;
 
 /// All descriptors are readable when there is something to know.
 struct StartedProgram {
@@ -26,9 +30,8 @@ struct StartedProgram {
 };
 
 /// Blocks for a few milliseconds. `path` is where a bare name is looked up on the host ("/usr/bin:/bin").
-std::expected<StartedProgram, std::string> start_program(const std::filesystem::path& state_dir,
-                                                         const std::string& path,
-                                                         const core::world::RunProgram& program);
+std::expected<StartedProgram, Failure> start_program(const std::filesystem::path& state_dir, const std::string& path,
+                                                     const core::world::RunProgram& program);
 
 /// A command inside a task that somebody talks to. With a terminal `input` and `output` are both its other end, and
 /// there are no `errors`.

@@ -89,7 +89,7 @@ void Programs::read_on(const std::shared_ptr<Running>& program, Stream& stream) 
 // A program that is not in the map any more does not exist: while one does, `this` stands.
 void Programs::wait_for_end(const std::shared_ptr<Running>& program, core::Duration timeout) {
   program->process.when_readable([this, weak = std::weak_ptr(program)] {
-    if (const auto ended = weak.lock()) finish(ended, "");
+    if (const auto ended = weak.lock()) finish(ended, {});
   });
   if (timeout <= core::Duration{}) return;
   program->timer.expires_after(timeout);
@@ -97,17 +97,20 @@ void Programs::wait_for_end(const std::shared_ptr<Running>& program, core::Durat
     const auto late = error ? nullptr : weak.lock();
     if (!late) return;
     kill_program(late->pid);
-    finish(late, "it did not end in time");
+    finish(late, {"it did not end in time", core::world::ErrorCode::timed_out});
   });
 }
 
-void Programs::finish(const std::shared_ptr<Running>& program, std::string error) {
-  core::world::ProgramRan ran{.token = program->token, .error = std::move(error)};
+void Programs::finish(const std::shared_ptr<Running>& program, Failure failure) {
+  core::world::ProgramRan ran{.token = program->token, .error = std::move(failure.text), .code = failure.code};
   ran.exit_code = wait_for_program(program->pid);
   program->output.drain();
   program->errors.drain();
   program->failure.drain();
-  if (ran.error.empty()) ran.error = std::move(program->failure.bytes);
+  if (ran.error.empty() && !program->failure.bytes.empty()) {
+    ran.error = std::move(program->failure.bytes);
+    if (ran.exit_code == exit_not_found) ran.code = core::world::ErrorCode::not_found;
+  }
   ran.output = std::move(program->output.bytes);
   ran.errors = std::move(program->errors.bytes);
   const Done done = std::move(program->done);

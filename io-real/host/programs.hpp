@@ -35,7 +35,7 @@ class Programs {
 
   void wait_for_end(const std::shared_ptr<Running>& program, core::Duration timeout);
   static void read_on(const std::shared_ptr<Running>& program, Stream& stream);
-  void finish(const std::shared_ptr<Running>& program, std::string error);
+  void finish(const std::shared_ptr<Running>& program, Failure failure);
 
   boost::asio::io_context& loop_;
   std::map<std::uint64_t, std::shared_ptr<Running>> running_;

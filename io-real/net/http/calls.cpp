@@ -136,7 +136,7 @@ class OpenHttp : public Open, public std::enable_shared_from_this<OpenHttp> {
   void read();
   void take_in(const ErrorCode& error, std::size_t count);
   std::string timed_out() const;
-  void finish(std::string error);
+  void finish(std::string error, world::ErrorCode code = {});
   std::uint64_t limit() const { return what_.answer_limit == 0 ? most_answer_bytes : what_.answer_limit; }
 
   asio::io_context& loop_;
@@ -195,7 +195,8 @@ void OpenHttp::begin() {
         loop_, [self = shared_from_this(), error = std::move(error)]() mutable { self->finish(std::move(error)); });
   dialer_ = std::make_shared<Dialer>(loop_,
                                      [self = shared_from_this()](const std::string& error) { self->connected(error); });
-  patience_.begin(what_.timeout, [self = shared_from_this()] { self->finish(self->timed_out()); });
+  patience_.begin(what_.timeout,
+                  [self = shared_from_this()] { self->finish(self->timed_out(), world::ErrorCode::timed_out); });
   if (what_.unix_socket.empty())
     dialer_->dial(host_, port_);
   else
@@ -203,7 +204,7 @@ void OpenHttp::begin() {
 }
 
 void OpenHttp::connected(const std::string& error) {
-  if (!error.empty()) return finish(error);
+  if (!error.empty()) return finish(error, world::ErrorCode::not_connected);
   connected_ = true;
   if (!context_) return send();
   const std::string name = what_.tls.server_name.empty() ? host_ : what_.tls.server_name;
@@ -271,10 +272,10 @@ std::string OpenHttp::timed_out() const {
              : "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
 }
 
-void OpenHttp::finish(std::string error) {
+void OpenHttp::finish(std::string error, world::ErrorCode code) {
   const Tell tell = std::exchange(tell_, nullptr);
   if (!tell) return;
-  world::HttpAnswered answer{.token = what_.token, .error = std::move(error)};
+  world::HttpAnswered answer{.token = what_.token, .error = std::move(error), .code = code};
   if (reader_ && reader_->header_complete()) {
     answer.status = reader_->status();
     answer.headers = reader_->headers();

@@ -80,6 +80,9 @@ TEST_F(AllocDirTest, IsReadInParts) {
 
 TEST_F(AllocDirTest, NamesWhatCannotBeRead) {
   EXPECT_EQ(read("web/local/none").error, "open web/local/none: no such file or directory");
+  EXPECT_EQ(read("web/local/none").code, core::world::ErrorCode::not_found);
+  EXPECT_EQ(list("web/none").code, core::world::ErrorCode::not_found);
+  EXPECT_EQ(read("web/local").code, core::world::ErrorCode::unspecified);
   EXPECT_EQ(read("web/local").error, "read web/local: is a directory");
   EXPECT_EQ(list("web/none").error, "open web/none: no such file or directory");
   ASSERT_EQ(::mkfifo((alloc_root() / "web/local/fifo").c_str(), 0600), 0);

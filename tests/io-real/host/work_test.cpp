@@ -58,14 +58,19 @@ TEST_F(WorkTest, TellsWhatAProgramSaidAndHowItEnded) {
   EXPECT_EQ(run(program).output.size(), 1000u) << "what is more is dropped";
   program.argv = {"no-such-program"};
   EXPECT_EQ(run(program).error, "exec: \"no-such-program\": executable file not found in $PATH");
+  EXPECT_EQ(run(program).code, core::world::ErrorCode::not_found);
   program.argv = {"/etc/passwd"};
   EXPECT_EQ(run(program).error, "exec: \"/etc/passwd\": permission denied");
+  EXPECT_EQ(run(program).code, core::world::ErrorCode::unspecified);
+  program.argv = {"/nowhere/program"};
+  EXPECT_EQ(run(program).code, core::world::ErrorCode::not_found);
 }
 
 TEST_F(WorkTest, EndsAProgramWhoseTimeIsUpOrThatNobodyWaitsFor) {
   auto program = shell("sleep 1000 & sleep 1000");
   program.timeout = 100ms;
   EXPECT_EQ(run(program).error, "it did not end in time");
+  EXPECT_EQ(run(program).code, core::world::ErrorCode::timed_out);
 
   Signpost signpost(sandbox.root / "signpost");
   program = shell("sleep 1000 & echo $! > " + signpost.path() + "; wait");

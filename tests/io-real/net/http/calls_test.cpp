@@ -110,6 +110,8 @@ TEST(HttpCalls, SayInGosWordsWhatWentWrong) {
   const SilentServer silent;
   EXPECT_EQ(rig.http({.url = "http://" + silent.address(), .timeout = 100ms}).error,
             "context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
+  EXPECT_EQ(rig.http({.url = "http://" + closed, .timeout = 5s}).code, core::world::ErrorCode::not_connected);
+  EXPECT_EQ(rig.http({.url = "http://" + silent.address(), .timeout = 100ms}).code, core::world::ErrorCode::timed_out);
   EXPECT_EQ(rig.http({.url = "gopher://x", .timeout = 5s}).error, "unsupported protocol scheme \"gopher\"");
   EXPECT_EQ(rig.http({.url = "http://127.0.0.1", .headers = {{"A", {"x\r\nB: y"}}}, .timeout = 5s}).error,
             "net/http: invalid header field A");
