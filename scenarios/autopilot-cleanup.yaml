@@ -12,7 +12,8 @@ timeline:
   - {at: 260s, crash: 1 random follower}
   - {at: 380s, run: jobs/fleet.nomad, id: later, count: 2}
   - {at: 385s, operator: operator autopilot health, exit: 0}
-until: 400s
+  - {at: 390s, start: down}
+until: 450s
 settle: 6m
 expect:
   - {job: fleet, running: 4}

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "simulator/checkers/cap.hpp"
 #include "simulator/checkers/changes.hpp"
 #include "simulator/checkers/collected.hpp"
@@ -33,7 +31,6 @@
 #include "simulator/checkers/task_sockets.hpp"
 #include "simulator/checkers/trust.hpp"
 #include "simulator/checkers/woken.hpp"
-#include "simulator/workload/own_jobs.hpp"
 
 namespace simulator::checkers {
 
@@ -58,12 +55,10 @@ bool may_turn_unhealthy(const Scenario& scenario) {
 }  // namespace
 
 namespace state = core::state;
-namespace model = core::model;
 
-Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, Story& story)
+Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults)
     : cluster_(cluster),
       faults_(faults),
-      story_(story),
       health_(cluster.servers()),
       task_starts_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
@@ -77,10 +72,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       event_points_(coverage_) {
   for (NodeId node = 0; node < cluster.servers(); ++node)
     disk_logs_.push_back(std::make_unique<DurableLog>(cluster.world().disk(node)));
-  told_.resize(cluster.regions().size());
   known_.resize(cluster.regions().size());
-  for (NodeId node = 0; node < cluster.size(); ++node)
-    if (!cluster.is_server(node)) ++told_[cluster.region_of(node)].clients;
   for (std::size_t region = 0; region < cluster.regions().size(); ++region)
     of_regions_.push_back(of_region(region, scenario));
   const std::size_t servers = cluster.servers();
@@ -157,10 +149,6 @@ Watch::Brief Watch::brief(NodeId node, const core::server::Server& server) const
 void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) {
   coverage_.set_under_faults(faults_.felt(at));
   event_points_.handled(node, cluster_.is_server(node), event, effects);
-  for (const core::world::Effect& effect : effects)
-    if (const auto* exited = std::get_if<core::world::Exited>(&effect))
-      story_.tell(at, fmt::format("the agent of {} exits with code {}{}{}", cluster_.name(node), exited->code,
-                                  exited->reason.empty() ? "" : ": ", exited->reason));
   if (!cluster_.is_server(node)) {
     auto wrong = task_starts_.saw(node, at, event, effects);
     if (!wrong) wrong = task_volumes_.saw(node, at, event, effects);
@@ -178,10 +166,6 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   const Brief now = brief(node, *server);
   Brief& before = briefs_[node];
   if (now == before) return;
-  if (now.leads && (!before.leads || before.term != now.term || before.life != now.life))
-    story_.tell(at, fmt::format("{} is elected leader of term {}", cluster_.name(node), now.term.value));
-  if (before.leads && !now.leads && before.life == now.life)
-    story_.tell(at, fmt::format("{} leads no more", cluster_.name(node)));
   before = now;
   // A server makes up its id when it finds an empty disk: another id is another disk.
   Disk& disk = disks_[node];
@@ -233,80 +217,7 @@ void Watch::committed(const Commit& seen) {
   ask(of_regions_[cluster_.region_of(commit.sight.node)], commit.sight.at, commit.sight.node,
       [&](Checker& checker) { return checker.committed(commit); });
   if (commit.command == nullptr) return;
-  tell_command(commit);
   if (on_command) on_command(commit);
-}
-
-void Watch::tell_command(const Commit& commit) {
-  const TrueTime at = commit.sight.at;
-  const state::State& now = commit.sight.state;
-  Told& told = told_[cluster_.region_of(commit.sight.node)];
-  const auto name_of = [&](const std::string& id) {
-    const auto node = now.node(id);
-    return node ? node->name : id;
-  };
-  if (std::holds_alternative<state::RegisterNode>(*commit.command)) {
-    const bool is_new = now.node_count() > told.registered;
-    told.registered = std::max(told.registered, now.node_count());
-    if (is_new && told.registered == told.clients)
-      story_.tell(at,
-                  fmt::format("{}{} {} registered",
-                              told.clients == 1 ? "the client" : fmt::format("all {} clients", told.clients),
-                              cluster_.regions().size() == 1 ? "" : " of " + cluster_.plan(commit.sight.node).region,
-                              told.clients == 1 ? "has" : "have"));
-  } else if (const auto* status = std::get_if<state::UpdateNodeStatus>(commit.command)) {
-    if (status->status != model::NodeStatus::down) return;
-    std::size_t live = 0;
-    now.allocs_of_node(status->node_id, [&](const state::Ref<model::Allocation>& alloc) {
-      live += alloc->server_terminal() || alloc->client_terminal() ? 0 : 1;
-      return true;
-    });
-    story_.tell(at, fmt::format("{} is down{}", name_of(status->node_id),
-                                live == 0 ? "" : fmt::format(", with {}", counted(live, "allocation"))));
-  } else if (const auto* job = std::get_if<state::RegisterJob>(commit.command)) {
-    std::int64_t wanted = 0;
-    for (const model::TaskGroup& group : job->job.task_groups) wanted += group.count.value_or(1);
-    told.all_running[job->job.id] = false;
-    // Hundreds of writes, of which the workload's checker tells what matters.
-    if (job->job.id.starts_with(register_prefix) && wanted == 0) return;
-    story_.tell(at, fmt::format("job {} is registered: {} wanted", job->job.id,
-                                counted(static_cast<std::uint64_t>(wanted), "allocation")));
-  } else if (const auto* gone = std::get_if<state::DeregisterJob>(commit.command)) {
-    story_.tell(at, fmt::format("job {} is to stop", gone->job_id));
-  } else if (const auto* plan = std::get_if<state::ApplyPlanResult>(commit.command)) {
-    if (plan->placements.empty() && plan->stops.empty()) return;
-    std::size_t replaced = 0;
-    for (const model::Allocation& alloc : plan->placements) replaced += alloc.previous_allocation.empty() ? 0 : 1;
-    std::string text;
-    if (!plan->placements.empty()) text = fmt::format("{} placed", counted(plan->placements.size(), "allocation"));
-    if (replaced > 0) text += fmt::format(" ({} in another's stead)", replaced);
-    if (!plan->stops.empty())
-      text += fmt::format("{}{} told to stop", text.empty() ? "" : ", ", counted(plan->stops.size(), "allocation"));
-    story_.tell(at, plan->job ? fmt::format("job {}: {}", plan->job->id, text) : text);
-    if (plan->job && !plan->placements.empty()) told.all_running[plan->job->id] = false;
-  } else if (const auto* update = std::get_if<state::UpdateAllocsFromClient>(commit.command)) {
-    tell_allocs(commit, *update);
-  }
-}
-
-void Watch::tell_allocs(const Commit& commit, const state::UpdateAllocsFromClient& update) {
-  if (!story_.is_told()) return;
-  Told& told = told_[cluster_.region_of(commit.sight.node)];
-  std::map<std::string, std::string> jobs;  // id to namespace
-  for (const model::Allocation& reported : update.allocs)
-    if (const auto alloc = commit.sight.state.alloc(reported.id)) jobs.emplace(alloc->job_id, alloc->namespace_);
-  for (const auto& [id, namespace_] : jobs) {
-    const auto job = commit.sight.state.job(namespace_, id);
-    const auto summary = commit.sight.state.job_summary(namespace_, id);
-    if (!job || !summary || job->stop || told.all_running[id]) continue;
-    std::int64_t wanted = 0;
-    std::int64_t running = 0;
-    for (const model::TaskGroup& group : job->task_groups) wanted += group.count.value_or(1);
-    for (const auto& [name, group] : summary->summary) running += group.running;
-    if (running != wanted || wanted == 0) continue;
-    told.all_running[id] = true;
-    story_.tell(commit.sight.at, fmt::format("job {}: {} of {} running", id, running, wanted));
-  }
 }
 
 }  // namespace simulator::checkers

@@ -1,9 +1,7 @@
 // All checkers at work: looks at a server after each of its events, when something that a checker reads has changed.
-// What it learns on the way, it tells as the story.
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,14 +21,13 @@
 #include "simulator/coverage/event_points.hpp"
 #include "simulator/coverage/server_points.hpp"
 #include "simulator/faults/fault_times.hpp"
-#include "simulator/report/story.hpp"
 
 namespace simulator::checkers {
 
 class Watch final : public io_sim::Watcher {
  public:
   /// `faults` is kept by who carries the scenario out.
-  Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, Story& story);
+  Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
   ~Watch() override;
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
@@ -71,15 +68,12 @@ class Watch final : public io_sim::Watcher {
   void committed(const Commit& commit);
   template <class Ask>
   void ask(const Checkers& checkers, TrueTime at, std::optional<NodeId> node, Ask ask);
-  void tell_command(const Commit& commit);
-  void tell_allocs(const Commit& commit, const core::state::UpdateAllocsFromClient& update);
   void fell(std::string_view invariant, TrueTime at, std::string what, std::optional<NodeId> node);
 
   Checkers of_region(std::size_t region, const Scenario& scenario);
 
   Cluster& cluster_;
   const FaultTimes& faults_;
-  Story& story_;
   Health health_;
   DurableLogs disk_logs_;
   TaskStarts task_starts_;
@@ -102,12 +96,6 @@ class Watch final : public io_sim::Watcher {
   coverage::ServerPoints server_points_;
   coverage::CommandPoints command_points_;
   coverage::EventPoints event_points_;
-  struct Told {
-    std::size_t clients = 0;  // there are, in the scenario
-    std::size_t registered = 0;
-    std::map<std::string, bool> all_running;  // by job
-  };
-  std::vector<Told> told_;                 // by region
   std::vector<core::state::State> known_;  // of each region: the newest that any of its servers had before this event
 };
 

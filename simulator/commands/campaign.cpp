@@ -22,9 +22,13 @@ namespace {
 
 constexpr std::size_t most_kept = 5;  // failures of different causes that are cut down and saved
 
-std::string run_command(const RunSettings& settings, const Scenario& scenario, const RunResult& result) {
-  return fmt::format("{} run {} --seed {}{}", settings.program, scenario.file, text_of(result.lineage),
+std::string run_command(const RunSettings& settings, const Scenario& scenario, const std::string& seed) {
+  return fmt::format("{} run {} --seed {}{}", settings.program, scenario.file, seed,
                      settings.mutant.empty() ? "" : " --mutant " + settings.mutant);
+}
+
+std::string run_command(const RunSettings& settings, const Scenario& scenario, const RunResult& result) {
+  return run_command(settings, scenario, text_of(result.lineage));
 }
 
 search::HuntOptions options_of(const RunSettings& settings) {
@@ -56,7 +60,8 @@ std::string rarest(const search::Tally& tally) {
 void print_tally(const search::Tally& tally, bool all_points) {
   const auto reached =
       std::count_if(tally.reached.begin(), tally.reached.end(), [](const auto& p) { return p.second > 0; });
-  fmt::print("{}: {} held, {} fell{}; {} of {} points reached{}\n", tally.scenario, tally.held, tally.fell,
+  fmt::print("{}: {} held, {} fell{}{}; {} of {} points reached{}\n", tally.scenario, tally.held, tally.fell,
+             tally.unproven == 0 ? "" : fmt::format(", {} unproven", tally.unproven),
              tally.not_deterministic == 0 ? "" : fmt::format(", {} not deterministic", tally.not_deterministic),
              reached, tally.reached.size(), rarest(tally));
   if (!all_points) return;
@@ -76,48 +81,59 @@ report::SeedOutcome look_again(const RunSettings& settings, const Scenario& scen
   return out;
 }
 
-// What the scenario requires and no run of it came by.
-std::vector<Requirement> uncovered(const Scenario& scenario, const search::Tally& tally) {
-  std::vector<Requirement> out;
-  for (const Requirement& requirement : scenario.require)
-    if (const auto found = tally.reached.find(requirement.point); found == tally.reached.end() || found->second == 0)
-      out.push_back(requirement);
+// What all runs of a scenario together have not proved.
+struct Gaps {
+  std::vector<report::NeverReached> points;
+  std::vector<report::NeverPlaced> jobs;
+  bool any() const { return !points.empty() || !jobs.empty(); }
+};
+
+Gaps gaps_of(const RunSettings& settings, const Scenario& scenario, const search::Tally& tally) {
+  Gaps out;
+  for (const Requirement& requirement : scenario.require) {
+    if (tally.coverage_until.count_at(coverage::find_point(requirement.point).value()) > 0) continue;
+    const auto at_all = tally.reached.find(requirement.point);
+    out.points.push_back({requirement.point,
+                          fmt::format("{}:{}", scenario.line_of(requirement.place), requirement.place.column),
+                          at_all != tally.reached.end() && at_all->second > 0});
+  }
+  for (const auto& job : tally.placements.never_placed())
+    out.jobs.push_back({job.text, run_command(settings, scenario, job.seed)});
   return out;
 }
 
 // A campaign that ended at a failure or was interrupted did not run long enough to tell; nor did runs that all fell.
-std::vector<std::vector<Requirement>> uncovered(const std::vector<Scenario>& scenarios, const search::Hunted& hunted,
-                                                bool keep_going) {
-  std::vector<std::vector<Requirement>> out(scenarios.size());
-  if (hunted.interrupted || (!hunted.groups.empty() && !keep_going)) return out;
+std::vector<Gaps> gaps_of(const RunSettings& settings, const std::vector<Scenario>& scenarios,
+                          const search::Hunted& hunted) {
+  std::vector<Gaps> out(scenarios.size());
+  if (hunted.interrupted || (!hunted.groups.empty() && !settings.keep_going)) return out;
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
     const search::Tally& tally = hunted.tallies[i];
-    if (tally.held > 0 || tally.runs() == 0) out[i] = uncovered(scenarios[i], tally);
+    if (tally.held + tally.unproven > 0 || tally.runs() == 0) out[i] = gaps_of(settings, scenarios[i], tally);
   }
   return out;
 }
 
-std::string place_of(const Scenario& scenario, const Requirement& requirement) {
-  return fmt::format("{}:{}", scenario.line_of(requirement.place), requirement.place.column);
-}
-
-void print_uncovered(const Scenario& scenario, const search::Tally& tally, const std::vector<Requirement>& missing) {
-  for (const Requirement& requirement : missing)
-    fmt::print("{}: required, and never reached in {}: {}\n", place_of(scenario, requirement),
-               counted(tally.runs(), "run"), requirement.point);
+void print_gaps(const search::Tally& tally, const Gaps& gaps) {
+  for (const report::NeverReached& missing : gaps.points)
+    fmt::print("{}: required, and never reached in {}: {}\n", missing.place, counted(tally.runs(), "run"),
+               missing.text());
+  for (const report::NeverPlaced& job : gaps.jobs)
+    fmt::print("{}: UNPROVEN in {}: {}\n  replay: {}\n", tally.scenario, counted(tally.runs(), "run"), job.what,
+               job.replay);
 }
 
 // All reports of the campaign; the page is of the first run that fell, or of the first run of all.
 bool report_campaign(const RunSettings& settings, const std::vector<Scenario>& scenarios, const search::Hunted& hunted,
-                     const std::vector<std::vector<Requirement>>& missing, const std::vector<std::string>& replays) {
+                     const std::vector<Gaps>& gaps, const std::vector<std::string>& replays) {
   if (!any_report(settings.reports) && scenarios.size() == 1) return true;
   report::Report report{NOMAD_VERSION, {}};
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
     report.scenarios.push_back(outcome_of(scenarios[i]));
     add_tally(report.scenarios.back(), hunted.tallies[i]);
     report.scenarios.back().cut_short = hunted.interrupted || report.scenarios.back().seeds() < settings.seeds;
-    for (const Requirement& requirement : missing[i])
-      report.scenarios.back().coverage_missing.push_back({requirement.point, place_of(scenarios[i], requirement)});
+    report.scenarios.back().coverage_missing = gaps[i].points;
+    report.scenarios.back().never_placed = gaps[i].jobs;
   }
   bool written = true;
   for (std::size_t i = 0; i < hunted.groups.size(); ++i) {
@@ -185,13 +201,12 @@ class Campaign {
     }
     std::vector<std::string> replays;
     for (const search::Group& group : hunted.groups) replays.push_back(tell(group, replays.size() < most_kept));
-    const std::vector<std::vector<Requirement>> missing = uncovered(scenarios_, hunted, options_.keep_going);
-    print_sums(hunted, missing);
-    if (!report_campaign(settings_, scenarios_, hunted, missing, replays)) return exit_scenario;
+    const std::vector<Gaps> gaps = gaps_of(settings_, scenarios_, hunted);
+    print_sums(hunted, gaps);
+    if (!report_campaign(settings_, scenarios_, hunted, gaps, replays)) return exit_scenario;
     if (hunted.time_over && options_.seeds) fmt::print("the time was over before all seeds were run\n");
     if (hunted.interrupted) fmt::print("interrupted before all was run\n");
-    const bool is_missing = std::any_of(missing.begin(), missing.end(), [](const auto& of) { return !of.empty(); });
-    return exit_code(hunted, is_missing, options_.seeds.has_value());
+    return exit_code(hunted, std::ranges::any_of(gaps, &Gaps::any), options_.seeds.has_value());
   }
 
  private:
@@ -232,14 +247,14 @@ class Campaign {
     return keep_failure(whole, scenario, failed);
   }
 
-  void print_sums(const search::Hunted& hunted, const std::vector<std::vector<Requirement>>& missing) const {
+  void print_sums(const search::Hunted& hunted, const std::vector<Gaps>& gaps) const {
     double virtual_seconds = 0;
     double node_seconds = 0;
     std::uint64_t all = 0;
     for (std::size_t i = 0; i < scenarios_.size(); ++i) {
       const search::Tally& tally = hunted.tallies[i];
       print_tally(tally, settings_.points);
-      print_uncovered(scenarios_[i], tally, missing[i]);
+      print_gaps(tally, gaps[i]);
       virtual_seconds += tally.virtual_seconds;
       node_seconds += tally.node_seconds;
       all += tally.runs();

@@ -23,7 +23,7 @@ void print_help() {
       "\nnomad-sim COMMAND --help tells more of each; --version names the build.\n\n"
       "Exit codes\n"
       "  0  every invariant held                         3  two runs of the same choices differed\n"
-      "  1  an invariant fell                            4  no run of a campaign met what is required\n"
+      "  1  an invariant fell                            4  unproven: a job was never placed, or a `require` not met\n"
       "  2  a scenario, file or command line is wrong    5  ended by the time or a signal before the work was done\n");
 }
 

@@ -13,7 +13,7 @@ enum Exit : int {
   exit_fell = 1,               // an invariant fell
   exit_scenario = 2,           // the scenario, a file or the command line is wrong
   exit_not_deterministic = 3,  // two runs of the same choices differed
-  exit_uncovered = 4,          // what a scenario requires to happen never did: the campaign proved nothing
+  exit_uncovered = 4,          // nothing was proved: a job was never placed, or a `require` was never met
   exit_time_over = 5,          // the time was over, or a signal came, before the work was done
 };
 

@@ -53,7 +53,7 @@ void Progress::show(const search::Hunted& so_far) {
   double virtual_seconds = 0;
   for (const search::Tally& tally : so_far.tallies) {
     done += tally.runs();
-    failed += tally.runs() - tally.held;
+    failed += tally.fell + tally.not_deterministic;
     virtual_seconds += tally.virtual_seconds;
   }
   const double seconds = std::max(so_far.wall_seconds, 1e-3);

@@ -38,7 +38,8 @@ bool is_replay_file(const std::string& path) {
 
 // What it means that the run went as it did, against what the file says of it, if anything.
 int judge(const std::string& path, const search::ReplayFile& file, const RunResult& result, std::FILE* told) {
-  const int verdict = result.verdict == Verdict::fell ? exit_fell : exit_held;
+  const int not_failed = result.unproven() ? exit_uncovered : exit_held;
+  const int verdict = result.verdict == Verdict::fell ? exit_fell : not_failed;
   if (!file.tells_its_end()) return verdict;
   const bool same_build = file.build == search::build_id();
   const bool same_fall = result.verdict == Verdict::fell && result.violations[0].invariant == file.violation.invariant;
@@ -77,10 +78,8 @@ int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
   if (result.verdict == Verdict::scenario_wrong) return refuse_file(result.error);
   for (const checkers::Violation& violation : result.violations)
     fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
-  const char* const verdict = result.verdict == Verdict::fell      ? "FELL"
-                              : result.verdict == Verdict::stopped ? "STOPPED"
-                                                                   : "HELD";
-  fmt::print(told, "{}: {}  trace {:016x}\n", input->scenario.name, verdict, result.trace_hash);
+  fmt::print(told, "{}: {}  trace {:016x}\n", input->scenario.name, verdict_word(result), result.trace_hash);
+  print_unplaced(result, settings.quiet, told);
   if (!settings.page.empty()) {
     report::ScenarioOutcome scenario = outcome_of(input->scenario);
     report::SeedOutcome seed = outcome_of(result, timeline, fmt::format("nomad-sim replay {}", path));
@@ -91,6 +90,12 @@ int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
   if (result.verdict == Verdict::stopped) return exit_held;
   warn_of_unasked(path, input->file, result);
   return judge(path, input->file, result, told);
+}
+
+// The higher code, but an unproven run hides no failure.
+int worse_exit(int one, int other) {
+  const auto [low, high] = std::minmax(one, other);
+  return high == exit_uncovered && low != exit_held ? low : high;
 }
 
 }  // namespace
@@ -125,8 +130,8 @@ int replay(const Invocation& invocation) {
   if (const std::string wrong = cannot_be_written({.html = settings.page}, ""); !wrong.empty())
     return refuse("replay", wrong);
   int worst = exit_held;
-  for (const std::string& file : kept) worst = std::max(worst, replay_kept_run(file, settings));
-  return recordings.empty() ? worst : std::max(worst, records::replay(recordings));
+  for (const std::string& file : kept) worst = worse_exit(worst, replay_kept_run(file, settings));
+  return recordings.empty() ? worst : worse_exit(worst, records::replay(recordings));
 }
 
 }  // namespace simulator::commands

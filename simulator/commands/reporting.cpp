@@ -69,6 +69,22 @@ bool any_report(const ReportSettings& settings) {
   return settings.github || !settings.junit.empty() || !settings.json.empty() || !settings.html.empty();
 }
 
+const char* verdict_word(const RunResult& result) {
+  if (result.verdict == Verdict::fell) return "FELL";
+  if (result.verdict == Verdict::stopped) return "STOPPED";
+  return result.unproven() ? "UNPROVEN" : "HELD";
+}
+
+void print_unplaced(const RunResult& result, bool quiet, std::FILE* told) {
+  using Excuse = checkers::Unplaced::Excuse;
+  for (const checkers::Unplaced& job : result.placements.unplaced) {
+    if (job.excuse == Excuse::none)
+      fmt::print(told, "  {}\n", job.text);
+    else if (!quiet)
+      fmt::print(told, "  {}: {}\n", job.excuse == Excuse::expected ? "as expected" : "note", job.text);
+  }
+}
+
 report::ScenarioOutcome outcome_of(const Scenario& scenario) {
   report::ScenarioOutcome out;
   out.name = scenario.name;
@@ -96,6 +112,9 @@ report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& 
   report::SeedOutcome out;
   out.seed = text_of(result.lineage);
   out.how = result.violations.empty() ? report::SeedOutcome::How::held : report::SeedOutcome::How::fell;
+  if (result.unproven()) out.how = report::SeedOutcome::How::unproven;
+  for (const checkers::Unplaced& job : result.placements.unplaced)
+    if (job.excuse == checkers::Unplaced::Excuse::none) out.unplaced.push_back(job.text);
   for (const checkers::Violation& violation : result.violations)
     out.failures.push_back({violation.invariant, violation.at - io_sim::TrueTime{}, violation.what});
   out.cause = cause_text(timeline);
@@ -111,6 +130,8 @@ report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& 
 
 void add_only_run(report::ScenarioOutcome& scenario, report::SeedOutcome seed, const RunResult& result) {
   scenario.held = seed.how == report::SeedOutcome::How::held ? 1 : 0;
+  scenario.unproven = seed.how == report::SeedOutcome::How::unproven ? 1 : 0;
+  for (const std::string& job : seed.unplaced) scenario.never_placed.push_back({job, seed.replay});
   scenario.fell = seed.how == report::SeedOutcome::How::fell ? 1 : 0;
   scenario.not_deterministic = seed.how == report::SeedOutcome::How::not_deterministic ? 1 : 0;
   for (const auto& [point, count] : search::points_of(result)) scenario.coverage[std::string(point)] = count;
@@ -122,6 +143,7 @@ void add_only_run(report::ScenarioOutcome& scenario, report::SeedOutcome seed, c
 
 void add_tally(report::ScenarioOutcome& scenario, const search::Tally& tally) {
   scenario.held = tally.held;
+  scenario.unproven = tally.unproven;
   scenario.fell = tally.fell;
   scenario.not_deterministic = tally.not_deterministic;
   for (const auto& [point, count] : tally.totals) scenario.coverage[std::string(point)] = count;

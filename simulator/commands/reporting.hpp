@@ -28,6 +28,11 @@ struct ReportSettings {
 void add_report_options(Options& options, ReportSettings& settings);
 bool any_report(const ReportSettings& settings);
 
+/// "HELD", "UNPROVEN", "FELL" or "STOPPED".
+const char* verdict_word(const RunResult& result);
+/// Prints a line for each job that was never placed. With `quiet`, only for those that make the run unproven.
+void print_unplaced(const RunResult& result, bool quiet, std::FILE* told);
+
 /// The scenario, nothing run yet.
 report::ScenarioOutcome outcome_of(const Scenario& scenario);
 /// A scenario that is refused, and why.

@@ -13,7 +13,6 @@
 #include "simulator/options.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/run/difference.hpp"
-#include "simulator/search/points.hpp"
 
 namespace simulator::commands {
 namespace {
@@ -64,6 +63,15 @@ void print_numbers(const RunResult& result, std::FILE* told) {
              seconds * static_cast<double>(result.servers + result.clients) / result.wall_seconds);
 }
 
+void print_not_reached(const Scenario& scenario, const RunResult& result, std::FILE* told) {
+  for (const Requirement& requirement : scenario.require) {
+    const std::size_t place = coverage::find_point(requirement.point).value();
+    if (result.coverage_until.count_at(place) > 0) continue;
+    const report::NeverReached missing{.point = requirement.point, .only_late = result.coverage.count_at(place) > 0};
+    fmt::print(told, "  required of a campaign, and not reached in this run: {}\n", missing.text());
+  }
+}
+
 // False when a report cannot be written.
 bool report_run(const RunSettings& settings, const Scenario& scenario, const RunResult& result,
                 const report::Timeline& timeline, const std::string& difference, const std::string& replay) {
@@ -91,14 +99,10 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
     return refuse_scenarios(settings.reports, {outcome_of_wrong(scenario.file, result.error)});
   for (const checkers::Violation& violation : result.violations)
     fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
-  fmt::print(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, result.verdict == Verdict::held ? "HELD" : "FELL",
-             seed, result.trace_hash);
+  fmt::print(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, verdict_word(result), seed, result.trace_hash);
+  print_unplaced(result, settings.quiet, told);
   if (!settings.quiet) print_numbers(result, told);
-  const search::Points points = search::points_of(result);
-  for (const Requirement& requirement : scenario.require)
-    for (const auto& [point, count] : points)
-      if (point == requirement.point && count == 0 && !settings.quiet)
-        fmt::print(told, "  required of a campaign, and not reached in this run: {}\n", point);
+  if (!settings.quiet) print_not_reached(scenario, result, told);
   std::string difference;
   if (settings.check_determinism) {
     difference = find_difference(scenario, result);
@@ -112,6 +116,7 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
   if (result.verdict == Verdict::fell && difference.empty()) replay = keep_failure(settings, scenario, result);
   if (!report_run(settings, scenario, result, timeline, difference, replay)) return exit_scenario;
   if (!difference.empty()) return exit_not_deterministic;
+  if (result.unproven()) return exit_uncovered;
   return result.verdict == Verdict::held ? exit_held : exit_fell;
 }
 

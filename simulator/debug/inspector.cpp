@@ -80,7 +80,9 @@ void Inspector::over(const RunResult& result) {
   fell_ = result.verdict == Verdict::fell;
   verdict_ = result.verdict == Verdict::scenario_wrong ? result.error
              : fell_                                   ? "the run is over: FELL"
+             : result.unproven()                       ? "the run is over: UNPROVEN"
                                                        : "the run is over: HELD";
+  for (const checkers::Unplaced& job : result.placements.unplaced) verdict_ += "\n" + job.text;
   for (const auto& violation : result.violations)
     verdict_ += fmt::format("\n{} fell at {}: {}", violation.invariant, time_text(violation.at), violation.what);
   reply(Frame::Kind::answer, verdict_);

@@ -46,9 +46,11 @@ std::string verdict(const ScenarioOutcome& scenario) {
   if (!scenario.wrong.empty()) return "⚠️ wrong";
   if (scenario.fell > 0) return fmt::format("❌ {} fell", scenario.fell);
   if (scenario.not_deterministic > 0) return fmt::format("❌ {} not deterministic", scenario.not_deterministic);
+  if (scenario.is_unproven()) return "⚠️ unproven";
   if (!scenario.coverage_missing.empty()) return "⚠️ coverage missing";
   if (scenario.seeds() == 0) return "not run";
   if (scenario.cut_short) return "⚠️ cut short";
+  if (scenario.unproven > 0) return fmt::format("✅ {} held, {} unproven", scenario.held, scenario.unproven);
   return "✅ held";
 }
 
@@ -68,7 +70,9 @@ std::string github_annotations(const Report& report) {
                                    seed.difference + "\nreplay: " + seed.replay));
     for (const NeverReached& missing : scenario.coverage_missing)
       lines.push_back(annotation(scenario, scenario.name + ": never reached",
-                                 missing.place + ": required, and never reached: " + missing.point));
+                                 missing.place + ": required, and never reached: " + missing.text()));
+    for (const NeverPlaced& job : scenario.never_placed)
+      lines.push_back(annotation(scenario, scenario.name + " is unproven", job.what + "\nreplay: " + job.replay));
   }
   std::string out;
   for (std::size_t i = 0; i < lines.size() && i < most_annotations; ++i) out += lines[i];
@@ -94,7 +98,9 @@ std::string github_summary(const Report& report) {
         out += fmt::format("\n**{}**, seed {}, is not deterministic: {}\n", scenario.name, seed.seed,
                            cell(seed.difference));
     for (const NeverReached& missing : scenario.coverage_missing)
-      out += fmt::format("\n**{}** never reached: {}\n", scenario.name, cell(missing.point));
+      out += fmt::format("\n**{}** never reached: {}\n", scenario.name, cell(missing.text()));
+    for (const NeverPlaced& job : scenario.never_placed)
+      out += fmt::format("\n**{}** is unproven: {}\n", scenario.name, cell(job.what));
   }
   return out;
 }

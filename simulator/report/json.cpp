@@ -13,7 +13,7 @@ namespace json = boost::json;
 constexpr int report_format = 1;
 
 json::object seed_of(const SeedOutcome& seed) {
-  static constexpr const char* how[] = {"held", "fell", "not-deterministic"};
+  static constexpr const char* how[] = {"held", "fell", "not-deterministic", "unproven"};
   json::object out;
   out["seed"] = seed.seed;
   out["verdict"] = how[static_cast<std::size_t>(seed.how)];
@@ -23,6 +23,7 @@ json::object seed_of(const SeedOutcome& seed) {
     failures.push_back(
         json::object{{"invariant", failure.invariant}, {"at_ns", failure.at.count()}, {"what", failure.what}});
   out["failures"] = std::move(failures);
+  if (!seed.unplaced.empty()) out["unplaced"] = json::array(seed.unplaced.begin(), seed.unplaced.end());
   if (!seed.difference.empty()) out["difference"] = seed.difference;
   if (!seed.cause.empty()) out["cause"] = seed.cause;
   out["replay"] = seed.replay;
@@ -51,6 +52,7 @@ std::string json_text(const Report& report) {
     out["complete"] = !scenario.cut_short;
     if (!scenario.wrong.empty()) out["error"] = scenario.wrong;
     out["held"] = scenario.held;
+    out["unproven"] = scenario.unproven;
     out["fell"] = scenario.fell;
     out["not_deterministic"] = scenario.not_deterministic;
     out["seconds"] = scenario.wall_seconds;
@@ -61,6 +63,10 @@ std::string json_text(const Report& report) {
     json::array missing;
     for (const NeverReached& one : scenario.coverage_missing) missing.emplace_back(one.point);
     out["coverage_missing"] = std::move(missing);
+    json::array never_placed;
+    for (const NeverPlaced& job : scenario.never_placed)
+      never_placed.push_back(json::object{{"what", job.what}, {"replay", job.replay}});
+    out["never_placed"] = std::move(never_placed);
     json::array seeds;
     for (const SeedOutcome& seed : scenario.kept) seeds.push_back(seed_of(seed));
     out["seeds"] = std::move(seeds);

@@ -71,6 +71,7 @@ std::string junit_xml(const Report& report) {
     if (!scenario.wrong.empty())
       add(testcase(scenario, "scenario", 0, problem("error", "SCENARIO", scenario.wrong, scenario.wrong)));
     for (const SeedOutcome& seed : scenario.kept) {
+      if (seed.how == SeedOutcome::How::unproven) continue;  // its jobs follow
       add(testcase(scenario, seed));
       held_kept += seed.how == SeedOutcome::How::held ? 1 : 0;
       failures += seed.how == SeedOutcome::How::fell ? 1 : 0;
@@ -80,10 +81,18 @@ std::string junit_xml(const Report& report) {
       add(testcase(scenario, fmt::format("{} runs that held", scenario.held - held_kept), scenario.wall_seconds, ""));
     for (const NeverReached& missing : scenario.coverage_missing)
       add(testcase(scenario, "coverage: " + missing.point, 0,
-                   problem("failure", "COVERAGE", "never reached: " + missing.point,
+                   problem("failure", "COVERAGE", "never reached: " + missing.text(),
                            fmt::format("In {} seeds nothing reached it: what was to be tried was not tried.",
                                        scenario.seeds()))));
-    const int skipped = scenario.cut_short ? 1 : 0;
+    for (const NeverPlaced& job : scenario.never_placed)
+      add(testcase(scenario, job.what.substr(0, job.what.find(" was never placed")) + " is placed", 0,
+                   problem("failure", "UNPROVEN", job.what, "replay: " + job.replay)));
+    failures += scenario.never_placed.size();
+    const bool some_unproven = scenario.unproven > 0 && scenario.never_placed.empty();
+    if (some_unproven)
+      add(testcase(scenario, fmt::format("{} unproven runs", scenario.unproven), 0,
+                   "      <skipped message=\"a job was never placed in these runs\"/>\n"));
+    const int skipped = (scenario.cut_short ? 1 : 0) + (some_unproven ? 1 : 0);
     if (scenario.cut_short)
       add(testcase(scenario, "the runs that were still to come", 0,
                    "      <skipped message=\"the campaign ended before all was run\"/>\n"));

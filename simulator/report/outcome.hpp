@@ -19,14 +19,15 @@ struct Failure {
 };
 
 struct SeedOutcome {
-  enum class How { held, fell, not_deterministic };
+  enum class How { held, fell, not_deterministic, unproven };
   std::string seed;  // "8", or "8+12": see text_of(Lineage); empty: of a replay file
   How how = How::held;
-  std::uint64_t runs = 1;         // that went the same way; this is the first of them
-  std::vector<Failure> failures;  // of one that fell
-  std::string difference;         // of one that is not deterministic
-  std::string cause;              // the last steps of its chain of causes, a line each; may be empty
-  std::string replay;             // the command that does it again
+  std::uint64_t runs = 1;             // that went the same way; this is the first of them
+  std::vector<Failure> failures;      // of one that fell
+  std::string difference;             // of one that is not deterministic
+  std::string cause;                  // the last steps of its chain of causes, a line each; may be empty
+  std::string replay;                 // the command that does it again
+  std::vector<std::string> unplaced;  // of an unproven one: which job was never placed, and why
   std::uint64_t trace_hash = 0;
   std::uint64_t events = 0;
   std::size_t servers = 0;
@@ -39,6 +40,15 @@ struct SeedOutcome {
 struct NeverReached {
   std::string point;
   std::string place;
+  bool only_late = false;  // it was reached, but only after `until`
+
+  std::string text() const { return only_late ? point + " (only after `until`, when the faults had ended)" : point; }
+};
+
+/// A job that no run of the scenario placed.
+struct NeverPlaced {
+  std::string what;    // "job web was never placed: ..."
+  std::string replay;  // the command that shows it
 };
 
 struct ScenarioOutcome {
@@ -48,17 +58,22 @@ struct ScenarioOutcome {
   std::string wrong;              // the scenario's own fault: nothing was run
   std::vector<SeedOutcome> kept;  // one of each way not to hold; a single run that held, too
   std::uint64_t held = 0;
+  std::uint64_t unproven = 0;
   std::uint64_t fell = 0;
   std::uint64_t not_deterministic = 0;
   bool cut_short = false;  // fewer seeds were run than were asked for, or somebody interrupted it
   std::vector<NeverReached> coverage_missing;
+  std::vector<NeverPlaced> never_placed;
   std::map<std::string, std::uint64_t> coverage;
   double wall_seconds = 0;
   double node_seconds = 0;  // virtual, of all nodes
 
-  std::uint64_t seeds() const { return held + fell + not_deterministic; }
+  std::uint64_t seeds() const { return held + unproven + fell + not_deterministic; }
+  /// A campaign that ended early has no `never_placed`, but must not pass for one that held if none of its runs did.
+  bool is_unproven() const { return !never_placed.empty() || (unproven > 0 && unproven == seeds()); }
   bool passed() const {
-    return wrong.empty() && fell == 0 && not_deterministic == 0 && coverage_missing.empty() && !cut_short;
+    return wrong.empty() && fell == 0 && not_deterministic == 0 && coverage_missing.empty() && never_placed.empty() &&
+           !cut_short;
   }
 };
 

@@ -80,6 +80,28 @@ json::array bands_of(const Timeline& timeline) {
   return out;
 }
 
+json::array job_lanes_of(const Timeline& timeline) {
+  json::array out;
+  for (const JobLane& job : timeline.jobs) {
+    Packed at, wanted, running, healthy;
+    for (const JobCounts& counts : job.counts) {
+      at.add(us(counts.from));
+      wanted.add(counts.wanted);
+      running.add(counts.running);
+      healthy.add(counts.healthy);
+    }
+    json::array marks;
+    for (const JobMark& mark : job.marks) marks.push_back(json::array{us(mark.at), mark.kind, mark.text});
+    out.push_back(json::object{{"name", job.name},
+                               {"at", at.text()},
+                               {"wanted", wanted.text()},
+                               {"running", running.text()},
+                               {"healthy", healthy.text()},
+                               {"marks", std::move(marks)}});
+  }
+  return out;
+}
+
 json::array causes_of(const Timeline& timeline) {
   static constexpr const char* edges[] = {"none", "message", "disk", "computation", "task", "timer", "earlier"};
   json::array out;
@@ -119,6 +141,8 @@ json::object run_of(const Timeline& timeline, const ScenarioOutcome& scenario, c
   out["seed"] = seed.seed;
   out["trace"] = fmt::format("{:016x}", seed.trace_hash);
   out["verdict"] = seed.how == SeedOutcome::How::held ? "held" : "fell";
+  if (seed.how == SeedOutcome::How::unproven) out["verdict"] = "unproven";
+  out["unplaced"] = json::array(seed.unplaced.begin(), seed.unplaced.end());
   out["replay"] = seed.replay;
   out["end"] = us(timeline.end);
   json::array violations;
@@ -167,6 +191,7 @@ json::object run_of(const Timeline& timeline, const ScenarioOutcome& scenario, c
                                   {"tasks", packed(group.tasks)}});
   out["curves"] = std::move(curves);
   out["groups"] = std::move(groups);
+  out["jobs"] = job_lanes_of(timeline);
   out["causes"] = causes_of(timeline);
   out["left_out"] = json::array(timeline.left_out.begin(), timeline.left_out.end());
   return out;

@@ -86,10 +86,13 @@ void TimelineRecorder::handled(NodeId node, TrueTime at, const world::Event& eve
     if (lost.label) keep({0, lost.at, TrueTime::never(), lost.from, lost.to, *lost.label});
   look_at_network(at);
   sample(at);
+  job_lanes_.sample(at);
   next_sample_ = TrueTime{} + sample_interval_ * static_cast<std::int64_t>(curves_.front().values.size());
 }
 
-void TimelineRecorder::committed(const checkers::Commit& commit) {
+void TimelineRecorder::committed(const checkers::Commit& commit, const std::vector<ClusterEvent>& events,
+                                 const core::state::State& state) {
+  job_lanes_.add(commit.sight.at, cluster_.region_of(commit.sight.node), events, state);
   for (Deed& deed : deeds_of(*commit.command, commit.sight.state)) just_done_.push_back(std::move(deed));
 }
 
@@ -428,6 +431,7 @@ Timeline TimelineRecorder::finish(std::vector<StoryLine> story, const std::vecto
   out.sampled_every = sample_interval_;
   out.curves = curves_;
   out.groups = groups_;
+  job_lanes_.finish(out);
   explain(out, violations);
   out.events = causes_.last();
   for (std::size_t i = 0; i < families; ++i)

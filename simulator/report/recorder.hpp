@@ -15,6 +15,7 @@
 #include "simulator/cluster/cluster.hpp"
 #include "simulator/report/causes.hpp"
 #include "simulator/report/deeds.hpp"
+#include "simulator/report/job_lanes.hpp"
 #include "simulator/report/links.hpp"
 #include "simulator/report/sampling.hpp"
 #include "simulator/report/timeline.hpp"
@@ -40,8 +41,10 @@ class TimelineRecorder final : public io_sim::Watcher {
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
 
-  /// A command was seen committed for the first time, at the event that is handled next.
-  void committed(const checkers::Commit& commit);
+  /// A command was seen committed for the first time, at the event that is handled next. `events` and `state`
+  /// are what a ClusterEventReader has made of it.
+  void committed(const checkers::Commit& commit, const std::vector<ClusterEvent>& events,
+                 const core::state::State& state);
 
   /// The run is over; what fell, if anything did.
   Timeline finish(std::vector<StoryLine> story, const std::vector<checkers::Violation>& violations);
@@ -99,6 +102,7 @@ class TimelineRecorder final : public io_sim::Watcher {
   Links links_{labels_};
   Causes causes_;
   Deeds deeds_;
+  JobLanes job_lanes_{cluster_};
   std::vector<Deed> just_done_;  // by the event that is handled next
   std::vector<Server> servers_;
   std::array<Thinned<Message>, families> messages_;

@@ -90,6 +90,24 @@ struct Group {
   std::vector<std::uint64_t> tasks;
 };
 
+/// A job's allocations from a moment on.
+struct JobCounts {
+  TrueTime from;
+  std::int64_t wanted = 0;
+  std::int64_t running = 0;
+  std::int64_t healthy = 0;  // of those that run
+};
+struct JobMark {
+  TrueTime at;
+  std::string kind;  // "version", "restart", ...: how the page draws it
+  std::string text;
+};
+struct JobLane {
+  std::string name;
+  std::vector<JobMark> marks;
+  std::vector<JobCounts> counts;
+};
+
 /// One link of the chain of causes: an event, and what it came from.
 struct CauseStep {
   enum class Edge : std::uint8_t { none, message, disk, computation, task, timer, earlier };
@@ -123,6 +141,7 @@ struct Timeline {
   core::Duration sampled_every{};
   std::vector<Curve> curves;
   std::vector<Group> groups;
+  std::vector<JobLane> jobs;
   std::vector<CauseChain> causes;
   std::uint64_t events = 0;
   std::vector<std::string> left_out;  // sentences

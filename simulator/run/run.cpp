@@ -10,8 +10,10 @@
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
 #include "simulator/checkers/ending.hpp"
+#include "simulator/checkers/unplaced.hpp"
 #include "simulator/expect/expectations.hpp"
 #include "simulator/faults/director.hpp"
+#include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
 #include "simulator/scenario/swarm.hpp"
@@ -113,7 +115,8 @@ class Run {
         world_(choices_, timings_of(scenario_.disks, scenario_.hosts, choices_.stream("world", "disks"))),
         cluster_(world_, scenario_, options.limit, choices_),
         operator_(cluster_, choices_),
-        watch_(cluster_, scenario_, faults_, story_),
+        watch_(cluster_, scenario_, faults_),
+        unplaced_(cluster_, scenario_),
         happenings_(cluster_),
         expectations_(cluster_, scenario_, happenings_) {
     const io_sim::DiskFaults faults = faults_of(scenario_.disks, choices_.stream("world", "disk faults"));
@@ -145,6 +148,7 @@ class Run {
         result.violations.push_back({"CHECK", world_.now(), fmt::format("an exception: {}", thrown.what())});
       }
     }
+    if (narrator_) narrator_->finish(world_.now());
     result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
     if (!result.error.empty())
       result.verdict = Verdict::scenario_wrong;
@@ -159,8 +163,8 @@ class Run {
     result.servers = cluster_.servers();
     result.clients = cluster_.clients();
     result.virtual_time = world_.now() - TrueTime{};
-    result.coverage = watch_.coverage();
-    if (registers_) result.coverage.add(registers_->coverage());
+    result.coverage = coverage_so_far();
+    result.coverage_until = coverage_until_.value_or(result.coverage);
     result.operations = director_->carried_out();
     result.unasked = choices_.unasked();
     if (options_.record) {
@@ -209,16 +213,40 @@ class Run {
   }
 
   void watch_world(RunResult& result) {
+    if (story_.is_told()) {
+      cluster_events_.emplace(cluster_);
+      world_.watch(&narrator_.emplace(cluster_, story_));
+    }
+    watch_.on_command = [this](const checkers::Commit& commit) { committed(commit); };
     world_.watch(&watch_);
     world_.watch(&happenings_);
     world_.watch(&expectations_);
-    if (options_.timeline != nullptr) {
-      world_.watch(&recorder_.emplace(cluster_));
-      watch_.on_command = [this](const checkers::Commit& commit) { recorder_->committed(commit); };
-    }
+    if (options_.timeline != nullptr) world_.watch(&recorder_.emplace(cluster_));
     if (options_.visitor != nullptr) options_.visitor->enter({world_, cluster_, choices_, watch_});
     if (options_.marks != nullptr) world_.watch(&marker_.emplace(world_, *options_.marks));
     if (!options_.trace_file.empty()) world_.watch(&trace_.emplace(world_, options_.trace_file, result.error));
+  }
+
+  void committed(const checkers::Commit& commit) {
+    unplaced_.committed(commit);
+    if (!narrator_) return;
+    const std::vector<report::ClusterEvent> events = cluster_events_->read(commit);
+    narrator_->tell(commit.sight.at, events);
+    if (recorder_) recorder_->committed(commit, events, cluster_events_->state(cluster_.region_of(commit.sight.node)));
+  }
+
+  coverage::Coverage coverage_so_far() const {
+    coverage::Coverage out = watch_.coverage();
+    if (registers_) out.add(registers_->coverage());
+    return out;
+  }
+
+  void judge_placements(RunResult& result) const {
+    checkers::UnplacedJobs::Judged judged = unplaced_.judge();
+    for (std::string& what : judged.failed_expectations)
+      if (result.violations.size() < most_violations)
+        result.violations.push_back({"EXPECT", world_.now(), std::move(what)});
+    if (result.violations.empty()) result.placements = std::move(judged.placements);
   }
 
   // False when the run is over before that.
@@ -285,6 +313,7 @@ class Run {
     if (!play_until(TrueTime{} + until, result)) return;
     stopped_ = until < scenario_.until;
     if (stopped_) return;
+    coverage_until_ = coverage_so_far();
     director_->end_faults();
     if (registers_) registers_->end();
     std::vector<bool> written(cluster_.regions().size());
@@ -292,7 +321,11 @@ class Run {
     const TrueTime patience = world_.now() + scenario_.settle;
     const TrueTime end = std::min(patience, TrueTime{} + options_.stop_at.value_or(patience - TrueTime{}));
     std::vector<checkers::Unwell> unwell = not_yet_well(written);
-    while ((!unwell.empty() || director_->awaits_command()) && world_.now() < end) {
+    // Only in the first half of the time, so that what a late client gets has time to start.
+    const auto awaits_clients = [&] {
+      return world_.now() < patience - scenario_.settle / 2 && unplaced_.awaits_clients();
+    };
+    while ((!unwell.empty() || director_->awaits_command() || awaits_clients()) && world_.now() < end) {
       if (!play_until(world_.now() + ending_interval, result)) return;
       unwell = not_yet_well(written);
     }
@@ -302,7 +335,10 @@ class Run {
       if (result.violations.size() == most_violations) break;
       result.violations.push_back({one.invariant, world_.now(), one.what});
     }
-    if (unwell.empty()) story_.tell(world_.now(), "the cluster is well again");
+    if (!unwell.empty()) return;
+    if (narrator_) narrator_->finish(world_.now());
+    story_.tell(world_.now(), "the cluster is well again");
+    judge_placements(result);
   }
 
   std::vector<checkers::Unwell> not_yet_well(const std::vector<bool>& written) {
@@ -335,6 +371,7 @@ class Run {
   Operator operator_;
   FaultTimes faults_;
   checkers::Watch watch_;
+  checkers::UnplacedJobs unplaced_;
   Happenings happenings_;
   Expectations expectations_;
   std::vector<io_sim::Stream> task_chances_;  // by node
@@ -345,6 +382,9 @@ class Run {
   TrueTime moment_;
   std::uint64_t steps_at_moment_ = 0;
   bool stopped_ = false;
+  std::optional<coverage::Coverage> coverage_until_;
+  std::optional<report::ClusterEventReader> cluster_events_;  // this and the narrator only when the story is told
+  std::optional<report::Narrator> narrator_;
   std::optional<report::TimelineRecorder> recorder_;
   std::optional<Marker> marker_;
   std::optional<Trace> trace_;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "simulator/checkers/placements.hpp"
 #include "simulator/checkers/watch.hpp"
 #include "simulator/faults/operation.hpp"
 #include "simulator/report/timeline.hpp"
@@ -62,6 +63,7 @@ struct RunOptions {
   Visitor* visitor = nullptr;
 };
 
+/// Held: no invariant failed; see also RunResult::unproven().
 /// Stopped: the run ended before the scenario did, and nothing had fallen.
 enum class Verdict { held, fell, scenario_wrong, stopped };
 
@@ -78,10 +80,15 @@ struct RunResult {
   core::Duration virtual_time{};
   double wall_seconds = 0;
   coverage::Coverage coverage;
+  coverage::Coverage coverage_until;  // before the scenario's `until` ended all faults: only this meets `require`
+  checkers::Placements placements;    // empty unless the verdict is `held`
   std::vector<Operation> operations;  // carried out, in that order
   io_sim::Script choices;             // with `record`
   std::vector<std::string> unasked;   // streams of the script that the run did not come to
   bool choices_too_long = false;      // they are not kept then
+
+  /// No invariant failed, but a job was never placed, and the scenario did not expect that.
+  bool unproven() const { return placements.unproven(); }
 };
 
 RunResult run_once(const Scenario& scenario, const RunOptions& options);

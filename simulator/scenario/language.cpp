@@ -314,6 +314,8 @@ void describe(Keys<JobAtTheEnd>& keys) {
       .key("region", &JobAtTheEnd::region, "where it runs, in place of the first server's region")
       .key("running", &JobAtTheEnd::running, "how many of its allocations run")
       .key("complete", &JobAtTheEnd::complete, "how many have ended well")
+      .key("unplaced", &JobAtTheEnd::unplaced,
+           "it, or one of its task groups, is never placed; then the job's name may end in \"*\"")
       .check(check_job_at_the_end);
 }
 void describe(Keys<Expectation>& keys) {
@@ -344,7 +346,8 @@ void describe(Keys<Scenario>& keys) {
       .key("converges", &Scenario::converges,
            "false: a leader is all that is asked for at the end, and what is expected")
       .key("expect", &Scenario::expect, "what must hold, and when")
-      .key("require", &Scenario::require, "coverage points that a campaign must have reached, or it proved nothing")
+      .key("require", &Scenario::require,
+           "coverage points that a campaign must have reached before `until`, or it proved nothing")
       .rule("anyOf", json::array{requires_keys({"cluster", "until"}), requires_keys({"include"})})
       .check(check_scenario);
 }

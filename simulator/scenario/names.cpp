@@ -269,6 +269,10 @@ class Names {
     if (slash != std::string::npos)
       return reading_.fail(place, fmt::format("\"{}\"", name),
                            "JOB/TASK, JOB, or \"BEGINNING*\" for all tasks of jobs");
+    check_job_pattern(place, job);
+  }
+
+  void check_job_pattern(Place place, const std::string& job) {
     const std::string_view beginning = std::string_view(job).substr(0, job.size() - 1);
     const auto begins_so = [&](const std::string& id) { return id.starts_with(beginning); };
     if (!any_job_ && std::none_of(jobs_.begin(), jobs_.end(), begins_so)) check_job(place, job);
@@ -329,7 +333,10 @@ class Names {
           if constexpr (requires { one.condition; }) check_condition(one.condition);
           if constexpr (requires { one.happening; }) check_happening(one.happening);
           if constexpr (std::same_as<T, JobAtTheEnd>) {
-            check_job(expectation.place, one.job);
+            if (one.unplaced && one.job.ends_with('*'))
+              check_job_pattern(expectation.place, one.job);
+            else
+              check_job(expectation.place, one.job);
             check_region(expectation.place, one.region);
           }
           if constexpr (std::same_as<T, Eventually>)

@@ -236,8 +236,9 @@ void check_nemesis(Nemesis& nemesis, const yaml::Value& value, Reading& reading)
 }
 
 void check_job_at_the_end(JobAtTheEnd& job, const yaml::Value& value, Reading& reading) {
-  if (!job.running && !job.complete)
-    reading.fail(value.place, "nothing to expect", "\"running:\" or \"complete:\" with a number");
+  if (!job.running && !job.complete && !job.unplaced)
+    reading.fail(value.place, "nothing to expect",
+                 "\"running:\" or \"complete:\" with a number, or \"unplaced: true\"");
 }
 
 void check_until(const Scenario& scenario, const yaml::Value& value, Reading& reading) {

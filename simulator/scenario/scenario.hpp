@@ -263,6 +263,7 @@ struct JobAtTheEnd {
   std::string region;  // empty: the first server's
   std::optional<std::uint64_t> running;
   std::optional<std::uint64_t> complete;
+  bool unplaced = false;
 };
 struct Expectation {
   Place place;

@@ -140,7 +140,10 @@ class Hunt {
   std::optional<Failure> count(const Round& round, RunResult result, std::string difference) {
     Tally& tally = total_.tallies[round.scenario];
     const bool fell = result.verdict == Verdict::fell;
-    ++(!difference.empty() ? tally.not_deterministic : fell ? tally.fell : tally.held);
+    std::uint64_t& not_failed = result.unproven() ? tally.unproven : tally.held;
+    ++(!difference.empty() ? tally.not_deterministic : fell ? tally.fell : not_failed);
+    tally.coverage_until.add(result.coverage_until);
+    tally.placements.add(result.placements, round.number, text_of(round.lineage));
     const double seconds = static_cast<double>(result.virtual_time.count()) / 1e9;
     tally.run_seconds += result.wall_seconds;
     tally.virtual_seconds += seconds;

@@ -45,6 +45,7 @@ struct Group {
 struct Tally {
   std::string scenario;
   std::uint64_t held = 0;
+  std::uint64_t unproven = 0;  // no invariant failed, but a job was never placed
   std::uint64_t fell = 0;
   std::uint64_t not_deterministic = 0;
   double run_seconds = 0;  // of real time, that its runs took, one after the other
@@ -53,7 +54,9 @@ struct Tally {
   std::uint64_t events = 0;
   Points reached;  // in how many runs
   Points totals;
-  std::uint64_t runs() const { return held + fell + not_deterministic; }
+  coverage::Coverage coverage_until;  // of all runs
+  checkers::PlacementTally placements;
+  std::uint64_t runs() const { return held + unproven + fell + not_deterministic; }
 };
 
 struct Hunted {

@@ -408,7 +408,9 @@ TEST(Hunt, GoesOnOrStopsAtTheFirstFailure) {
   EXPECT_EQ(first.tallies[0].fell, 1U);
   const Hunted all = hunt({hasty_end(), calm_end()}, {.seeds = 30, .keep_going = true}, [](const Hunted&) {});
   EXPECT_EQ(all.tallies[0].runs(), 30U);
-  EXPECT_EQ(all.tallies[1].held, 30U);
+  EXPECT_EQ(all.tallies[1].held + all.tallies[1].unproven, 30U);
+  EXPECT_GT(all.tallies[1].unproven, 0U) << "some seeds draw no clients";
+  EXPECT_TRUE(all.tallies[1].placements.never_placed().empty()) << "the others place the jobs";
   EXPECT_GT(all.tallies[0].fell, 1U);
   EXPECT_FALSE(all.time_over);
 }

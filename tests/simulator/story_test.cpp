@@ -60,6 +60,7 @@ TEST(Director, StrikesWherePromisesAreMade) {
   const Told run = told(
       "cluster: {servers: 3}\nuntil: 20s\nsettle: 3m\n"
       "timeline: [{every: 300ms, from: 5s, run: jobs/fleet.nomad, id: 'w*', count: 1}]\n"
+      "expect: [{job: 'w*', unplaced: true}]\n"
       "nemeses:\n"
       "  - {when: promise sent, odds: 5%, power_loss: it, for: 500ms, budget: 3}\n");
   EXPECT_EQ(run.result.verdict, Verdict::held) << run.fallen();

@@ -86,11 +86,13 @@ const counted = (count, what) => `${count.toLocaleString("en")} ${what}${count =
 
 /** What kind of line of the story this is: its colour, and whether it is a mark on the picture. */
 function tone(text) {
+  // First, because a job's name and the reason of a restart may contain any of the words below.
+  if (/^job /.test(text)) return /: (cannot place|\d+ tasks? (restart|failed)|\d+ allocations? became unhealthy|deployment of version \d+ failed)/.test(text) ? "trouble" : "work";
+  if (/^drain of /.test(text)) return "work";
   if (/ fell: /.test(text)) return "fell";
   if (/starts? again|heals|goe?s? on$|come?s? back|no more than before|fast again|all faults end|well again/.test(text)) return "mend";
   if (/elected leader|leads no more/.test(text)) return "lead";
   if (/crash|power|partition|still$|is slow|jumps|gets through|loses|leave|is down|corrupt|full|exits/.test(text)) return "fault";
-  if (/^job|placed|running/.test(text)) return "work";
   return "";
 }
 const story = run.story.map(([at, text]) => ({ at, text, tone: tone(text) }));

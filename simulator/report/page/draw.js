@@ -1,6 +1,6 @@
 // The picture: everything is drawn anew for each view, from the lanes' places and what is in sight.
 
-const lane = { server: 44, group: 24, curve: 74, gap: 10, margin: 132, right: 18 };
+const lane = { server: 44, job: 50, group: 24, curve: 74, gap: 10, margin: 132, right: 18 };
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 let colour = {};
 function readColours() {
@@ -12,7 +12,7 @@ function readColours() {
 const hue = server => colour.server[server.at % colour.server.length];
 
 /** Where each lane is, from the top of the scrolled canvas. */
-const places = { servers: [], groups: [], curves: [], height: 0 };
+const places = { servers: [], jobs: [], groups: [], curves: [], height: 0 };
 const panels = [
   { title: "Allocations", rows: ["allocations wanted", "allocations running", "allocations pending", "tasks on the hosts"], colours: ["dim", "area", "area2", "area4"], dashed: [true] },
   { title: "Nodes", rows: ["clients up", "nodes ready", "nodes down"], colours: ["dim", "area4", "area3"], dashed: [true] },
@@ -22,6 +22,9 @@ function layOut() {
   let y = 8;
   places.servers = servers.map(() => { const top = y; y += lane.server; return top; });
   y += lane.gap;
+  lane.job = run.jobs.length > 8 ? 38 : 50;
+  places.jobs = run.jobs.map(() => { const top = y; y += lane.job; return top; });
+  if (run.jobs.length) y += lane.gap;
   places.groups = run.groups.map(() => { const top = y; y += lane.group; return top; });
   if (run.groups.length) y += lane.gap;
   places.curves = [...panels, { title: "Commits" }].map(() => { const top = y; y += lane.curve; return top; });
@@ -496,6 +499,7 @@ function drawLanes() {
     servers.forEach(server => drawServer(g, server));
     run.groups.forEach((group, i) => drawGroup(g, group, places.groups[i]));
   });
+  drawJobs(g);
   drawCurves(g);
   clip(g, places.height, () => { drawArrows(g); drawCause(g); });
   for (const [at, style, wide] of [[view.at, colour.accent, 1], [run.violations.length ? run.violations[0].at : null, colour.fell, 1.5]]) {

@@ -20,6 +20,11 @@ function fillHeader() {
   const verdict = byId("verdict");
   verdict.textContent = run.verdict.toUpperCase();
   verdict.classList.add(run.verdict);
+  if (run.verdict === "unproven") {
+    const more = run.unplaced.length > 1 ? ` The tab Run lists ${run.unplaced.length - 1} more.` : "";
+    byId("verdict-line").classList.add("unproven");
+    byId("verdict-line").append(element("b", { text: "UNPROVEN" }), element("span", { text: `${run.unplaced[0]}.${more}` }));
+  }
   if (!run.violations.length) return;
   const fallen = run.violations[0];
   byId("verdict-line").append(element("b", { text: fallen.invariant }),
@@ -82,9 +87,14 @@ function fillRun() {
     return made;
   };
   panel.append(element("h2", { text: "This run" }), table(run.facts));
+  if (run.unplaced.length) panel.append(element("h2", { text: "Never placed" }), ...run.unplaced.map(text => element("p", { text })));
   if (run.replay) panel.append(element("h2", { text: "Run it again" }), element("code", { text: run.replay }));
   if (run.scenario.file) panel.append(element("h2", { text: "Scenario" }), element("code", { text: run.scenario.file }));
   panel.append(element("h2", { text: "Leaders" }), table(reigns.slice(0, 200).map(reign => [`term ${reign.term}`, reign.server.name, `${clock(reign.from)} to ${clock(reign.to)}`])));
+  if (run.jobs.length) panel.append(element("h2", { text: "Jobs at the end" }), table(run.jobs.map(job => {
+    const last = job.counts[job.counts.length - 1];
+    return [job.name, `${last.wanted} wanted, ${last.running} running, ${last.healthy} healthy`];
+  })));
   panel.append(element("h2", { text: "Messages" }), table(run.families.map((name, i) => [name, `${run.kept[i].toLocaleString("en")} of ${run.seen[i].toLocaleString("en")}`])));
   if (run.coverage.length) panel.append(element("h2", { text: "What was reached" }), table(run.coverage.map(([name, count]) => [name, count.toLocaleString("en")])));
   if (run.left_out.length) panel.append(element("h2", { text: "Left out" }), ...run.left_out.map(text => element("p", { text })));

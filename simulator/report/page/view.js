@@ -188,6 +188,8 @@ function under(px, py) {
     const bands = server.bands.filter(band => band.from <= at && at <= band.to).map(band => band.text);
     return { text: [server.name, span ? `${words[span.what]}${span.term ? " in term " + span.term : ""}, ${clock(span.from)} to ${clock(span.to)}` : "", ...(log && span && span.what > 1 ? [`committed ${log.commit}, last index ${log.last}`] : []), ...bands] };
   }
+  const job = run.jobs.find((one, i) => py >= places.jobs[i] && py < places.jobs[i] + lane.job);
+  if (job) return { text: jobTip(job, px) };
   const sample = Math.floor(at / run.every);
   const g = run.groups.findIndex((one, i) => py >= places.groups[i] && py < places.groups[i] + lane.group);
   if (g >= 0 && sample < run.groups[g].up.length) {

@@ -116,6 +116,37 @@ class PageTest(unittest.TestCase):
                                      " e.labels && e.labels.length)).length"), 0)
         self.is_quiet()
 
+    def test_lanes_of_jobs(self):
+        page, printed, _ = self.page_of(SIMULATOR, "rolling-updates")
+        self.browser.open(page)
+        self.shot("jobs")
+        self.assertEqual(self.browser.run("run.jobs.map(job => job.name)"), ["rolling", "canary"])
+        for place, name in enumerate(["rolling", "canary"]):
+            ends = self.browser.run(f"run.jobs[{place}].deployments.map(one => one.end)")
+            self.assertEqual(len(ends), len(re.findall(rf"job {name}: deployment of version \d+ started", printed)))
+            self.assertEqual(ends.count("successful"), len(re.findall(rf"job {name}: deployment .* is successful", printed)))
+        self.assertEqual(self.browser.run("run.jobs[1].marks.filter(m => m.kind === 'version').map(versionLabel)")[:2],
+                         ["v0", "v1"])
+        tip = self.browser.run("under(x(run.end), places.jobs[0] + 20).text")
+        self.assertEqual(tip[0], "rolling")
+        self.assertRegex(tip[1], r"^6 wanted, 6 running, \d healthy$")
+        self.is_quiet()
+
+    def test_unproven_run_whose_job_is_named_like_markup(self):
+        name = "<img/src=x></script><b>crash"
+        with open(self.path("bare.yaml"), "w", encoding="utf-8") as file:
+            json.dump({"cluster": {"servers": 1}, "until": "10s",
+                       "timeline": [{"at": "5s", "run": os.path.join(ROOT, "scenarios/jobs/hello.nomad"), "id": name}]}, file)
+        page, _, _ = self.page_of(SIMULATOR, self.path("bare"), code=4)
+        self.browser.open(page)
+        self.shot("unproven")
+        self.assertEqual(self.texts("#verdict"), ["UNPROVEN"])
+        self.assertIn(f"job {name} was never placed: No nodes", self.texts("#verdict-line")[0])
+        self.assertEqual(self.browser.run("run.jobs.map(job => job.name)"), [name])
+        self.assertEqual(self.browser.run("document.images.length"), 0)
+        self.assertEqual(self.browser.run("story.filter(line => line.tone === 'fault').length"), 0)
+        self.is_quiet()
+
     def test_dark_where_the_system_is(self):
         page, _, _ = self.page_of(SIMULATOR, "first-election")
         self.browser.open(page, dark=True)

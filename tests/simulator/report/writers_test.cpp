@@ -70,6 +70,30 @@ replay: nomad-sim run x.yaml --seed 2
 )XML");
 }
 
+TEST(Writers, DoNotSayHeldOfAScenarioThatNeverPlacedItsJob) {
+  ScenarioOutcome web{.name = "web", .file = "web.yaml", .unproven = 2};
+  web.never_placed = {{"job web was never placed: no room", "nomad-sim run web.yaml --seed 1"}};
+  const Report report{"1.0", {web}};
+  EXPECT_EQ(summary_text(report, false),
+            "UNPROVEN  web  0 of 2 seeds held, 2 unproven, 0.0 s\n"
+            "       job web was never placed: no room\n"
+            "         nomad-sim run web.yaml --seed 1\n"
+            "none failed, 2 unproven: 2 seeds, 0 node-seconds in 0.0 s of work\n");
+  EXPECT_EQ(github_annotations(report),
+            "::error file=web.yaml,line=1,title=web is unproven::job web was never placed: no room%0A"
+            "replay: nomad-sim run web.yaml --seed 1\n");
+  EXPECT_NE(github_summary(report).find("| web | ⚠️ unproven | 2 |"), std::string::npos);
+  EXPECT_NE(junit_xml(report).find(R"(tests="1" failures="1" errors="0" skipped="0")"), std::string::npos);
+  EXPECT_FALSE(boost::json::parse(json_text(report)).at("passed").as_bool());
+}
+
+TEST(Writers, CountUnprovenRunsOfACampaignThatPassed) {
+  const Report report{"1.0", {{.name = "web", .held = 3, .unproven = 2}}};
+  EXPECT_TRUE(summary_text(report, false).starts_with("HELD   web  3 of 5 seeds held, 2 unproven"));
+  EXPECT_NE(junit_xml(report).find(R"(tests="2" failures="0" errors="0" skipped="1")"), std::string::npos);
+  EXPECT_TRUE(boost::json::parse(json_text(report)).at("passed").as_bool());
+}
+
 TEST(Json, SaysAllThatAProgramNeeds) {
   const boost::json::value json = boost::json::parse(json_text(example()));
   EXPECT_EQ(json.at("format").as_int64(), 1);

@@ -1,0 +1,58 @@
+// The page's lanes for jobs: what happened to each, and how many of its allocations were wanted, ran and were healthy.
+// The children of a periodic or parameterized job share their parent's lane.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "simulator/report/cluster_events.hpp"
+#include "simulator/report/timeline.hpp"
+
+namespace simulator::report {
+
+class JobLanes {
+ public:
+  explicit JobLanes(const Cluster& cluster);
+
+  /// The events of one command, and the state after it.
+  void add(TrueTime at, std::size_t region, const std::vector<ClusterEvent>& events, const core::state::State& state);
+  /// Counts the allocations where some have changed. It walks them all, so call it at intervals.
+  void sample(TrueTime at);
+  /// Fills `jobs`, and adds to `left_out`.
+  void finish(Timeline& out);
+
+  static constexpr std::size_t most_lanes = 24;   // the busiest jobs get one each, and the others share the last
+  static constexpr std::size_t most_marks = 500;  // of one lane; restarts, health and drains may take 4/5 of them
+  static constexpr core::Duration merge_within{1'000'000'000};
+
+ private:
+  struct Mark {
+    TrueTime at;
+    ClusterEvent::Kind kind{};
+    std::string text;
+    std::uint64_t count = 0;
+  };
+  struct Lane {
+    std::string name;
+    std::vector<Mark> marks;
+    std::uint64_t dropped_marks = 0;
+    std::vector<JobCounts> counts;
+  };
+  struct Region {
+    core::state::State state;
+    bool changed = false;
+  };
+
+  std::size_t lane_of(std::size_t region, const std::string& namespace_, const std::string& id);
+  static void mark(Lane& lane, TrueTime at, const ClusterEvent& event);
+
+  const Cluster& cluster_;
+  std::vector<Region> regions_;
+  std::map<std::tuple<std::size_t, std::string, std::string>, std::size_t> places_;  // by region, namespace and ID
+  std::vector<Lane> lanes_;  // in the order of their first event
+};
+
+}  // namespace simulator::report

@@ -1,0 +1,22 @@
+// How the story and the verdict name jobs, and say why the scheduler placed nothing.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "core/model/allocation.hpp"
+
+namespace simulator {
+class Cluster;
+}
+
+namespace simulator::report {
+
+/// "web", or "web (namespace team, region us)". The default namespace and the first region are not named.
+std::string job_label(const Cluster& cluster, std::size_t region, std::string_view namespace_, std::string_view id);
+
+/// The lines that `nomad job status` prints under "Placement Failure", joined by "; ".
+std::string placement_failure_text(const core::model::AllocMetric& metric);
+
+}  // namespace simulator::report
