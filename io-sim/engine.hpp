@@ -1,5 +1,5 @@
 // A container engine in memory: enough of Docker's HTTP API for an agent to live with. Its containers live as scripts
-// say and outlive the agent; they end with the engine, and a power loss leaves them ended.
+// say and outlive the agent. They end with the engine, unless it has live restore.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,12 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/object.hpp>
-
 #include "core/world/engine.hpp"
 #include "io-sim/clock.hpp"
-#include "io-sim/host.hpp"
+#include "io-sim/engine/container.hpp"
+#include "io-sim/engine/execs.hpp"
+#include "io-sim/engine/images.hpp"
+#include "io-sim/host/task_life.hpp"
 
 namespace io_sim {
 
@@ -23,26 +24,28 @@ class Engine {
     core::Duration answers_in{1'000'000};
     core::Duration pulls_in{2'000'000'000};
     bool registry_is_up = true;
+    bool live_restore = false;
+    core::Duration starts_in{};  // after the machine has
   };
-  struct Container {
-    std::string name;
-    boost::json::object configuration;  // as it was asked for
-    enum class State { created, running, exited } state = State::created;
-    std::int32_t exit_code = 0;
-    bool oom_killed = false;
-    std::int64_t created = 0;  // seconds since 1970
-    TrueTime ends_at = TrueTime::never();
-    std::int32_t ends_with = 0;
-    TaskLife life;
-    std::vector<core::world::EngineCallId> waiting;  // to be told of its end
+  using Container = engine::Container;
+  /// The life of a container that starts.
+  using Script = std::function<TaskLife(const Launch&)>;
+  /// What the engine learns from its host, and tells it. Each may be empty.
+  struct Hooks {
+    std::function<ImageLife(const std::string& name)> image{};
+    std::function<bool()> is_disk_full{};
+    std::function<void(const std::string& id, const Container&)> started{};
+    std::function<void(const Container&, std::int32_t signal)> signalled{};
+    std::function<void(const Container&)> ended{};
   };
-  /// The life of a container that starts; its command and key are in the StartTask.
-  using Script = std::function<TaskLife(const core::world::StartTask&)>;
+  /// What becomes of the containers when the engine's process ends.
+  enum class Ending { live_restore, killed, shut_down, power_loss };
 
   Engine(Traits traits, Script script) : traits_(traits), script_(std::move(script)) {}
 
   /// What is asked is done at once, and answered a little later.
   void call(TrueTime now, const core::world::CallEngine& call);
+  void send(TrueTime now, const core::world::SendToEngine& input);
   void collect(TrueTime now, const core::world::CollectContainerLogs& collect);
   void end_call(core::world::EngineCallId call);
   /// When it has something to say or to do next.
@@ -51,46 +54,39 @@ class Engine {
 
   /// The agent's process ended: nobody waits for answers.
   void hang_up();
-  /// The engine's process ends, with its containers, and comes back.
-  void stop(TrueTime now);
+  /// The engine's process ends, and comes back.
+  void stop(TrueTime now, Ending how = Ending::killed);
   void start(TrueTime now);
   bool is_up() const { return up_; }
+  void kill_for_memory(TrueTime now, const std::string& id);
 
   Traits& traits() { return traits_; }
   const std::map<std::string, Container>& containers() const { return containers_; }  // by id
   std::size_t running() const;
-  const std::set<std::string>& images() const { return images_; }
+  const std::set<std::string>& images() const { return images_.names(); }
+
+  Hooks hooks;
 
  private:
-  struct Request {
-    const core::world::CallEngine& call;
-    std::string path;
-    std::map<std::string, std::string> query;
-    TrueTime now;
-  };
-  struct Reply {
-    std::uint16_t status = 200;
-    std::string body;
-    core::Duration after{};  // beside the usual time
-  };
-  static constexpr std::uint16_t later = 0;  // a status: the answer comes when something has happened
+  using Request = engine::Request;
+  using Reply = engine::Reply;
 
   Reply answer(const Request& request);
   Reply answer_image(const Request& request, const std::string& name);
-  Reply pull(const Request& request);
   Reply create(const Request& request);
   Reply answer_container(const Request& request, const std::string& name, const std::string& what);
   Reply start_container(const Request& request, const std::string& id);
-  Reply kill_container(const Request& request, Container& container);
-  void end_container(TrueTime now, const std::string& id);
-  void say(TrueTime when, core::world::EngineAnswered answered);
+  Reply kill_container(const Request& request, Container& container) const;
+  void end_container(TrueTime now, Container& container, std::int32_t exit_code, bool oom_killed);
+  void say(TrueTime now, core::world::EngineCallId call, Reply reply);
   std::string find(const std::string& name) const;  // its id, or nothing
 
   Traits traits_;
   Script script_;
   bool up_ = true;
   std::map<std::string, Container> containers_;
-  std::set<std::string> images_;
+  engine::Images images_;
+  engine::Execs execs_;
   std::multimap<TrueTime, core::world::EngineAnswered> answers_;
   std::map<core::world::EngineCallId, core::world::CallEngine> for_its_return_;
   std::set<core::world::EngineCallId> watching_;  // streams that end with the engine

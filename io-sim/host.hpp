@@ -1,131 +1,105 @@
-// A host in memory: what it is made of, and tasks with scripted lives. Tasks outlive the agent; a power loss
-// ends them.
+// A host in memory, made of the parts in host/. Each effect goes to the parts that have an `on` for it; one that no
+// part takes does not compile.
 #pragma once
 
-#include <cstdint>
-#include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "core/world/host.hpp"
-#include "core/world/usage.hpp"
-#include "core/world/work.hpp"
-#include "io-sim/choices.hpp"
-#include "io-sim/clock.hpp"
+#include "core/world/world.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/artifacts.hpp"
+#include "io-sim/host/engine_socket.hpp"
+#include "io-sim/host/files.hpp"
+#include "io-sim/host/instruments.hpp"
+#include "io-sim/host/machinery.hpp"
+#include "io-sim/host/networks.hpp"
+#include "io-sim/host/programs.hpp"
+#include "io-sim/host/sessions.hpp"
+#include "io-sim/host/task_life.hpp"
+#include "io-sim/host/tasks.hpp"
+#include "io-sim/host/volumes.hpp"
 
 namespace io_sim {
 
-/// What a machine of some class has.
-struct Machinery {
-  std::uint64_t cpu_mhz = 4000;
-  std::uint32_t cpu_cores = 4;
-  std::uint64_t memory_mb = 8192;
-  std::uint64_t disk_mb = 100'000;
-  std::map<std::string, std::string> attributes;  // beside the usual ones
-  bool networks = false;                          // it has CNI plugins
-  double plugins_fail = 0;                        // the share of their calls
+/// The tasks that have a socket to the agent's API.
+struct TaskSockets {
+  void on(const core::world::OpenTaskSocket& socket) { open.insert(socket.key); }
+  void on(const core::world::CloseTaskSocket& socket) { open.erase(socket.key); }
+  std::set<core::world::TaskKey> open;
 };
 
-/// How a task lives: told by whoever scripts the run.
-struct TaskLife {
-  std::optional<core::Duration> runs;  // nothing: until it is stopped
-  std::int32_t exit_code = 0;
-  core::Duration starts_in{};
-  bool fails_to_start = false;
-  bool oom_killed = false;  // it ends by the kernel's hand: exit code 137, signal 9
-  bool ignores_signals = false;
-  core::Duration stops_in = core::Duration{5'000'000};  // after a signal
-  /// A crash loop: so many starts, counted from the first on this host, end like this; the later ones as above.
-  std::uint32_t crashes = 0;
-  core::Duration crashes_after = core::Duration{100'000'000};
-  std::int32_t crash_exit_code = 1;
-  /// So long after its start it answers those who check it as a healthy one does; nothing: as long as it runs.
-  std::optional<core::Duration> healthy_for;
-};
-
-/// How the fetching of an artifact goes.
-struct FetchLife {
-  core::Duration takes{};  // beyond the usual
-  std::string error;       // not empty: it fails with this
-  bool recoverable = true;
-};
+template <class Effect, class... Parts>
+inline constexpr bool host_takes = (requires(Parts& part, const Effect& effect) { part.on(effect); } || ...);
 
 class Host {
  public:
-  /// A file of an allocation: its id, and the path within its folder.
-  using FileName = std::pair<std::string, std::string>;
-  struct Task {
-    core::world::TaskHandle handle;
-    TaskLife life;
-    std::optional<core::world::TaskExited> ended;  // and how, when it has
-    std::uint64_t incarnation = 0;                 // tells its timers from those of an earlier life
-    TrueTime runs_since{};
-    std::set<std::uint16_t> ports{};  // of the host, which it listens on
+  using FileName = AllocFiles::FileName;
+  using Task = HostTask;
+  using Network = AllocNetwork;
 
-    bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
-    bool is_healthy(TrueTime now) const { return !life.healthy_for || now < runs_since + *life.healthy_for; }
-  };
+  Host(World& world, NodeId node, Machinery machinery);
+  Host(const Host&) = delete;
+  Host& operator=(const Host&) = delete;
+  ~Host() = default;
 
-  /// What there is of an allocation's network.
-  struct Network {
-    bool has_namespace = false;
-    std::set<std::string> made;  // by which plugins
-  };
-
-  explicit Host(Machinery machinery, std::string name) : machinery_(std::move(machinery)), name_(std::move(name)) {}
-
-  core::world::HostFingerprinted fingerprint(const core::world::FingerprintHost& wanted,
-                                             const std::string& address) const;
-  /// Nothing fills its disk.
-  core::world::HostMeasured measure(core::world::HostToken token) const;
-  const std::map<core::world::TaskKey, Task>& tasks() const { return tasks_; }
-  std::map<core::world::TaskKey, Task>& tasks() { return tasks_; }
-  std::size_t running() const;
-  /// Counts one more start of a task; how many there were before.
-  std::uint32_t count_start(const core::world::TaskKey& key) { return starts_[key]++; }
-  void remove_alloc(const std::string& alloc_id);
-  /// What steps have put there: artifacts and templates.
-  std::map<FileName, std::string>& files() { return files_; }
-  const std::map<FileName, std::string>& files() const { return files_; }
-  std::map<std::string, Network>& networks() { return networks_; }
-  const std::map<std::string, Network>& networks() const { return networks_; }
-  void forget_empty_networks();
-  double plugin_failures() const { return machinery_.plugins_fail; }
-  void begin_work(core::world::WorkToken token) { work_.insert(token); }
-  /// What goes with the agent's process.
-  void forget_work() {
-    work_.clear();
-    sockets_.clear();
+  template <class Effect>
+  static constexpr bool plays = host_takes<Effect, AgentLink, Tasks, AllocFiles, Artifacts, Networks, Sessions,
+                                           Programs, EngineSocket, Instruments, TaskSockets>;
+  template <class Effect>
+    requires plays<Effect>
+  void on(const Effect& effect) {
+    const auto tell = [&]<class... Parts>(Parts&... parts) { (tell_part(parts, effect), ...); };
+    // Tasks write their logs before files are read.
+    tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_);
   }
-  /// At which tasks find the API of the agent.
-  std::set<core::world::TaskKey>& sockets() { return sockets_; }
-  const std::set<core::world::TaskKey>& sockets() const { return sockets_; }
-  /// False when it was ended before.
-  bool end_work(core::world::WorkToken token) { return work_.erase(token) != 0; }
+
+  /// Processes and containers, those that have ended too.
+  const std::map<core::world::TaskKey, Task>& tasks() const { return tasks_.all(); }
+  std::size_t running() const;
+  const std::map<FileName, std::string>& files() const { return files_.contents(); }
+  /// By allocation: its tasks.
+  const std::map<std::string, std::vector<std::string>>& folders() const { return files_.folders(); }
+  const std::map<std::string, Network>& networks() const { return networks_.all(); }
+  const std::set<std::string>& volume_mounts() const { return volumes_.mounts(); }
+  std::size_t staged_artifacts() const { return artifacts_.staged(); }
+  const std::set<core::world::TaskKey>& sockets() const { return sockets_.open; }
+  std::uint64_t metric_packets() const { return instruments_.metric_packets(); }
+  std::string boot_id() const { return tasks_.boot_id(); }
+  AgentLink& link() { return link_; }
+  EngineSocket& engine() { return engine_; }
+  const EngineSocket& engine() const { return engine_; }
+
+  /// The kernel kills a running task for want of memory.
+  void kill_for_memory(const core::world::TaskKey& key);
+  /// What goes with the agent's process.
+  void agent_ended();
+  /// The agent's data folder is gone, with the folders of its allocations.
+  void lose_data();
+  /// The machine goes off: tasks, networks, mounts and what lay in memory are gone.
+  void lose_power(Engine::Ending containers = Engine::Ending::power_loss);
   /// Another machine of the same make: it remembers nothing.
   void replace();
-  /// A new boot: tasks are gone, and what was recorded of them is too.
-  void lose_power();
-  std::string boot_id() const { return name_ + "-boot-" + std::to_string(boot_); }
-  std::int64_t next_pid() { return ++last_pid_; }
-  std::uint64_t next_incarnation() { return ++last_incarnation_; }
 
  private:
+  template <class Part, class Effect>
+  static void tell_part(Part& part, const Effect& effect) {
+    if constexpr (host_takes<Effect, Part>) part.on(effect);
+  }
+
   Machinery machinery_;
-  std::string name_;
-  std::map<core::world::TaskKey, Task> tasks_;
-  std::map<core::world::TaskKey, std::uint32_t> starts_;
-  std::map<FileName, std::string> files_;
-  std::map<std::string, Network> networks_;
-  std::set<core::world::WorkToken> work_;   // under way, of this life of the agent
-  std::set<core::world::TaskKey> sockets_;  // that the agent listens at
-  std::uint64_t boot_ = 1;
-  std::int64_t last_pid_ = 1000;
-  std::uint64_t last_incarnation_ = 0;
+  AgentLink link_;
+  AllocFiles files_{link_, machinery_};
+  Artifacts artifacts_{link_, files_};
+  Networks networks_{link_, machinery_};
+  Volumes volumes_{link_};
+  Tasks tasks_{link_, files_, networks_};
+  Sessions sessions_{link_, tasks_};
+  Programs programs_{link_, machinery_, tasks_, networks_, volumes_};
+  EngineSocket engine_{link_, tasks_};
+  Instruments instruments_{link_, machinery_, tasks_, networks_};
+  TaskSockets sockets_;
 };
 
 }  // namespace io_sim

@@ -37,10 +37,10 @@ World::~World() = default;
 NodeId World::add_node(std::string name, const std::string& ip, Machinery machinery, MachineFactory factory) {
   const auto address = core::Address::parse(ip, 0);
   core::check(address.has_value(), "a node's address is an IP address");
-  auto node = std::make_unique<Node>(std::move(name), std::move(machinery), choices_);
+  const auto id = static_cast<NodeId>(nodes_.size());
+  auto node = std::make_unique<Node>(*this, id, std::move(name), std::move(machinery));
   node->ip = address->ip;
   node->factory = std::move(factory);
-  const auto id = static_cast<NodeId>(nodes_.size());
   by_ip_.emplace(node->ip, id);
   nodes_.push_back(std::move(node));
   return id;
@@ -77,10 +77,8 @@ World::Lookup World::look_up(const std::string& name) const {
 void World::start(NodeId id) {
   Node& node = *nodes_[id];
   if (node.machine) return;
-  if (!std::exchange(node.powered, true)) {
-    start_engine(id);
-    if (node.consul) node.consul->start(false);
-  }
+  if (!std::exchange(node.powered, true) && node.consul) node.consul->start(false);
+  if (!std::exchange(node.booted, true)) node.host.engine().boot();
   node.paused = false;
   node.exited.reset();
   ++node.life;
@@ -98,16 +96,14 @@ void World::die(NodeId id) {
   node.paused = false;
   node.while_paused.clear();
   node.datagrams_held = 0;
-  node.host.forget_work();
+  node.host.agent_ended();
   if (node.cpu) {
     node.cpu->busy = false;
     node.cpu->backlog.clear();
   }
   ++node.life;
   node.streams.clear();
-  node.streamed.clear();
-  if (node.engine) node.engine->hang_up();
-  for (auto& [request, done] : std::exchange(node.asked, {})) done(std::nullopt);
+  node.callers.agent_ended();
 }
 
 void World::kill(NodeId id) {
@@ -117,14 +113,39 @@ void World::kill(NodeId id) {
 }
 
 void World::lose_power(NodeId id) {
-  Node& node = *nodes_[id];
   break_streams_of(id, false);
   die(id);
-  node.powered = false;
+  switch_off(id, Engine::Ending::power_loss);
+}
+
+void World::shut_down(NodeId id) {
+  kill(id);
+  Disk& cached = disk(id);
+  for (const auto& [path, size] : cached.sizes()) {
+    cached.carry_out({world::Sync{path}, world::SyncDirectory{""}});
+    for (std::size_t end = path.find('/'); end != std::string::npos; end = path.find('/', end + 1))
+      cached.carry_out({world::SyncDirectory{path.substr(0, end)}});
+  }
+  switch_off(id, Engine::Ending::shut_down);
+}
+
+void World::switch_off(NodeId id, Engine::Ending containers) {
+  Node& node = *nodes_[id];
+  node.powered = node.booted = false;
   node.disk.lose_power(node.chance.power);
-  node.host.lose_power();
-  stop_engine(id);
+  node.host.lose_power(containers);
   if (node.consul) node.consul->stop();
+}
+
+Engine& World::give_engine(NodeId id, Engine::Traits traits) { return host(id).engine().install(traits); }
+
+void World::stop_engine(NodeId id) {
+  if (Engine* const there = engine(id))
+    host(id).engine().stop(there->traits().live_restore ? Engine::Ending::live_restore : Engine::Ending::shut_down);
+}
+
+void World::start_engine(NodeId id) {
+  if (nodes_[id]->powered) host(id).engine().start();
 }
 
 void World::reformat(NodeId id) {
@@ -138,7 +159,7 @@ void World::reformat(NodeId id) {
 void World::remove_data(NodeId id) {
   if (nodes_[id]->machine) kill(id);
   nodes_[id]->disk.wipe();
-  end_forgotten_tasks(id);
+  host(id).lose_data();
   damage_.damaged(id);
 }
 
@@ -209,11 +230,25 @@ void World::certify(NodeId node, std::vector<std::string> names, bool speaks_tls
 }
 
 void World::ask(NodeId id, world::ApiRequested request, AnswerHandler done) {
-  Node& node = *nodes_[id];
-  if (!node.machine) return done(std::nullopt);
-  request.request = {++node.last_request};
-  node.asked.emplace(request.request.value, std::move(done));
+  open(id, std::move(request), {std::move(done)});
+}
+
+world::RequestId World::open(NodeId id, world::ApiRequested request, ApiCaller caller) {
+  if (!is_up(id)) {
+    caller.done(std::nullopt);
+    return {};
+  }
+  const world::RequestId number = request.request = nodes_[id]->callers.add(std::move(caller));
   deliver(id, std::move(request), now_);
+  return number;
+}
+
+void World::say(NodeId id, world::RequestId request, std::string message) {
+  deliver(id, world::ApiReceived{request, std::move(message)}, now_);
+}
+
+void World::hang_up(NodeId id, world::RequestId request) {
+  if (nodes_[id]->callers.remove(request)) deliver(id, world::ApiCancelled{request}, now_);
 }
 
 void World::schedule_wake(NodeId id) {
@@ -241,12 +276,8 @@ bool World::step() {
           receive(what.node, world::Woken{});
         } else if constexpr (std::same_as<T, Call>) {
           what.what();
-        } else if constexpr (std::same_as<T, StreamMove>) {
+        } else {
           move(what.stream, what.to_opener);
-        } else if constexpr (std::same_as<T, TaskTimer>) {
-          end_task(what);
-        } else if constexpr (std::same_as<T, WorkEnd>) {
-          end_fetch(what);
         }
       },
       *next.what);
@@ -381,123 +412,6 @@ core::Duration World::compute_time(Node& node, const world::Compute& compute) {
           : core::Duration{50'000} + timings_.step * static_cast<std::int64_t>(compute.work->steps());
   if (!node.cpu) return usual;
   return core::Duration{static_cast<std::int64_t>(static_cast<double>(usual.count()) * node.cpu->factor)};
-}
-
-void World::carry_out(NodeId id, world::Effects& effects) {
-  Node& node = *nodes_[id];
-  const std::uint64_t life = node.life;
-  for (world::Effect& effect : effects) {
-    if (node.life != life) return;
-    std::visit(
-        [&]<class T>(T& what) {
-          if constexpr (std::same_as<T, world::SendDatagram>) {
-            FaultPoints::Strikes strikes;
-            if (fault_points_.armed()) sends(id, what.bytes, strikes);
-            send_datagram(id, what);
-            strike(strikes, id);
-          } else if constexpr (std::same_as<T, world::OpenStream>) {
-            open_stream(id, what, false);
-          } else if constexpr (std::same_as<T, world::OpenTlsStream>) {
-            open_stream(id, {what.stream, what.to}, true);
-          } else if constexpr (std::same_as<T, world::SendStream>) {
-            FaultPoints::Strikes strikes;
-            if (fault_points_.armed()) sends(id, what.bytes, strikes);
-            send_stream(id, what);
-            strike(strikes, id);
-          } else if constexpr (std::same_as<T, world::CloseStream>) {
-            close_stream(id, what.stream);
-          } else if constexpr (std::same_as<T, world::ResolveName>) {
-            const Lookup found = look_up(what.name);
-            deliver(id, world::NameResolved{what.token, found.addresses, found.error}, now_ + found.takes);
-          } else if constexpr (std::same_as<T, world::DiscoverServers>) {
-            deliver(id, world::NameResolved{what.token, {}, "simulated machines are in no cloud"}, now_);
-          } else if constexpr (std::same_as<T, world::ReloadConfig>) {
-            deliver(id, world::ReloadEnded{what.token, ""}, now_);  // its settings change by reload() alone
-          } else if constexpr (std::same_as<T, world::DiskBatch>) {
-            write_disk(id, std::move(what));
-          } else if constexpr (std::same_as<T, world::ReadDirectory>) {
-            read_directory(id, what);
-          } else if constexpr (std::same_as<T, world::FingerprintHost>) {
-            deliver(id, node.host.fingerprint(what, address(id, 0).ip_text()),
-                    now_ + timings_.task_start.draw(node.chance.host));
-          } else if constexpr (std::same_as<T, world::MakeAllocDir>) {
-            deliver(id, world::AllocDirMade{what.alloc_id, ""}, now_ + timings_.disk_write.draw(node.chance.disk));
-          } else if constexpr (std::same_as<T, world::RemoveAllocDir>) {
-            node.host.remove_alloc(what.alloc_id);
-          } else if constexpr (std::same_as<T, world::StartTask>) {
-            start_task(id, what);
-          } else if constexpr (std::same_as<T, world::RecoverTask>) {
-            recover_task(id, what);
-          } else if constexpr (std::same_as<T, world::SignalTask>) {
-            signal_task(id, what.key, 2, false);
-          } else if constexpr (std::same_as<T, world::KillTask>) {
-            signal_task(id, what.key, 9, true);
-          } else if constexpr (std::same_as<T, world::FetchArtifact>) {
-            fetch_artifact(id, what);
-          } else if constexpr (std::same_as<T, world::WriteTaskFile>) {
-            write_task_file(id, what);
-          } else if constexpr (std::same_as<T, world::ReadTaskFile>) {
-            read_task_file(id, what);
-          } else if constexpr (std::same_as<T, world::RunProgram>) {
-            run_program(id, what);
-          } else if constexpr (std::same_as<T, world::MakeNetworkNamespace>) {
-            make_network_namespace(id, what);
-          } else if constexpr (std::same_as<T, world::RemoveNetworkNamespace>) {
-            remove_network_namespace(id, what);
-          } else if constexpr (std::same_as<T, world::CallHttp>) {
-            if (!call_consul(id, what) && !call_vault(id, what)) call_http(id, what);
-          } else if constexpr (std::same_as<T, world::ConnectTcp>) {
-            connect_tcp(id, what);
-          } else if constexpr (std::same_as<T, world::OpenTaskSocket>) {
-            node.host.sockets().insert(what.key);
-          } else if constexpr (std::same_as<T, world::CloseTaskSocket>) {
-            node.host.sockets().erase(what.key);
-          } else if constexpr (std::same_as<T, world::EndWork>) {
-            node.host.end_work(what.token);
-          } else if constexpr (std::same_as<T, world::CallEngine>) {
-            call_engine(id, what);
-          } else if constexpr (std::same_as<T, world::EndEngineCall>) {
-            if (node.engine) node.engine->end_call(what.call);
-          } else if constexpr (std::same_as<T, world::CollectContainerLogs>) {
-            collect_logs(id, what);
-          } else if constexpr (std::same_as<T, world::ReadAllocFile>) {
-            deliver(id, world::AllocFileRead{what.token, "", 0, ""}, now_);
-          } else if constexpr (std::same_as<T, world::MeasureHost>) {
-            deliver(id, node.host.measure(what.token), now_);
-          } else if constexpr (std::same_as<T, world::InspectProcess>) {
-            deliver(id, world::ProcessInspected{what.token, "", false, "a simulated agent has no process"}, now_);
-          } else if constexpr (std::same_as<T, world::ListAllocDir>) {
-            deliver(id, world::AllocDirListed{what.token, {}, ""}, now_);
-          } else if constexpr (std::same_as<T, world::ApiAnswered>) {
-            if (what.more) {
-              node.streamed[what.request.value] = std::move(what);
-            } else if (const auto found = node.asked.find(what.request.value); found != node.asked.end()) {
-              AnswerHandler done = std::move(found->second);
-              node.asked.erase(found);
-              done(std::move(what));
-            }
-          } else if constexpr (std::same_as<T, world::ApiStreamed>) {
-            auto& whole = node.streamed[what.request.value];
-            whole.body += what.bytes;
-            if (what.more) return;
-            world::ApiAnswered answer = std::move(whole);
-            node.streamed.erase(what.request.value);
-            if (const auto found = node.asked.find(what.request.value); found != node.asked.end()) {
-              AnswerHandler done = std::move(found->second);
-              node.asked.erase(found);
-              done(std::move(answer));
-            }
-          } else if constexpr (std::same_as<T, world::Exited>) {
-            const world::Exited how = what;
-            kill(id);
-            node.exited = how;
-          } else if constexpr (std::same_as<T, world::Compute>) {
-            what.work->run();
-            deliver(id, world::Computed{what.token}, now_ + compute_time(node, what) + node.lag);
-          }
-        },
-        effect);
-  }
 }
 
 }  // namespace io_sim

@@ -20,6 +20,7 @@
 #include "core/base/address.hpp"
 #include "core/describe/hash.hpp"
 #include "core/world/machine.hpp"
+#include "io-sim/api_callers.hpp"
 #include "io-sim/choices.hpp"
 #include "io-sim/clock.hpp"
 #include "io-sim/consul.hpp"
@@ -30,6 +31,8 @@
 #include "io-sim/fault_points.hpp"
 #include "io-sim/host.hpp"
 #include "io-sim/network.hpp"
+#include "io-sim/outside/troubles.hpp"
+#include "io-sim/outside/web.hpp"
 #include "io-sim/vault.hpp"
 
 namespace io_sim {
@@ -53,6 +56,11 @@ class Watcher {
   /// After `node` handled `event` and before its effects are carried out.
   virtual void handled(NodeId node, TrueTime at, const core::world::Event& event,
                        const core::world::Effects& effects) = 0;
+  // What happens to tasks on the hosts, processes and containers alike. The node's agent may be down.
+  virtual void launching(NodeId /*node*/, TrueTime /*at*/, const Launch& /*launch*/) {}
+  virtual void signalled(NodeId /*node*/, TrueTime /*at*/, const core::world::TaskKey& /*key*/,
+                         std::int32_t /*signal*/) {}
+  virtual void task_ended(NodeId /*node*/, TrueTime /*at*/, const HostTask& /*task*/) {}
 };
 
 /// What Linux keeps for a datagram socket that nobody reads (net.core.rmem_default), and what each takes beside its
@@ -80,16 +88,19 @@ class World {
   void kill(NodeId node);
   /// The machine loses power: streams are not even closed, unsynced writes and all tasks are gone.
   void lose_power(NodeId node);
+  /// The machine is shut down in good order: as at a power loss, but all writes are kept, streams are closed, and
+  /// containers get SIGTERM.
+  void shut_down(NodeId node);
   /// The process stands still, and later goes on; what came meanwhile waits.
   void pause(NodeId node);
   void resume(NodeId node);
   void signal(NodeId node, core::world::Signal signal);
   /// The configuration was read again.
   void reload(NodeId node, core::world::Reloaded what);
-  /// The names in the node's certificate, and whether it speaks TLS from now on.
   /// Somebody connects to the node's RPC port, shows a certificate with these names, or none and speaks no TLS, and
   /// sends `bytes`. Answers go nowhere.
   void intrude(NodeId node, std::vector<std::string> names, std::string bytes);
+  /// The names in the node's certificate, and whether it speaks TLS from now on.
   void certify(NodeId node, std::vector<std::string> names, bool speaks_tls);
   /// Another machine in its place: the same name and address, an empty disk, no tasks. It is left switched off.
   void reformat(NodeId node);
@@ -110,9 +121,15 @@ class World {
   FaultPoints& fault_points() { return fault_points_; }
   /// Which disks may be damaged.
   DamageBudget& damage() { return damage_; }
+  /// What is wrong with the services that agents call.
+  Troubles& troubles() { return troubles_; }
   /// An HTTP request to the node; `done` gets the whole answer, or nothing when the node died first.
   using AnswerHandler = std::function<void(std::optional<core::world::ApiAnswered>)>;
   void ask(NodeId node, core::world::ApiRequested request, AnswerHandler done);
+  /// The same for an answer that is streamed, or a websocket. The caller can say more, and hang up, in the same life.
+  core::world::RequestId open(NodeId node, core::world::ApiRequested request, ApiCaller caller);
+  void say(NodeId node, core::world::RequestId request, std::string message);
+  void hang_up(NodeId node, core::world::RequestId request);
 
   bool is_up(NodeId node) const { return nodes_[node]->machine != nullptr; }
   /// Counts the starts and ends of the node's process: another number is another life.
@@ -142,8 +159,8 @@ class World {
   const Host& host(NodeId node) const { return nodes_[node]->host; }
   /// A machine has no container engine before it is given one. Its containers live as `script_task` says.
   Engine& give_engine(NodeId node, Engine::Traits traits = {});
-  Engine* engine(NodeId node) { return nodes_[node]->engine.get(); }
-  /// The engine's process ends, and comes back.
+  Engine* engine(NodeId node) { return host(node).engine().engine(); }
+  /// The engine's process ends, with its containers unless it has live restore, and comes back.
   void stop_engine(NodeId node);
   void start_engine(NodeId node);
   /// A machine has no Consul before it is given one, with which it starts.
@@ -166,7 +183,11 @@ class World {
   core::Duration lag(NodeId node) const { return nodes_[node]->lag; }
 
   /// The life of a task that is about to start on a node.
-  std::function<TaskLife(NodeId, const core::world::StartTask&)> script_task;
+  std::function<TaskLife(NodeId, const Launch&)> script_task;
+  /// What the registry has under a name, when a node asks.
+  std::function<ImageLife(NodeId, const std::string&)> script_image;
+  /// What a site answers; nothing: there is no such site.
+  std::function<std::optional<Page>(const core::world::CallHttp&)> script_site;
   /// How an artifact that a node begins to fetch comes in.
   std::function<FetchLife(NodeId, const core::world::FetchArtifact&)> script_fetch;
   /// How much longer than usual a task's file takes to be written.
@@ -184,6 +205,7 @@ class World {
   void run_until(TrueTime until);
 
   void watch(Watcher* watcher) { watchers_.push_back(watcher); }
+  const std::vector<Watcher*>& watchers() const { return watchers_; }
   /// Over all events and effects so far.
   std::uint64_t trace_hash() const { return trace_.value(); }
   std::uint64_t events() const { return events_; }
@@ -193,6 +215,9 @@ class World {
   static constexpr std::uint16_t serf_port = 4648;
 
  private:
+  friend class AgentLink;
+  class Carrier;
+
   struct Deliver {
     NodeId node;
     std::uint64_t life;
@@ -211,20 +236,7 @@ class World {
     std::uint64_t stream;
     bool to_opener;
   };
-  struct TaskTimer {
-    NodeId node;
-    core::world::TaskKey key;
-    std::uint64_t incarnation;
-    std::int32_t signal;  // 0: by itself
-  };
-  struct WorkEnd {
-    NodeId node;
-    std::uint64_t agent_life;
-    core::world::TaskKey key;
-    std::string destination;
-    core::world::ArtifactFetched answer;
-  };
-  using What = std::variant<Deliver, Wake, Call, StreamMove, TaskTimer, WorkEnd>;
+  using What = std::variant<Deliver, Wake, Call, StreamMove>;
   struct Scheduled {
     TrueTime when;
     std::uint64_t order;
@@ -275,27 +287,24 @@ class World {
     bool paused = false;
     TrueTime runs_since;
     bool powered = true;
+    bool booted = false;  // since it has had power
     std::vector<core::world::Event> while_paused;
     std::size_t datagrams_held = 0;  // bytes
     TrueTime disk_free;              // batches are carried out one after the other
     std::deque<DiskWork> disk_queue;
     core::Duration lag{};
     std::unique_ptr<Cpu> cpu;  // of slow machines only
-    std::unique_ptr<Engine> engine;
     std::unique_ptr<Consul> consul;
-    TrueTime engine_wakes_at = TrueTime::never();
     std::size_t syncs_open = 0;  // batches with a sync that are under way
     std::optional<core::world::Exited> exited;
     std::unordered_map<std::uint64_t, std::uint64_t> streams;  // its stream ids to ours; walked in sorted order only
     std::uint64_t next_accepted = 1;                           // odd ids
-    std::map<std::uint64_t, AnswerHandler> asked;              // by request id
-    std::map<std::uint64_t, core::world::ApiAnswered> streamed;
-    std::uint64_t last_request = 0;
+    ApiCallers callers;
     std::vector<std::string> names;  // in its certificate
     bool speaks_tls = false;
     Chance chance;
-    Node(std::string n, Machinery machinery, Choices& choices)
-        : name(std::move(n)), host(std::move(machinery), name), chance(choices, name) {}
+    Node(World& world, NodeId id, std::string n, Machinery machinery)
+        : name(std::move(n)), host(world, id, std::move(machinery)), chance(world.choices_, name) {}
   };
   struct Chunk {
     TrueTime arrives;
@@ -333,6 +342,7 @@ class World {
   void handle(NodeId node, const core::world::Event& event);
   void carry_out(NodeId node, core::world::Effects& effects);
   void die(NodeId node);
+  void switch_off(NodeId node, Engine::Ending containers);
   void write_disk(NodeId node, core::world::DiskBatch batch);
   void begin_batch(NodeId node);
   void end_batch(NodeId node);
@@ -357,42 +367,6 @@ class World {
   void break_streams_of(NodeId node, bool peers_hear);
   void send_datagram(NodeId node, core::world::SendDatagram& send);
 
-  // tasks.cpp
-  void start_task(NodeId node, const core::world::StartTask& start);
-  void recover_task(NodeId node, const core::world::RecoverTask& recover);
-  void signal_task(NodeId node, const core::world::TaskKey& key, std::int32_t signal, bool kill);
-  void end_task(const TaskTimer& timer);
-  void end_forgotten_tasks(NodeId node);
-  void call_engine(NodeId node, const core::world::CallEngine& call);
-  void collect_logs(NodeId node, const core::world::CollectContainerLogs& collect);
-  void advance_engine(NodeId node);
-
-  // networks.cpp
-  void make_network_namespace(NodeId node, const core::world::MakeNetworkNamespace& make);
-  void remove_network_namespace(NodeId node, const core::world::RemoveNetworkNamespace& remove);
-  void run_cni_plugin(NodeId node, const core::world::RunProgram& program);
-
-  // work.cpp
-  void fetch_artifact(NodeId node, const core::world::FetchArtifact& fetch);
-  void end_fetch(const WorkEnd& end);
-  void write_task_file(NodeId node, const core::world::WriteTaskFile& write);
-  void read_task_file(NodeId node, const core::world::ReadTaskFile& read);
-  void run_program(NodeId node, const core::world::RunProgram& program);
-  void call_http(NodeId node, const core::world::CallHttp& call);
-  void connect_tcp(NodeId node, const core::world::ConnectTcp& call);
-  enum class Listener { none, unhealthy, healthy };
-  Listener listener_at(const std::string& address) const;
-  /// What `node` hears a moment later of a call that it makes now.
-  void answer_call(NodeId node, core::world::WorkToken token, core::world::Event answer);
-
-  // vault.cpp
-  /// False: it was none of Vault's.
-  bool call_vault(NodeId node, const core::world::CallHttp& call);
-
-  // consul.cpp
-  /// False: it was none of Consul's.
-  bool call_consul(NodeId node, const core::world::CallHttp& call);
-
   Timings timings_;
   std::map<std::string, std::string> names_;  // to what they mean
   std::map<std::string, std::function<Lookup()>> served_names_;
@@ -403,6 +377,7 @@ class World {
   std::unique_ptr<Vault> vault_;
   FaultPoints fault_points_;
   DamageBudget damage_;
+  Troubles troubles_;
   bool on_sync_ = false;  // what is carried out just now answers a sync
   std::vector<std::unique_ptr<Node>> nodes_;
   std::unordered_map<std::string, NodeId> by_ip_;          // looked up, never walked

@@ -22,6 +22,7 @@ struct Streams {
   std::function<std::optional<std::string>()> read_line;  // from stdin, without the newline
   std::function<std::string()> read_all;                  // all of stdin, up to max_input_bytes
   /// What comes next on stdin, or nothing at its end. It may be called from another thread, and wait for ever.
+  /// Null: there is no input.
   std::function<std::optional<std::string>()> read_some;
   bool has_input = false;              // stdin is a file or a pipe
   bool runs_programs = false;          // commands may start others on this machine

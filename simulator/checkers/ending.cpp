@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "simulator/checkers/leftovers.hpp"
 #include "simulator/checkers/room.hpp"
 
 namespace simulator::checkers {
@@ -18,6 +19,19 @@ using Alloc = state::Ref<model::Allocation>;
 
 constexpr std::string_view consul_prefix = "_nomad-task-";
 constexpr std::size_t alloc_id_length = 36;
+
+// Takes a listed service out of those that are offered. A name with "${...}" stands for any that begins as it does.
+bool take_offer(std::set<std::pair<std::string, std::string>>& offered, const std::string& alloc_id,
+                const std::string& name) {
+  if (offered.erase({alloc_id, name}) > 0) return true;
+  for (auto each = offered.lower_bound({alloc_id, ""}); each != offered.end() && each->first == alloc_id; ++each) {
+    const std::size_t variable = each->second.find("${");
+    if (variable == std::string::npos || !name.starts_with(each->second.substr(0, variable))) continue;
+    offered.erase(each);
+    return true;
+  }
+  return false;
+}
 
 class Ending {
  public:
@@ -150,6 +164,7 @@ class Ending {
     for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
       if (!counts_here(node)) continue;
       const core::client::Client* const client = cluster_.agent(node)->client();
+      for (std::string& left : leftovers(cluster_, node, now)) say("LEFTOVER", std::move(left));
       const auto& tasks = cluster_.world().host(node).tasks();
       for (const auto& [key, task] : tasks) {
         if (task.ended) continue;
@@ -174,7 +189,7 @@ class Ending {
 
   // Who is listed under a service's name against who runs and offers it.
   void catalogue(const state::State& now) {
-    std::set<std::pair<std::string, std::string>> offered;  // service and allocation
+    std::set<std::pair<std::string, std::string>> offered;  // allocation and service
     for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
       if (!counts_here(node)) continue;
       for (const auto& [key, task] : cluster_.world().host(node).tasks()) {
@@ -184,7 +199,7 @@ class Ending {
         if (spec == nullptr || !alloc->serves()) continue;
         for (const auto& services : {group->services, spec->services})
           for (const model::Service& service : services)
-            if (service.provider == "nomad") offered.emplace(service.name, alloc->id);
+            if (service.provider == "nomad") offered.emplace(alloc->id, service.name);
       }
     }
     std::set<std::pair<std::string, std::string>> listed;
@@ -192,12 +207,11 @@ class Ending {
       for (const model::ServiceInstance& instance : alloc->services) listed.emplace(instance.name, alloc->id);
       return true;
     });
-    for (const auto& [name, alloc] : offered)
-      if (!listed.contains({name, alloc}))
-        say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", now.alloc(alloc)->name, name));
     for (const auto& [name, alloc] : listed)
-      if (!offered.contains({name, alloc}))
+      if (!take_offer(offered, alloc, name))
         say("CATALOG", fmt::format("{} is listed under {}, and does not run", now.alloc(alloc)->name, name));
+    for (const auto& [alloc, name] : offered)
+      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", now.alloc(alloc)->name, name));
   }
 
   // What is made for an allocation's network is there as long as that runs, and no longer.
@@ -232,13 +246,15 @@ class Ending {
         const auto alloc = task.ended ? nullptr : now.alloc(key.alloc_id);
         const model::TaskGroup* const group = alloc && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
         if (group == nullptr || !alloc->serves()) continue;
-        for (const model::Service& service : group->services)
-          if (service.provider != "nomad") offered.emplace(alloc->id, service.name);
+        const model::Task* const spec = group->find_task(key.task);
+        for (const auto& services : {group->services, spec == nullptr ? group->services : spec->services})
+          for (const model::Service& service : services)
+            if (service.provider != "nomad") offered.emplace(alloc->id, service.name);
       }
       for (const auto& [id, entry] : there->services()) {
         const std::string alloc_id(std::string_view(id).substr(consul_prefix.size(), alloc_id_length));
         const std::string name(entry.as_object().at("Service").as_string());
-        if (offered.erase({alloc_id, name}) == 0)
+        if (!take_offer(offered, alloc_id, name))
           say("CATALOG", fmt::format("the Consul of {} lists {} of {}, which does not run there", cluster_.name(node),
                                      name, alloc_id));
       }

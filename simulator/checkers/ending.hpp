@@ -1,4 +1,5 @@
-// What must hold when all faults have stopped for a while: HEAL, VIEW, COUNT, ORPHAN, CATALOG, NETWORK, TOKEN.
+// What must hold when all faults have stopped for a while: HEAL, VIEW, COUNT, ORPHAN, LEFTOVER, CATALOG, NETWORK,
+// TOKEN.
 #pragma once
 
 #include <string>

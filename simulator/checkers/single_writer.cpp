@@ -6,11 +6,10 @@
 
 namespace simulator::checkers {
 
-std::optional<Violation> SingleWriter::saw(NodeId node, TrueTime at, const core::world::Effects& effects) {
-  for (const core::world::Effect& effect : effects)
-    if (const auto* start = std::get_if<core::world::StartTask>(&effect); start != nullptr && !start->mounts.empty())
-      if (auto wrong = started(node, start->key)) return Violation{"WRITER", at, std::move(*wrong), node};
-  return std::nullopt;
+std::optional<Violation> SingleWriter::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
+  auto wrong = launch.mounts.empty() ? std::nullopt : started(node, launch.key);
+  if (!wrong) return std::nullopt;
+  return Violation{"WRITER", at, std::move(*wrong), node};
 }
 
 std::optional<std::string> SingleWriter::started(NodeId node, const core::world::TaskKey& task) {

@@ -15,7 +15,7 @@ namespace simulator::checkers {
 class SingleWriter {
  public:
   SingleWriter(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
-  std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects);
+  std::optional<Violation> launching(NodeId node, TrueTime at, const io_sim::Launch& launch);
 
  private:
   struct Writer {

@@ -41,14 +41,16 @@ bool was_for_a_check(const model::Allocation& alloc, const std::string& task) {
 
 }  // namespace
 
-std::optional<Violation> TaskChecks::saw(NodeId node, TrueTime at, const world::Effects& effects) {
-  if (!on_) return std::nullopt;
-  std::optional<std::string> wrong;
-  for (const world::Effect& effect : effects) {
-    const auto* const signal = std::get_if<world::SignalTask>(&effect);
-    if (signal != nullptr && !wrong) wrong = told_to_end(node, at, signal->key);
-  }
-  if (!wrong) wrong = overdue(node, at);
+std::optional<Violation> TaskChecks::look(NodeId node, TrueTime at) const {
+  return on_ ? violation(node, at, overdue(node, at)) : std::nullopt;
+}
+
+std::optional<Violation> TaskChecks::signalled(NodeId node, TrueTime at, const world::TaskKey& key) {
+  return on_ && cluster_.agent(node) != nullptr ? violation(node, at, told_to_end(node, at, key)) : std::nullopt;
+}
+
+std::optional<Violation> TaskChecks::violation(NodeId node, TrueTime at,
+                                               const std::optional<std::string>& wrong) const {
   if (!wrong) return std::nullopt;
   return Violation{"CHECKS", at, fmt::format("on {}: {}", cluster_.name(node), *wrong), node};
 }
@@ -60,7 +62,7 @@ std::optional<std::string> TaskChecks::told_to_end(NodeId node, TrueTime at, con
   told_[node][key] = run->second.incarnation;
   const model::Allocation* const alloc = cluster_.agent(node)->client()->alloc(key.alloc_id);
   if (alloc == nullptr || !was_for_a_check(*alloc, key.task)) return std::nullopt;
-  if (run->second.is_healthy(at))
+  if (run->second.is_healthy(at) && run->second.life.healthy_after == core::Duration{})
     return fmt::format("{} of {} is healthy, and told to start again", key.task, alloc->name);
   coverage_.reached("a task was started again because of its checks");
   return std::nullopt;
@@ -70,7 +72,7 @@ std::optional<std::string> TaskChecks::overdue(NodeId node, TrueTime at) const {
   const core::agent::Agent* const agent = cluster_.agent(node);
   if (agent == nullptr || agent->client() == nullptr) return std::nullopt;
   for (const auto& [key, run] : cluster_.world().host(node).tasks()) {
-    if (run.ended || run.is_healthy(at)) continue;
+    if (run.ended || !run.life.healthy_for || run.is_healthy(at)) continue;
     const TrueTime since =
         std::max({run.runs_since, run.runs_since + *run.life.healthy_for, cluster_.world().runs_since(node)});
     if (at - since < slack) continue;

@@ -16,9 +16,11 @@ class TaskChecks {
   TaskChecks(const Cluster& cluster, coverage::Coverage& coverage, bool on)
       : cluster_(cluster), coverage_(coverage), on_(on) {}
 
-  std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects);
+  std::optional<Violation> look(NodeId node, TrueTime at) const;
+  std::optional<Violation> signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
 
  private:
+  std::optional<Violation> violation(NodeId node, TrueTime at, const std::optional<std::string>& wrong) const;
   std::optional<std::string> told_to_end(NodeId node, TrueTime at, const core::world::TaskKey& key);
   std::optional<std::string> overdue(NodeId node, TrueTime at) const;
 

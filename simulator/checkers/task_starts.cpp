@@ -15,6 +15,8 @@ namespace world = core::world;
 
 using Tasks = std::map<world::TaskKey, io_sim::Host::Task>;
 
+constexpr std::string_view file_prefix = "file ";
+
 bool runs(const Tasks& tasks, const world::TaskKey& key) {
   const auto found = tasks.find(key);
   return found != tasks.end() && !found->second.ended;
@@ -68,7 +70,7 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effec
   if (const auto* fetch = std::get_if<world::FetchArtifact>(&effect))
     node.asked[{life, fetch->token}] = {fetch->key, "artifact " + fetch->source + " " + fetch->destination};
   if (const auto* write = std::get_if<world::WriteTaskFile>(&effect))
-    node.asked[{life, write->token}] = {write->key, "file " + write->path};
+    node.asked[{life, write->token}] = {write->key, std::string(file_prefix) + write->path};
   if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) {
     std::erase_if(node.there, [&](const auto& entry) { return entry.first.alloc_id == gone->alloc_id; });
     for (auto* keys : {&node.started, &node.ended_well})
@@ -76,18 +78,22 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effec
   }
 }
 
-std::optional<Violation> TaskStarts::saw(NodeId id, TrueTime at, const world::Event& event,
-                                         const world::Effects& effects) {
+void TaskStarts::saw(NodeId id, const world::Event& event, const world::Effects& effects) {
   Node& node = nodes_[id];
   const std::uint64_t life = cluster_.world().life(id);
   note(node, life, event);
-  std::optional<Violation> first;
-  for (const world::Effect& effect : effects) {
-    note(node, life, effect);
-    const auto* start = std::get_if<world::StartTask>(&effect);
-    if (start != nullptr && !first) first = check(id, at, start->key);
-  }
-  return first;
+  for (const world::Effect& effect : effects) note(node, life, effect);
+}
+
+// Of processes the agent's events say when they have started and ended; of containers only the engine's answers do.
+std::optional<Violation> TaskStarts::launching(NodeId id, TrueTime at, const model::Allocation* alloc,
+                                               const io_sim::Launch& launch) {
+  if (!launch.image.empty()) nodes_[id].started.insert(launch.key);
+  return alloc == nullptr ? std::nullopt : check(id, at, *alloc, launch.key);
+}
+
+void TaskStarts::ended(NodeId id, const io_sim::HostTask& task) {
+  if (task.is_container() && task.ended && task.ended->exit_code == 0) nodes_[id].ended_well.insert(task.ended->key);
 }
 
 void TaskStarts::note_order(const model::TaskGroup& group, const model::Task& task) {
@@ -98,11 +104,11 @@ void TaskStarts::note_order(const model::TaskGroup& group, const model::Task& ta
     coverage_.reached("a task started after its prestart tasks");
 }
 
-std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const world::TaskKey& key) {
+std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::Allocation& its_alloc,
+                                           const world::TaskKey& key) {
   const core::client::Client* const client = cluster_.agent(id)->client();
-  const model::Allocation* const alloc = client == nullptr ? nullptr : client->alloc(key.alloc_id);
-  const model::TaskGroup* const group =
-      alloc == nullptr || !alloc->job ? nullptr : alloc->job->find_group(alloc->task_group);
+  const model::Allocation* const alloc = &its_alloc;
+  const model::TaskGroup* const group = alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
   const model::Task* const task = group == nullptr ? nullptr : group->find_task(key.task);
   if (task == nullptr) return std::nullopt;
   const auto wrong = [&](const char* invariant, std::string what) {
@@ -114,7 +120,13 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const world::
   const std::size_t wanted = task->artifacts.size() + task->templates.size();
   if (ready < wanted)
     return wrong("STEPS", fmt::format("{} starts with {} of {} artifacts and templates", task->name, ready, wanted));
-  const Tasks& tasks = cluster_.world().host(id).tasks();
+  const io_sim::Host& host = cluster_.world().host(id);
+  if (there != node.there.end())
+    for (const std::string& one : there->second)
+      if (one.starts_with(file_prefix) && !host.files().contains({key.alloc_id, one.substr(file_prefix.size())}))
+        return wrong("STEPS", fmt::format("{} starts without its {}", task->name, one));
+
+  const Tasks& tasks = host.tasks();
   if (auto what = out_of_order(node, tasks, *alloc, *group, *task)) return wrong("ORDER", std::move(*what));
   note_order(*group, *task);
   const auto own = ports_of(*alloc);

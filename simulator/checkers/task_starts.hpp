@@ -1,7 +1,7 @@
-// What must be so when a client has a task started. Looked at after each event of a client, against the host's own
-// truth.
+// What must be so when a client has a task started. Looked at whenever a host starts a process or a container.
 //
-// STEPS: each artifact of the task has been fetched, and each template written.
+// STEPS: each artifact of the task has been fetched, and each template written; every file that was written for it is
+// still there.
 // PORTS: no other allocation runs on the node with one of its ports.
 // ORDER: prestart tasks have ended well, or run beside it; poststart tasks find the main ones started, poststop tasks
 // nobody running.
@@ -22,9 +22,11 @@ class TaskStarts {
  public:
   TaskStarts(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
-  /// What is wrong with a start that a client has just asked for.
-  std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Event& event,
-                               const core::world::Effects& effects);
+  void saw(NodeId node, const core::world::Event& event, const core::world::Effects& effects);
+  /// What is wrong with a start. `alloc` is null when no agent knows it.
+  std::optional<Violation> launching(NodeId node, TrueTime at, const core::model::Allocation* alloc,
+                                     const io_sim::Launch& launch);
+  void ended(NodeId node, const io_sim::HostTask& task);
 
  private:
   using Asked =
@@ -43,7 +45,8 @@ class TaskStarts {
   static std::optional<std::string> out_of_order(const Node& node, const Tasks& tasks,
                                                  const core::model::Allocation& alloc,
                                                  const core::model::TaskGroup& group, const core::model::Task& task);
-  std::optional<Violation> check(NodeId node, TrueTime at, const core::world::TaskKey& key);
+  std::optional<Violation> check(NodeId node, TrueTime at, const core::model::Allocation& alloc,
+                                 const core::world::TaskKey& key);
 
   void note_order(const core::model::TaskGroup& group, const core::model::Task& task);
 

@@ -49,9 +49,13 @@ std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world:
     if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) folders.erase(gone->alloc_id);
     if (const auto* make = std::get_if<world::MakeAllocDir>(&effect); make != nullptr && !wrong)
       wrong = moved(node, *make);
-    if (const auto* start = std::get_if<world::StartTask>(&effect); start != nullptr && !wrong)
-      wrong = started(node, *start);
   }
+  if (!wrong) return std::nullopt;
+  return Violation{"VOLUMES", at, fmt::format("on {}: {}", cluster_.name(node), *wrong), node};
+}
+
+std::optional<Violation> TaskVolumes::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
+  const auto wrong = started(node, launch);
   if (!wrong) return std::nullopt;
   return Violation{"VOLUMES", at, fmt::format("on {}: {}", cluster_.name(node), *wrong), node};
 }
@@ -72,6 +76,13 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   const model::Task* const task = group == nullptr ? nullptr : group->find_task(start.key.task);
   if (task == nullptr) return std::nullopt;
   if (auto missing = missing_mount(*group, *task, client->node(), start)) return missing;
+  // The plugin sees the same folder below another root.
+  for (const world::TaskMount& mount : start.mounts)
+    if (const std::size_t at = mount.source.find("/per-alloc/"); at != std::string::npos)
+      if (std::ranges::none_of(cluster_.world().host(id).volume_mounts(),
+                               [&](const std::string& path) { return path.ends_with(mount.source.substr(at)); }))
+        return fmt::format("{} of {} starts, and no CSI volume is mounted at {}", task->name, alloc->name,
+                           mount.source);
   if (!task->volume_mounts.empty()) coverage_.reached("a task started with a host volume");
   if (!keeps_data(*group)) return std::nullopt;
   // The last one before it that had folders here has the data. Those that never came to have any are passed over.

@@ -1,5 +1,5 @@
-// VOLUMES: a task starts with all host volumes that it mounts. Where the group's disk is sticky, it finds the data of
-// the allocation before it, if that was on this node; and no data is taken from under a task that still runs.
+// VOLUMES: a task starts with all host and CSI volumes that it mounts. Where the group's disk is sticky, it finds the
+// data of the allocation before it, if that was on this node; and no data is taken from under a task that still runs.
 #pragma once
 
 #include <map>
@@ -19,6 +19,7 @@ class TaskVolumes {
 
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Event& event,
                                const core::world::Effects& effects);
+  std::optional<Violation> launching(NodeId node, TrueTime at, const io_sim::Launch& launch);
 
  private:
   /// By allocation: have its folders on the node the data that it began with, or has another taken it over?

@@ -49,7 +49,9 @@ core::server::HeartbeatConfig heartbeats_of(const Scenario& scenario) {
 }
 
 bool may_turn_unhealthy(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.tasks, [](const auto& task) { return task.second.turns_unhealthy.high > 0; });
+  return std::ranges::any_of(scenario.tasks, [](const auto& task) {
+    return task.second.turns_unhealthy.high > 0 || task.second.never_healthy;
+  });
 }
 
 }  // namespace
@@ -150,10 +152,9 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   coverage_.set_under_faults(faults_.felt(at));
   event_points_.handled(node, cluster_.is_server(node), event, effects);
   if (!cluster_.is_server(node)) {
-    auto wrong = task_starts_.saw(node, at, event, effects);
-    if (!wrong) wrong = task_volumes_.saw(node, at, event, effects);
-    if (!wrong) wrong = single_writer_.saw(node, at, effects);
-    if (!wrong) wrong = task_checks_.saw(node, at, effects);
+    task_starts_.saw(node, event, effects);
+    auto wrong = task_volumes_.saw(node, at, event, effects);
+    if (!wrong) wrong = task_checks_.look(node, at);
     if (wrong && !violation_) violation_ = std::move(wrong);
     return;
   }
@@ -178,6 +179,28 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   ask(of_all_, at, node, [&](Checker& checker) { return checker.saw(sight); });
   state::State& known = known_[cluster_.region_of(node)];
   if (sight.state.index() > known.index()) known = sight.state;
+}
+
+void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
+  event_points_.launching(launch);
+  const core::agent::Agent* const agent = cluster_.agent(node);
+  // An engine may start a container after the agent has ended: nobody then knows its allocation.
+  const auto* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(launch.key.alloc_id);
+  auto wrong = task_starts_.launching(node, at, alloc, launch);
+  if (!wrong && alloc != nullptr) wrong = task_volumes_.launching(node, at, launch);
+  if (!wrong && alloc != nullptr) wrong = single_writer_.launching(node, at, launch);
+  if (wrong && !violation_) violation_ = std::move(wrong);
+}
+
+void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) {
+  const auto& tasks = cluster_.world().host(node).tasks();
+  if (const auto task = tasks.find(key); task != tasks.end()) event_points_.signalled(task->second, signal);
+  if (auto wrong = task_checks_.signalled(node, at, key); wrong && !violation_) violation_ = std::move(wrong);
+}
+
+void Watch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& task) {
+  event_points_.ended(task);
+  task_starts_.ended(node, task);
 }
 
 template <class Ask>

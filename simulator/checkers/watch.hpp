@@ -31,6 +31,9 @@ class Watch final : public io_sim::Watcher {
   ~Watch() override;
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
+  void launching(NodeId node, TrueTime at, const io_sim::Launch& launch) override;
+  void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) override;
+  void task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) override;
 
   /// The first thing that fell; later ones may only follow from it.
   const std::optional<Violation>& violation() const { return violation_; }

@@ -35,6 +35,7 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     world_.add_node(plan.name, plan.ip, plan.machinery, [this, node](std::uint64_t seed) {
       return std::make_unique<core::agent::Agent>(config_of(node), seed);
     });
+    if (plan.engine) world_.give_engine(node, *plan.engine);
     if (scenario_.cluster.consul && !plan.server) world_.give_consul(node);
     world_.certify(node, {fmt::format("{}.{}.nomad", plan.server ? "server" : "client", region_name(plan.region))},
                    plan.config->tls.rpc);

@@ -15,13 +15,16 @@ std::string client_ip(std::size_t number) {
   return fmt::format("10.{}.{}.{}", 1 + at / (250 * 250), at / 250 % 250, 1 + at % 250);
 }
 
-io_sim::Machinery machinery_of(const MachinePlan& plan, io_sim::Stream chance) {
+io_sim::Machinery machinery_of(const MachinePlan& plan, io_sim::Stream& chance) {
   io_sim::Machinery out;
   out.cpu_mhz = draw(chance, plan.cpu_mhz);
   out.cpu_cores = static_cast<std::uint32_t>(draw(chance, plan.cores));
   out.memory_mb = draw(chance, plan.memory_mb);
   out.disk_mb = draw(chance, plan.disk_mb);
   out.attributes = plan.attributes;
+  out.files = plan.files;
+  out.java = plan.java;
+  out.qemu = plan.qemu;
   out.networks = plan.networks;
   out.plugins_fail = draw(chance, plan.plugins_fail);
   return out;
@@ -90,7 +93,12 @@ class Drawer {
     const MachinePlan& machine = override != nullptr && override->machine ? *override->machine
                                  : group != nullptr && group->machine     ? *group->machine
                                                                           : plan_.machine;
-    if (!server) node.machinery = machinery_of(machine, choices_.stream("machine", node.name));
+    if (!server) {
+      io_sim::Stream chance = choices_.stream("machine", node.name);
+      node.machinery = machinery_of(machine, chance);
+      if (machine.docker)
+        node.engine = {.live_restore = machine.live_restore, .starts_in = draw(chance, machine.engine_starts_in)};
+    }
     node.config = config_of(group, server, override);
     nodes_.push_back(std::move(node));
   }

@@ -34,6 +34,7 @@ struct NodePlan {
   std::string datacenter;
   std::string rack;
   const NodeGroup* group = nullptr;  // null: a spare
+  std::optional<io_sim::Engine::Traits> engine;
   io_sim::Machinery machinery;
   std::shared_ptr<const agent::config::AgentConfig> config;  // shared by all that are alike
 

@@ -43,11 +43,41 @@ void note(const world::Logged& logged, Coverage& coverage) {
     if (text.starts_with(line.starts)) return coverage.reached(line.point);
 }
 
-void note(const world::TaskExited& exited, Coverage& coverage) {
-  if (exited.exit_code != 0) coverage.reached("a task failed");
+void note_outside(const world::Event& event, Coverage& coverage) {
+  if (const auto* engine = std::get_if<world::EngineAnswered>(&event)) {
+    if (engine->code == world::ErrorCode::not_connected) coverage.reached("the container engine could not be reached");
+    if (engine->code == world::ErrorCode::timed_out) coverage.reached("a call to the container engine timed out");
+  } else if (const auto* http = std::get_if<world::HttpAnswered>(&event)) {
+    if (http->code == world::ErrorCode::timed_out) coverage.reached("an HTTP call timed out");
+  } else if (const auto* ran = std::get_if<world::ProgramRan>(&event)) {
+    if (ran->exit_code != 0 || !ran->error.empty()) coverage.reached("a program of the host failed");
+  } else if (const auto* folder = std::get_if<world::AllocDirMade>(&event)) {
+    if (!folder->error.empty()) coverage.reached("a folder or file of a task could not be written");
+  } else if (const auto* made = std::get_if<world::NetworkNamespaceMade>(&event)) {
+    if (!made->error.empty()) coverage.reached("a network namespace could not be made or removed");
+  } else if (const auto* removed = std::get_if<world::NetworkNamespaceRemoved>(&event)) {
+    if (!removed->error.empty()) coverage.reached("a network namespace could not be made or removed");
+  }
 }
 
 }  // namespace
+
+void EventPoints::launching(const io_sim::Launch& launch) {
+  if (!launch.image.empty()) coverage_.reached("a container started");
+  if (launch.isolation) coverage_.reached("a process started in a root of its own");
+  if (!launch.network_namespace.empty()) coverage_.reached("a task started in a network of its own");
+}
+
+void EventPoints::signalled(const io_sim::HostTask& task, std::int32_t signal) {
+  if (!task.life.is_ended_by(signal)) coverage_.reached("a task survived a signal");
+  if (signal == io_sim::sigkill && !(task.life.is_ended_by(io_sim::sigterm) && task.life.is_ended_by(io_sim::sigint)))
+    coverage_.reached("a task was killed after it had ignored a signal");
+}
+
+void EventPoints::ended(const io_sim::HostTask& task) {
+  if (task.ended && task.ended->exit_code != 0) coverage_.reached("a task failed");
+  if (task.ended && task.ended->oom_killed) coverage_.reached("a task was killed for its memory");
+}
 
 void EventPoints::note_member(io_sim::NodeId node, std::string_view text) {
   if (text.starts_with(member_failed)) failed_.emplace(node, name_after(member_failed, text));
@@ -63,8 +93,6 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
     if (!done->error.empty()) coverage_.reached("a disk refused an operation");
   } else if (const auto* read = std::get_if<world::DirectoryRead>(&event)) {
     if (!read->error.empty()) coverage_.reached("a folder could not be read");
-  } else if (const auto* exited = std::get_if<world::TaskExited>(&event)) {
-    note(*exited, coverage_);
   } else if (std::holds_alternative<world::TaskLost>(event)) {
     coverage_.reached("a restarted client missed a task");
   } else if (const auto* fetched = std::get_if<world::ArtifactFetched>(&event)) {
@@ -73,7 +101,12 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
     else
       coverage_.reached("an artifact could not be fetched");
   } else if (const auto* written = std::get_if<world::TaskFileWritten>(&event)) {
-    if (written->error.empty()) coverage_.reached("a template was written");
+    if (written->error.empty())
+      coverage_.reached("a template was written");
+    else
+      coverage_.reached("a folder or file of a task could not be written");
+  } else if (!is_server) {
+    note_outside(event, coverage_);
   }
   bool recovers = false;
   for (const world::Effect& effect : effects) {
@@ -82,9 +115,9 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
       if (answered->status >= 500 && answered->body.find("No cluster leader") != std::string::npos)
         coverage_.reached("a request was refused for want of a leader");
     recovers = recovers || std::holds_alternative<world::RecoverTask>(effect);
-    if (const auto* start = std::get_if<world::StartTask>(&effect);
-        start != nullptr && !start->network_namespace.empty())
-      coverage_.reached("a task started in a network of its own");
+    if (const auto* line = std::get_if<world::Logged>(&effect);
+        line != nullptr && line->message == "task exec session ended")
+      coverage_.reached("a command ran inside a task");
     if (const auto* logged = std::get_if<world::Logged>(&effect); logged != nullptr && is_server) {
       note(*logged, coverage_);
       note_member(node, logged->message);

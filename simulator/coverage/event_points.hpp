@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/world/world.hpp"
+#include "io-sim/host.hpp"
 #include "io-sim/network.hpp"
 #include "simulator/coverage/coverage.hpp"
 
@@ -18,6 +19,9 @@ class EventPoints {
   explicit EventPoints(Coverage& coverage) : coverage_(coverage) {}
   void handled(io_sim::NodeId node, bool is_server, const core::world::Event& event,
                const core::world::Effects& effects);
+  void launching(const io_sim::Launch& launch);
+  void signalled(const io_sim::HostTask& task, std::int32_t signal);
+  void ended(const io_sim::HostTask& task);
 
  private:
   void note_member(io_sim::NodeId node, std::string_view text);

@@ -37,6 +37,19 @@ std::optional<io_sim::Edge> edge_of(Happening::Kind kind) {
   }
 }
 
+template <class... Answers>
+bool is_any_of(const core::world::Event& event) {
+  return (std::holds_alternative<Answers>(event) || ...);
+}
+
+bool ends_a_step(const core::world::Event& event) {
+  namespace world = core::world;
+  return is_any_of<world::DiskBatchDone, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed,
+                   world::TaskExited, world::TaskLost, world::ArtifactFetched, world::TaskFileWritten,
+                   world::TaskFileRead, world::ProgramRan, world::EngineAnswered, world::HttpAnswered,
+                   world::NetworkNamespaceMade, world::NetworkNamespaceRemoved, world::Computed>(event);
+}
+
 }  // namespace
 
 bool is_promise(const Happening& happening) { return edge_of(happening.kind).has_value(); }
@@ -67,10 +80,13 @@ void Happenings::tell(Kind kind, const std::string& name, std::optional<NodeId> 
       listener.told(node);
 }
 
-void Happenings::handled(NodeId node, TrueTime, const core::world::Event&, const core::world::Effects&) {
+void Happenings::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
   if (kinds_.empty()) return;
   if (any_heard({Kind::process_started, Kind::process_ended, Kind::leader_lost})) look_at_processes();
-  if (!cluster_.is_server(node)) return;
+  if (!cluster_.is_server(node)) {
+    if (heard(Kind::step_done) && ends_a_step(event)) tell(Kind::step_done, cluster_.name(node), node);
+    return;
+  }
   look_at_server(node);
   const std::size_t region = cluster_.region_of(node);
   if (cluster_.established_leader(region) == node) look_at_state(cluster_.server(node)->state(), regions_[region]);

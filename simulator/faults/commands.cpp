@@ -41,6 +41,16 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
   std::string text = fmt::format("nomad {}: exit code {}", command.words, ended.exit);
   if (ended.exit != 0 && !ended.errors.empty()) text += fmt::format(" ({})", what_it_told(ended.errors));
   tell(text);
+  if (command.show)
+    for (std::string_view rest = ended.output; !rest.empty();) {
+      const std::string_view line = rest.substr(0, rest.find('\n'));
+      tell(fmt::format("  | {}", line));
+      rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    }
+  const bool is_judged = ended.exit == 0 || command.exit;
+  if (is_judged && !(ended.output + ended.errors).contains(command.says))
+    expectations_.fall(
+        fmt::format("{}: {}, and it did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
   const auto exit = static_cast<std::uint64_t>(ended.exit);
   if (command.exit) {
     // What was to fail for a fault may succeed when all faults have ended.

@@ -32,6 +32,7 @@ Director::Director(const Stage& stage)
 Director::~Director() = default;
 
 void Director::begin() {
+  begin_troubles();
   io_sim::Stream swarm = choices_.stream("swarm", "timeline");
   for (std::uint32_t number = 0; number < scenario_.timeline.size(); ++number) {
     const bool there = !scenario_.swarm || swarm.chance(draw(swarm, scenario_.swarm->timeline));
@@ -45,7 +46,7 @@ void Director::begin_entry(std::uint32_t number, const Entry& entry) {
   io_sim::Stream chance = choices_.stream("timeline", std::to_string(number));
   if (!chance.chance(draw(chance, entry.chance))) return;
   const std::uint64_t times = entry.times ? draw(chance, *entry.times) : 1;
-  if (entry.after) return wait_for(entry, number, times);
+  if (entry.after) return wait_for(entry, number, times, draw(chance, entry.skip));
   if (entry.every) return schedule(entry, {number, 0}, TrueTime{} + draw(chance, entry.from));
   for (std::uint32_t i = 0; i < times; ++i) schedule(entry, {number, i}, TrueTime{} + draw(chance, *entry.at));
 }
@@ -63,11 +64,15 @@ void Director::schedule(const Entry& entry, Operation operation, TrueTime when) 
   });
 }
 
-void Director::wait_for(const Entry& entry, std::uint32_t number, std::uint64_t times) {
-  happenings_.listen(*entry.after, [this, &entry, number, times](std::optional<NodeId> it) {
+void Director::wait_for(const Entry& entry, std::uint32_t number, std::uint64_t times, std::uint64_t skip) {
+  happenings_.listen(*entry.after, [this, &entry, number, times, skip](std::optional<NodeId> it) mutable {
     const core::Duration now = cluster_.world().now() - TrueTime{};
     std::uint32_t& occurrence = occurrences_[number];
     if (over_ || occurrence >= times || now < entry.from.low || now > entry.to.value_or(scenario_.until)) return;
+    if (skip > 0) {
+      --skip;
+      return;
+    }
     const Operation operation{number, occurrence++};
     io_sim::Stream chance = choices_.stream("timeline", text_of(operation));
     const core::Duration delay = draw(chance, entry.delay);
@@ -107,7 +112,9 @@ bool breaks_something(const Action& action) {
 // Without "for" the others last until something mends them, or the faults end.
 bool ends_at_once(const Action& action) {
   return std::holds_alternative<Restart>(action) || std::holds_alternative<Reformat>(action) ||
-         std::holds_alternative<Clone>(action) || std::holds_alternative<Replace>(action);
+         std::holds_alternative<Clone>(action) || std::holds_alternative<Replace>(action) ||
+         std::holds_alternative<Reboot>(action) || std::holds_alternative<EngineRestart>(action) ||
+         std::holds_alternative<OutOfMemory>(action);
 }
 
 }  // namespace
@@ -157,6 +164,8 @@ void Director::end_faults() {
   faults_.all_end(world.now());
   world.network().everywhere().loss = 0;
   world.fault_points().disarm_all();
+  world.troubles().end_all();
+  if (io_sim::Vault* const vault = world.vault()) vault->set(io_sim::Vault::Trouble::none);
   for (const auto& [id, region] : drained_) end_drain(id);
   if (scenario_.liveness) return heal_core(draw_core(*scenario_.liveness));
   world.network().heal_all();
@@ -173,6 +182,7 @@ void Director::heal_nodes(const std::vector<NodeId>& nodes) {
   for (const NodeId node : nodes) {
     world.set_lag(node, usual_[node].lag);
     world.disk(node).faults() = usual_disks_[node];
+    heal_host(node);
     if (world.is_paused(node)) world.resume(node);
     if (!world.is_up(node) && !cluster_.has_left(node)) down.push_back(node);
   }

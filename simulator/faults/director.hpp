@@ -77,7 +77,7 @@ class Director {
   // director.cpp
   void begin_entry(std::uint32_t number, const Entry& entry);
   void schedule(const Entry& entry, Operation operation, TrueTime when);
-  void wait_for(const Entry& entry, std::uint32_t number, std::uint64_t times);
+  void wait_for(const Entry& entry, std::uint32_t number, std::uint64_t times, std::uint64_t skip);
   void soon(const Happening& after, core::Duration delay, io_sim::Stream chance, const Action& action,
             Operation operation, Doing doing);
   void perform(const Action& action, Operation operation, Doing doing);
@@ -126,6 +126,16 @@ class Director {
   void act(const Doing& doing, const Slow& slow);
   void act(const Doing& doing, const Upgrade& upgrade);
   void start(const std::vector<NodeId>& nodes, const char* how);
+  // hosts.cpp
+  void begin_troubles();
+  void heal_host(NodeId node);
+  std::vector<NodeId> those_with_engines(const Selectors& selectors);
+  void act(const Doing& doing, const Reboot& reboot);
+  void act(const Doing& doing, const EngineRestart& restart);
+  void act(const Doing& doing, const EngineHang& hang);
+  void act(const Doing& doing, const OutOfMemory& shortage);
+  void act(const Doing& doing, const ServiceTrouble& wanted);
+
   // intruders.cpp
   void act(const Doing& doing, const Intrude& intrude);
   // expensive_requests.cpp
@@ -210,6 +220,7 @@ class Director {
   std::map<Pair, Worse> worse_;                  // links that are flaky
   std::map<std::string, std::string> parsed_;    // job files, as the API answered
   std::map<std::string, std::size_t> drained_;   // ids of clients that have been drained, and their regions
+  std::set<NodeId> engines_down_;
   std::string scenario_error_;
   std::optional<std::string> failed_command_;
   std::vector<TrueTime> typed_;  // when those commands were that have not ended

@@ -84,7 +84,7 @@ void Director::act(const Doing& doing, const Drain& drain) {
     return agent == nullptr || agent->client() == nullptr;
   });
   if (who.empty()) return;
-  tell(fmt::format("{} {} drained", names(who), who.size() == 1 ? "is" : "are"));
+  tell(fmt::format("{} {} asked to drain", names(who), who.size() == 1 ? "is" : "are"));
   const json::object spec{{"Deadline", draw(rng_, drain.deadline).count()}};
   std::vector<std::string> ids;
   for (const NodeId node : who) {

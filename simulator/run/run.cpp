@@ -16,6 +16,7 @@
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
+#include "simulator/run/scripts.hpp"
 #include "simulator/scenario/swarm.hpp"
 #include "simulator/workload/own_jobs.hpp"
 #include "simulator/workload/registers.hpp"
@@ -71,26 +72,6 @@ io_sim::DiskFaults faults_of(const DiskPlan& plan, io_sim::Stream chance) {
   return out;
 }
 
-// `starts`: how often the task has been started before on its host.
-io_sim::TaskLife life_of(const TaskPlan& plan, io_sim::Stream& chance, std::uint32_t starts) {
-  io_sim::TaskLife out;
-  if (plan.runs) out.runs = draw(chance, *plan.runs);
-  out.exit_code =
-      plan.exits.empty() ? plan.exit_code : plan.exits[std::min<std::size_t>(starts, plan.exits.size() - 1)];
-  if (chance.chance(draw(chance, plan.fails))) out.exit_code = 1;
-  out.starts_in = draw(chance, plan.starts_in);
-  const double fails = draw(chance, plan.fails_to_start);
-  out.fails_to_start = chance.chance(fails);
-  out.stops_in = draw(chance, plan.stops_in);
-  out.ignores_signals = plan.ignores_signals;
-  if (plan.turns_unhealthy.high > 0) {
-    const double turns = draw(chance, plan.turns_unhealthy);
-    const core::Duration after = draw(chance, plan.unhealthy_after);
-    if (chance.chance(turns)) out.healthy_for = after;
-  }
-  return out;
-}
-
 io_sim::Lineage lineage_of(const RunOptions& options) {
   io_sim::Lineage out{options.seed};
   out.insert(out.end(), options.descent.begin(), options.descent.end());
@@ -121,15 +102,7 @@ class Run {
         expectations_(cluster_, scenario_, happenings_) {
     const io_sim::DiskFaults faults = faults_of(scenario_.disks, choices_.stream("world", "disk faults"));
     for (NodeId node = 0; node < cluster_.size(); ++node) world_.disk(node).faults() = faults;
-    for (NodeId node = 0; node < cluster_.size(); ++node)
-      task_chances_.push_back(choices_.stream("tasks", cluster_.name(node)));
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
-    world_.script_task = [this](NodeId node, const core::world::StartTask& start) { return script(node, start); };
-    world_.script_fetch = [this](NodeId node, const core::world::FetchArtifact& fetch) { return script(node, fetch); };
-    world_.script_write = [this](NodeId node, const core::world::WriteTaskFile& write) {
-      const TaskPlan* const plan = plan_of(node, write.key);
-      return plan == nullptr ? core::Duration{} : draw(task_chances_[node], plan->writes_in);
-    };
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
   }
@@ -177,41 +150,6 @@ class Run {
   }
 
  private:
-  io_sim::TaskLife script(NodeId node, const core::world::StartTask& start) {
-    const auto job = start.env.find("NOMAD_JOB_ID");
-    const std::string name = job == start.env.end() ? "" : job->second;
-    const TaskPlan* const plan = plan_of(name, start.key.task);
-    if (plan == nullptr) return {};
-    return life_of(*plan, task_chances_[node], task_starts_[{node, start.key}]++);
-  }
-
-  io_sim::FetchLife script(NodeId node, const core::world::FetchArtifact& fetch) {
-    const TaskPlan* const plan = plan_of(node, fetch.key);
-    if (plan == nullptr) return {};
-    io_sim::Stream& chance = task_chances_[node];
-    io_sim::FetchLife out;
-    out.takes = draw(chance, plan->fetches_in);
-    const double fails = draw(chance, plan->fails_to_fetch);
-    if (chance.chance(fails)) out.error = "the script says that it fails";
-    return out;
-  }
-
-  const TaskPlan* plan_of(NodeId node, const core::world::TaskKey& key) const {
-    const core::agent::Agent* const agent = cluster_.agent(node);
-    const auto* alloc = agent == nullptr ? nullptr : agent->client()->alloc(key.alloc_id);
-    return alloc == nullptr ? nullptr : plan_of(alloc->job_id, key.task);
-  }
-
-  const TaskPlan* plan_of(const std::string& job, const std::string& task) const {
-    for (const std::string& name : {job + "/" + task, job})
-      if (const auto found = scenario_.tasks.find(name); found != scenario_.tasks.end()) return &found->second;
-    // Of the names that end in "*" the longest: it comes last.
-    const TaskPlan* out = nullptr;
-    for (const auto& [name, plan] : scenario_.tasks)
-      if (name.ends_with('*') && job.starts_with(std::string_view(name).substr(0, name.size() - 1))) out = &plan;
-    return out;
-  }
-
   void watch_world(RunResult& result) {
     if (story_.is_told()) {
       cluster_events_.emplace(cluster_);
@@ -374,8 +312,7 @@ class Run {
   checkers::UnplacedJobs unplaced_;
   Happenings happenings_;
   Expectations expectations_;
-  std::vector<io_sim::Stream> task_chances_;  // by node
-  std::map<std::pair<NodeId, core::world::TaskKey>, std::uint32_t> task_starts_;
+  Scripts scripts_{cluster_, scenario_, choices_};
   std::optional<Director> director_;
   std::optional<Registers> registers_;
   std::uint64_t steps_ = 0;

@@ -30,6 +30,8 @@ void describe(Keys<OperatorCommand>& keys) {
       .key("on", &OperatorCommand::on, "the server it asks; without it: some server of the first region that is up")
       .key("exit", &OperatorCommand::exit, "what it must exit with; without it: 0, unless faults came in its way")
       .key("may_fail", &OperatorCommand::may_fail, "whatever it exits with is right")
+      .key("says", &OperatorCommand::says, "a text that it must print, unless it fails with an excuse")
+      .key("show", &OperatorCommand::show, "what it prints goes into the story")
       .check(check_operator);
 }
 void describe(Keys<Drain>& keys) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "simulator/scenario/outside.hpp"
 #include "simulator/scenario/selector.hpp"
 #include "simulator/scenario/settings.hpp"
 #include "simulator/scenario/values.hpp"
@@ -36,6 +37,8 @@ struct OperatorCommand {
   Selectors on;               // empty: some server of the first region that is up
   std::optional<Count> exit;  // what it must exit with; without it: 0, unless faults came in its way
   bool may_fail = false;
+  std::string says;  // what it must print, if it succeeds
+  bool show = false;
 };
 
 /// An operator has the clients' work moved away, and gives them new work later.
@@ -100,6 +103,28 @@ struct Upgrade {
   Settings config;
   std::optional<std::uint64_t> level;  // of the release that they are from now on; 0: today's
   Span each{Duration{5'000'000'000}, Duration{5'000'000'000}};
+};
+
+// --- hosts, and what they call ---
+
+/// The machine is shut down in good order, and starts again.
+struct Reboot {
+  Selectors who;
+};
+struct EngineRestart {
+  Selectors who;
+  std::optional<bool> live_restore;
+};
+struct EngineHang {
+  Selectors who;
+};
+/// The kernel kills one task.
+struct OutOfMemory {
+  Selectors who;
+};
+struct ServiceTrouble : CallPlan {
+  std::string service;
+  Selectors on;  // empty: everybody
 };
 
 // --- membership ---
@@ -181,10 +206,11 @@ struct ExpensiveRequest {
   std::optional<Duration> answered_within;
 };
 
-using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace,
-                            Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
-                            ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
-                            RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest>;
+using Action =
+    std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace, Pause, Resume,
+                 Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky, ClockChange, DiskFull, DiskSlow,
+                 DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
+                 VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, ServiceTrouble>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

@@ -93,6 +93,7 @@ std::optional<WrongWords> wrong_words(std::string_view text, const std::filesyst
   streams.now = [] { return std::int64_t{0}; };
   streams.sleep = [](std::int64_t) { throw Asked{}; };
   streams.http = [](const auto&) -> std::expected<io_real::net::http::HttpAnswer, std::string> { throw Asked{}; };
+  streams.talk = [](const auto&) -> std::expected<io_real::net::http::WebSocketClosed, std::string> { throw Asked{}; };
   // A snapshot is written by a command before.
   const bool of_snapshots = words->size() > 1 && (*words)[0] == "operator" && (*words)[1] == "snapshot";
   streams.read_file = [&](const std::string& path) -> std::expected<std::string, std::string> {

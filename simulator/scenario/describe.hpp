@@ -53,6 +53,13 @@ class Keys final : public Mapping {
                      [outer, member](void* object) { return &((static_cast<T*>(object)->*outer).*member); }, about});
     return *this;
   }
+  /// One element of an array.
+  template <class M, std::size_t size>
+  Keys& element(std::string_view name, std::array<M, size> T::* member, std::size_t index, std::string_view about) {
+    keys_.push_back({name, &shape_of<M>,
+                     [member, index](void* object) { return &(static_cast<T*>(object)->*member)[index]; }, about});
+    return *this;
+  }
   /// The key told last must be there.
   Keys& required() {
     keys_.back().required = true;

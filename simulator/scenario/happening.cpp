@@ -10,7 +10,7 @@ namespace {
 
 using HappeningKind = Happening::Kind;
 
-constexpr std::array<HappeningPhrase, 29> all_happenings{{
+constexpr std::array<HappeningPhrase, 30> all_happenings{{
     {"leader", "elected", HappeningKind::leader_elected, false, "a server begins to lead"},
     {"leader", "lost", HappeningKind::leader_lost, false, "a server that led leads no more, or is gone"},
     {"vote", "cast", HappeningKind::vote_cast, false, "a server has voted, and its disk does not have it yet"},
@@ -33,6 +33,8 @@ constexpr std::array<HappeningPhrase, 29> all_happenings{{
     {"allocation", "running", HappeningKind::allocation_running, false, "an allocation has come to run"},
     {"allocation", "failed", HappeningKind::allocation_failed, false, "an allocation has failed"},
     {"allocation", "lost", HappeningKind::allocation_lost, false, "an allocation is given up with its node"},
+    {"step", "done", HappeningKind::step_done, false,
+     "a client has had an answer from its disk, its host or an outside service, and has asked for the next thing"},
     {"sync", "asked", HappeningKind::sync_asked, false,
      "a server hands a batch with a sync to its disk; nothing is done"},
     {"sync", "written", HappeningKind::sync_written, false, "... it is in the cache, and not on the platter"},

@@ -33,6 +33,7 @@ struct Happening {
     allocation_running,  // an allocation has come to run
     allocation_failed,
     allocation_lost,
+    step_done,  // a client has heard from its host or an outside service
     // The edges at which promises are made (io-sim/fault_points.hpp), of servers.
     sync_asked,        // a batch that ends in a sync was handed to the disk
     sync_written,      // it is in the cache, and not synced

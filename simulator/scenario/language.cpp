@@ -7,6 +7,7 @@
 #include "simulator/scenario/action_keys.hpp"
 #include "simulator/scenario/describe.hpp"
 #include "simulator/scenario/groups.hpp"
+#include "simulator/scenario/host_keys.hpp"
 #include "simulator/scenario/rules.hpp"
 
 namespace simulator {
@@ -26,17 +27,6 @@ json::object requires_keys(std::initializer_list<std::string_view> names) {
 }  // namespace
 
 // --- the cluster ---
-void describe(Keys<MachinePlan>& keys) {
-  keys.named("the machine")
-      .key("cpu_mhz", &MachinePlan::cpu_mhz, "of all cores together")
-      .key("cores", &MachinePlan::cores, "how many")
-      .key("memory_mb", &MachinePlan::memory_mb, "how much")
-      .key("disk_mb", &MachinePlan::disk_mb, "how much")
-      .key("attributes", &MachinePlan::attributes, "beside those that are fingerprinted: for constraints")
-      .key("networks", &MachinePlan::networks, "it has CNI plugins: groups can have networks of their own")
-      .key("plugins_fail", &MachinePlan::plugins_fail, "the share of the plugins' calls that fail");
-}
-
 void describe(Keys<NodeGroup>& keys) {
   keys.named("the group of nodes")
       .key("count", &NodeGroup::count, "how many")
@@ -184,25 +174,6 @@ void describe(Keys<HostPlan>& keys) {
       .key("step", &HostPlan::step, "how long one step of an API request's or a template's work takes");
 }
 
-void describe(Keys<TaskPlan>& keys) {
-  keys.named("the life of a task")
-      .key("runs", &TaskPlan::runs, "how long, then it ends by itself; without it: until it is stopped")
-      .key("exit_code", &TaskPlan::exit_code, "what it ends with")
-      .key("exits", &TaskPlan::exits, "what its lives end with in turn, the last for all later ones: a crash loop")
-      .key("fails", &TaskPlan::fails, "the share of its lives that end with exit code 1 instead")
-      .key("fetches_in", &TaskPlan::fetches_in, "how long each of its artifacts takes to come in beyond the usual")
-      .key("fails_to_fetch", &TaskPlan::fails_to_fetch, "the share of fetched artifacts that fail")
-      .key("writes_in", &TaskPlan::writes_in, "how long each of its templates takes to be written beyond the usual")
-      .key("starts_in", &TaskPlan::starts_in, "how long its start takes beyond the usual")
-      .key("fails_to_start", &TaskPlan::fails_to_start, "the share of starts that fail")
-      .key("stops_in", &TaskPlan::stops_in, "how long it takes to end after a signal")
-      .key("ignores_signals", &TaskPlan::ignores_signals, "until it is killed")
-      .key("turns_unhealthy", &TaskPlan::turns_unhealthy,
-           "the share of its lives in which the checks of its services begin to fail")
-      .key("unhealthy_after", &TaskPlan::unhealthy_after, "how long after its start they do")
-      .place(&TaskPlan::place);
-}
-
 // --- what happens when ---
 void describe(Keys<Entry>& keys) {
   keys.named("an entry of the timeline")
@@ -212,6 +183,7 @@ void describe(Keys<Entry>& keys) {
       .key("from", &Entry::from, "when \"every\" or \"after\" begins to count")
       .key("to", &Entry::to, "... and ends")
       .key("delay", &Entry::delay, "how long after it happened")
+      .key("skip", &Entry::skip, "how often it happens first, to no effect; a range is drawn from")
       .key("times", &Entry::times, "how often; with \"at\": that many moments are drawn")
       .key("chance", &Entry::chance, "that a seed has this entry at all")
       .key("for", &Entry::lasts, "then it is undone: started again, resumed, healed")
@@ -334,7 +306,13 @@ void describe(Keys<Scenario>& keys) {
       .key("clocks", &Scenario::clocks, "of all nodes")
       .key("hosts", &Scenario::hosts, "the machines")
       .key("sets", &Scenario::sets, "names for some of the nodes")
-      .key("tasks", &Scenario::tasks, "how tasks live, by job or job/task; \"w*\": of all that begin so")
+      .key("tasks", &Scenario::tasks,
+           "how tasks live; the first name that fits counts: \"web@2/app\" and \"web@2\" by the job's version, \"image "
+           "nginx:1.*\", \"web/app\", \"web\", \"w*\"")
+      .key("images", &Scenario::images, "what the registry has, by name or pattern; it has all others too")
+      .key("artifacts", &Scenario::artifacts, "what downloads bring, by source or pattern; all others bring one file")
+      .key("sites", &Scenario::sites, "what identity providers and clouds answer, by URL or pattern")
+      .key("outside", &Scenario::outside, "how calls to each service go, from the start until all faults end")
       .key("timeline", &Scenario::timeline, "what happens when")
       .key("nemeses", &Scenario::nemeses, "faults that come by chance")
       .key("registers", &Scenario::registers, "clients whose writes and reads must be linearizable (LIN)")

@@ -263,8 +263,15 @@ class Names {
 
   // "w*" is all jobs that begin so.
   void check_tasks(Place place, const std::string& name) {
+    if (name.starts_with(image_prefix)) return;
     const auto slash = name.find('/');
-    const std::string job = name.substr(0, slash);
+    std::string job = name.substr(0, slash);
+    if (const auto at = job.rfind('@'); at != std::string::npos && !jobs_.contains(job)) {
+      const std::string version = job.substr(at + 1);
+      job.erase(at);
+      if (version.empty() || version.find_first_not_of("0123456789") != std::string::npos || job.ends_with('*'))
+        return reading_.fail(place, fmt::format("\"{}\"", name), "JOB@VERSION, with one job and one number");
+    }
     if (!job.ends_with('*')) return check_job(place, job);
     if (slash != std::string::npos)
       return reading_.fail(place, fmt::format("\"{}\"", name),

@@ -16,11 +16,13 @@ namespace simulator {
 namespace {
 
 constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words{
-    "run",         "stop",        "operator",     "crash",     "power_loss", "start",      "restart",
-    "reformat",    "replace",     "pause",        "resume",    "slow",       "upgrade",    "leave",
-    "force_leave", "join",        "partition",    "heal",      "loss",       "flaky",      "clock",
-    "disk_full",   "disk_slow",   "disk_corrupt", "disk_torn", "sync_error", "read_error", "clone",
-    "remove_data", "consul_away", "drain",        "intrude",   "vault",      "expensive"};
+    "run",         "stop",          "operator",    "crash",     "power_loss",  "start",
+    "restart",     "reformat",      "replace",     "pause",     "resume",      "slow",
+    "upgrade",     "leave",         "force_leave", "join",      "partition",   "heal",
+    "loss",        "flaky",         "clock",       "disk_full", "disk_slow",   "disk_corrupt",
+    "disk_torn",   "sync_error",    "read_error",  "clone",     "remove_data", "consul_away",
+    "drain",       "intrude",       "vault",       "expensive", "reboot",      "engine_restart",
+    "engine_hang", "out_of_memory", "trouble"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 
@@ -43,7 +45,8 @@ constexpr bool lasts =
     std::same_as<T, Leave> || std::same_as<T, Partition> || std::same_as<T, Loss> || std::same_as<T, Flaky> ||
     std::same_as<T, ClockChange> || std::same_as<T, DiskFull> || std::same_as<T, DiskSlow> ||
     std::same_as<T, DiskTorn> || std::same_as<T, SyncError> || std::same_as<T, ReadError> ||
-    std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble>;
+    std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> || std::same_as<T, Reboot> ||
+    std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> || std::same_as<T, ServiceTrouble>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = std::visit([]<class T>(const T&) { return lasts<T>; }, action);
@@ -215,6 +218,8 @@ void check_entry(Entry& entry, const yaml::Value& value, Reading& reading) {
                  "1ms or more");
   if (!entry.after && value_of(value, "delay") != nullptr)
     reading.fail(place_of(value, "delay"), "\"delay\" without \"after\"", "it only where something is waited for");
+  if (!entry.after && value_of(value, "skip") != nullptr)
+    reading.fail(place_of(value, "skip"), "\"skip\" without \"after\"", "it only where something is waited for");
   if (entry.to && *entry.to < entry.from.low)
     reading.fail(place_of(value, "to"), "an end before the beginning (\"from\")", "a time after it");
   check_for(entry.action, entry.lasts, value, reading);

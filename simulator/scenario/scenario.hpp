@@ -16,6 +16,7 @@
 #include "simulator/scenario/condition.hpp"
 #include "simulator/scenario/files.hpp"
 #include "simulator/scenario/happening.hpp"
+#include "simulator/scenario/outside.hpp"
 #include "simulator/scenario/problem.hpp"
 #include "simulator/scenario/selector.hpp"
 #include "simulator/scenario/settings.hpp"
@@ -31,7 +32,13 @@ struct MachinePlan {
   Count memory_mb{8192, 8192};
   Count disk_mb{100'000, 100'000};
   std::map<std::string, std::string> attributes;  // beside those that are fingerprinted
-  bool networks = false;
+  std::map<std::string, std::string> files;
+  bool docker = true;
+  bool live_restore = false;
+  Span engine_starts_in;
+  bool java = true;
+  bool qemu = true;
+  bool networks = true;
   Share plugins_fail;
 };
 
@@ -145,8 +152,9 @@ struct HostPlan {
   Duration step{10};
 };
 
-/// How tasks live, by "job" or "job/task"; the longer name wins. A "*" at the end of a name stands for all that begin
-/// so.
+inline constexpr std::string_view image_prefix = "image ";
+/// How tasks live. The first of these names that fits counts: "job@version/task", "job@version", "image NAME",
+/// "job/task", "job", and "j*" for all jobs that begin so. NAME may have a "*" anywhere.
 struct TaskPlan {
   Place place;
   std::optional<Span> runs;
@@ -162,6 +170,15 @@ struct TaskPlan {
   bool ignores_signals = false;
   Share turns_unhealthy;  // of its lives: the checks of its services fail from `unhealthy_after` on
   Span unhealthy_after;
+  Span healthy_after;
+  bool never_healthy = false;
+  std::optional<std::vector<std::string>> handles;
+  std::vector<std::string> ignores;
+  std::optional<Count> memory_mb;
+  std::optional<Count> cpu_percent;
+  std::string prints;
+  Duration prints_every{};
+  std::map<std::string, std::string> writes;
 };
 
 // --- what happens ---
@@ -174,6 +191,7 @@ struct Entry {
   Span from;                       // `every` and `after` begin here
   std::optional<Duration> to;      // ... and end here
   Span delay;                      // after what happened
+  Count skip;                      // so often it happens first, to no effect
   std::optional<Count> times;      // how many drawn moments, how many rounds; `after` alone: once
   Share chance{1, 1};              // that a seed has this entry at all
   std::optional<Span> lasts;       // afterwards it is undone: started again, resumed, healed
@@ -293,6 +311,11 @@ struct Scenario {
   HostPlan hosts;
   std::map<std::string, Selectors> sets;
   std::map<std::string, TaskPlan> tasks;
+  OutsidePlan outside;
+  // By name or URL; a "*" stands for any text.
+  std::map<std::string, ImagePlan> images;
+  std::map<std::string, ArtifactPlan> artifacts;
+  std::map<std::string, SitePlan> sites;
   std::vector<Entry> timeline;
   std::vector<Nemesis> nemeses;
   std::optional<RegisterPlan> registers;

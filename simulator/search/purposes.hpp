@@ -7,9 +7,9 @@
 
 namespace simulator::search {
 
-inline constexpr std::array<std::string_view, 24> purposes{
-    "agent", "clock",     "cluster", "compute",  "disk",    "disk-faults", "dns",     "flaky links",
-    "host",  "latency",   "link",    "liveness", "machine", "nemesis",     "network", "operator",
-    "power", "registers", "start",   "swarm",    "tasks",   "timeline",    "traps",   "world"};
+inline constexpr std::array<std::string_view, 25> purposes{
+    "agent",     "clock", "cluster",  "compute", "disk",     "disk-faults", "dns",      "flaky links", "host",
+    "latency",   "link",  "liveness", "machine", "nemesis",  "network",     "operator", "outside",     "power",
+    "registers", "start", "swarm",    "tasks",   "timeline", "traps",       "world"};
 
 }  // namespace simulator::search

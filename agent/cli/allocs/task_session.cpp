@@ -69,7 +69,7 @@ class ExecSession {
     last_sent_ = call_.io().now();
     tell_size();
     const char escape = flags_.tty && flags_.escape != "none" && !flags_.escape.empty() ? flags_.escape[0] : '\0';
-    if (!flags_.input) return send(R"({"stdin":{"close":true}})");
+    if (!flags_.input || !call_.io().read_some) return send(R"({"stdin":{"close":true}})");
     std::thread(send_input, call_.io().read_some, EscapeFilter(escape), send, shared_).detach();
   }
   void tell_size() {

@@ -43,6 +43,7 @@ class Player {
   void set(const Command& command, const std::string& task) {
     if (command.verb == "life") {
       io_sim::TaskLife& life = rig_.lives[task];
+      life.survives = 0;
       if (command.values.contains("runs")) life.runs = command.duration("runs");
       life.exit_code = static_cast<std::int32_t>(command.number("code"));
       life.oom_killed = command.values.contains("oom");

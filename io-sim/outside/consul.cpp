@@ -105,24 +105,22 @@ Consul& World::give_consul(NodeId id) {
   return *node.consul;
 }
 
-// What it has done is done, though its process may end before it has said so.
-bool World::call_consul(NodeId id, const world::CallHttp& call) {
+bool call_consul(AgentLink& link, const world::CallHttp& call) {
   if (!call.url.starts_with(Consul::url)) return false;
-  Consul* const consul = nodes_[id]->consul.get();
+  Consul* const consul = link.world().consul(link.node());
+  const world::HttpAnswered refused{.token = call.token,
+                                    .error = "dial tcp 127.0.0.1:8500: connect: connection refused",
+                                    .code = world::ErrorCode::not_connected};
   if (consul == nullptr || !consul->is_up()) {
-    deliver(id,
-            world::HttpAnswered{.token = call.token, .error = "dial tcp 127.0.0.1:8500: connect: connection refused"},
-            now_);
+    link.tell(refused);
     return true;
   }
-  const TrueTime when = now_ + timings_.task_start.draw(nodes_[id]->chance.host) + nodes_[id]->lag;
-  at(when, [this, id, consul, agent_life = nodes_[id]->life, life = consul->life(), answer = consul->answer(call)] {
-    if (nodes_[id]->life != agent_life) return;
-    if (consul->life() == life)
-      deliver(id, answer, now_);
-    else
-      deliver(id, world::HttpAnswered{.token = answer.token, .error = "EOF"}, now_);
+  OutsideCall outside = http_call(link, Service("consul"), call, [consul, call, refused, life = consul->life()] {
+    return consul->life() == life ? consul->answer(call) : refused;
   });
+  // What it has done is done, though its process may end before it has said so.
+  outside.is_cut_off = [consul, life = consul->life()] { return consul->life() != life; };
+  link.call(std::move(outside));
   return true;
 }
 

@@ -76,17 +76,16 @@ Vault& World::open_vault() {
 }
 
 // What it has done is done, whether or not its answer arrives.
-bool World::call_vault(NodeId id, const world::CallHttp& call) {
-  if (!vault_ || !call.url.starts_with(Vault::url)) return false;
-  if (vault_->trouble() == Vault::Trouble::away) {
-    answer_call(id, call.token, world::HttpAnswered{.token = call.token, .error = "connect: connection refused"});
-    return true;
-  }
-  const core::Duration delay =
-      vault_->trouble() == Vault::Trouble::slow ? nodes_[id]->chance.host.between({}, longest_delay) : core::Duration{};
-  at(now_ + delay, [this, id, life = nodes_[id]->life, answer = vault_->answer(call, now_)] {
-    if (nodes_[id]->life == life) answer_call(id, answer.token, answer);
+bool call_vault(AgentLink& link, const world::CallHttp& call) {
+  Vault* const vault = link.world().vault();
+  if (vault == nullptr || !call.url.starts_with(Vault::url)) return false;
+  OutsideCall outside = http_call(link, Service("vault"), call, [&link, vault, call] {
+    if (vault->trouble() != Vault::Trouble::away) return vault->answer(call, link.now());
+    const CallFailure refused;
+    return world::HttpAnswered{.token = call.token, .error = refused.text(), .code = refused.code()};
   });
+  if (vault->trouble() == Vault::Trouble::slow) outside.takes += link.chance().between({}, longest_delay);
+  link.call(std::move(outside));
   return true;
 }
 

@@ -1,0 +1,46 @@
+#include "io-sim/api_callers.hpp"
+
+#include <utility>
+
+namespace io_sim {
+
+namespace world = core::world;
+
+world::RequestId ApiCallers::add(ApiCaller caller) {
+  open_.emplace(++last_, Open{std::move(caller)});
+  return last_;
+}
+
+void ApiCallers::on(world::ApiAnswered& answered) {
+  const auto found = open_.find(answered.request);
+  if (found == open_.end()) return;
+  if (!answered.more) return open_.extract(found).mapped().caller.done(std::move(answered));
+  Open& open = found->second;
+  open.so_far = std::move(answered);
+  if (open.caller.on_head) open.caller.on_head(open.so_far.status);
+  if (open.caller.on_part && !open.so_far.body.empty()) open.caller.on_part(std::exchange(open.so_far.body, {}));
+}
+
+bool ApiCallers::on(const world::ApiStreamed& streamed) {
+  const auto found = open_.find(streamed.request);
+  if (found == open_.end()) return false;
+  Open& open = found->second;
+  if (!streamed.more) {
+    auto ended = open_.extract(found);
+    ended.mapped().so_far.body += streamed.bytes;
+    ended.mapped().caller.done(std::move(ended.mapped().so_far));
+    return false;
+  }
+  if (streamed.bytes.empty()) return false;
+  if (open.caller.on_part)
+    open.caller.on_part(streamed.bytes);
+  else
+    open.so_far.body += streamed.bytes;
+  return true;
+}
+
+void ApiCallers::agent_ended() {
+  for (auto& [request, open] : std::exchange(open_, {})) open.caller.done(std::nullopt);
+}
+
+}  // namespace io_sim

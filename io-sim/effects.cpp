@@ -1,0 +1,97 @@
+// Where each effect goes. There is no default: one that has no overload here, and none in Host, does not compile.
+#include <utility>
+#include <variant>
+
+#include "io-sim/outside/web.hpp"
+#include "io-sim/world.hpp"
+
+namespace io_sim {
+
+namespace world = core::world;
+
+class World::Carrier {
+ public:
+  Carrier(World& all, NodeId id) : world_(all), id_(id), node_(*all.nodes_[id]) {}
+
+  void operator()(world::SendDatagram& send) const { sending(send, &World::send_datagram); }
+  void operator()(world::SendStream& send) const { sending(send, &World::send_stream); }
+  void operator()(world::OpenStream& open) const { world_.open_stream(id_, open, false); }
+  void operator()(world::OpenTlsStream& open) const { world_.open_stream(id_, {open.stream, open.to}, true); }
+  void operator()(world::CloseStream& close) const { world_.close_stream(id_, close.stream); }
+
+  void operator()(world::ResolveName& resolve) const {
+    Lookup found = world_.look_up(resolve.name);
+    link().call(
+        {.service = Service("dns"),
+         .takes = found.takes,
+         .timeout = resolver_timeout,
+         .serve = [answer = world::NameResolved{resolve.token, std::move(found.addresses),
+                                                std::move(found.error)}] { return answer; },
+         .fail =
+             [resolve](const CallFailure& failure) {
+               const bool is_late = failure.kind == CallFailure::Kind::timed_out;
+               return world::NameResolved{
+                   resolve.token, {}, "lookup " + resolve.name + (is_late ? ": i/o timeout" : ": server misbehaving")};
+             }});
+  }
+  void operator()(world::DiscoverServers& discover) const {
+    link().tell(world::NameResolved{discover.token, {}, "simulated machines are in no cloud"});
+  }
+  void operator()(world::CallHttp& call) const { call_http(link(), call); }
+  void operator()(world::ConnectTcp& call) const { connect_tcp(link(), call); }
+
+  void operator()(world::DiskBatch& batch) const { world_.write_disk(id_, std::move(batch)); }
+  void operator()(world::ReadDirectory& read) const { world_.read_directory(id_, read); }
+
+  void operator()(world::ApiAnswered& answered) const { node_.callers.on(answered); }
+  void operator()(world::ApiStreamed& streamed) const {
+    if (node_.callers.on(streamed)) link().tell(world::ApiReceived{streamed.request, ""});
+  }
+  /// Watchers have seen it.
+  void operator()(world::Logged& /*line*/) const {}
+  /// Its settings change by World::reload() alone.
+  void operator()(world::ReloadConfig& reload) const { link().tell(world::ReloadEnded{reload.token, ""}); }
+  void operator()(world::Exited& exited) const {
+    world_.kill(id_);
+    node_.exited = exited;
+  }
+  void operator()(world::Compute& compute) const {
+    compute.work->run();
+    link().tell(world::Computed{compute.token}, world_.compute_time(node_, compute) + node_.lag);
+  }
+
+  template <class Effect>
+    requires Host::plays<Effect>
+  void operator()(Effect& effect) const {
+    node_.host.on(std::as_const(effect));
+  }
+
+ private:
+  // The C library asks three servers twice, five seconds each.
+  static constexpr core::Duration resolver_timeout{30'000'000'000};
+
+  AgentLink& link() const { return node_.host.link(); }
+
+  template <class Send>
+  void sending(Send& send, void (World::*carry)(NodeId, Send&)) const {
+    FaultPoints::Strikes strikes;
+    if (world_.fault_points_.armed()) world_.sends(id_, send.bytes, strikes);
+    (world_.*carry)(id_, send);
+    world_.strike(strikes, id_);
+  }
+
+  World& world_;
+  NodeId id_;
+  Node& node_;
+};
+
+void World::carry_out(NodeId id, world::Effects& effects) {
+  const Carrier carrier(*this, id);
+  const std::uint64_t began = life(id);
+  for (world::Effect& effect : effects) {
+    if (life(id) != began) return;
+    std::visit(carrier, effect);
+  }
+}
+
+}  // namespace io_sim

@@ -1,0 +1,41 @@
+// One simulated container, and how the engine's API shows it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "core/world/engine.hpp"
+#include "io-sim/clock.hpp"
+#include "io-sim/host/task_life.hpp"
+
+namespace io_sim::engine {
+
+struct Container {
+  Container(std::string its_name, boost::json::object asked_for, TrueTime now);
+
+  std::string name;
+  boost::json::object configuration;  // as it was asked for
+  Launch launch;                      // the same as a task
+  std::string network_of;             // the name of the container whose network it joins
+  enum class State { created, running, exited } state = State::created;
+  std::int32_t exit_code = 0;
+  bool oom_killed = false;
+  std::int64_t created = 0;  // seconds since 1970
+  std::int64_t pid = 0;
+  TrueTime started_at{};
+  TrueTime ends_at = TrueTime::never();
+  std::int32_t ends_with = 0;
+  TaskLife life;
+  std::vector<core::world::EngineCallId> waiting;     // to be told of its end
+  std::vector<core::world::EngineCallId> collecting;  // its output; they get over a restart of the engine
+
+  bool runs() const { return state == State::running; }
+  boost::json::object listed(const std::string& id) const;
+  boost::json::object inspected(const std::string& id) const;
+  boost::json::object statistics(TrueTime now) const;
+};
+
+}  // namespace io_sim::engine

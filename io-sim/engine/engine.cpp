@@ -1,0 +1,259 @@
+#include "io-sim/engine.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+namespace io_sim {
+namespace {
+
+namespace json = boost::json;
+namespace world = core::world;
+using engine::refusal;
+
+constexpr core::Duration killed_in{1'000'000};
+constexpr std::int32_t ended_by_signal = 128;  // plus its number: an exit code
+constexpr std::int32_t ended_unseen = 255;
+
+}  // namespace
+
+std::string Engine::find(const std::string& name) const {
+  if (containers_.contains(name)) return name;
+  const auto found = std::ranges::find_if(containers_, [&](const auto& each) { return each.second.name == name; });
+  return found == containers_.end() ? "" : found->first;
+}
+
+void Engine::say(TrueTime now, world::EngineCallId call, Reply reply) {
+  answers_.emplace(now + traits_.answers_in + reply.after,
+                   world::EngineAnswered{call, reply.status, std::move(reply.body), reply.more, ""});
+}
+
+void Engine::call(TrueTime now, const world::CallEngine& call) {
+  if (!up_) {
+    if (call.when_there)
+      for_its_return_.emplace(call.call, call);
+    else
+      answers_.emplace(now, world::EngineAnswered{call.call, 0, "", false,
+                                                  "dial unix /var/run/docker.sock: connect: no such file or directory",
+                                                  world::ErrorCode::not_connected});
+    return;
+  }
+  const Request request(call, now);
+  if (constexpr std::string_view exec = "/exec/"; request.path.starts_with(exec)) {
+    const std::size_t end = request.path.rfind('/');
+    const std::string id = request.path.substr(exec.size(), end - exec.size());
+    for (Reply& piece : execs_.answer(request, id, request.path.substr(end))) say(now, call.call, std::move(piece));
+  } else if (Reply reply = answer(request); reply.status != Reply::later) {
+    say(now, call.call, std::move(reply));
+  }
+}
+
+void Engine::send(TrueTime now, const world::SendToEngine& input) {
+  for (Reply& piece : execs_.take(input)) say(now, input.call, std::move(piece));
+}
+
+Engine::Reply Engine::answer(const Request& request) {
+  const std::string& path = request.path;
+  if (path == "/version")
+    return {200,
+            R"({"Version":"20.10.24","ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"Engine"}]})"};
+  if (path == "/info") return {200, R"({"OSType":"linux","Runtimes":{"runc":{"path":"runc"}}})"};
+  if (path == "/networks/bridge") return {200, R"({"IPAM":{"Config":[{"Gateway":"172.17.0.1"}]}})"};
+  if (path == "/events") {
+    watching_.insert(request.call.call);
+    return {Reply::later};
+  }
+  if (path == "/containers/create") return create(request);
+  if (path == "/containers/json") {
+    json::array list;
+    for (const auto& [id, container] : containers_) list.push_back(container.listed(id));
+    return {200, json::serialize(list)};
+  }
+  const auto slash = path.find('/', 1);
+  const std::string rest = slash == std::string::npos ? "" : path.substr(slash + 1);
+  if (path.starts_with("/images/")) return answer_image(request, rest);
+  const auto end = rest.find('/');
+  if (path.starts_with("/containers/"))
+    return answer_container(request, rest.substr(0, end), end == std::string::npos ? "" : rest.substr(end));
+  return refusal(404, "page not found");
+}
+
+Engine::Reply Engine::answer_image(const Request& request, const std::string& name) {
+  const auto life_of = [&](const std::string& image) { return hooks.image ? hooks.image(image) : ImageLife{}; };
+  if (request.call.method == "DELETE")
+    return images_.remove(
+        name, std::ranges::any_of(containers_, [&](const auto& each) { return each.second.launch.image == name; }));
+  if (request.call.method == "GET") {
+    const std::string image = name.substr(0, name.rfind('/'));
+    return images_.inspect(image, life_of(image));
+  }
+  if (hooks.is_disk_full && hooks.is_disk_full()) return refusal(500, "write /var/lib/docker: no space left on device");
+  if (name == "load") return images_.load();
+  if (!traits_.registry_is_up)
+    return refusal(500, "Get \"https://registry-1.docker.io/v2/\": dial tcp: connection refused");
+  return images_.pull(request, life_of(engine::Images::pulled_name(request)), traits_.pulls_in);
+}
+
+Engine::Reply Engine::create(const Request& request) {
+  const std::string& name = request.query.at("name");
+  if (!find(name).empty()) return refusal(409, "Conflict. The container name \"/" + name + "\" is already in use");
+  Container container(name, json::parse(request.call.body).as_object(), request.now);
+  if (!images().contains(container.launch.image)) return refusal(404, "No such image: " + container.launch.image);
+  if (hooks.is_disk_full && hooks.is_disk_full()) return refusal(500, "mkdir /var/lib/docker: no space left on device");
+  std::string id = std::to_string(++last_id_);
+  id.insert(0, 12 - std::min<std::size_t>(id.size(), 12), 'c');
+  container.pid = static_cast<std::int64_t>(100'000 + last_id_);
+  containers_.emplace(id, std::move(container));
+  return {201, json::serialize(json::object{{"Id", id}, {"Warnings", json::array{}}})};
+}
+
+Engine::Reply Engine::answer_container(const Request& request, const std::string& name, const std::string& what) {
+  const std::string id = find(name);
+  if (id.empty()) return refusal(404, "No such container: " + name);
+  Container& container = containers_.at(id);
+  if (request.call.method == "DELETE") {
+    if (container.runs()) end_container(request.now, container, ended_by_signal + sigkill, false);
+    containers_.erase(id);
+    return {204};
+  }
+  if (what == "/start") return start_container(request, id);
+  if (what == "/kill") return kill_container(request, container);
+  if (what == "/json") return {200, json::serialize(container.inspected(id))};
+  if (what == "/stats") return {200, json::serialize(container.statistics(request.now))};
+  if (what == "/exec") {
+    if (!container.runs()) return refusal(409, "Container " + id + " is not running");
+    return execs_.create(request, container.life.is_healthy(request.now - container.started_at));
+  }
+  if (what != "/wait") return refusal(404, "page not found");
+  if (!container.runs()) return {200, json::serialize(json::object{{"StatusCode", container.exit_code}})};
+  container.waiting.push_back(request.call.call);
+  return {Reply::later};
+}
+
+Engine::Reply Engine::start_container(const Request& request, const std::string& id) {
+  Container& container = containers_.at(id);
+  if (container.runs()) return {304};
+  if (!container.network_of.empty()) {
+    const std::string other = find(container.network_of);
+    if (other.empty()) return refusal(404, "No such container: " + container.network_of);
+    if (!containers_.at(other).runs()) return refusal(409, "cannot join network of a non running container: " + other);
+  }
+  container.life = script_ ? script_(container.launch) : TaskLife{};
+  if (container.life.fails_to_start) return refusal(400, "OCI runtime create failed: the script says that it fails");
+  container.state = Container::State::running;
+  container.started_at = request.now;
+  container.ends_with = container.life.oom_killed ? ended_by_signal + sigkill : container.life.exit_code;
+  const core::Duration starts_in = container.life.starts_in;
+  container.ends_at = container.life.runs ? request.now + starts_in + *container.life.runs : TrueTime::never();
+  if (hooks.started) hooks.started(id, container);
+  return {204, "", starts_in};
+}
+
+Engine::Reply Engine::kill_container(const Request& request, Container& container) const {
+  if (!container.runs()) return refusal(409, "Cannot kill container: " + container.name + ": is not running");
+  const auto wanted = request.query.find("signal");
+  const auto signal = wanted == request.query.end() ? sigkill : signal_number(wanted->second);
+  if (!signal) return refusal(400, "Invalid signal: " + wanted->second);
+  if (hooks.signalled) hooks.signalled(container, *signal);
+  const TrueTime end = request.now + (signal == sigkill ? killed_in : container.life.stops_in);
+  if (!container.life.is_ended_by(*signal) || end >= container.ends_at) return {204};
+  container.ends_at = end;
+  container.ends_with = ended_by_signal + *signal;
+  container.life.oom_killed = false;
+  return {204};
+}
+
+void Engine::end_container(TrueTime now, Container& container, std::int32_t exit_code, bool oom_killed) {
+  container.state = Container::State::exited;
+  container.exit_code = exit_code;
+  container.oom_killed = oom_killed;
+  container.ends_at = TrueTime::never();
+  if (hooks.ended) hooks.ended(container);
+  const std::string body = json::serialize(json::object{{"StatusCode", exit_code}});
+  for (auto* const calls : {&container.collecting, &container.waiting})
+    for (const world::EngineCallId call : std::exchange(*calls, {})) say(now, call, {200, body});
+}
+
+void Engine::kill_for_memory(TrueTime now, const std::string& id) {
+  end_container(now, containers_.at(id), ended_by_signal + sigkill, true);
+}
+
+void Engine::collect(TrueTime now, const world::CollectContainerLogs& collect) {
+  const auto found = containers_.find(collect.container);
+  if (found != containers_.end() && found->second.runs())
+    found->second.collecting.push_back(collect.call);
+  else
+    say(now, collect.call, {0});
+}
+
+void Engine::end_call(world::EngineCallId call) {
+  std::erase_if(answers_, [&](const auto& each) { return each.second.call == call; });
+  for (auto& [id, container] : containers_) {
+    std::erase(container.waiting, call);
+    std::erase(container.collecting, call);
+  }
+  for_its_return_.erase(call);
+  watching_.erase(call);
+  images_.cancel(call);
+  execs_.cancel(call);
+}
+
+void Engine::hang_up() {
+  answers_.clear();
+  for (auto& [id, container] : containers_) {
+    container.waiting.clear();
+    container.collecting.clear();
+  }
+  for_its_return_.clear();
+  watching_.clear();
+  images_.cancel_all();
+  execs_.cancel_all();
+}
+
+void Engine::stop(TrueTime now, Ending how) {
+  up_ = false;
+  images_.cancel_all();
+  std::set<world::EngineCallId> cut = std::exchange(watching_, {});
+  for (const world::EngineCallId call : execs_.cancel_all()) cut.insert(call);
+  for (const auto& [when, answered] : std::exchange(answers_, {})) cut.insert(answered.call);
+  for (auto& [id, container] : containers_) {
+    for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
+    if (!container.runs() || how == Ending::live_restore) continue;
+    for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
+    const std::int32_t signal = how == Ending::shut_down && container.life.is_ended_by(sigterm) ? sigterm : sigkill;
+    end_container(now, container, how == Ending::power_loss ? ended_unseen : ended_by_signal + signal, false);
+  }
+  for (const world::EngineCallId call : cut) answers_.emplace(now, world::EngineAnswered{call, 0, "", false, "EOF"});
+}
+
+void Engine::start(TrueTime now) {
+  if (std::exchange(up_, true)) return;
+  for (const auto& [id, waiting] : std::exchange(for_its_return_, {})) call(now, waiting);
+}
+
+TrueTime Engine::next() const {
+  TrueTime next = answers_.empty() ? TrueTime::never() : answers_.begin()->first;
+  for (const auto& [id, container] : containers_) next = std::min(next, container.ends_at);
+  return next;
+}
+
+std::vector<world::EngineAnswered> Engine::advance(TrueTime now) {
+  for (auto& [id, container] : containers_)
+    if (container.ends_at <= now) end_container(now, container, container.ends_with, container.life.oom_killed);
+  std::vector<world::EngineAnswered> due;
+  while (!answers_.empty() && answers_.begin()->first <= now) {
+    due.push_back(std::move(answers_.extract(answers_.begin()).mapped()));
+    images_.answered(due.back().call);
+  }
+  return due;
+}
+
+std::size_t Engine::running() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(containers_, [](const auto& each) { return each.second.runs(); }));
+}
+
+}  // namespace io_sim

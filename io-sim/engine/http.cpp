@@ -1,0 +1,56 @@
+#include "io-sim/engine/http.hpp"
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+namespace io_sim::engine {
+namespace {
+
+std::string unescaped(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '%' && i + 2 < text.size()) {
+      out += static_cast<char>(std::stoi(std::string(text.substr(i + 1, 2)), nullptr, 16));
+      i += 2;
+    } else {
+      out += text[i];
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+Request::Request(const core::world::CallEngine& sent, TrueTime at) : call(sent), now(at) {
+  std::string_view rest = sent.target;
+  if (rest.starts_with("/v1.")) rest.remove_prefix(rest.find('/', 1));
+  const auto take = [&](char separator) {
+    const std::string_view piece = rest.substr(0, rest.find(separator));
+    rest.remove_prefix(std::min(piece.size() + 1, rest.size()));
+    return unescaped(piece);
+  };
+  path = take('?');
+  while (!rest.empty()) {
+    const std::string name = take('=');
+    query[name] = take('&');
+  }
+}
+
+Reply refusal(std::uint16_t status, const std::string& message) {
+  return {status, boost::json::serialize(boost::json::object{{"message", message}})};
+}
+
+std::string text_of(const boost::json::object& object, std::string_view key) {
+  const auto* const value = object.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+}
+
+std::vector<std::string> texts_of(const boost::json::object& object, std::string_view key) {
+  std::vector<std::string> out;
+  if (const auto* const list = object.if_contains(key); list != nullptr && list->is_array())
+    for (const boost::json::value& text : list->get_array()) out.emplace_back(text.as_string());
+  return out;
+}
+
+}  // namespace io_sim::engine

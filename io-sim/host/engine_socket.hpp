@@ -1,0 +1,64 @@
+// The way from an agent to its host's container engine. The engine may be missing, down, late at boot or frozen, and
+// each call meets the troubles of the engine or, for a pull, of the registry.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "core/world/engine.hpp"
+#include "io-sim/engine.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/tasks.hpp"
+
+namespace io_sim {
+
+class EngineSocket {
+ public:
+  EngineSocket(AgentLink& link, Tasks& tasks) : link_(link), tasks_(tasks) {}
+
+  void on(const core::world::CallEngine& call);
+  void on(const core::world::SendToEngine& input);
+  void on(const core::world::EndEngineCall& end);
+  void on(const core::world::CollectContainerLogs& collect);
+  void agent_ended();
+
+  Engine& install(Engine::Traits traits);
+  /// Null: the machine has none.
+  Engine* engine() const { return engine_.get(); }
+  void stop(Engine::Ending how);
+  void start();
+  /// A frozen engine takes connections and says nothing. Its containers go on.
+  void freeze();
+  void thaw();
+  /// The machine has started: so does the engine, after its traits' `starts_in`.
+  void boot();
+  void replace();
+  void kill_for_memory(const std::string& container);
+
+ private:
+  struct Open {
+    core::Duration patience{};
+    Fate fate{};
+    bool heard = false;  // a part of the answer has come
+  };
+
+  void arrive(core::world::CallEngine call, std::uint64_t life);
+  void time_out(core::world::EngineCallId call, core::Duration patience, std::function<bool(const Open&)> is_silent);
+  void advance();
+  void pass_on(core::world::EngineAnswered answered);
+  void deliver(core::world::EngineAnswered answered);
+
+  AgentLink& link_;
+  Tasks& tasks_;
+  std::unique_ptr<Engine> engine_;
+  std::map<core::world::EngineCallId, Open> open_;  // of this life of the agent
+  TrueTime wakes_at_ = TrueTime::never();
+  std::uint64_t stops_ = 0;
+  bool frozen_ = false;
+  std::vector<std::function<void()>> while_frozen_;  // requests and answers, in order
+};
+
+}  // namespace io_sim

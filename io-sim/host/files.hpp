@@ -1,0 +1,64 @@
+// The folders of allocations on a simulated host. They outlive the agent and a reboot, but for `secrets` and
+// `private`, which lie in memory. Writing fails while the disk is full.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/world/world.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/machinery.hpp"
+
+namespace io_sim {
+
+class AllocFiles {
+ public:
+  /// A file of an allocation: its id, and the path within its folder.
+  using FileName = std::pair<std::string, std::string>;
+
+  AllocFiles(AgentLink& link, const Machinery& machinery) : link_(link), machinery_(machinery) {}
+
+  void on(const core::world::MakeAllocDir& make);
+  void on(const core::world::RemoveAllocDir& remove);
+  void on(const core::world::WriteTaskFile& write);
+  void on(const core::world::ChangeAllocFiles& change);
+  void on(const core::world::ReadTaskFile& read) const;
+  void on(const core::world::ReadAllocFile& read) const;
+  void on(const core::world::ListAllocDir& list) const;
+
+  /// Why the file cannot be written; empty: it can.
+  std::string why_not_writable(const FileName& name) const;
+  std::map<FileName, std::string>& contents() { return contents_; }
+  const std::map<FileName, std::string>& contents() const { return contents_; }
+  /// By allocation: its tasks.
+  const std::map<std::string, std::vector<std::string>>& folders() const { return folders_; }
+
+  void lose_memory();
+  void clear();
+
+ private:
+  /// Of the entries that are no plain files with mode 0644.
+  struct Details {
+    char kind = '-';  // as `ls -l` shows it
+    std::uint32_t mode = 0644;
+    std::uint32_t uid = 0;
+    std::uint32_t gid = 0;
+  };
+
+  std::string make(const core::world::MakeAllocDir& make);
+  void move_folder(const std::string& from, const std::string& to, const std::string& path);
+  void erase_below(const std::string& alloc_id, const std::string& prefix);
+  std::string apply(const std::string& alloc_id, const core::world::AllocFileChange& change);
+  core::world::AllocFile entry(const FileName& name, const std::string& shown) const;
+
+  AgentLink& link_;
+  const Machinery& machinery_;
+  std::map<std::string, std::vector<std::string>> folders_;
+  std::map<FileName, std::string> contents_;  // a link has its target, a folder that was made by name nothing
+  std::map<FileName, Details> details_;
+};
+
+}  // namespace io_sim

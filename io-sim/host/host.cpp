@@ -1,0 +1,51 @@
+#include "io-sim/host.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace io_sim {
+
+Host::Host(World& world, NodeId node, Machinery machinery) : machinery_(std::move(machinery)), link_(world, node) {}
+
+std::size_t Host::running() const {
+  return static_cast<std::size_t>(std::ranges::count_if(tasks(), [](const auto& each) { return !each.second.ended; }));
+}
+
+void Host::kill_for_memory(const core::world::TaskKey& key) {
+  const Task* const task = tasks_.running(key);
+  if (task == nullptr) return;
+  if (task->is_container())
+    engine_.kill_for_memory(task->handle.container);
+  else
+    tasks_.kill_for_memory(key);
+}
+
+void Host::agent_ended() {
+  link_.agent_ended();
+  artifacts_.agent_ended();
+  sessions_.agent_ended();
+  engine_.agent_ended();
+  sockets_.open.clear();
+}
+
+void Host::lose_data() {
+  files_.clear();
+  tasks_.lose_records();
+}
+
+void Host::lose_power(Engine::Ending containers) {
+  engine_.stop(containers);
+  tasks_.lose_power();
+  networks_.all().clear();
+  volumes_.lose_power();
+  files_.lose_memory();
+}
+
+void Host::replace() {
+  lose_power();
+  engine_.replace();
+  tasks_.forget_starts();
+  files_.clear();
+}
+
+}  // namespace io_sim

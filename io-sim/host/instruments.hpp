@@ -1,0 +1,38 @@
+// What a simulated host and the agent's process say of themselves, and the collector that takes the agent's metrics.
+#pragma once
+
+#include <cstdint>
+
+#include "core/world/world.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/machinery.hpp"
+#include "io-sim/host/networks.hpp"
+#include "io-sim/host/tasks.hpp"
+
+namespace io_sim {
+
+class Instruments {
+ public:
+  Instruments(AgentLink& link, const Machinery& machinery, const Tasks& tasks, const Networks& networks)
+      : link_(link), machinery_(machinery), tasks_(tasks), networks_(networks) {}
+
+  void on(const core::world::FingerprintHost& wanted) const;
+  void on(const core::world::MeasureHost& measure) const;
+  void on(const core::world::SendMetrics& send) { metric_packets_ += send.packets.size(); }
+  /// There is no process to profile, and no log file to export: those are refused.
+  void on(const core::world::InspectProcess& inspect) const;
+  // Every inspection is answered in one part, so nothing is left to continue or to end.
+  static void on(const core::world::ContinueInspection& /*more*/) {}
+  static void on(const core::world::EndInspection& /*end*/) {}
+
+  std::uint64_t metric_packets() const { return metric_packets_; }
+
+ private:
+  AgentLink& link_;
+  const Machinery& machinery_;
+  const Tasks& tasks_;
+  const Networks& networks_;
+  std::uint64_t metric_packets_ = 0;
+};
+
+}  // namespace io_sim

@@ -1,0 +1,46 @@
+// Networks of allocations: namespaces, and the CNI plugins that put something into them. They outlive the agent that
+// asked for them; one that dies while a plugin runs does not learn what that has made.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "core/world/network.hpp"
+#include "core/world/work.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/machinery.hpp"
+
+namespace io_sim {
+
+struct AllocNetwork {
+  bool has_namespace = false;
+  std::set<std::string> made;  // by which plugins
+  std::string address{};       // of the allocation, once a plugin has given it one
+};
+
+class Networks {
+ public:
+  Networks(AgentLink& link, const Machinery& machinery) : link_(link), machinery_(machinery) {}
+
+  void on(const core::world::MakeNetworkNamespace& make);
+  void on(const core::world::RemoveNetworkNamespace& remove);
+  void run_plugin(const core::world::RunProgram& program);
+
+  bool has_namespace(const std::string& alloc_id) const;
+  /// By allocation.
+  std::map<std::string, AllocNetwork>& all() { return networks_; }
+  const std::map<std::string, AllocNetwork>& all() const { return networks_; }
+
+ private:
+  std::string add(const std::string& alloc_id, const std::string& plugin);
+  void forget_empty();
+
+  AgentLink& link_;
+  const Machinery& machinery_;
+  std::map<std::string, AllocNetwork> networks_;
+  std::uint32_t addresses_given_ = 0;
+};
+
+}  // namespace io_sim

@@ -1,0 +1,37 @@
+#include "io-sim/host/programs.hpp"
+
+namespace io_sim {
+
+namespace world = core::world;
+
+CommandResult Programs::run_on_host(const world::RunProgram& program) const {
+  if (program.argv.size() < 2 || program.argv[0] != "cat") return run_command(program.argv, true);
+  const std::string& path = program.argv.back();
+  if (const auto found = machinery_.files.find(path); found != machinery_.files.end()) return {.output = found->second};
+  if (path == "/etc/resolv.conf") return {.output = "nameserver 10.0.0.53\nsearch test\n"};
+  return {.exit_code = 1};
+}
+
+void Programs::on(const world::RunProgram& program) {
+  if (program.env.contains("CNI_COMMAND")) return networks_.run_plugin(program);
+  if (Volumes::is_helper(program)) return volumes_.run_helper(program);
+  const HostTask* const task = program.inside ? tasks_.running(*program.inside) : nullptr;
+  if (program.inside && task == nullptr)
+    return link_.tell(world::ProgramRan{.token = program.token, .error = "the task does not run"});
+  const CommandResult result =
+      task == nullptr ? run_on_host(program) : run_command(program.argv, task->is_healthy(link_.now()));
+  const world::ProgramRan ran{
+      .token = program.token,
+      .exit_code = result.exit_code,
+      .output = (result.copies_input ? program.input : result.output).substr(0, program.output_limit)};
+  link_.call({.token = program.token,
+              .takes = link_.program_time() + result.takes,
+              .timeout = program.timeout,
+              .serve = [ran] { return ran; },
+              .fail =
+                  [token = program.token](const CallFailure& failure) {
+                    return world::ProgramRan{.token = token, .error = failure.text(), .code = failure.code()};
+                  }});
+}
+
+}  // namespace io_sim

@@ -1,0 +1,31 @@
+// Short programs on a simulated host: whose each one is, and the few that the agent runs for itself.
+#pragma once
+
+#include "core/world/work.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/command.hpp"
+#include "io-sim/host/machinery.hpp"
+#include "io-sim/host/networks.hpp"
+#include "io-sim/host/tasks.hpp"
+#include "io-sim/host/volumes.hpp"
+
+namespace io_sim {
+
+class Programs {
+ public:
+  Programs(AgentLink& link, const Machinery& machinery, const Tasks& tasks, Networks& networks, Volumes& volumes)
+      : link_(link), machinery_(machinery), tasks_(tasks), networks_(networks), volumes_(volumes) {}
+
+  void on(const core::world::RunProgram& program);
+
+ private:
+  CommandResult run_on_host(const core::world::RunProgram& program) const;
+
+  AgentLink& link_;
+  const Machinery& machinery_;
+  const Tasks& tasks_;
+  Networks& networks_;
+  Volumes& volumes_;
+};
+
+}  // namespace io_sim

@@ -1,0 +1,33 @@
+#include "io-sim/host/sessions.hpp"
+
+namespace io_sim {
+
+namespace world = core::world;
+
+void Sessions::on(const world::OpenSession& open) {
+  const HostTask* const task = tasks_.running(open.inside);
+  if (task == nullptr) return link_.tell(world::SessionEnded{open.session, 0, "the task does not run"});
+  const CommandResult& command = open_[open.session] = run_command(open.argv, task->is_healthy(link_.now()));
+  if (!command.output.empty()) link_.tell(world::SessionOutput{open.session, command.output});
+  if (command.copies_input) return;
+  link_.after(link_.program_time() + command.takes, [this, session = open.session, life = link_.life()] {
+    if (life == link_.life()) end(session);
+  });
+}
+
+void Sessions::on(const world::SendToSession& input) {
+  const auto found = open_.find(input.session);
+  if (found == open_.end()) return;
+  const bool copies = found->second.copies_input;
+  if (!input.bytes.empty()) {
+    link_.tell(world::SessionOutput{input.session, ""});  // the input was taken
+    if (copies) link_.tell(world::SessionOutput{input.session, input.bytes});
+  }
+  if (input.ends && copies) end(input.session);
+}
+
+void Sessions::end(world::SessionId session) {
+  if (const auto ended = open_.extract(session)) link_.tell(world::SessionEnded{session, ended.mapped().exit_code, ""});
+}
+
+}  // namespace io_sim

@@ -1,0 +1,205 @@
+#include "io-sim/host/tasks.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "io-sim/world.hpp"
+
+namespace io_sim {
+
+namespace world = core::world;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::int32_t killed_by = 128;            // plus the signal: an exit code
+constexpr std::uint64_t most_log_lines = 100'000;  // of one run of a task
+
+std::set<std::uint16_t> ports_of(const world::StartTask& start, const std::string& prefix) {
+  std::set<std::uint16_t> out;
+  for (auto found = start.env.lower_bound(prefix); found != start.env.end() && found->first.starts_with(prefix);
+       ++found)
+    if (const auto address = core::Address::parse("0.0.0.0:" + found->second)) out.insert(address->port);
+  return out;
+}
+
+bool exceeds_memory_limit(const Launch& launch, const TaskLife& life) {
+  const std::int64_t limit = launch.limits.memory_max_mb != 0 ? launch.limits.memory_max_mb : launch.limits.memory_mb;
+  const bool is_enforced = launch.isolation || !launch.image.empty();
+  return is_enforced && limit > 0 && std::cmp_greater(life.memory_mb, limit);
+}
+
+AllocFiles::FileName log_of(const world::TaskKey& key, const char* output) {
+  return {key.alloc_id, "alloc/logs/" + key.task + output};
+}
+
+}  // namespace
+
+std::string Tasks::boot_id() const { return link_.world().name(link_.node()) + "-boot-" + std::to_string(boot_); }
+
+const HostTask* Tasks::running(const Key& key) const {
+  const auto found = tasks_.find(key);
+  return found == tasks_.end() || found->second.ended ? nullptr : &found->second;
+}
+
+TaskLife Tasks::draw_life(const Launch& launch) {
+  World& world = link_.world();
+  for (Watcher* const watcher : world.watchers()) watcher->launching(link_.node(), link_.now(), launch);
+  TaskLife life = world.script_task ? world.script_task(link_.node(), launch) : TaskLife{};
+  if (starts_[launch.key]++ < life.crashes) {
+    life.runs = life.crashes_after;
+    life.exit_code = life.crash_exit_code;
+  }
+  if (exceeds_memory_limit(launch, life)) {
+    life.oom_killed = true;
+    life.runs = life.runs.value_or(life.crashes_after);
+  }
+  return life;
+}
+
+HostTask& Tasks::add(const Launch& launch, const TaskLife& life, world::TaskHandle handle) {
+  HostTask& task = tasks_[launch.key] = {.handle = std::move(handle),
+                                         .life = life,
+                                         .incarnation = ++last_incarnation_,
+                                         .runs_since = link_.now(),
+                                         .ports = ports_of(launch, "NOMAD_HOST_PORT_"),
+                                         .own_ports = ports_of(launch, "NOMAD_PORT_"),
+                                         .logs = !launch.logs_disabled};
+  if (!files_.folders().contains(launch.key.alloc_id)) return task;
+  for (const auto& [path, text] : life.writes) files_.contents()[{launch.key.alloc_id, path}] = text;
+  if (task.logs)
+    for (const char* const output : {".stdout.0", ".stderr.0"}) files_.contents()[log_of(launch.key, output)];
+  return task;
+}
+
+void Tasks::on(const world::StartTask& start) {
+  const Launch launch{start, ""};
+  const TaskLife life = draw_life(launch);
+  const core::Duration takes = link_.program_time() + life.starts_in;
+  const auto refuse = [&](const char* why, bool recoverable) {
+    link_.tell(world::TaskStartFailed{start.key, why, recoverable}, takes);
+  };
+  // As on the real host: nobody runs a task twice.
+  if (running(start.key) != nullptr) return refuse("the task is running already", false);
+  if (life.fails_to_start) return refuse("the script says that it fails to start", true);
+  if (!start.network_namespace.empty() && !networks_.has_namespace(start.key.alloc_id))
+    return refuse("open the network namespace: No such file or directory", false);
+  const HostTask& task = add(launch, life, {++last_pid_, static_cast<std::uint64_t>(link_.now().ns), boot_id()});
+  if (life.runs) end_after(takes + *life.runs, start.key, 0);
+  link_.tell(world::TaskStarted{start.key, task.handle}, takes);
+}
+
+void Tasks::on(const world::RecoverTask& recover) {
+  const core::Duration takes = link_.program_time();
+  const auto found = tasks_.find(recover.key);
+  // An agent that was killed before it kept the handle takes up whatever there is, as on the real host.
+  const bool any = recover.handle.pid == 0;
+  if (found == tasks_.end() || !found->second.recorded || !(any || found->second.handle == recover.handle))
+    link_.tell(world::TaskLost{recover.key, "no such process"}, takes);
+  else if (found->second.ended)
+    link_.tell(*found->second.ended, takes);
+  else
+    link_.tell(world::TaskStarted{recover.key, found->second.handle}, takes);
+}
+
+void Tasks::on(const world::SignalTask& signal) {
+  send_signal(signal.key, signal_number(signal.signal).value_or(sigint));
+}
+
+void Tasks::send_signal(const Key& key, std::int32_t signal) {
+  const HostTask* const task = running(key);
+  if (task == nullptr) return;
+  for (Watcher* const watcher : link_.world().watchers()) watcher->signalled(link_.node(), link_.now(), key, signal);
+  if (task->life.is_ended_by(signal)) end_after(signal == sigkill ? 1ms : task->life.stops_in, key, signal);
+}
+
+void Tasks::end_after(core::Duration delay, const Key& key, std::int32_t signal) {
+  link_.after(delay, [this, key, signal, incarnation = tasks_.at(key).incarnation] {
+    const HostTask* const task = running(key);
+    if (task == nullptr || task->incarnation != incarnation) return;
+    if (signal != 0) return end({key, killed_by + signal, signal, false});
+    if (task->life.oom_killed) return kill_for_memory(key);
+    end({key, task->life.exit_code, 0, false});
+  });
+}
+
+void Tasks::kill_for_memory(const Key& key) { end({key, killed_by + sigkill, sigkill, true}); }
+
+// While no agent runs, the end is only recorded.
+void Tasks::end(const world::TaskExited& exited) {
+  note_end(exited);
+  link_.tell(exited);
+}
+
+void Tasks::note_end(const world::TaskExited& exited) {
+  const auto found = tasks_.find(exited.key);
+  if (found == tasks_.end()) return;
+  write_logs(exited.key.alloc_id);
+  found->second.ended = exited;
+  for (Watcher* const watcher : link_.world().watchers()) watcher->task_ended(link_.node(), link_.now(), found->second);
+}
+
+void Tasks::write_logs(const std::string& alloc_id) {
+  for (auto each = tasks_.lower_bound({alloc_id, ""}); each != tasks_.end() && each->first.alloc_id == alloc_id;
+       ++each) {
+    HostTask& task = each->second;
+    if (task.ended || !task.logs || task.life.prints.empty()) continue;
+    const AllocFiles::FileName name = log_of(each->first, ".stdout.0");
+    const core::Duration every = task.life.prints_every;
+    const auto again = every > 0s ? static_cast<std::uint64_t>((link_.now() - task.runs_since) / every) : 0;
+    const bool is_lost = !files_.why_not_writable(name).empty();
+    for (; task.printed < std::min(1 + again, most_log_lines); ++task.printed)
+      if (!is_lost) (files_.contents()[name] += task.life.prints) += '\n';
+  }
+}
+
+void Tasks::on(const world::MeasureTask& measure) const {
+  const HostTask* const task = running(measure.key);
+  if (task == nullptr) return link_.tell(world::TaskMeasured{.token = measure.token, .error = "the task does not run"});
+  const std::uint64_t bytes = task->life.memory_mb << 20;
+  link_.tell(world::TaskMeasured{.token = measure.token,
+                                 .cpu_user_ns = task->life.cpu_ns(link_.now() - task->runs_since),
+                                 .memory = {{"Cache", 0}, {"RSS", bytes}, {"Swap", 0}, {"Usage", bytes}}});
+}
+
+world::TasksFound Tasks::found(world::WorkToken token) const {
+  world::TasksFound out{.token = token};
+  for (const auto& [key, task] : tasks_)
+    if (!task.ended && !task.is_container()) out.tasks.push_back({key, task.handle, task.recorded});
+  return out;
+}
+
+void Tasks::on(const world::FindTasks& find) const { link_.tell(found(find.token)); }
+
+void Tasks::on(const world::KillFoundTasks& kill) {
+  for (const world::FoundTask& one : kill.tasks)
+    if (const HostTask* const task = running(one.key); task != nullptr && task->handle == one.supervisor)
+      note_end({one.key, killed_by + sigkill, sigkill, false});
+  link_.tell(found(kill.token), link_.program_time());
+}
+
+// A task that still runs does not end because its folder is gone.
+void Tasks::on(const world::RemoveAllocDir& remove) {
+  std::erase_if(tasks_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id && each.second.ended; });
+  std::erase_if(starts_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id; });
+}
+
+// As the supervisors of the real host do (io-real/host/supervise.cpp): they look every five seconds, ask at the second
+// look in vain, and kill at the third.
+void Tasks::lose_records() {
+  constexpr core::Duration look = 5s;
+  for (auto& [key, task] : tasks_) {
+    if (task.is_container()) continue;
+    task.recorded = false;
+    if (task.ended) continue;
+    if (task.life.is_ended_by(sigterm)) end_after(2 * look, key, sigterm);
+    end_after(3 * look, key, sigkill);
+  }
+}
+
+void Tasks::lose_power() {
+  tasks_.clear();
+  ++boot_;
+}
+
+}  // namespace io_sim

@@ -1,0 +1,91 @@
+// The tasks of a simulated host: its processes, and the engine's containers as the host sees them. They outlive the
+// agent; a power loss ends them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "core/world/world.hpp"
+#include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/files.hpp"
+#include "io-sim/host/networks.hpp"
+#include "io-sim/host/task_life.hpp"
+
+namespace io_sim {
+
+struct HostTask {
+  core::world::TaskHandle handle;
+  TaskLife life;
+  std::optional<core::world::TaskExited> ended;  // and how, when it has
+  std::uint64_t incarnation = 0;                 // tells its timers from those of an earlier life
+  TrueTime runs_since{};
+  std::set<std::uint16_t> ports{};      // of the host, which it listens on
+  std::set<std::uint16_t> own_ports{};  // the same within its network
+  bool recorded = true;                 // in the agent's state folder
+  bool logs = true;
+  std::uint64_t printed = 0;  // lines that are in its log
+
+  bool is_container() const { return !handle.container.empty(); }
+  bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
+  bool is_healthy(TrueTime now) const { return life.is_healthy(now - runs_since); }
+};
+
+class Tasks {
+ public:
+  using Key = core::world::TaskKey;
+
+  Tasks(AgentLink& link, AllocFiles& files, const Networks& networks)
+      : link_(link), files_(files), networks_(networks) {}
+
+  void on(const core::world::StartTask& start);
+  void on(const core::world::RecoverTask& recover);
+  void on(const core::world::SignalTask& signal);
+  void on(const core::world::KillTask& kill) { send_signal(kill.key, sigkill); }
+  void on(const core::world::FindTasks& find) const;
+  void on(const core::world::KillFoundTasks& kill);
+  void on(const core::world::MeasureTask& measure) const;
+  void on(const core::world::RemoveAllocDir& remove);
+  // Logs are written when somebody looks at them.
+  void on(const core::world::ReadAllocFile& read) { write_logs(read.alloc_id); }
+  void on(const core::world::ListAllocDir& list) { write_logs(list.alloc_id); }
+
+  // For the engine, which decides itself when a container starts and ends.
+  TaskLife draw_life(const Launch& launch);
+  HostTask& add(const Launch& launch, const TaskLife& life, core::world::TaskHandle handle);
+  void note_end(const core::world::TaskExited& exited);
+
+  /// The kernel kills a process for want of memory.
+  void kill_for_memory(const Key& key);
+  /// The state folder is gone. The supervisors notice that, and end their tasks.
+  void lose_records();
+  /// A new boot: tasks are gone, and what was recorded of them is too.
+  void lose_power();
+  void forget_starts() { starts_.clear(); }
+
+  std::map<Key, HostTask>& all() { return tasks_; }
+  const std::map<Key, HostTask>& all() const { return tasks_; }
+  /// Null when it does not run.
+  const HostTask* running(const Key& key) const;
+  std::string boot_id() const;
+
+ private:
+  void send_signal(const Key& key, std::int32_t signal);
+  /// `signal` 0: by itself.
+  void end_after(core::Duration delay, const Key& key, std::int32_t signal);
+  void end(const core::world::TaskExited& exited);
+  void write_logs(const std::string& alloc_id);
+  core::world::TasksFound found(core::world::WorkToken token) const;
+
+  AgentLink& link_;
+  AllocFiles& files_;
+  const Networks& networks_;
+  std::map<Key, HostTask> tasks_;
+  std::map<Key, std::uint32_t> starts_;
+  std::uint64_t boot_ = 1;
+  std::int64_t last_pid_ = 1000;
+  std::uint64_t last_incarnation_ = 0;
+};
+
+}  // namespace io_sim

@@ -1,0 +1,51 @@
+// Everything that an agent calls and that can be slow or fail. A row gives a service its scenario keys and its faults.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <optional>
+#include <string_view>
+
+namespace io_sim {
+
+struct ServiceRow {
+  std::string_view name;   // in scenarios
+  std::string_view title;  // in stories
+  /// A request that is on its way is carried out even if the agent has ended or given up. False for work that the
+  /// agent's own threads and child processes do.
+  bool outlives_agent = false;
+};
+
+inline constexpr std::array services{
+    ServiceRow{"engine", "the container engine", true},
+    ServiceRow{"registry", "the image registry"},
+    ServiceRow{"cni", "the CNI plugins"},
+    ServiceRow{"csi", "the CSI plugins"},
+    ServiceRow{"consul", "Consul", true},
+    ServiceRow{"vault", "Vault", true},
+    ServiceRow{"dns", "the name servers"},
+    ServiceRow{"identity", "the identity providers and other sites", true},
+    ServiceRow{"artifacts", "the artifact servers"},
+    ServiceRow{"files", "the folders and files of tasks"},
+    ServiceRow{"namespaces", "the kernel's network namespaces"},
+};
+
+/// A row of the table. A name that it does not have does not compile.
+class Service {
+ public:
+  consteval Service(const char* name) : place_(find(name).value().place_) {}  // NOLINT(google-explicit-constructor)
+  static constexpr Service at(std::size_t place) { return Service(place, 0); }
+  static constexpr std::optional<Service> find(std::string_view name) {
+    for (std::size_t place = 0; place < services.size(); ++place)
+      if (services[place].name == name) return at(place);
+    return std::nullopt;
+  }
+  constexpr const ServiceRow& row() const { return services[place_]; }
+  friend constexpr bool operator==(Service, Service) = default;
+
+ private:
+  constexpr Service(std::size_t place, int /*by_place*/) : place_(place) {}
+  std::size_t place_;
+};
+
+}  // namespace io_sim

@@ -1,0 +1,16 @@
+// LEFTOVER: when the cluster has settled, a host has no container, CSI mount or half-fetched artifact of an allocation
+// that has ended.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/state/state.hpp"
+#include "simulator/cluster/cluster.hpp"
+
+namespace simulator::checkers {
+
+/// A sentence for each thing that is left on the client; `state` is its leader's.
+std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const core::state::State& state);
+
+}  // namespace simulator::checkers

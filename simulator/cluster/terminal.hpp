@@ -1,0 +1,51 @@
+// One command at an operator's terminal, on a stack of its own: what it prints, and its calls to an agent.
+#pragma once
+
+#include <deque>
+#include <expected>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "agent/cli/streams.hpp"
+#include "io-sim/world.hpp"
+#include "simulator/cluster/fiber.hpp"
+
+namespace simulator {
+
+class Terminal {
+ public:
+  /// `go_on` resumes the command's fiber, unless the command has ended meanwhile.
+  Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience, std::function<void()> go_on)
+      : world_(world), node_(node), patience_(patience), go_on_(std::move(go_on)) {}
+
+  // Called on the command's stack; they return when the simulated world has answered.
+  void sleep(Fiber& fiber, core::Duration time);
+  std::expected<io_real::net::http::HttpAnswer, std::string> http(Fiber& fiber,
+                                                                  const io_real::net::http::HttpCall& call);
+  std::expected<io_real::net::http::WebSocketClosed, std::string> talk(Fiber& fiber,
+                                                                       const io_real::net::http::WebSocketCall& call);
+
+ private:
+  struct Exchange {
+    core::world::RequestId request;
+    std::uint64_t life = 0;  // of the agent
+    std::uint16_t status = 0;
+    std::deque<std::string> parts;
+    std::optional<std::expected<core::world::ApiAnswered, std::string>> end;
+    bool is_awaited = false;  // the command waits for news of it
+  };
+  using Shared = std::shared_ptr<Exchange>;
+
+  Shared open(core::world::ApiRequested request);
+  void wait_for_news(Fiber& fiber, const Shared& exchange);
+  void hang_up(const Exchange& exchange);
+
+  io_sim::World& world_;
+  io_sim::NodeId node_;
+  core::Duration patience_;  // with an agent that does not begin to answer
+  std::function<void()> go_on_;
+};
+
+}  // namespace simulator

@@ -1,0 +1,142 @@
+#include "simulator/run/scripts.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/base/glob.hpp"
+
+namespace simulator {
+namespace {
+
+// Of the patterns that match, the longest. They begin with `prefix`, which is no part of the name.
+template <class Plan>
+const Plan* best_match(const std::map<std::string, Plan>& plans, const std::string& name,
+                       std::string_view prefix = "") {
+  const std::pair<const std::string, Plan>* best = nullptr;
+  for (const auto& plan : plans)
+    if (plan.first.starts_with(prefix) && core::base::matches_glob(plan.first.substr(prefix.size()), name) &&
+        (best == nullptr || plan.first.size() > best->first.size()))
+      best = &plan;
+  return best == nullptr ? nullptr : &best->second;
+}
+
+std::uint32_t bits_of(const std::vector<std::string>& signals) {
+  std::uint32_t bits = 0;
+  for (const std::string& name : signals)
+    if (const auto number = io_sim::signal_number(name)) bits |= io_sim::signal_bit(*number);
+  return bits;
+}
+
+// `starts`: how often the task has been started before on its host.
+void draw_life(io_sim::TaskLife& life, const TaskPlan& plan, io_sim::Stream& chance, std::uint32_t starts) {
+  if (plan.runs) life.runs = draw(chance, *plan.runs);
+  life.exit_code =
+      plan.exits.empty() ? plan.exit_code : plan.exits[std::min<std::size_t>(starts, plan.exits.size() - 1)];
+  if (chance.chance(draw(chance, plan.fails))) life.exit_code = 1;
+  life.starts_in = draw(chance, plan.starts_in);
+  const double fails = draw(chance, plan.fails_to_start);
+  life.fails_to_start = chance.chance(fails);
+  life.stops_in = draw(chance, plan.stops_in);
+  life.ignores_signals = plan.ignores_signals;
+  if (plan.handles) life.survives = bits_of(*plan.handles);
+  life.survives |= bits_of(plan.ignores);
+  if (plan.turns_unhealthy.high > 0) {
+    const double turns = draw(chance, plan.turns_unhealthy);
+    const core::Duration after = draw(chance, plan.unhealthy_after);
+    if (chance.chance(turns)) life.healthy_for = after;
+  }
+  life.healthy_after = draw(chance, plan.healthy_after);
+  if (plan.never_healthy) life.healthy_for = core::Duration{};
+  if (plan.memory_mb) life.memory_mb = draw(chance, *plan.memory_mb);
+  if (plan.cpu_percent) life.cpu_percent = draw(chance, *plan.cpu_percent);
+  life.prints = plan.prints;
+  life.prints_every = plan.prints_every;
+  life.writes = plan.writes;
+}
+
+}  // namespace
+
+Scripts::Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& choices)
+    : cluster_(cluster), scenario_(scenario) {
+  for (NodeId node = 0; node < cluster.size(); ++node) chances_.push_back(choices.stream("tasks", cluster.name(node)));
+  io_sim::World& world = cluster.world();
+  world.script_task = [this](NodeId node, const io_sim::Launch& launch) { return life_of(node, launch); };
+  world.script_fetch = [this](NodeId node, const core::world::FetchArtifact& fetch) { return life_of(node, fetch); };
+  world.script_image = [this](NodeId node, const std::string& name) { return image(node, name); };
+  world.script_write = [this](NodeId node, const core::world::WriteTaskFile& write) {
+    const TaskPlan* const plan = plan_of(whose(node, write.key));
+    return plan == nullptr ? core::Duration{} : draw(chances_[node], plan->writes_in);
+  };
+  world.script_site = [this](const core::world::CallHttp& call) -> std::optional<io_sim::Page> {
+    const SitePlan* const site = best_match(scenario_.sites, call.url);
+    if (site == nullptr) return std::nullopt;
+    return io_sim::Page{static_cast<std::uint16_t>(site->status), site->text};
+  };
+}
+
+Scripts::Whose Scripts::whose(NodeId node, const core::world::TaskKey& key) const {
+  Whose out{.task = key.task};
+  const core::agent::Agent* const agent = cluster_.agent(node);
+  const auto* const alloc =
+      agent == nullptr || agent->client() == nullptr ? nullptr : agent->client()->alloc(key.alloc_id);
+  if (alloc == nullptr || !alloc->job) return out;
+  out.job = alloc->job_id;
+  out.version = alloc->job->version;
+  const core::model::TaskGroup* const group = alloc->job->find_group(alloc->task_group);
+  if (const core::model::Task* const task = group == nullptr ? nullptr : group->find_task(key.task))
+    out.kill_signal = task->kill_signal;
+  return out;
+}
+
+const TaskPlan* Scripts::plan_of(const Whose& task) const {
+  const auto named = [&](const std::string& job) -> const TaskPlan* {
+    for (const std::string& name : {job + "/" + task.task, job})
+      if (const auto found = scenario_.tasks.find(name); found != scenario_.tasks.end()) return &found->second;
+    return nullptr;
+  };
+  const TaskPlan* plan = task.version ? named(fmt::format("{}@{}", task.job, *task.version)) : nullptr;
+  if (plan == nullptr && !task.image.empty()) plan = best_match(scenario_.tasks, task.image, image_prefix);
+  if (plan == nullptr) plan = named(task.job);
+  if (plan != nullptr) return plan;
+  // Of the names that end in "*" the longest: it comes last.
+  for (const auto& [name, one] : scenario_.tasks)
+    if (name.ends_with('*') && task.job.starts_with(std::string_view(name).substr(0, name.size() - 1))) plan = &one;
+  return plan;
+}
+
+io_sim::TaskLife Scripts::life_of(NodeId node, const io_sim::Launch& launch) {
+  Whose task = whose(node, launch.key);
+  task.image = launch.image;
+  // The engine may start a container after the agent that asked for it has ended.
+  if (const auto job = launch.env.find("NOMAD_JOB_ID"); job != launch.env.end()) task.job = job->second;
+  io_sim::TaskLife life;
+  life.survives &= ~bits_of({task.kill_signal});
+  if (const TaskPlan* const plan = plan_of(task)) draw_life(life, *plan, chances_[node], starts_[{node, launch.key}]++);
+  return life;
+}
+
+io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact& fetch) {
+  io_sim::FetchLife out;
+  if (const ArtifactPlan* const artifact = best_match(scenario_.artifacts, fetch.source)) {
+    out.files = artifact->files;
+    out.error = artifact->error;
+  }
+  const TaskPlan* const plan = plan_of(whose(node, fetch.key));
+  if (plan == nullptr) return out;
+  io_sim::Stream& chance = chances_[node];
+  out.takes = draw(chance, plan->fetches_in);
+  const double fails = draw(chance, plan->fails_to_fetch);
+  if (chance.chance(fails)) out.error = "the script says that it fails";
+  return out;
+}
+
+io_sim::ImageLife Scripts::image(NodeId node, const std::string& name) {
+  const ImagePlan* const plan = best_match(scenario_.images, name);
+  if (plan == nullptr) return {};
+  io_sim::ImageLife out{.missing = plan->missing, .present = plan->present};
+  if (plan->pulls_in) out.pulls_in = draw(chances_[node], *plan->pulls_in);
+  return out;
+}
+
+}  // namespace simulator

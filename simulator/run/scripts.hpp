@@ -1,0 +1,44 @@
+// Tells the simulated world how tasks live and what images, artifacts and sites hold, as the scenario says.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "simulator/cluster/cluster.hpp"
+
+namespace simulator {
+
+class Scripts {
+ public:
+  /// Sets the world's scripts. It must outlive the run.
+  Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& choices);
+  Scripts(const Scripts&) = delete;
+  Scripts& operator=(const Scripts&) = delete;
+  ~Scripts() = default;
+
+ private:
+  struct Whose {
+    std::string job;
+    std::optional<std::uint64_t> version;
+    std::string task;
+    std::string image;
+    std::string kill_signal;
+  };
+
+  io_sim::TaskLife life_of(NodeId node, const io_sim::Launch& launch);
+  io_sim::FetchLife life_of(NodeId node, const core::world::FetchArtifact& fetch);
+  io_sim::ImageLife image(NodeId node, const std::string& name);
+  Whose whose(NodeId node, const core::world::TaskKey& key) const;
+  const TaskPlan* plan_of(const Whose& task) const;
+
+  const Cluster& cluster_;
+  const Scenario& scenario_;
+  std::vector<io_sim::Stream> chances_;  // by node
+  std::map<std::pair<NodeId, core::world::TaskKey>, std::uint32_t> starts_;
+};
+
+}  // namespace simulator

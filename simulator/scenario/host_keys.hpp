@@ -1,0 +1,23 @@
+// The keys of machines, tasks and outside services, and of the actions on them, for the table of the language.
+#pragma once
+
+#include "simulator/scenario/describe.hpp"
+#include "simulator/scenario/scenario.hpp"
+
+namespace simulator {
+
+void describe(Keys<MachinePlan>& keys);
+void describe(Keys<TaskPlan>& keys);
+void describe(Keys<CallPlan>& keys);
+void describe(Keys<OutsidePlan>& keys);
+void describe(Keys<ImagePlan>& keys);
+void describe(Keys<ArtifactPlan>& keys);
+void describe(Keys<SitePlan>& keys);
+
+void describe(Keys<Reboot>& keys);
+void describe(Keys<EngineRestart>& keys);
+void describe(Keys<EngineHang>& keys);
+void describe(Keys<OutOfMemory>& keys);
+void describe(Keys<ServiceTrouble>& keys);
+
+}  // namespace simulator

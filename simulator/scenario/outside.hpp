@@ -1,0 +1,47 @@
+// What a scenario says of the things that agents call: how they fail, and what they have.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "io-sim/outside/services.hpp"
+#include "simulator/scenario/values.hpp"
+
+namespace simulator {
+
+/// How the calls to one service go.
+struct CallPlan {
+  Span takes;
+  Share fails;
+  Share loses_answer;
+  Share hangs;
+
+  bool is_trouble() const {
+    return takes.high > Duration{} || fails.high > 0 || loses_answer.high > 0 || hangs.high > 0;
+  }
+};
+
+struct OutsidePlan {
+  std::array<CallPlan, io_sim::services.size()> calls;  // by row of the table of services
+};
+
+struct ImagePlan {
+  std::optional<Span> pulls_in;
+  bool missing = false;
+  bool present = false;
+};
+
+struct ArtifactPlan {
+  std::map<std::string, std::string> files;
+  std::string error;
+};
+
+struct SitePlan {
+  std::uint32_t status = 200;
+  std::string text;
+};
+
+}  // namespace simulator
