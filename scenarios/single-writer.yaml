@@ -6,7 +6,6 @@ about: >
 cluster:
   servers: 3
   clients: 3
-  machine: {attributes: {unique.cgroup.mountpoint: /sys/fs/cgroup}}   # which the driver "exec" asks for
   config: {min_heartbeat_ttl: 2s, heartbeat_grace: 2s, failover_heartbeat_ttl: 8s}
 tasks:
   ledger/*: {stops_in: 10ms..4s}

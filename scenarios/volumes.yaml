@@ -8,7 +8,6 @@ cluster:
   clients:
     - {count: 2, config: {client: {host_volume: {records: {path: /srv/records}}}}}
     - {count: 2}
-  machine: {attributes: {unique.cgroup.mountpoint: /sys/fs/cgroup}}   # which the driver "exec" asks for
 tasks:
   records/*: {stops_in: 10ms..3s}
 timeline:

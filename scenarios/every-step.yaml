@@ -1,0 +1,27 @@
+# The agent, the container engine and the machine restart at any step of a Docker task's start: one healthy task remains.
+name: every-step
+about: >
+  A task with a network, templates, a service and two volumes takes some seventy steps to start. Each seed draws the steps
+  after which the faults strike; the test EveryStep goes through all of them. Nothing may be left behind (LEFTOVER, NETWORK,
+  CATALOG).
+cluster:
+  servers: 1
+  clients: 1
+  config: {client: {host_volume: {uploads: {path: /srv/uploads}}}}
+timeline:
+  - {at: 33s, run: jobs/storage.nomad}
+  - {at: 33s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}
+  - {at: 38s, operator: volume create volumes/csi.hcl, exit: 0}
+  - {at: 40s, run: jobs/storefront.nomad}
+  - {after: step done, from: 40s, to: 44s, skip: 0..70, restart: it}
+  - {after: step done, from: 40s, to: 44s, skip: 0..70, engine_restart: it}
+  - {after: step done, from: 40s, to: 44s, skip: 0..70, engine_restart: it, live_restore: true}
+  - {after: step done, from: 40s, to: 44s, skip: 0..70, reboot: it}
+  - {after: step done, from: 40s, to: 44s, skip: 0..70, power_loss: it, for: 1s}
+  - {at: 210s, operator: "operator api '/v1/allocations?filter=ClientStatus==running%20and%20JobID==storefront'", says: '"Healthy":true'}
+until: 211s
+settle: 12m
+expect:
+  - {job: storefront, running: 1}
+  - {at_the_end: tasks running = 2}   # with the CSI plugin
+require: [a container started, a restarted client looked for its tasks]

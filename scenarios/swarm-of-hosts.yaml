@@ -1,0 +1,22 @@
+# Each seed has some of the outside services in trouble, while clients restart and tasks that need all of them come and go.
+name: swarm-of-hosts
+about: >
+  A call that is slow is still carried out after the agent that made it has restarted; one whose answer is lost has been
+  carried out too. When the services are well again, all tasks run and nothing is left behind.
+include: parts/outside.yaml
+cluster: {servers: 1, clients: 2..3, consul: true, vault: true, rsa: true, dns: {}}
+timeline:
+  - {at: 5s, run: jobs/storage.nomad}
+  - {at: 38s, operator: volume create volumes/csi.hcl, exit: 0}
+  - {every: 10s..25s, from: 40s, run: jobs/everything.nomad, memory_mb: 64..128}
+  - {every: 5s..20s, from: 40s, crash: 1 random client, for: 100ms..5s}
+swarm:
+  nemeses: 40%
+  faults: 1..5
+  draw:
+    cluster.machine.live_restore: [false, true]
+    cluster.machine.engine_starts_in: [0s, 0s..10s]
+    outside.engine.takes: [0s, 0s..500ms]
+until: 2m
+settle: 30m
+require: [a container started, a program of the host failed, a folder or file of a task could not be written]
