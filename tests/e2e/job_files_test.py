@@ -11,6 +11,8 @@ The lines of a file's head that hold a colon:
     host NAME/PATH: REGEX     a file of a host volume
     get LABEL: REGEX          the answer of an HTTP server on the port of that label
     says: REGEX               what `nomad job run` prints
+
+Each file runs in the simulator, too, and its tasks must have the same events there, in the same order.
 """
 
 import concurrent.futures
@@ -29,6 +31,7 @@ import urllib.request
 import zipfile
 
 import docker_engine
+import simulated_jobs
 import skips
 import support
 
@@ -208,6 +211,9 @@ class JobFiles(support.TestCase):
         self.server.node_is("jobs", "ready")
         if engine:
             support.wait_until(lambda: "docker" in self.node()["Drivers"], "the agent has found the engine")
+        self.settled, self.stopped = simulated_jobs.simulate(
+            self.folder, {wanted.name: self.run_words(wanted) for wanted in every},
+            [wanted.name for wanted in every if wanted.one("ends") == "unplaced"])
         can = []
         for wanted in every:
             reason = self.missing(wanted.one("needs").split())
@@ -256,6 +262,9 @@ client {{
         """What is not as the file says; nothing when all is."""
         try:
             self.check_job(wanted)
+            self.compare_events(wanted.name, self.settled)
+            self.server.nomad("job", "stop", "-detach", wanted.name)
+            self.compare_events(wanted.name, self.stopped)
         except Exception as error:  # of one file among forty: the others are still looked at
             return f"{wanted.name}: {error}\n{self.events_text(wanted)}"
         finally:
@@ -270,10 +279,24 @@ client {{
         except Exception as error:  # it may never have been registered
             return f"  (no events: {error})"
 
-    def check_job(self, wanted):
+    def compare_events(self, job, simulated):
+        expected = simulated_jobs.events_of(simulated, job)
+
+        def real():
+            return simulated_jobs.events_of(self.server.allocs(job), job)
+
+        try:
+            support.wait_until(lambda: real() == expected, "the events are those of the simulator")
+        except AssertionError as error:
+            raise AssertionError(f"the events differ\n  simulated: {expected}\n  real:      {real()}") from error
+
+    def run_words(self, wanted):
         variables = [word for name, value in self.variables.items()
                      if re.search(rf'^variable "{name}"', wanted.text, re.M) for word in ("-var", f"{name}={value}")]
-        code, output, errors = self.server.nomad("job", "run", "-detach", *variables, wanted.path)
+        return [*variables, wanted.path]
+
+    def check_job(self, wanted):
+        code, output, errors = self.server.nomad("job", "run", "-detach", *self.run_words(wanted))
         assert code == 0, f"job run: {output}{errors}"
         state, _, count = wanted.one("ends", "running").partition(" ")
         if state == "unplaced":
