@@ -4,7 +4,8 @@
 // handed to the system whole, at least each `block_time`, so that a killed agent's recording can be read up to there.
 // Nothing is synced: a recording does not outlive a power loss for certain.
 //
-// When a segment is full, the next one waits for the agent's moment (core/agent/moment.hpp), with which it begins.
+// When a segment is full, the next one waits for the agent's moment (core/agent/recording/moment.hpp), with which it
+// begins.
 #pragma once
 
 #include <atomic>
@@ -23,8 +24,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/agent/moment.hpp"
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/moment.hpp"
+#include "core/agent/recording/recording.hpp"
 
 namespace agent::daemon {
 

@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/recording.hpp"
 #include "simulator/checkers/checker.hpp"
 
 namespace simulator::records {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/recording.hpp"
 
 namespace simulator::records {
 

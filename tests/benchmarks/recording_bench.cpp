@@ -6,7 +6,7 @@
 
 #include <benchmark/benchmark.h>
 
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/recording.hpp"
 
 namespace {
 

@@ -28,7 +28,7 @@
 
 #include <fmt/format.h>
 
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 #include "core/server/consensus.hpp"
 #include "core/world/machine.hpp"
 #include "io-real/loop/loop.hpp"

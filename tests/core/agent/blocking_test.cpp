@@ -1,7 +1,7 @@
 // Requests that wait: for a row, for their time, and in which order they go on.
 #include <gtest/gtest.h>
 
-#include "core/agent/blocking.hpp"
+#include "core/agent/requests/blocking.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::agent {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/agent/certificate.hpp"
+#include "core/agent/rpc/certificate.hpp"
 
 namespace core::agent {
 namespace {

@@ -1,5 +1,5 @@
 // Requests that are computed off the event loop: their turns, and what changes while they are computed.
-#include "core/agent/computations.hpp"
+#include "core/agent/requests/computations.hpp"
 
 #include "tests/core/agent/servers.hpp"
 

@@ -1,5 +1,5 @@
 // The recording's format: what goes in comes out, cut short or damaged anywhere it says so, and never more.
-#include "core/agent/moment.hpp"
+#include "core/agent/recording/moment.hpp"
 
 #include <map>
 

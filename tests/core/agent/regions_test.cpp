@@ -1,5 +1,5 @@
 // Regions that share a pool of gossip: requests that are handed from one to another, and what all of them share.
-#include "core/agent/regions.hpp"
+#include "core/agent/rpc/regions.hpp"
 
 #include <string>
 #include <vector>

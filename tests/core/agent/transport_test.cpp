@@ -1,5 +1,5 @@
 // Calls that cannot be sent end at once, with the reason; whoever connects says in time who it is.
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 
 namespace core::agent {
 namespace {

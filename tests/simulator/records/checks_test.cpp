@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/agent/moment.hpp"
+#include "core/agent/recording/moment.hpp"
 #include "io-sim/world.hpp"
 
 namespace simulator::records {

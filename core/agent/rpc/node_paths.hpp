@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 
 namespace core::server {
 class Server;

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 #include "core/api/api.hpp"
 
 namespace core::agent {

@@ -14,8 +14,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/agent/peer_names.hpp"
-#include "core/agent/refused_by.hpp"
+#include "core/agent/rpc/peer_names.hpp"
+#include "core/agent/rpc/refused_by.hpp"
 #include "core/base/address.hpp"
 #include "core/base/metric.hpp"
 #include "core/wire/rpc/framing.hpp"

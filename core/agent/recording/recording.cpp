@@ -1,4 +1,4 @@
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/recording.hpp"
 
 #include <utility>
 

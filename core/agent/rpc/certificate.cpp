@@ -1,4 +1,4 @@
-#include "core/agent/certificate.hpp"
+#include "core/agent/rpc/certificate.hpp"
 
 #include <chrono>
 #include <string>

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 
 namespace core::agent {
 

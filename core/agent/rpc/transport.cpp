@@ -1,4 +1,4 @@
-#include "core/agent/transport.hpp"
+#include "core/agent/rpc/transport.hpp"
 
 #include <fmt/format.h>
 

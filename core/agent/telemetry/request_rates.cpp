@@ -1,4 +1,4 @@
-#include "core/agent/request_rates.hpp"
+#include "core/agent/telemetry/request_rates.hpp"
 
 #include <algorithm>
 #include <array>

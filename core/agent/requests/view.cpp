@@ -1,8 +1,8 @@
 // What the API may read of the agent, gathered from its parts.
 #include <fmt/format.h>
 
-#include "core/agent/client_metrics.hpp"
 #include "core/agent/impl.hpp"
+#include "core/agent/telemetry/client_metrics.hpp"
 #include "core/client/check.hpp"
 #include "core/client/metadata.hpp"
 #include "core/describe/json.hpp"

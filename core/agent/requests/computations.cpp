@@ -1,8 +1,8 @@
-#include "core/agent/computations.hpp"
+#include "core/agent/requests/computations.hpp"
 
 #include <utility>
 
-#include "core/agent/blocking.hpp"
+#include "core/agent/requests/blocking.hpp"
 #include "core/api/limits.hpp"
 #include "core/base/check.hpp"
 

@@ -1,4 +1,4 @@
-#include "core/agent/node_paths.hpp"
+#include "core/agent/rpc/node_paths.hpp"
 
 #include <concepts>
 #include <string_view>

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/agent/request.hpp"
+#include "core/agent/requests/request.hpp"
 #include "core/base/time.hpp"
 #include "core/state/tables.hpp"
 

@@ -1,4 +1,4 @@
-#include "core/agent/client_metrics.hpp"
+#include "core/agent/telemetry/client_metrics.hpp"
 
 #include <algorithm>
 

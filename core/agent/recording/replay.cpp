@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "core/agent/moment.hpp"
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/moment.hpp"
+#include "core/agent/recording/recording.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/text.hpp"
 

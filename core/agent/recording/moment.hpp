@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/agent/recording.hpp"
+#include "core/agent/recording/recording.hpp"
 #include "core/raft/types.hpp"
 #include "core/state/state.hpp"
 

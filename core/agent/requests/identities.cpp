@@ -1,4 +1,4 @@
-#include "core/agent/identities.hpp"
+#include "core/agent/requests/identities.hpp"
 
 #include <charconv>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "core/agent/moment.hpp"
+#include "core/agent/recording/moment.hpp"
 
 #include <memory>
 #include <utility>

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "core/agent/request.hpp"
+#include "core/agent/requests/request.hpp"
 #include "core/api/admission.hpp"
 #include "core/base/metric.hpp"
 

@@ -1,4 +1,4 @@
-#include "core/agent/blocking.hpp"
+#include "core/agent/requests/blocking.hpp"
 
 #include <algorithm>
 #include <string_view>

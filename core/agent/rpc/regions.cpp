@@ -1,6 +1,6 @@
 // Requests that another region answers (docs/federation.md). A server hands them to a server of that region, which
 // gossip knows; a client to its own servers first.
-#include "core/agent/regions.hpp"
+#include "core/agent/rpc/regions.hpp"
 
 #include <algorithm>
 #include <charconv>

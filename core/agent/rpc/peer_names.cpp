@@ -1,4 +1,4 @@
-#include "core/agent/peer_names.hpp"
+#include "core/agent/rpc/peer_names.hpp"
 
 #include <algorithm>
 
