@@ -11,7 +11,7 @@ Ticket CallTable::open(OwnerId owner, const Kind& kind, Instant now, Wait wait, 
   const Instant deadline = wait.limit == Duration::max() ? Instant::never() : now + wait.limit;
   open_.emplace_hint(open_.end(), ticket, Call{owner, &kind, {std::move(wait.what), now, deadline}, std::move(then)});
   by_owner_.emplace(owner, ticket);
-  if (deadline != Instant::never()) deadlines_.emplace(deadline, ticket);
+  if (wait.is_enforced && deadline != Instant::never()) deadlines_.emplace(deadline, ticket);
   return ticket;
 }
 
@@ -37,6 +37,21 @@ void CallTable::cancel(Ticket ticket) {
   cancelled_.emplace_back(ticket, call.kind);
 }
 
+void CallTable::forget(Ticket ticket) {
+  if (const auto found = open_.find(ticket); found != open_.end()) close(found);
+}
+
+void CallTable::lift_deadline(Ticket ticket) {
+  const auto found = open_.find(ticket);
+  if (found == open_.end()) return;
+  deadlines_.erase({std::exchange(found->second.waiting.deadline, Instant::never()), ticket});
+}
+
+const Waiting* CallTable::find(Ticket ticket) const {
+  const auto found = open_.find(ticket);
+  return found == open_.end() ? nullptr : &found->second.waiting;
+}
+
 bool CallTable::has_open(OwnerId owner) const {
   const auto first = by_owner_.lower_bound({owner, Ticket{}});
   return first != by_owner_.end() && first->first == owner;
@@ -46,7 +61,8 @@ void CallTable::cancel_all(OwnerId owner) {
   while (has_open(owner)) cancel(by_owner_.lower_bound({owner, Ticket{}})->second);
 }
 
-void CallTable::wake(void* turn, Instant now) {
+std::vector<Waiting> CallTable::wake(void* turn, Instant now) {
+  std::vector<Waiting> timed_out;
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const Ticket ticket = deadlines_.begin()->second;
     const Call call = close(open_.find(ticket));
@@ -55,7 +71,9 @@ void CallTable::wake(void* turn, Instant now) {
     call.kind->time_out(
         call.then, turn, ticket,
         "timed out after " + describe::duration_text(waited.deadline - waited.since) + " waiting for " + waited.what);
+    timed_out.push_back(waited);
   }
+  return timed_out;
 }
 
 void CallTable::flush(void* turn) {

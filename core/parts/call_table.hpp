@@ -21,9 +21,12 @@ using Ticket = base::Strong<struct TicketTag>;
 struct Wait {
   std::string what;  // completes "waiting for ...": "the CNI plugin bridge"
   Duration limit{};
+  bool is_enforced = true;  // false: the limit is only shown
 
   /// For an answer that may rightly never come, such as the end of a container or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
+  /// For a call that whoever carries it out ends after `limit`. The table shows that deadline and does not act on it.
+  static Wait limited_elsewhere(std::string what, Duration limit) { return {std::move(what), limit, false}; }
 };
 
 /// An open call, as operators see it.
@@ -47,10 +50,14 @@ class CallTable {
   Ticket open(OwnerId owner, const Kind& kind, Instant now, Wait wait, Then then);
   bool deliver(void* turn, Ticket ticket, const Kind& kind, void* answer, bool more);
   void cancel(Ticket ticket);
+  void forget(Ticket ticket);
+  void lift_deadline(Ticket ticket);
   void cancel_all(OwnerId owner);
+  bool owns(OwnerId owner, Ticket ticket) const { return by_owner_.contains({owner, ticket}); }
+  const Waiting* find(Ticket ticket) const;
   bool is_open(Ticket ticket) const { return open_.contains(ticket); }
   bool has_open(OwnerId owner) const;
-  void wake(void* turn, Instant now);
+  std::vector<Waiting> wake(void* turn, Instant now);
   void flush(void* turn);
   Instant deadline() const { return deadlines_.empty() ? Instant::never() : deadlines_.begin()->first; }
   std::vector<Waiting> waits() const;

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/parts/call_table.hpp"
 #include "core/world/world.hpp"
 
@@ -27,7 +28,10 @@ struct CallKind {
   static Answer timed_out(Ticket ticket, const std::string& message) {
     Answer answer{};
     answer.token = {ticket.value};
-    answer.error = message;
+    if constexpr (requires { answer.error = message; })
+      answer.error = message;
+    else
+      check(false, "a call has a limit only if its answer can carry an error");
     if constexpr (requires { answer.code; }) answer.code = world::ErrorCode::timed_out;
     return answer;
   }
@@ -65,6 +69,12 @@ class Calls {
     }
     /// Nothing more is heard of it. A call that has ended is left alone.
     void cancel(Ticket ticket) { table_->cancel(ticket); }
+    /// Like cancel(), for a caller that tells the outside itself.
+    void forget(Ticket ticket) { table_->forget(ticket); }
+    /// The answer has begun, and the rest may take as long as it likes.
+    void lift_deadline(Ticket ticket) { table_->lift_deadline(ticket); }
+    /// Whether the call is open and this owner's.
+    bool owns(Ticket ticket) const { return table_->owns(id_, ticket); }
     void cancel_all() {
       if (table_ != nullptr) table_->cancel_all(id_);
     }
@@ -82,13 +92,15 @@ class Calls {
   bool deliver(Turn& turn, Ticket ticket, Answer answer, bool more = false) {
     return table_.deliver(&turn, ticket, kind<Answer>, &answer, more);
   }
-  /// Ends the calls whose deadline has come.
-  void wake(Turn& turn, Instant now) { table_.wake(&turn, now); }
+  /// Ends the calls whose deadline has come, and returns what they waited for.
+  std::vector<Waiting> wake(Turn& turn, Instant now) { return table_.wake(&turn, now); }
   Instant deadline() const { return table_.deadline(); }
   /// Tells the outside of the calls that were cancelled. Call it at the end of each turn.
   void flush(Turn& turn) { table_.flush(&turn); }
   /// The open calls, oldest first.
   std::vector<Waiting> waits() const { return table_.waits(); }
+  /// Null if the call has ended.
+  const Waiting* find(Ticket ticket) const { return table_.find(ticket); }
 
  private:
   template <class Answer>

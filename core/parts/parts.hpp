@@ -21,6 +21,14 @@ struct Slot {
   Part part;
 };
 
+/// A row of the list for a part whose constructor takes exactly what it uses: `Wired<Joiner, Config, Names>` is a
+/// Joiner constructed from `context.get<Config>()` and `context.get<Names>()`. Parts::find() finds it as a Joiner.
+template <class Part, class... Uses>
+struct Wired : Part {
+  template <class Context>
+  explicit Wired(Context& context) : Part(context.template get<Uses>()...) {}
+};
+
 // Bases, because std::tuple does not say in which order it constructs.
 template <class... Each>
 class Parts : Slot<Each>... {
@@ -35,6 +43,27 @@ class Parts : Slot<Each>... {
   template <class Part>
   const Part& get() const {
     return static_cast<const Slot<Part>&>(*this).part;
+  }
+
+  /// The part of a Wired row.
+  template <class Part>
+  Part& find() {
+    return wired<Part>(*this);
+  }
+  template <class Part>
+  const Part& find() const {
+    return wired<Part>(const_cast<Parts&>(*this));
+  }
+
+  /// Visits the parts in order, for hooks beyond those of this header.
+  template <class Visit>
+  void each(Visit visit) {
+    (visit(get<Each>()), ...);
+  }
+  /// The same, until `visit` returns true. False if it never does.
+  template <class Visit>
+  bool any(Visit visit) {
+    return (visit(get<Each>()) || ...);
   }
 
   /// Whether any part has an `on` for it.
@@ -56,6 +85,10 @@ class Parts : Slot<Each>... {
   Instant deadline() const { return std::min({deadline_of(get<Each>())...}); }
 
  private:
+  template <class Part, class... Uses>
+  static Part& wired(Slot<Wired<Part, Uses...>>& slot) {
+    return slot.part;
+  }
   template <class Part, class Turn, class Event>
   static void tell_one(Part& part, Turn& turn, const Event& event) {
     if constexpr (requires { part.on(turn, event); }) part.on(turn, event);

@@ -41,6 +41,33 @@ TEST(Calls, AnAnswerReachesItsOwnerOnce) {
   EXPECT_FALSE(other.has_open());
 }
 
+TEST(Calls, ALimitThatAnotherEnforcesIsOnlyShown) {
+  Table calls;
+  Turn turn;
+  Table::Owner owner(calls);
+  const Ticket ticket = owner.open<world::HttpAnswered>(Instant{}, Wait::limited_elsewhere("a peer", 10s),
+                                                        [](Turn&, world::HttpAnswered&) {});
+  EXPECT_EQ(calls.find(ticket)->deadline, Instant{} + 10s);
+  EXPECT_TRUE(calls.wake(turn, Instant{} + 1h).empty());
+  EXPECT_TRUE(owner.owns(ticket));
+  owner.forget(ticket);
+  calls.flush(turn);
+  EXPECT_EQ(calls.find(ticket), nullptr);
+  EXPECT_TRUE(turn.out.empty()) << "whoever forgets a call tells the outside itself";
+}
+
+TEST(Calls, ACallWhoseDeadlineIsLiftedDoesNotTimeOut) {
+  Table calls;
+  Turn turn;
+  Table::Owner owner(calls);
+  owner.lift_deadline(ask(owner, "a stream"));
+  ask(owner, "an answer");
+  const std::vector<Waiting> timed_out = calls.wake(turn, Instant{} + 1h);
+  ASSERT_EQ(timed_out.size(), 1U);
+  EXPECT_EQ(timed_out[0].what, "an answer");
+  EXPECT_EQ(calls.waits().at(0).deadline, Instant::never());
+}
+
 TEST(Calls, ATimeoutSaysWhatWasWaitedForAndEndsTheWork) {
   Table calls;
   Turn turn;
