@@ -52,6 +52,12 @@ std::string words_for(raft::Refusal why) {
   return "";
 }
 
+wire::rpc::FailureCode code_for(raft::Refusal why) {
+  using Code = wire::rpc::FailureCode;
+  if (why == raft::Refusal::not_leader) return Code::no_leader;
+  return why == raft::Refusal::transferring ? Code::leadership_transfer : Code::unavailable;
+}
+
 // Proposals that are gathered into one record, at most; past either Raft hears of them at once.
 constexpr std::size_t max_gathered = 1024;
 constexpr std::size_t max_gathered_bytes = 1 << 20;
@@ -440,7 +446,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
           while (!accepted_.empty() && accepted_.back().index >= what.index) accepted_.pop_back();
           accepted_.push_back({what.index, what.id, what.term});
         } else if constexpr (std::same_as<T, raft::ProposalRefused>) {
-          out.push_back(ProposalFailed{what.id, words_for(what.why)});
+          out.push_back(ProposalFailed{what.id, words_for(what.why), code_for(what.why)});
         } else if constexpr (std::same_as<T, raft::ReadReady>) {
           out.push_back(ReadReady{what.id});
         } else if constexpr (std::same_as<T, raft::ReadRefused>) {
@@ -454,7 +460,8 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
           if (what.role != raft::Role::leader) {
             gathered_bytes_ = 0;
             for (const raft::Proposed& gathered : std::exchange(gathered_, {}).proposals)
-              out.push_back(ProposalFailed{gathered.id, words_for(raft::Refusal::not_leader)});
+              out.push_back(
+                  ProposalFailed{gathered.id, words_for(raft::Refusal::not_leader), wire::rpc::FailureCode::no_leader});
           }
           out.push_back(LeadershipChanged{});
         } else if constexpr (std::same_as<T, raft::TransferEnded>) {

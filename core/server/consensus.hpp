@@ -23,6 +23,7 @@
 #include "core/server/snapshotting.hpp"
 #include "core/state/state.hpp"
 #include "core/storage/wal.hpp"
+#include "core/wire/rpc/messages.hpp"
 #include "core/world/world.hpp"
 
 namespace core::server {
@@ -61,6 +62,7 @@ class Consensus {
   struct ProposalFailed {
     raft::ProposalId proposal;
     std::string error;
+    wire::rpc::FailureCode code = wire::rpc::FailureCode::unavailable;
   };
   /// The state here is no older than what was committed when the read was asked for.
   struct ReadReady {

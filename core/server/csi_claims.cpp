@@ -52,11 +52,11 @@ bool is_claim_over(const state::State& state, const model::CsiClaim& claim) {
 
 void CsiClaims::serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWanted& body, Effects& effects) {
   const state::State& state = leader_.state();
-  const auto deny = [&](std::string_view why) { reply(caller, wire::rpc::Failure{std::string(why)}, effects); };
+  const auto deny = [&](std::string_view why) { refuse(caller, wire::rpc::FailureCode::refused, why, effects); };
   const auto node = state.node(body.node_id);
-  if (node == nullptr) return deny("node not found");
-  if (const auto why = leader_.credentials().refusal(state, *node, body.secret_id, now.wall); !why.empty())
-    return deny(why);
+  if (node == nullptr) return refuse(caller, wire::rpc::FailureCode::node_not_found, "node not found", effects);
+  if (auto why = leader_.credentials().refusal(state, *node, body.secret_id, now.wall))
+    return reply(caller, std::move(*why), effects);
   const auto alloc = state.alloc(body.alloc_id);
   if (alloc == nullptr || alloc->node_id != node->id) return deny("Unknown allocation");
   const auto volume = state.row<state::CsiVolumes>(state::pair_key(alloc->namespace_, body.volume_id));
@@ -76,8 +76,11 @@ void CsiClaims::serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWa
     return reply(caller, wire::rpc::CsiClaimGranted{std::move(granted)}, effects);
   }
   const auto progress = progress_.find({state::CsiVolumes::key(*volume), node->id});
-  deny(progress == progress_.end() || progress->second.error.empty() ? "the volume is being attached"
-                                                                     : "controller publish: " + progress->second.error);
+  refuse(caller, wire::rpc::FailureCode::unavailable,
+         progress == progress_.end() || progress->second.error.empty()
+             ? "the volume is being attached"
+             : "controller publish: " + progress->second.error,
+         effects);
 }
 
 void CsiClaims::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {

@@ -8,7 +8,7 @@
 //                                                        a command was applied, whoever proposed it
 //   void wake(Now, Effects&);                            deadline() has come, or that of another duty
 //   Instant deadline() const;
-//   void end(const std::string& reason, Effects&);       answer those who still wait; then it is destroyed
+//   void end(const wire::rpc::Failure& why, Effects&);   answer those who still wait; then it is destroyed
 //
 // leadership.hpp lists them, a row each.
 #pragma once
@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -47,8 +48,9 @@ inline constexpr Duration longest_wait = 1min;
 
 /// What became of a proposal.
 struct Outcome {
-  std::uint64_t index = 0;  // of the state that it was applied to
-  std::string error{};      // why it was not, when it was not
+  std::uint64_t index = 0;                                            // of the state that it was applied to
+  std::string error{};                                                // why it was not, when it was not
+  wire::rpc::FailureCode code = wire::rpc::FailureCode::unavailable;  // of `error`
   bool is_applied() const { return error.empty(); }
 };
 using Continuation = std::function<void(Now, const Outcome&, Effects&)>;
@@ -101,6 +103,10 @@ inline void log(Effects& effects, world::LogLevel level, std::string module, std
 
 inline void reply(const Caller& caller, wire::rpc::Body body, Effects& effects) {
   effects.outputs.push_back(Reply{caller.connection, caller.call, std::move(body)});
+}
+
+inline void refuse(const Caller& caller, wire::rpc::FailureCode code, std::string_view why, Effects& effects) {
+  reply(caller, wire::rpc::Failure{std::string(why), code}, effects);
 }
 
 }  // namespace core::server

@@ -144,7 +144,7 @@ class Server::Impl final : public Leader {
   void establish(Now now, Effects& effects);
   void start_over(Now now, Effects& effects);
   void begin_leadership();
-  void end_leadership(const std::string& reason, Effects& effects);
+  void end_leadership(const wire::rpc::Failure& why, Effects& effects);
   bool is_established() const { return leadership_ && leadership_->is_established(); }
   /// Lets duties act. What comes of it is dealt with afterwards, since it may end their leadership.
   template <class Act>
@@ -176,7 +176,7 @@ class Server::Impl final : public Leader {
   void send_waiting_away(Effects& effects);
   void answer_waiting(Now now, const std::string& node_id, Effects& effects);
   void reply(const Asked& asked, wire::rpc::Body body, Effects& effects);
-  void fail(const Asked& asked, std::string message, Effects& effects);
+  void fail(const Asked& asked, wire::rpc::FailureCode code, std::string message, Effects& effects);
 
   Config config_;
   Rng rng_;

@@ -45,12 +45,12 @@ Instant Leadership::deadline() const {
   return std::apply([](const auto&... duty) { return std::min({duty.deadline()...}); }, duties_);
 }
 
-void Leadership::end(const std::string& reason, Effects& effects) {
+void Leadership::end(const wire::rpc::Failure& why, Effects& effects) {
   each(duties_, [&](auto& duty) {
-    if constexpr (requires { duty.end(reason, effects); }) duty.end(reason, effects);
+    if constexpr (requires { duty.end(why, effects); }) duty.end(why, effects);
   });
   for (const auto& [id, proposal] : proposals)
-    for (const Caller& caller : proposal.owed) reply(caller, wire::rpc::Failure{reason}, effects);
+    for (const Caller& caller : proposal.owed) reply(caller, why, effects);
 }
 
 // --- how the server comes to it and loses it ---
@@ -59,7 +59,7 @@ void Server::Impl::leadership_changed(Now now, Effects& effects) {
   const bool leads = consensus_->is_leader();
   if (leadership_ && !leads) {
     log(effects, world::LogLevel::info, "nomad", "cluster leadership lost");
-    end_leadership("No cluster leader", effects);
+    end_leadership({"No cluster leader", wire::rpc::FailureCode::no_leader}, effects);
   }
   if (!leadership_ && leads) {
     log(effects, world::LogLevel::info, "nomad", "cluster leadership acquired");
@@ -80,7 +80,7 @@ void Server::Impl::establish(Now now, Effects& effects) {
 
 // The state is another one: what was made of the old is let go of, and made anew.
 void Server::Impl::start_over(Now now, Effects& effects) {
-  end_leadership("a snapshot was restored meanwhile", effects);
+  end_leadership({"a snapshot was restored meanwhile", wire::rpc::FailureCode::unavailable}, effects);
   begin_leadership();
   establish(now, effects);
 }
@@ -90,8 +90,8 @@ void Server::Impl::begin_leadership() {
   leadership_->get<Nodes>().wait_until(nodes_have_until_);
 }
 
-void Server::Impl::end_leadership(const std::string& reason, Effects& effects) {
-  leadership_->end(reason, effects);
+void Server::Impl::end_leadership(const wire::rpc::Failure& why, Effects& effects) {
+  leadership_->end(why, effects);
   std::erase_if(calls_, [](const auto& call) { return std::holds_alternative<RegionAnswer>(call.second); });
   leadership_.reset();
 }

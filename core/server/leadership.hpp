@@ -51,7 +51,7 @@ class Leadership {
   void wake(Now now, Effects& effects);
   Instant deadline() const;
   /// Whoever still waits hears the reason.
-  void end(const std::string& reason, Effects& effects);
+  void end(const wire::rpc::Failure& why, Effects& effects);
 
   std::map<raft::ProposalId, Proposal> proposals;  // of its duties
   std::set<raft::ServerId> left_behind;            // servers that do not know what stands in the log, as was told

@@ -24,10 +24,13 @@ const keyring::NodeIdentity* NodeCredentials::identity(const state::State& state
   return &known.identity;
 }
 
-std::string_view NodeCredentials::refusal(const state::State& state, const model::Node& node, std::string_view shown,
-                                          WallTime now) {
-  if (shown.find('.') == std::string_view::npos) return shown == node.secret_id ? "" : wire::rpc::other_secret_text;
-  return identity(state, node, shown, now) != nullptr ? "" : wire::rpc::invalid_identity_text;
+std::optional<wire::rpc::Failure> NodeCredentials::refusal(const state::State& state, const model::Node& node,
+                                                           std::string_view shown, WallTime now) {
+  const bool is_secret = !shown.contains('.');
+  if (is_secret ? shown == node.secret_id : identity(state, node, shown, now) != nullptr) return std::nullopt;
+  if (is_secret)
+    return wire::rpc::Failure{std::string(wire::rpc::other_secret_text), wire::rpc::FailureCode::wrong_secret};
+  return wire::rpc::Failure{std::string(wire::rpc::invalid_identity_text), wire::rpc::FailureCode::invalid_identity};
 }
 
 }  // namespace core::server

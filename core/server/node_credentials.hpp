@@ -7,10 +7,12 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/keyring/node_identities.hpp"
+#include "core/wire/rpc/messages.hpp"
 
 namespace core::server {
 
@@ -19,8 +21,9 @@ class NodeCredentials {
   /// Null: it is not the node's, or no longer valid. It counts until the next call.
   const keyring::NodeIdentity* identity(const state::State& state, const model::Node& node, std::string_view shown,
                                         WallTime now);
-  /// Why the caller is refused, in a text of messages.hpp; "" when it is the node's client.
-  std::string_view refusal(const state::State& state, const model::Node& node, std::string_view shown, WallTime now);
+  /// Why the caller is refused, or nothing when it is the node's client.
+  std::optional<wire::rpc::Failure> refusal(const state::State& state, const model::Node& node, std::string_view shown,
+                                            WallTime now);
 
  private:
   struct Known {

@@ -16,6 +16,8 @@
 namespace core::server {
 namespace {
 
+using wire::rpc::FailureCode;
+
 constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered that long into one entry
 constexpr std::size_t max_allocs_a_report = 4096;
 constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
@@ -44,10 +46,6 @@ std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>&
 
 model::NodeEvent node_event(std::string message, std::string subsystem, Now now) {
   return {std::move(message), std::move(subsystem), {}, now.wall, 0};
-}
-
-void refuse(const Caller& caller, std::string why, Effects& effects) {
-  reply(caller, wire::rpc::Failure{std::move(why)}, effects);
 }
 
 }  // namespace
@@ -83,16 +81,16 @@ void Nodes::wake(Now now, Effects& effects) {
 
 Instant Nodes::deadline() const { return std::min(heartbeats_.deadline(), flush_updates_at_); }
 
-void Nodes::end(const std::string& reason, Effects& effects) {
-  for (const Caller& caller : update_calls_) refuse(caller, reason, effects);
+void Nodes::end(const wire::rpc::Failure& why, Effects& effects) {
+  for (const Caller& caller : update_calls_) reply(caller, why, effects);
 }
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects) {
-  if (const auto why = why_invalid(body.node)) return refuse(caller, *why, effects);
+  if (const auto why = why_invalid(body.node)) return refuse(caller, FailureCode::refused, *why, effects);
   const model::Node& node = *body.node;
   const auto known = leader_.state().node(node.id);
   if (known && known->secret_id != node.secret_id)
-    return refuse(caller, std::string(wire::rpc::other_secret_text), effects);
+    return refuse(caller, FailureCode::wrong_secret, wire::rpc::other_secret_text, effects);
   if (!known && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
   state::RegisterNode command{node, {}, now.wall};
@@ -106,9 +104,10 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
 
 bool Nodes::is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown,
                          Effects& effects) {
-  const std::string_view refusal = leader_.credentials().refusal(leader_.state(), node, shown, now.wall);
-  if (!refusal.empty()) refuse(caller, std::string(refusal), effects);
-  return refusal.empty();
+  auto refusal = leader_.credentials().refusal(leader_.state(), node, shown, now.wall);
+  if (!refusal) return true;
+  reply(caller, std::move(*refusal), effects);
+  return false;
 }
 
 // Clients of older releases neither ask for one nor show one.
@@ -139,19 +138,19 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
   log(effects, world::LogLevel::warn, "nomad", why,
       {{"node_id", node.id}, {"node_name", node.name}, {"node_pool", node.node_pool}, {"enforcement", enforcement}});
   if (enforcement == "warn") return true;
-  refuse(caller, "Permission denied: " + why, effects);
+  refuse(caller, FailureCode::refused, "Permission denied: " + why, effects);
   return false;
 }
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects) {
   const auto node = leader_.state().node(body.node_id);
-  if (!node) return refuse(caller, "node not found", effects);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
   if (is_second_agent(caller, body.node_id, twins_.beats(now.instant, body.node_id, body.life, body.stamp), effects))
     return;
   if (body.status != model::NodeStatus::ready && body.status != model::NodeStatus::down &&
       body.status != model::NodeStatus::initializing)
-    return refuse(caller, "invalid status for node", effects);
+    return refuse(caller, FailureCode::refused, "invalid status for node", effects);
   const bool with_identity = is_identity_due(now, *node, body.secret_id, body.wants_identity);
   if (node->status == body.status) return reply_heard(now, caller, body.node_id, with_identity, effects);
   state::UpdateNodeStatus command{body.node_id, body.status, std::nullopt, {}, now.wall};
@@ -170,8 +169,10 @@ bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Tw
         {{"node_id", node_id}});
   if (verdict == Twins::Verdict::fine) return false;
   // The other has registered in its place: it registers again, as one that nobody knows.
-  refuse(caller, verdict == Twins::Verdict::found ? "node not found" : std::string(wire::rpc::second_agent_text),
-         effects);
+  if (verdict == Twins::Verdict::found)
+    refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  else
+    refuse(caller, FailureCode::second_agent, wire::rpc::second_agent_text, effects);
   return true;
 }
 
@@ -241,7 +242,7 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects) {
   const auto node = leader_.state().node(body.node_id);
-  if (!node) return refuse(caller, "node not found", effects);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
   log(effects, world::LogLevel::info, "nomad", "node is leaving: migrating its allocations",
       {{"node_id", body.node_id}});
@@ -263,23 +264,25 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& bod
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects) {
   const auto node = leader_.state().node(body.node_id);
-  if (!node) return refuse(caller, "node not found", effects);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
   if (node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected)
-    return refuse(caller,
+    return refuse(caller, FailureCode::refused,
                   fmt::format("node {} is not allowed to update allocs while in status {}", body.node_id,
                               node->status == model::NodeStatus::down ? "down" : "disconnected"),
                   effects);
-  if (body.allocs.size() > max_allocs_a_report) return refuse(caller, "too many allocations in one update", effects);
+  if (body.allocs.size() > max_allocs_a_report)
+    return refuse(caller, FailureCode::refused, "too many allocations in one update", effects);
   // Reports of many nodes share an entry, so one that cannot be stored must not get into it.
   for (const model::Allocation& alloc : body.allocs)
-    if (std::string why = refusal_of_row(alloc); !why.empty()) return refuse(caller, std::move(why), effects);
+    if (const std::string why = refusal_of_row(alloc); !why.empty())
+      return refuse(caller, FailureCode::refused, why, effects);
   const std::pair stamp{body.life, body.number};
   std::pair newest{node->report_life, node->report_number};
   if (const auto gathered = update_stamps_.find(body.node_id); gathered != update_stamps_.end())
     newest = std::max(newest, gathered->second);
   // The client has given this call up long ago, and said more since.
-  if (stamp <= newest) return refuse(caller, "a later report came before this one", effects);
+  if (stamp <= newest) return refuse(caller, FailureCode::unavailable, "a later report came before this one", effects);
   update_stamps_[body.node_id] = stamp;
   for (const model::Allocation& alloc : body.allocs) {
     // A client speaks for its own allocations only.

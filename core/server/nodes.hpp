@@ -24,7 +24,7 @@ class Nodes {
   void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
   void wake(Now now, Effects& effects);
   Instant deadline() const;
-  void end(const std::string& reason, Effects& effects);
+  void end(const wire::rpc::Failure& why, Effects& effects);
 
   void serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects);

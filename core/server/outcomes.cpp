@@ -10,6 +10,11 @@ namespace {
 
 constexpr std::string_view node_allocs_key = "node:";  // core/state/watch.hpp
 
+wire::rpc::FailureCode failure_code(state::ErrorCode code) {
+  using Code = wire::rpc::FailureCode;
+  return code == state::ErrorCode::node_not_found ? Code::node_not_found : Code::unavailable;
+}
+
 }  // namespace
 
 void Server::Impl::digest(Now now, std::vector<Consensus::Output> outputs, Effects& effects) {
@@ -36,7 +41,7 @@ void Server::Impl::digest_one(Now now, Consensus::Output& output, Effects& effec
           if (is_established()) leadership_->get<PeerSet>().reconcile(now, effects);
           continue_leave(now, effects);
         } else if constexpr (std::same_as<T, Consensus::ProposalFailed>) {
-          settled(now, what.proposal, {.error = what.error}, nullptr, effects);
+          settled(now, what.proposal, {.error = what.error, .code = what.code}, nullptr, effects);
         } else if constexpr (std::same_as<T, Consensus::ReadReady>) {
           if (const auto read = reads_.extract(what.read); !read.empty())
             effects.outputs.push_back(ReadReady{read.mapped()});
@@ -98,7 +103,8 @@ void Server::Impl::applied(Now now, Consensus::Applied& applied, Effects& effect
   if (!applied.result.error.empty() && !of_a_user)
     log(effects, world::LogLevel::warn, "nomad.fsm", "a command was refused", {{"error", applied.result.error}});
   if (applied.proposal)
-    settled(now, *applied.proposal, {applied.index, applied.result.error}, &applied.result, effects);
+    settled(now, *applied.proposal, {applied.index, applied.result.error, failure_code(applied.result.code)},
+            &applied.result, effects);
   if (!applied.result.replaced) return;
   state_replaced(now, effects);
   if (is_established()) start_over(now, effects);
@@ -113,7 +119,7 @@ void Server::Impl::settled(Now now, raft::ProposalId id, const Outcome& outcome,
       effects.outputs.push_back(
           Committed{write.mapped(), outcome.index, result != nullptr ? *result : state::Applied{}});
     else
-      effects.outputs.push_back(Refused{write.mapped(), outcome.error});
+      effects.outputs.push_back(Refused{write.mapped(), outcome.error, false, outcome.code});
     return;
   }
   if (!leadership_) return;
@@ -125,7 +131,7 @@ void Server::Impl::settled(Now now, raft::ProposalId id, const Outcome& outcome,
 void Server::Impl::settle(Now now, const Proposal& proposal, const Outcome& outcome, Effects& effects) {
   for (const Caller& caller : proposal.owed) {
     if (!outcome.is_applied())
-      core::server::reply(caller, wire::rpc::Failure{outcome.error}, effects);
+      core::server::reply(caller, wire::rpc::Failure{outcome.error, outcome.code}, effects);
     else if (!proposal.then)
       core::server::reply(caller, wire::rpc::Done{outcome.index}, effects);
   }

@@ -11,6 +11,7 @@
 namespace core::server {
 
 using wire::rpc::Failure;
+using wire::rpc::FailureCode;
 
 namespace {
 
@@ -33,8 +34,8 @@ void Server::Impl::reply(const Asked& asked, wire::rpc::Body body, Effects& effe
   effects.outputs.push_back(Reply{asked.connection, asked.call, std::move(body)});
 }
 
-void Server::Impl::fail(const Asked& asked, std::string message, Effects& effects) {
-  reply(asked, Failure{std::move(message)}, effects);
+void Server::Impl::fail(const Asked& asked, FailureCode code, std::string message, Effects& effects) {
+  reply(asked, Failure{std::move(message), code}, effects);
 }
 
 void Server::Impl::asked(Now now, Asked asked, Effects& effects) {
@@ -71,14 +72,14 @@ bool Server::Impl::lags(Now now, const Asked& asked, std::uint64_t min_index, Du
   if (min_index <= consensus_->state().index()) return false;
   if (is_established() && consensus_->raft()->lease_valid(now.instant)) return false;
   if (is_established())
-    fail(asked, "No cluster leader", effects);
+    fail(asked, FailureCode::no_leader, "No cluster leader", effects);
   else
     ask_leader(now, asked, wait, effects);
   return true;
 }
 
 void Server::Impl::hold(Now now, Asked asked, Effects& effects) {
-  if (held_.size() >= max_held_requests) return fail(asked, "No cluster leader", effects);
+  if (held_.size() >= max_held_requests) return fail(asked, FailureCode::no_leader, "No cluster leader", effects);
   held_.push_back({std::move(asked), now.instant + hold_timeout});
 }
 
@@ -89,8 +90,10 @@ void Server::Impl::release_held(Now now, Effects& effects) {
     held_.pop_front();
     if (can_go)
       asked(now, std::move(next), effects);
+    else if (consensus_->is_leader())
+      fail(next, FailureCode::unavailable, "Not ready to serve consistent reads", effects);
     else
-      fail(next, consensus_->is_leader() ? "Not ready to serve consistent reads" : "No cluster leader", effects);
+      fail(next, FailureCode::no_leader, "No cluster leader", effects);
   }
 }
 
@@ -118,7 +121,7 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
         } else if constexpr (std::same_as<T, wire::rpc::Cancel>) {
           // Whoever waited has gone; the wait runs out by itself.
         } else {
-          fail(asked, "rpc error: not a request", effects);
+          fail(asked, FailureCode::unavailable, "rpc error: not a request", effects);
         }
       },
       asked.body);
@@ -145,16 +148,17 @@ bool Server::Impl::answer_allocs(Now, const Asked& asked, const wire::rpc::NodeA
 
 void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::NodeAllocsWanted& body, Effects& effects) {
   const auto node = consensus_->state().node(body.node_id);
-  const auto refusal =
-      node ? credentials_.refusal(consensus_->state(), *node, body.secret_id, now.wall) : std::string_view();
-  if (!refusal.empty()) return fail(asked, std::string(refusal), effects);
-  if (send_away_at_ <= now.instant) return fail(asked, "No cluster leader", effects);
+  auto refusal = node ? credentials_.refusal(consensus_->state(), *node, body.secret_id, now.wall) : std::nullopt;
+  if (refusal) return reply(asked, std::move(*refusal), effects);
+  if (send_away_at_ <= now.instant) return fail(asked, FailureCode::no_leader, "No cluster leader", effects);
   if (lags(now, asked, body.min_index, body.max_wait, effects)) return;
   if (answer_allocs(now, asked, body, body.max_wait <= Duration{}, effects)) return;
   const Instant until = now.instant + std::min<Duration>(body.max_wait, max_wait_allowed);
-  if (waiting_nodes_.size() >= max_waiting_nodes) return fail(asked, "too many nodes wait for allocations", effects);
+  if (waiting_nodes_.size() >= max_waiting_nodes)
+    return fail(asked, FailureCode::unavailable, "too many nodes wait for allocations", effects);
   auto& waiting = waiting_nodes_[body.node_id];
-  if (waiting.size() >= max_waits_of_a_node) return fail(asked, "too many calls of this node wait", effects);
+  if (waiting.size() >= max_waits_of_a_node)
+    return fail(asked, FailureCode::unavailable, "too many calls of this node wait", effects);
   waiting.push_back({asked, until});
   waiting_until_.emplace(until, body.node_id);
 }
@@ -162,7 +166,7 @@ void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::NodeAllocsWa
 // A server that nobody leads has nothing new, and the others may have: a client that stays here would never hear of it.
 void Server::Impl::send_waiting_away(Effects& effects) {
   for (const auto& [node_id, waiting] : std::exchange(waiting_nodes_, {}))
-    for (const WaitingNode& one : waiting) fail(one.asked, "No cluster leader", effects);
+    for (const WaitingNode& one : waiting) fail(one.asked, FailureCode::no_leader, "No cluster leader", effects);
   waiting_until_.clear();
 }
 
@@ -181,7 +185,8 @@ void Server::Impl::answer_waiting(Now now, const std::string& node_id, Effects& 
 }
 
 void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::AllocsWanted& body, Effects& effects) {
-  if (body.ids.size() > max_allocs_a_request) return fail(asked, "too many allocations asked for", effects);
+  if (body.ids.size() > max_allocs_a_request)
+    return fail(asked, FailureCode::refused, "too many allocations asked for", effects);
   if (lags(now, asked, body.min_index, Duration{}, effects)) return;
   wire::rpc::Allocs out;
   // Each allocation carries its whole job. An answer that fits no frame is refused before it is encoded.
@@ -195,7 +200,8 @@ void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::AllocsWanted
       if (is_new) job->second = wire::protobuf::encode(*alloc->job).size();
       bytes += job->second;
     }
-    if (bytes > wire::rpc::max_frame_bytes) return fail(asked, wire::rpc::too_large_text, effects);
+    if (bytes > wire::rpc::max_frame_bytes)
+      return fail(asked, FailureCode::too_large, wire::rpc::too_large_text, effects);
     out.allocs.push_back(*alloc);
   }
   reply(asked, std::move(out), effects);

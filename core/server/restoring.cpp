@@ -20,8 +20,8 @@ void Restoring::wake(Now now, Effects& effects) {
   drop_parts(now, effects);
 }
 
-void Restoring::end(const std::string& reason, Effects& effects) {
-  if (running_) effects.outputs.push_back(Refused{running_->tag, "the snapshot was not restored: " + reason});
+void Restoring::end(const wire::rpc::Failure& why, Effects& effects) {
+  if (running_) effects.outputs.push_back(Refused{running_->tag, "the snapshot was not restored: " + why.message});
 }
 
 void Restoring::restore(Now now, const RestoreRequested& request, Effects& effects) {
@@ -55,7 +55,7 @@ void Restoring::propose_next(Now now, Effects& effects) {
 
 void Restoring::settled(Now now, const Outcome& outcome, Effects& effects) {
   if (!outcome.is_applied()) {
-    end(outcome.error, effects);
+    end({outcome.error, outcome.code}, effects);
     running_.reset();
     return drop_parts(now, effects);
   }

@@ -22,7 +22,7 @@ class Restoring {
   void begin(Now now, Effects& effects);
   void wake(Now now, Effects& effects);
   Instant deadline() const { return look_again_at_; }
-  void end(const std::string& reason, Effects& effects);
+  void end(const wire::rpc::Failure& why, Effects& effects);
 
   /// Ends in Committed or Refused.
   void restore(Now now, const RestoreRequested& request, Effects& effects);

@@ -50,7 +50,7 @@ bool Server::is_established() const { return impl_->is_established(); }
 bool Server::has_caught_up() const { return impl_->consensus_ && impl_->consensus_->has_caught_up(); }
 bool Server::knows_deployments() const { return impl_->consensus_ && impl_->knows(level_of_deployments); }
 bool Server::is_client_of(const model::Node& node, std::string_view shown, WallTime now) {
-  return impl_->credentials_.refusal(state(), node, shown, now).empty();
+  return impl_->credentials_.refusal(state(), node, shown, now) == std::nullopt;
 }
 bool Server::holds_lease(Now now) const { return raft() != nullptr && raft()->lease_valid(now.instant); }
 std::optional<Address> Server::leader_address() const { return impl_->leader_address(); }
@@ -243,7 +243,9 @@ void Server::Impl::on(Now, const AskerLost& lost, Effects&) {
 }
 
 void Server::Impl::on(Now now, const WriteRequested& request, Effects& effects) {
-  if (!is_established()) return effects.outputs.push_back(Refused{request.tag, "No cluster leader"});
+  if (!is_established())
+    return effects.outputs.push_back(
+        Refused{request.tag, "No cluster leader", false, wire::rpc::FailureCode::no_leader});
   if (leadership_->get<Restoring>().closes())
     return effects.outputs.push_back(Refused{request.tag, "a snapshot is being restored"});
   std::vector<Consensus::Output> outputs;
@@ -252,7 +254,9 @@ void Server::Impl::on(Now now, const WriteRequested& request, Effects& effects) 
 }
 
 void Server::Impl::on(Now now, const RestoreRequested& request, Effects& effects) {
-  if (!is_established()) return effects.outputs.push_back(Refused{request.tag, "No cluster leader"});
+  if (!is_established())
+    return effects.outputs.push_back(
+        Refused{request.tag, "No cluster leader", false, wire::rpc::FailureCode::no_leader});
   leadership_->get<Restoring>().restore(now, request, effects);
 }
 

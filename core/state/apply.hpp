@@ -56,7 +56,12 @@ class Apply {
 
   // variables.cpp
   Error on(const ChangeVariable& command);
-  Error check_variable(const ChangeVariable& command, const model::Variable* before) const;
+  Error check_variable(const ChangeVariable& command, const model::Variable* before);
+  /// An error that callers tell apart from others.
+  Error with_code(ErrorCode code, Error error) {
+    applied_.code = code;
+    return error;
+  }
   Error check_is_unused(const std::string& key_id) const;
 
   // volumes.cpp

@@ -81,7 +81,8 @@ Apply::Error Apply::on(const RegisterNode& command) {
 Apply::Error Apply::on(const DeregisterNodes& command) {
   if (command.node_ids.empty()) return "node ids missing";
   for (const auto& id : command.node_ids)
-    if (!tables_.rows<Nodes>().contains(id)) return fmt::format("node not found: {}", id);
+    if (!tables_.rows<Nodes>().contains(id))
+      return with_code(ErrorCode::node_not_found, fmt::format("node not found: {}", id));
   if (auto error = check_evals(command.evals); !error.empty()) return error;
 
   for (const auto& id : command.node_ids) {
@@ -96,7 +97,7 @@ Apply::Error Apply::on(const DeregisterNodes& command) {
 
 Apply::Error Apply::on(const UpdateNodeStatus& command) {
   const auto* row = tables_.rows<Nodes>().find(command.node_id);
-  if (row == nullptr) return "node not found";
+  if (row == nullptr) return with_code(ErrorCode::node_not_found, "node not found");
   if (auto error = check_evals(command.evals); !error.empty()) return error;
 
   model::Node node = *row->value;
@@ -109,7 +110,7 @@ Apply::Error Apply::on(const UpdateNodeStatus& command) {
 
 Apply::Error Apply::on(const UpdateNodeEligibility& command) {
   const auto* row = tables_.rows<Nodes>().find(command.node_id);
-  if (row == nullptr) return "node not found";
+  if (row == nullptr) return with_code(ErrorCode::node_not_found, "node not found");
   if (row->value->drain_strategy && command.eligibility == model::Eligibility::eligible)
     return "can not set node's scheduling eligibility to eligible while it is draining";
   if (auto error = check_evals(command.evals); !error.empty()) return error;
@@ -137,7 +138,7 @@ void Apply::stay_on(const std::string& node_id) {
 // A drain's own record tells how it ended: emptied, or called off.
 Apply::Error Apply::on(const DrainNode& command) {
   const auto* row = tables_.rows<Nodes>().find(command.node_id);
-  if (row == nullptr) return "node not found";
+  if (row == nullptr) return with_code(ErrorCode::node_not_found, "node not found");
   if (auto error = check_evals(command.evals); !error.empty()) return error;
 
   model::Node node = *row->value;

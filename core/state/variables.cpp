@@ -11,14 +11,15 @@ namespace core::state {
 
 using model::VariableChange;
 
-Apply::Error Apply::check_variable(const ChangeVariable& command, const model::Variable* before) const {
+Apply::Error Apply::check_variable(const ChangeVariable& command, const model::Variable* before) {
   const model::Variable& next = command.variable;
   const VariableChange change = command.change;
   const std::uint64_t stored_index = before != nullptr ? before->modify_index : 0;
   const bool compares = change == VariableChange::cas || change == VariableChange::remove_cas ||
                         (change == VariableChange::reseal && before != nullptr);
   if (compares && next.modify_index != stored_index)
-    return fmt::format("cas error: requested index {}; found index {}", next.modify_index, stored_index);
+    return with_code(ErrorCode::conflict,
+                     fmt::format("cas error: requested index {}; found index {}", next.modify_index, stored_index));
   if (!next.key_id.empty() && tables_.rows<RootKeys>().find(next.key_id) == nullptr)
     return fmt::format("root key {} is not there", next.key_id);
 
@@ -29,7 +30,8 @@ Apply::Error Apply::check_variable(const ChangeVariable& command, const model::V
   const std::string held_by = before != nullptr ? before->lock.id : "";
   if (is_about_what_is_there && held_by.empty()) return "variable is not locked";
   const bool is_late = change == VariableChange::renew_lock && before->lock.free_at.is_set();
-  if ((!held_by.empty() && next.lock.id != held_by) || is_late) return "variable is locked by another holder";
+  if ((!held_by.empty() && next.lock.id != held_by) || is_late)
+    return with_code(ErrorCode::conflict, "variable is locked by another holder");
   return {};
 }
 

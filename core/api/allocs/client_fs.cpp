@@ -41,9 +41,8 @@ std::optional<std::string> clean_path(std::string_view path) {
 
 Answer escapes() { return failure(400, "Path escapes the alloc directory"); }
 
-Answer host_failure(const std::string& error) {
-  const bool absent = error.find("No such file") != std::string::npos || error.find("not found") != std::string::npos;
-  return failure(absent ? 404 : 500, error);
+Answer host_failure(world::ErrorCode code, const std::string& error) {
+  return failure(code == world::ErrorCode::not_found ? 404 : 500, error);
 }
 
 // JSON holds text only: a name that is none is told in base64 as well, for it could not be asked for otherwise.
@@ -74,7 +73,7 @@ Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit, b
   if (auto there = other_client(call)) return std::move(*there);
   return ReadFile{{.alloc_id = call.id, .path = *path, .offset = offset, .limit = limit},
                   [whole](const world::AllocFileRead& read) {
-                    if (!read.error.empty()) return host_failure(read.error);
+                    if (!read.error.empty()) return host_failure(read.code, read.error);
                     if (whole && read.file_size > read.bytes.size())
                       return failure(500, fmt::format("file has {} bytes: read it in parts", read.file_size));
                     return Answer{200,
@@ -147,7 +146,7 @@ Outcome fs_list(Call& call) {
   if (auto there = other_client(call)) return std::move(*there);
   const bool pretty = call.query.pretty();
   return ListFiles{{.alloc_id = call.id, .path = *path}, [pretty](const world::AllocDirListed& listed) {
-                     if (!listed.error.empty()) return host_failure(listed.error);
+                     if (!listed.error.empty()) return host_failure(listed.code, listed.error);
                      json::array out;
                      for (const auto& file : listed.files) out.push_back(file_json(file));
                      return json_answer(out, pretty);
@@ -166,7 +165,7 @@ Outcome fs_stat(Call& call) {
   const std::string folder = slash == std::string::npos ? "" : path->substr(0, slash);
   const std::string name = slash == std::string::npos ? *path : path->substr(slash + 1);
   return ListFiles{{.alloc_id = call.id, .path = folder}, [name, pretty](const world::AllocDirListed& listed) {
-                     if (!listed.error.empty()) return host_failure(listed.error);
+                     if (!listed.error.empty()) return host_failure(listed.code, listed.error);
                      if (name.empty()) return json_answer(file_json({.name = "/", .is_dir = true}), pretty);
                      for (const auto& file : listed.files)
                        if (file.name == name) return json_answer(file_json(file), pretty);

@@ -132,9 +132,8 @@ std::optional<Outcome> conflict_of(const Call& call, const WantedVariable& wante
   return conflict(call, *opened, before->modify_index);
 }
 
-Answer refused_change(const std::string& error) {
-  const bool is_conflict = error.starts_with("cas error") || error.starts_with("variable is locked");
-  return failure(is_conflict ? 409 : 500, error);
+Answer refused_change(const state::Applied& applied) {
+  return failure(applied.code == state::ErrorCode::conflict ? 409 : 500, applied.error);
 }
 
 // The change as a command; it answers with the variable as it was written.
@@ -149,7 +148,7 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
   if (change == VariableChange::release_lock) items.clear();
   const auto answer = [next, items, before, pretty = call.query.pretty(), time = call.now.wall](
                           std::uint64_t index, const state::Applied& applied, const state::State& state) {
-    if (!applied.error.empty()) return refused_change(applied.error);
+    if (!applied.error.empty()) return refused_change(applied);
     const auto now = state.row<Variables>(Variables::key(next));
     model::Variable written = next;
     written.create_index = before != nullptr ? before->create_index : index;
@@ -255,7 +254,7 @@ Outcome variable_delete(Call& call) {
   const VariableChange change = compares ? VariableChange::remove_cas : VariableChange::remove;
   if (auto other = conflict_of(call, wanted, change)) return std::move(*other);
   const auto answer = [](std::uint64_t index, const state::Applied& applied, const state::State&) {
-    if (!applied.error.empty()) return refused_change(applied.error);
+    if (!applied.error.empty()) return refused_change(applied);
     return Answer{204, {{"X-Nomad-Index", std::to_string(index)}}, ""};
   };
   return Write{.command = state::ChangeVariable{change, variable_of(wanted), call.now.wall},

@@ -208,18 +208,20 @@ Outcome host_delete(Call& call) {
   const Stored volume = call.state().row<state::HostVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "no such volume: " + call.id);
 
-  const auto forget = [volume, force = *force](Call& later, const Result& result) {
-    if (!result && result.error() != no_path_to_node) return undo(later, *volume, volume, result.error());
-    if (!result && !force)
-      return undo(later, *volume, volume, "volume cannot be removed from unknown node without force=true");
+  const auto forget = [volume](Call& later, const Result& result) {
+    if (!result) return undo(later, *volume, volume, result.error());
     return commit_then(state::DeleteHostVolume{volume->namespace_, volume->id, later.now.wall},
                        [](Call& last, const Result& applied) -> Outcome {
                          return applied ? finished(last, {}) : failure(500, applied.error());
                        });
   };
-  const auto remove = [volume, forget](Call& later, const Result& reserved) -> Outcome {
+  const auto unreachable = [forget, force = *force](Call& later, const Result&) {
+    return forget(later,
+                  force ? Result{} : std::unexpected("volume cannot be removed from unknown node without force=true"));
+  };
+  const auto remove = [volume, forget, unreachable](Call& later, const Result& reserved) -> Outcome {
     if (!reserved) return failure(500, reserved.error());
-    return ask_node(later, volume->node_id, {VolumeOperation::delete_host_volume, volume}, forget);
+    return ask_node(later, volume->node_id, {VolumeOperation::delete_host_volume, volume}, forget, unreachable);
   };
   return call.state().node(volume->node_id) == nullptr ? remove(call, {})
                                                        : commit_then(put(call, *volume, true), remove);

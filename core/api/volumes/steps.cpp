@@ -9,12 +9,17 @@ Outcome commit_then(state::Command command, Next next) {
       .command = std::move(command), .answer = {}, .next = std::make_shared<const NextStep>(NextStep{std::move(next)})};
 }
 
-Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next) {
+Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next,
+                 Next unreachable) {
+  if (!unreachable) unreachable = next;
   const auto node = call.state().node(node_id);
   if (node == nullptr || node->status == model::NodeStatus::down)
-    return next(call, std::unexpected(std::string(no_path_to_node)));
+    return unreachable(call, std::unexpected(std::string(wire::rpc::no_path_to_node_text)));
+  auto step = [next = std::move(next), unreachable = std::move(unreachable)](Call& later, const Result& result) {
+    return later.request.step_found_no_path ? unreachable(later, result) : next(later, result);
+  };
   return CallNode{node_id, wire::rpc::wrap(what, *node).body,
-                  std::make_shared<const NextStep>(NextStep{std::move(next)})};
+                  std::make_shared<const NextStep>(NextStep{std::move(step)})};
 }
 
 std::expected<state::CsiPlugin, Answer> controller_with(const Call& call, const std::string& plugin_id,

@@ -17,9 +17,10 @@ using Next = std::function<Outcome(Call&, const Result&)>;
 
 /// Commits the command. `next` hears whether the state refused it.
 Outcome commit_then(state::Command command, Next next);
-/// `next` hears "No path to node" when the node is unknown, down or not connected.
-Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next);
-inline constexpr std::string_view no_path_to_node = "No path to node";
+/// When the node is unknown, down or not connected, `unreachable` hears the error "No path to node"; without it,
+/// `next`.
+Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next,
+                 Next unreachable = {});
 
 /// The plugin, when it has a healthy controller that has this feature. `unsupported` is the error when it has not.
 std::expected<state::CsiPlugin, Answer> controller_with(const Call& call, const std::string& plugin_id,

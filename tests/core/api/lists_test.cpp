@@ -139,6 +139,15 @@ TEST_F(Lists, IdsAreFoundByAnyBeginningHoweverItIsWritten) {
   EXPECT_EQ(get("/v1/job/WEB").status, 404);
 }
 
+TEST_F(Lists, AMissingDirectoryIsKnownByTheErrorsCode) {
+  fill();
+  const Outcome outcome = ask("GET", "/v1/client/fs/ls/3f71a3a0-9580-12c0-35db-b8290c6f6d12?path=/x");
+  ASSERT_TRUE(std::holds_alternative<ListFiles>(outcome));
+  const auto& answer = std::get<ListFiles>(outcome).answer;
+  EXPECT_EQ(answer({{}, {}, "open x: no such file or directory", world::ErrorCode::not_found}).status, 404);
+  EXPECT_EQ(answer({{}, {}, "open not found: permission denied"}).status, 500);
+}
+
 TEST_F(Lists, NamesThatAreNoTextGiveValidJson) {
   fill();
   const std::string name = "caf\xe9.txt";
