@@ -1,7 +1,35 @@
 # The pure agent: joins server, client and API; one machine, events in, effects out.
 add_library(core_agent STATIC)
 target_sources(core_agent
-  PRIVATE agent.cpp requests/blocking.cpp rpc/certificate.cpp halves/client_calls.cpp telemetry/client_metrics.cpp requests/computations.cpp rpc/inbox.cpp rpc/node_paths.cpp discovery/consul_presence.cpp streams/event_follows.cpp requests/identities.cpp impl.hpp streams/inspections.cpp discovery/joiner.cpp lifecycle.cpp recording/moment.cpp requests/server_requests.cpp rpc/peer_names.cpp recording/recording.cpp telemetry/incidents.cpp rpc/regions.cpp recording/replay.cpp telemetry/request_rates.cpp requests/forwarder.cpp streams/exec_sessions.cpp streams/log_follows.cpp telemetry/publishing.cpp rpc/transport.cpp rpc/transport_tls.cpp telemetry/usage.cpp requests/view.cpp requests/steps.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES agent.hpp requests/blocking.hpp rpc/certificate.hpp telemetry/client_metrics.hpp requests/computations.hpp requests/identities.hpp rpc/node_paths.hpp recording/moment.hpp rpc/peer_names.hpp recording/recording.hpp rpc/refused_by.hpp rpc/regions.hpp requests/request.hpp telemetry/request_rates.hpp rpc/transport.hpp)
+  PRIVATE
+    agent.cpp clock.cpp lifecycle.cpp settings.cpp world_calls.cpp
+    discovery/consul_presence.cpp discovery/consul_search.cpp discovery/joiner.cpp discovery/names.cpp
+    halves/client_calls.cpp halves/client_half.cpp halves/server_half.cpp halves/server_outputs.cpp halves/token_map.cpp
+    recording/moment.cpp recording/recording.cpp recording/replay.cpp
+    requests/blocking.cpp requests/client_requests.cpp requests/computations.cpp requests/forwarder.cpp
+      requests/held.cpp requests/http_requests.cpp requests/identities.cpp requests/next_hop.cpp requests/replies.cpp
+      requests/request_log.cpp requests/router.cpp requests/server_requests.cpp requests/steps.cpp requests/view.cpp
+      requests/writes.cpp
+    rpc/certificate.cpp rpc/inbox.cpp rpc/known_servers.cpp rpc/node_paths.cpp rpc/peer_names.cpp rpc/regions.cpp
+      rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
+    streams/event_follows.cpp streams/exec_sessions.cpp streams/inspections.cpp streams/log_follows.cpp
+      streams/monitors.cpp
+    telemetry/client_metrics.cpp telemetry/incidents.cpp telemetry/publishing.cpp telemetry/request_rates.cpp
+      telemetry/usage.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
+    agent.hpp clock.hpp lifecycle.hpp settings.hpp turn.hpp world_calls.hpp
+    discovery/consul_presence.hpp discovery/consul_search.hpp discovery/joiner.hpp discovery/names.hpp
+    halves/client_calls.hpp halves/client_half.hpp halves/server_half.hpp halves/server_outputs.hpp halves/token_map.hpp
+    recording/moment.hpp recording/recording.hpp
+    requests/blocking.hpp requests/client_requests.hpp requests/computations.hpp requests/forwarder.hpp
+      requests/held.hpp requests/http_requests.hpp requests/identities.hpp requests/next_hop.hpp requests/replies.hpp
+      requests/request.hpp requests/request_log.hpp requests/router.hpp requests/server_requests.hpp requests/steps.hpp
+      requests/view.hpp requests/writes.hpp
+    rpc/certificate.hpp rpc/inbox.hpp rpc/known_servers.hpp rpc/node_paths.hpp rpc/peer_names.hpp rpc/refused_by.hpp
+      rpc/regions.hpp rpc/rpc.hpp rpc/transport.hpp
+    streams/event_follows.hpp streams/exec_sessions.hpp streams/inspections.hpp streams/log_follows.hpp
+      streams/monitors.hpp
+    telemetry/client_metrics.hpp telemetry/incidents.hpp telemetry/log_rate_limit.hpp telemetry/publishing.hpp
+      telemetry/request_rates.hpp telemetry/usage.hpp)
 target_link_libraries(core_agent
-  PUBLIC core_api core_client core_consul core_server core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)
+  PUBLIC core_api core_client core_consul core_parts core_server core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)

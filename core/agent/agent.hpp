@@ -1,8 +1,11 @@
 // The pure agent: a server, a client or both, and the API in front of them. Events in, effects out; one
 // deadline. Everything it decides comes from its configuration, its seed and the events it was given.
 //
-// Reading order: agent.cpp (what arrives where), requests.cpp (API requests until they are answered),
-// joining.cpp (finding the others), streams.cpp (logs that are followed).
+// A shell calls handle() with each event, carries the effects out in order, and sends Woken when deadline() has come.
+// The first event starts the agent, and world::Exited is its last word. Tokens in effects are tickets of one table:
+// they are never used twice, and say nothing about who asked. An answer that nobody waits for any more is ignored.
+//
+// agent.cpp has the list of its parts; README.md tells how they fit together.
 #pragma once
 
 #include <cstdint>
@@ -95,8 +98,9 @@ class Agent final : public world::Machine {
   const client::Client* client() const;
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  class Assembly;
+  std::unique_ptr<Assembly> assembly_;
+  std::uint64_t steps_on_loop_ = 0;
 };
 
 }  // namespace core::agent

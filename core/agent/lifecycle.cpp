@@ -1,76 +1,105 @@
-// What operators ask of the process as a whole: to read its configuration again, to leave, to end.
+#include "core/agent/lifecycle.hpp"
+
+#include <algorithm>
 #include <utility>
 
-#include <boost/json/parse.hpp>
-
-#include "core/agent/impl.hpp"
-#include "core/describe/compare.hpp"
+#include "core/describe/text.hpp"
 
 namespace core::agent {
+namespace {
 
-void Agent::Impl::request_reload(const Caller& caller, world::Effects& effects) {
-  const world::HostToken token =
-      ask_host<world::ReloadEnded>(caller, [this, caller](Now, const world::ReloadEnded& ended, world::Effects& out) {
-        answer(caller, ended.error.empty() ? api::Answer{} : api::failure(500, ended.error), out);
-      });
-  effects.push_back(world::ReloadConfig{token});
-}
+constexpr Duration longest_deregistration = 3s;
 
-void Agent::Impl::reloaded(Now now, const world::Reloaded& what, world::Effects& effects) {
-  config_.log_level = what.log_level;
-  certificate_.change(what.certificate_ends);
-  if (client_) client_->set_api_tls(what.api_tls);
-  std::vector<Transport::Output> out;
-  transport_.set_tls(now, what.rpc_tls, out, effects);
-  for (auto& output : out) transport_outputs_.push_back(std::move(output));
-  if (server_)
-    feed_server(
-        now,
-        server::SettingsChanged{what.raft_snapshot_threshold, what.raft_snapshot_interval, what.raft_trailing_logs},
-        effects);
-  if (what.settings) replace_settings(now, *what.settings, effects);
-  if (client_) feed_client(now, client::VolumePluginsChanged{}, effects);
-  log(effects, world::LogLevel::info, "agent", "configuration reloaded");
-}
+}  // namespace
 
-void Agent::Impl::replace_settings(Now now, const world::ReloadedSettings& settings, world::Effects& effects) {
-  if (client_) client_->set_configured_metadata(now, settings.client_meta);
-  // Only a change of the files counts: renewing a certificate must not undo what an operator has set by the API.
-  const server::SchedulerWorkers schedulers{settings.scheduler_count, settings.enabled_schedulers};
-  if (server_ && !describe::equal(schedulers, config_.server->schedulers)) {
-    config_.server->schedulers = schedulers;
-    feed_server(now, server::SettingsChanged{.schedulers = schedulers}, effects);
+bool Lifecycle::admits(Turn& turn, const world::Event& event) {
+  if (is<Fresh>()) {
+    start(turn);
+    return true;
   }
-  boost::system::error_code error;
-  if (boost::json::value shown = boost::json::parse(settings.shown, error); !error) config_.shown = std::move(shown);
+  const auto* const deregistering = std::get_if<Deregistering>(&state_);
+  if (deregistering == nullptr) return !is<Ended>();
+  const bool is_done = consul_.continue_deregistering(turn, event);
+  if (is_done || deregistering->until <= turn.now.instant || std::holds_alternative<world::Signalled>(event))
+    end(turn, deregistering->exit);
+  return false;
 }
 
-void Agent::Impl::signalled(Now now, world::Signal signal, world::Effects& effects) {
-  if (signal == world::Signal::hangup) return;
-  const bool leave = signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate;
-  if (going_ != Going::no) return shut_down(1, "forced by a second signal", effects);
-  if (!leave) {
-    // Tasks outlive the agent, except in dev mode, where the client ends them first.
-    if (client_ && config_.dev) {
-      going_ = Going::shutting_down;
-      return feed_client(now, client::ShutdownRequested{}, effects);
-    }
-    return shut_down(1, "signal", effects);
+// Each half asks at once for all that it reads, and the disk answers in order. So neither has written anything when the
+// other is told that its files cannot be read.
+void Lifecycle::start(Turn& turn) {
+  state_ = Running{};
+  if (client_) client_.feed(turn, world::Woken{});
+  if (server_) server_.feed(turn, world::Woken{});
+  turn.notify(Started{});
+}
+
+void Lifecycle::stood_still(Turn& turn, Duration time) {
+  turn.log(world::LogLevel::warn, "agent",
+           "this process stood still: nothing that it waited for is taken for late because of it",
+           {{"for", describe::duration_text(time)}});
+  if (server_) server_.feed(turn, server::Stalled{time});
+}
+
+void Lifecycle::on(Turn& turn, const world::Signalled& event) {
+  if (event.signal == world::Signal::hangup) return;
+  if (!is<Running>()) return on(turn, ExitWanted{1, "forced by a second signal"});
+  if (event.signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate) {
+    state_ = Leaving{};
+    turn.notify(Stopping{});
+    turn.log(world::LogLevel::info, "agent", "requesting shutdown");
+    if (client_)
+      client_.feed(turn, client::LeaveRequested{});
+    else if (server_)
+      server_.feed(turn, server::LeaveRequested{});
+  } else if (client_ && config_.dev) {
+    state_ = EndingTasks{};
+    turn.notify(Stopping{});
+    client_.feed(turn, client::ShutdownRequested{});
+  } else {
+    on(turn, ExitWanted{1, "signal"});
   }
-  going_ = Going::leaving;
-  log(effects, world::LogLevel::info, "agent", "requesting shutdown");
-  if (client_)
-    feed_client(now, client::LeaveRequested{}, effects);
-  else if (server_)
-    feed_server(now, server::LeaveRequested{}, effects);
 }
 
-void Agent::Impl::shut_down(std::int32_t code, std::string reason, world::Effects& effects) {
-  if (exiting_ || say_farewell(code, reason, effects)) return;
-  exiting_ = true;
-  log(effects, world::LogLevel::info, "agent", "shutdown complete");
-  end_streams(effects);
-  effects.push_back(world::Exited{code, std::move(reason)});
+bool Lifecycle::work(Turn& turn) {
+  if (std::string failure = client_.take_failure(); !failure.empty()) {
+    turn.log(world::LogLevel::error, "client", "the client stops", {{"error", failure}});
+    on(turn, ExitWanted{1, std::move(failure)});
+    return true;
+  }
+  if (!client_.take_left()) return false;
+  client_left(turn);
+  return true;
+}
+
+void Lifecycle::client_left(Turn& turn) {
+  if (!is<Leaving>()) return on(turn, ExitWanted{1, "shut down"});
+  if (server_) return server_.feed(turn, server::LeaveRequested{});
+  on(turn, ExitWanted{0, "left"});
+}
+
+// The first reason counts.
+void Lifecycle::on(Turn& turn, const ExitWanted& event) {
+  check(!is<Fresh>(), "an agent exits only after it has started");
+  if (!is_up()) return;
+  if (consul_.deregister(turn))
+    state_ = Deregistering{event, turn.now.instant + longest_deregistration};
+  else
+    end(turn, event);
+}
+
+void Lifecycle::end(Turn& turn, ExitWanted exit) {
+  check(!is<Ended>(), "an agent exits once");
+  state_ = Ended{};
+  turn.log(world::LogLevel::info, "agent", "shutdown complete");
+  turn.notify(Exiting{});
+  turn.out.emplace_back(world::Exited{exit.code, std::move(exit.reason)});
+}
+
+Instant Lifecycle::deadline() const {
+  if (const auto* deregistering = std::get_if<Deregistering>(&state_))
+    return std::min(deregistering->until, consul_.deadline());
+  return is<Fresh>() ? Instant{} : Instant::never();
 }
 
 }  // namespace core::agent

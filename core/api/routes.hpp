@@ -135,6 +135,7 @@ Outcome agent_reload(Call& call);
 Outcome agent_servers(Call& call);
 Outcome agent_use_servers(Call& call);
 Outcome agent_health(Call& call);
+Outcome agent_waits(Call& call);
 Outcome agent_monitor(Call& call);
 Outcome status_leader(Call& call);
 Outcome status_peers(Call& call);

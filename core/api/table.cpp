@@ -151,6 +151,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/agent/servers", By::agent, agent("read"), agent_servers},
     {Method::put, "/v1/agent/servers", By::agent, agent("write"), agent_use_servers},
     {Method::get, "/v1/agent/health", By::agent, Nothing{}, agent_health},
+    {Method::get, "/v1/agent/waits", By::agent, agent("read"), agent_waits},
     {Method::get, "/v1/agent/monitor", By::region, agent("read"), agent_monitor},
     {Method::get, "/v1/agent/monitor/export", By::region, agent("read"), agent_export_logs, Waits::for_its_reader},
     {Method::get, "/v1/agent/host", By::region, agent("read"), agent_host},

@@ -1,33 +1,55 @@
-// What the client asks of servers: this agent's own, where it is one, or another by the network.
-#include <utility>
-#include <variant>
+#include "core/agent/halves/client_calls.hpp"
 
-#include "core/agent/impl.hpp"
+#include <utility>
+
+#include "core/agent/requests/replies.hpp"
 
 namespace core::agent {
 
-void Agent::Impl::put_to_server(Now now, client::Call call, world::Effects& effects) {
-  auto* const read = std::get_if<wire::rpc::ApiForward>(&call.body);
-  if (server_ && read == nullptr) return feed_server(now, server::Asked{{}, call.call, std::move(call.body)}, effects);
-  if (server_) {
-    ApiRequest request{
-        .caller = {{}, {}, call.call, true},
-        .request = {std::move(read->method), std::move(read->target), std::move(read->headers), std::move(read->body)},
-        .asked = now.instant};
-    request.request.trusted = !request.request.headers.contains("x-nomad-token");
-    return route(now, std::move(request), false, effects);
+bool ClientCalls::work(Turn& turn) {
+  if (auto call = client_.take_call()) {
+    if (server_)
+      ask_own_server(turn, *call);
+    else
+      ask_other_server(turn, *call);
+    return true;
   }
-  Duration wait{};
-  if (const auto* wanted = std::get_if<wire::rpc::NodeAllocsWanted>(&call.body)) wait = wanted->max_wait;
-  if (read != nullptr) {
-    wait = longest_blocking_query;
+  if (answers_.empty()) return false;
+  client::Replied answer = std::move(answers_.front());
+  answers_.pop_front();
+  client_.feed(turn, std::move(answer));
+  return true;
+}
+
+void ClientCalls::ask_own_server(Turn& turn, client::Call& call) {
+  auto* const read = std::get_if<wire::rpc::ApiForward>(&call.body);
+  if (read == nullptr) return server_.feed(turn, server::Asked{{}, call.call, std::move(call.body)});
+  const Caller caller = local_caller(
+      turn, calls_, "an answer from this agent's own server",
+      [this, id = call.call](Turn&, LocalAnswer& answer) { answers_.push_back({id, std::move(answer.reply)}); });
+  ApiRequest request{
+      .caller = caller,
+      .request = {std::move(read->method), std::move(read->target), std::move(read->headers), std::move(read->body)},
+      .asked = turn.now.instant};
+  request.request.trusted = !request.request.headers.contains("x-nomad-token");
+  turn.route(std::move(request));
+}
+
+void ClientCalls::ask_other_server(Turn& turn, client::Call& call) {
+  Rpc::Question question{"an answer from the server", std::move(call.body)};
+  if (const auto* wanted = std::get_if<wire::rpc::NodeAllocsWanted>(&question.body)) {
+    question.what = "changes to this node's allocations from the server";
+    question.wait = wanted->max_wait;
+  } else if (auto* const read = std::get_if<wire::rpc::ApiForward>(&question.body)) {
+    question.wait = longest_blocking_query;
     const std::string& credential = client_->credential();
     read->headers.try_emplace("x-nomad-token", credential == client_->identity()
                                                    ? credential
                                                    : model::secret_of_node(client_->node().id, credential));
   }
-  const auto id = transport_.call(now, call.to, std::move(call.body), wait, next_stream_, effects);
-  calls_.emplace(id, OfClient{call.call});
+  rpc_.call(turn, call.to, std::move(question), [this, id = call.call](Turn& later, RpcAnswer& answer) {
+    client_.feed(later, client::Replied{id, std::move(answer.body)});
+  });
 }
 
 }  // namespace core::agent

@@ -52,21 +52,28 @@ std::vector<ApiRequest> Blocking::take_over(Instant now) {
   return out;
 }
 
-void Blocking::cancel(const Caller& caller) {
+void Blocking::cancel(const CallersLeft& left) {
   for (auto at = waiting_.begin(); at != waiting_.end();)
-    at = at->second.request.caller == caller ? erase(at) : std::next(at);
-}
-
-std::vector<Caller> Blocking::of(ConnectionId connection) const {
-  std::vector<Caller> out;
-  for (const auto& [id, waiting] : waiting_)
-    if (waiting.request.caller.connection == connection) out.push_back(waiting.request.caller);
-  return out;
+    at = left.includes(at->second.request.caller) ? erase(at) : std::next(at);
 }
 
 Blocking::Waits::iterator Blocking::erase(Waits::iterator one) {
   ends_.erase({one->second.until, one->first});
   return waiting_.erase(one);
+}
+
+void BlockingQueries::on(Turn& turn, const Routed<api::Wait>& routed) {
+  if (waiting_.full()) return replies_.fail(turn, routed.request.caller, 429, "too many blocking queries");
+  routed.request.request.verified = false;  // by the time it is answered, another may lead
+  waiting_.add(std::move(routed.request), std::move(routed.what.on), routed.what.until);
+}
+
+void BlockingQueries::on(Turn& turn, const RowsChanged& changed) {
+  for (ApiRequest& request : waiting_.take_touched(changed.rows)) turn.route(std::move(request));
+}
+
+void BlockingQueries::wake(Turn& turn) {
+  for (ApiRequest& request : waiting_.take_over(turn.now.instant)) turn.route(std::move(request), true);
 }
 
 }  // namespace core::agent

@@ -1,5 +1,5 @@
-// Blocking queries: requests whose answer waits until a row changes that they read, or until their time is over
-// (http-api.md §1). An agent is asked for its deadline at every turn, and thousands may wait.
+// Blocking queries: requests whose answer waits until a row changes that they read, or until their time is over.
+// An agent is asked for its deadline at every turn, and thousands may wait.
 //
 // Invariant: `ends_` has each of them once, under its time.
 #pragma once
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/agent/requests/request.hpp"
+#include "core/agent/requests/replies.hpp"
 #include "core/base/time.hpp"
 #include "core/state/tables.hpp"
 
@@ -30,8 +30,7 @@ class Blocking {
   std::vector<ApiRequest> take_touched(const std::vector<state::Touched>& rows);
   /// Those whose time is over at `now`. They wait no more.
   std::vector<ApiRequest> take_over(Instant now);
-  void cancel(const Caller& caller);
-  std::vector<Caller> of(ConnectionId connection) const;
+  void cancel(const CallersLeft& left);
 
   std::size_t size() const { return waiting_.size(); }
   bool full() const { return waiting_.size() >= max_waiting; }
@@ -50,6 +49,22 @@ class Blocking {
   Waits waiting_;
   std::set<std::pair<Instant, std::uint64_t>> ends_;
   std::uint64_t last_ = 0;
+};
+
+/// Blocking as a part of the agent: a query that waits no more is routed again.
+class BlockingQueries {
+ public:
+  explicit BlockingQueries(Replies& replies) : replies_(replies) {}
+
+  void on(Turn& turn, const Routed<api::Wait>& routed);
+  void on(Turn& turn, const RowsChanged& changed);
+  void on(Turn&, const CallersLeft& left) { waiting_.cancel(left); }
+  void wake(Turn& turn);
+  Instant deadline() const { return waiting_.deadline(); }
+
+ private:
+  Replies& replies_;
+  Blocking waiting_;
 };
 
 }  // namespace core::agent

@@ -15,8 +15,8 @@ constexpr std::size_t max_noted_rows = 1024;
 
 bool Computations::has_place(const ApiRequest& request) const { return has_place(request.is_large); }
 
-world::Compute Computations::start(ApiRequest request, api::Admitted admitted, const api::View& view, Now now,
-                                   Rng rng) {
+world::Compute Computations::start(world::ComputeToken token, ApiRequest request, api::Admitted admitted,
+                                   const api::View& view, Now now, Rng rng) {
   check(has_place(request), "a computation starts only in a free place");
   ++lane_of(request).running;
   const bool is_large = request.is_large;
@@ -29,8 +29,8 @@ world::Compute Computations::start(ApiRequest request, api::Admitted admitted, c
                   .state_index = view.state() != nullptr ? view.state()->index() : 0,
                   .touched = std::nullopt};
   if (may_wait) running.touched.emplace();
-  running_.emplace(++last_, std::move(running));
-  return {last_, is_large ? "large request" : "request", std::move(work),
+  running_.emplace(token, std::move(running));
+  return {token, is_large ? "large request" : "request", std::move(work),
           is_large ? world::Pool::large_requests : world::Pool::requests};
 }
 
@@ -88,28 +88,17 @@ void Computations::touched(const std::vector<state::Touched>& rows) {
   }
 }
 
-void Computations::cancel(const Caller& caller) {
+void Computations::cancel(const CallersLeft& left) {
   for (auto& [token, running] : running_) {
-    if (running.request.caller != caller) continue;
+    if (!left.includes(running.request.caller)) continue;
     running.cancelled = true;
     running.work->cancel();
   }
   for (Lane& lane : lanes_) {
     for (auto& [token, requests] : lane.by_token)
-      lane.waiting -= std::erase_if(requests, [&](const ApiRequest& one) { return one.caller == caller; });
+      lane.waiting -= std::erase_if(requests, [&](const ApiRequest& one) { return left.includes(one.caller); });
     std::erase_if(lane.by_token, [](const auto& entry) { return entry.second.empty(); });
   }
-}
-
-std::vector<Caller> Computations::of(ConnectionId connection) const {
-  std::vector<Caller> out;
-  for (const auto& [token, running] : running_)
-    if (running.request.caller.connection == connection) out.push_back(running.request.caller);
-  for (const Lane& lane : lanes_)
-    for (const auto& [token, requests] : lane.by_token)
-      for (const ApiRequest& one : requests)
-        if (one.caller.connection == connection) out.push_back(one.caller);
-  return out;
 }
 
 void Computations::add_metrics(std::vector<base::Metric>& out) const {

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "core/agent/requests/request.hpp"
+#include "core/agent/turn.hpp"
 #include "core/api/admission.hpp"
 #include "core/base/metric.hpp"
 
@@ -29,7 +29,8 @@ class Computations {
 
   bool has_place(const ApiRequest& request) const;
   /// Only if it has a place.
-  world::Compute start(ApiRequest request, api::Admitted admitted, const api::View& view, Now now, Rng rng);
+  world::Compute start(world::ComputeToken token, ApiRequest request, api::Admitted admitted, const api::View& view,
+                       Now now, Rng rng);
   /// False if too many wait: then the request is left as it is.
   bool enqueue(ApiRequest& request);
   /// The next request for which there is a place now. It is to be routed again.
@@ -45,8 +46,7 @@ class Computations {
 
   /// Rows that a command has changed. A blocking query that is being computed must not miss them.
   void touched(const std::vector<state::Touched>& rows);
-  void cancel(const Caller& caller);
-  std::vector<Caller> of(ConnectionId connection) const;
+  void cancel(const CallersLeft& left);
 
   void add_metrics(std::vector<base::Metric>& out) const;
 
@@ -71,7 +71,6 @@ class Computations {
 
   std::array<Lane, 2> lanes_;
   std::map<world::ComputeToken, Running> running_;
-  world::ComputeToken last_;
   std::uint64_t large_ = 0;
   std::uint64_t over_budget_ = 0;
 };

@@ -1,48 +1,66 @@
 // Who holds which secret: what a server knows from its state, and a client from its servers.
+//
+// A follower asks the leader about a token that it does not know, because the token may be newer than its state. A
+// client keeps what it was told for `acl.token_ttl`, and longer while no server answers. A token is refused only when a
+// server has refused it, never because none could be reached.
 #pragma once
 
+#include <cstddef>
 #include <expected>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 
+#include "core/agent/requests/held.hpp"
+#include "core/agent/rpc/known_servers.hpp"
 #include "core/api/acl/identity.hpp"
-#include "core/base/address.hpp"
-
-namespace core::server {
-class Server;
-}
 
 namespace core::agent {
 
-/// The leader's address, if `server` follows one and has refused a token because it does not know it. The token may be
-/// newer than the follower's state, so the leader has the last word.
-std::optional<Address> leader_to_ask(const server::Server& server, std::string_view refusal);
-
-class KnownIdentities {
+class Identities {
  public:
-  using Told = std::expected<api::Identity, std::string>;
+  using Who = std::expected<api::Identity, std::string>;
 
-  Told of(const state::State& state, const std::string& secret, WallTime now) { return made_.of(state, secret, now); }
+  Identities(const Config& config, const ServerHalf& server, Rpc& rpc, const KnownServers& known_servers,
+             Replies& replies, Held& held)
+      : config_(config), server_(server), rpc_(rpc), known_servers_(known_servers), replies_(replies), held_(held) {}
 
-  /// The same at a server. Nothing: the leader has to be asked.
-  std::optional<Told> at(const server::Server& server, const std::string& secret, Now now);
+  /// For api::View::identity. Nothing: a server has to be asked (api::AskIdentity).
+  std::optional<Who> find(const std::string& secret, Now now);
+  /// By this server's state alone.
+  Who in_state(const std::string& secret, WallTime now) { return made_.of(server_->state(), secret, now); }
+  /// Answers another agent's question.
+  void serve(Turn& turn, const Caller& caller, const wire::rpc::TokenWanted& wanted);
 
-  /// Nothing: no server has told, or not lately enough. A token that has expired since is refused.
-  std::optional<Told> told(const std::string& secret, Now now) const;
-  void tell(const std::string& secret, Told who, Instant until);
-  /// Goes by what is known for a while longer, for no server answers. False: nothing is known.
-  bool extend(const std::string& secret, Instant until);
-  api::Identities& made() { return made_; }
+  void on(Turn& turn, const Routed<api::AskIdentity>& routed);
 
  private:
-  struct Entry {
-    Told who;
+  struct Lookup {
+    ApiRequest request;  // that waits for it
+    std::string secret;
+    std::size_t attempt = 0;
+  };
+  struct Told {
+    Who who;
     Instant until;
   };
+
+  /// The leader, if this server follows one and does not know the token.
+  std::optional<Address> leader_to_ask(const std::string& secret) const;
+  void ask(Turn& turn, const Address& server, Lookup lookup);
+  void answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& body);
+  void unanswered(Turn& turn, Lookup& lookup, const std::string& error);
+  void remember(const std::string& secret, Who who, Instant until);
+  Instant valid_until(Now now) const;
+
+  const Config& config_;
+  const ServerHalf& server_;
+  Rpc& rpc_;
+  const KnownServers& known_servers_;
+  Replies& replies_;
+  Held& held_;
   api::Identities made_;
-  std::map<std::string, Entry> told_;
+  std::map<std::string, Told> told_;  // by secret
 };
 
 }  // namespace core::agent

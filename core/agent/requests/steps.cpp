@@ -1,46 +1,85 @@
-// Steps of a request that the leader leaves to others: calls about volumes to a client (core/wire/rpc/volume_call.hpp),
-// and reads in other regions.
-#include "core/agent/impl.hpp"
+#include "core/agent/requests/steps.hpp"
+
+#include <charconv>
+#include <utility>
+
+#include "core/agent/world_calls.hpp"
 #include "core/wire/rpc/volume_call.hpp"
 
 namespace core::agent {
+namespace {
 
-void Agent::Impl::call_node(Now now, ApiRequest& request, api::CallNode& what, world::Effects& effects) {
-  ask_for_step(
-      now, request, std::move(what.next),
+constexpr const char* reset_file = "acl-bootstrap-reset";
+
+// 0 if there is no such file, or no number in it.
+std::uint64_t reset_index_in(Turn& turn, const world::DirectoryRead& read) {
+  std::uint64_t index = 0;
+  for (const world::FileContents& file : read.files) {
+    if (file.name != reset_file) continue;
+    const char* const end = file.bytes.data() + file.bytes.size();
+    if (std::from_chars(file.bytes.data(), end, index).ec != std::errc{}) index = 0;
+    turn.log(world::LogLevel::warn, "acl", "there is a file that allows another first token",
+             {{"file", std::string("server/") + reset_file}, {"reset_index", std::to_string(index)}});
+  }
+  return index;
+}
+
+}  // namespace
+
+void Steps::on(Turn& turn, const Routed<api::CallNode>& routed) {
+  api::CallNode& what = routed.what;
+  ask_agent(
+      turn, routed.request, std::move(what.next), "a volume operation on node " + what.node_id,
       {.request = {.method = "PUT", .target = std::string(wire::rpc::volume_call_target), .body = std::move(what.body)},
-       .node_id = std::move(what.node_id)},
-      effects);
+       .node_id = what.node_id});
 }
 
-void Agent::Impl::ask_for_step(Now now, ApiRequest& request, std::shared_ptr<const api::NextStep> next,
-                               ApiRequest question, world::Effects& effects) {
-  if (node_calls_.size() >= max_waiting_requests)
-    return answer(request.caller, api::failure(429, "too many operations wait for other agents"), effects);
-  // The request goes on when its caller hangs up: what a node has done has to be stored.
+void Steps::on(Turn& turn, const Routed<api::ReadInRegion>& routed) {
+  api::ReadInRegion& what = routed.what;
+  ask_agent(
+      turn, routed.request, std::move(what.next), "a read in another region",
+      {.request = {
+           .method = "GET", .target = std::move(what.target), .headers = {{"x-nomad-token", std::move(what.secret)}}}});
+}
+
+void Steps::ask_agent(Turn& turn, ApiRequest& request, std::shared_ptr<const api::NextStep> next, std::string what,
+                      ApiRequest question) {
+  if (open_questions_ >= max_waiting_requests)
+    return replies_.fail(turn, request.caller, 429, "too many operations wait for other agents");
+  ++open_questions_;
   request.request.next = std::move(next);
-  node_calls_.emplace(++last_node_call_, std::move(request));
-  question.caller = {.call = last_node_call_, .of_request = true};
-  question.asked = now.instant;
-  route(now, std::move(question), false, effects);
-}
-
-void Agent::Impl::node_answered(wire::rpc::CallId call, const wire::rpc::Body& reply, world::Effects& effects) {
-  auto waiting = node_calls_.extract(call);
-  if (waiting.empty()) return;
-  const auto* const answered = std::get_if<wire::rpc::ApiReply>(&reply);
-  waiting.mapped().request.step_status = answered != nullptr ? static_cast<std::uint16_t>(answered->status) : 500;
-  waiting.mapped().request.step_result = wire::rpc::result_of(reply);
-  route(now_, std::move(waiting.mapped()), false, effects);
-}
-
-void Agent::Impl::serve_volume_call(Now now, ApiRequest& request, world::Effects& effects) {
-  const Caller caller = request.caller;
-  const world::HostToken token = ask_host<client::VolumeAnswered>(
-      caller, [this, caller](Now, const client::VolumeAnswered& done, world::Effects& out) {
-        answer(caller, done.result ? api::Answer{200, {}, *done.result} : api::failure(500, done.result.error()), out);
+  question.asked = turn.now.instant;
+  question.caller = local_caller(
+      turn, calls_, std::move(what), [this, waiting = std::move(request)](Turn& later, LocalAnswer& answer) mutable {
+        --open_questions_;
+        waiting.request.step_status = static_cast<std::uint16_t>(answer.reply.status);
+        waiting.request.step_found_no_path = code_of(answer.reply) == wire::rpc::FailureCode::no_path_to_node;
+        waiting.request.step_result = wire::rpc::result_of(std::move(answer.reply));
+        later.route(std::move(waiting));
       });
-  feed_client(now, client::VolumeCalled{token, std::move(request.request.body)}, effects);
+  turn.route(std::move(question));
+}
+
+// The call's own timeout comes first, and its error says more.
+void Steps::on(Turn& turn, const Routed<api::FetchDocument>& routed) {
+  const Duration limit = routed.what.call.timeout + host_timeout;
+  ask(turn, calls_, std::move(routed.what.call), limit,
+      [waiting = std::move(routed.request), key = std::move(routed.what.key)](Turn& later,
+                                                                              world::HttpAnswered& answer) mutable {
+        waiting.request.fetched.insert_or_assign(key, std::move(answer));
+        later.route(std::move(waiting));
+      });
+}
+
+void Steps::on(Turn& turn, const Routed<api::ReadResetIndex>& routed) {
+  ask(turn, calls_, world::ReadDirectory{{}, "server"}, host_timeout,
+      [this, waiting = std::move(routed.request)](Turn& later, const world::DirectoryRead& read) mutable {
+        // A failed read does not show that there is no such file.
+        if (!read.error.empty())
+          return replies_.fail(later, waiting.caller, 500, "cannot look for the ACL reset file: " + read.error);
+        waiting.request.reset_index = reset_index_in(later, read);
+        later.route(std::move(waiting));
+      });
 }
 
 }  // namespace core::agent

@@ -1,10 +1,12 @@
-// What the API may read of the agent, gathered from its parts.
-#include <fmt/format.h>
+#include "core/agent/requests/view.hpp"
 
-#include "core/agent/impl.hpp"
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "core/agent/requests/client_requests.hpp"
 #include "core/agent/telemetry/client_metrics.hpp"
 #include "core/client/check.hpp"
-#include "core/client/metadata.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
 #include "core/server/membership.hpp"
@@ -57,26 +59,24 @@ void add(std::vector<api::Metric>& out, std::vector<base::Metric> metrics) {
   std::ranges::move(metrics, std::back_inserter(out));
 }
 
-class AgentView final : public api::View {
+}  // namespace
+
+class Views::View final : public api::View {
  public:
-  AgentView(const Config& config, const server::Server* server, const client::Client* client,
-            std::function<std::vector<base::Metric>()> metrics, KnownIdentities& identities, Now now, Duration age,
-            const core::telemetry::Publisher* publisher)
-      : config_(config),
-        server_(server),
-        client_(client),
-        metrics_(std::move(metrics)),
-        identities_(identities),
-        now_(now),
-        age_(age),
-        publisher_(publisher) {}
+  View(const Views& views, Turn& turn)
+      : views_(views),
+        config_(views.config_),
+        server_(views.server_.get()),
+        client_(views.client_.get()),
+        dispatcher_(turn.dispatcher),
+        now_(turn.now) {}
 
   bool is_server() const override { return server_ != nullptr; }
   bool is_client() const override { return client_ != nullptr; }
   std::string region() const override { return config_.region; }
   std::string datacenter() const override { return config_.datacenter; }
   std::string node_name() const override { return config_.node_name; }
-  boost::json::value config() const override { return config_.shown; }
+  boost::json::value config() const override { return views_.settings_.shown(); }
 
   std::map<std::string, Section> stats() const override {
     std::map<std::string, Section> out;
@@ -103,17 +103,22 @@ class AgentView final : public api::View {
   }
 
   std::string allowed_origin() const override { return config_.allowed_origin; }
-  Duration age() const override { return age_; }
+  Duration age() const override { return views_.publishing_.age(now_.instant); }
   bool debug_enabled() const override { return config_.enable_debug; }
+  std::vector<api::OpenCall> open_calls() const override {
+    const auto wall = [&](Instant at) { return at == Instant::never() ? WallTime{} : now_.wall + (at - now_.instant); };
+    std::vector<api::OpenCall> out;
+    for (parts::Waiting& call : views_.calls_.waits())
+      out.push_back({std::move(call.what), wall(call.since), wall(call.deadline)});
+    return out;
+  }
   bool is_eligible() const override { return client_ != nullptr && client_->status().eligible; }
   const core::telemetry::Config& telemetry() const override { return config_.telemetry; }
-  const core::telemetry::Summary* last_interval() const override {
-    return publisher_ == nullptr || publisher_->intervals().empty() ? nullptr : &publisher_->intervals().back();
-  }
+  const core::telemetry::Summary* last_interval() const override { return views_.publishing_.last_interval(); }
   Published published() const override { return {config_.publish_node_metrics, config_.publish_allocation_metrics}; }
   std::vector<api::Metric> metrics() const override {
     std::vector<api::Metric> out;
-    add(out, metrics_());
+    add(out, dispatcher_.metrics(now_));
     if (client_ != nullptr && !client_->node().id.empty()) add(out, client_metrics(*client_, config_.telemetry));
     if (server_ == nullptr) return out;
     add(out, server_->metrics(now_));
@@ -233,8 +238,7 @@ class AgentView final : public api::View {
   const jobspec::VaultClusters& vaults() const override { return config_.vaults; }
   const api::AclSettings& acl() const override { return config_.acl; }
   std::optional<std::expected<api::Identity, std::string>> identity(const std::string& secret) const override {
-    if (server_ != nullptr) return identities_.at(*server_, secret, now_);
-    return identities_.told(secret, now_);
+    return views_.identities_.find(secret, now_);
   }
 
  private:
@@ -257,32 +261,14 @@ class AgentView final : public api::View {
         {"heartbeat_ttl", describe::duration_text(status.heartbeat_ttl)}};
   }
 
+  const Views& views_;
   const Config& config_;
   const server::Server* server_;
   const client::Client* client_;
-  std::function<std::vector<base::Metric>()> metrics_;
-  KnownIdentities& identities_;
+  Dispatcher& dispatcher_;
   Now now_;
-  Duration age_;
-  const core::telemetry::Publisher* publisher_;
 };
 
-}  // namespace
-
-boost::json::value metadata_json(const client::Metadata& metadata) {
-  boost::json::object merged, configured, changed;
-  for (const auto& [key, value] : metadata.merged()) merged[key] = value;
-  for (const auto& [key, value] : metadata.configured()) configured[key] = value;
-  for (const auto& [key, value] : metadata.changed())
-    changed[key] = value ? boost::json::value(*value) : boost::json::value();
-  return boost::json::object{
-      {"Meta", std::move(merged)}, {"Dynamic", std::move(changed)}, {"Static", std::move(configured)}};
-}
-
-std::unique_ptr<api::View> Agent::Impl::view(Now now) {
-  return std::make_unique<AgentView>(
-      config_, server_ ? &*server_ : nullptr, client_ ? &*client_ : nullptr, [this] { return metrics(); }, identities_,
-      now, now.instant - began_, publisher_.get());
-}
+std::unique_ptr<api::View> Views::view(Turn& turn) const { return std::make_unique<View>(*this, turn); }
 
 }  // namespace core::agent

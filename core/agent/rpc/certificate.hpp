@@ -5,6 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "core/agent/agent.hpp"
+#include "core/agent/turn.hpp"
 #include "core/base/metric.hpp"
 #include "core/base/time.hpp"
 #include "core/world/process.hpp"
@@ -26,6 +28,22 @@ class CertificateEnd {
  private:
   WallTime ends_;
   Instant look_at_{};
+};
+
+/// CertificateEnd as a part of the agent.
+class Certificate {
+ public:
+  explicit Certificate(const Config& config) : end_(config.certificate_ends) {}
+
+  void on(Turn&, const world::Reloaded& event) { end_.change(event.certificate_ends); }
+  void wake(Turn& turn) {
+    if (auto line = end_.wake(turn.now)) turn.out.emplace_back(std::move(*line));
+  }
+  Instant deadline() const { return end_.deadline(); }
+  void add_metrics(Now now, std::vector<base::Metric>& out) const { end_.add_metrics(now.wall, out); }
+
+ private:
+  CertificateEnd end_;
 };
 
 }  // namespace core::agent

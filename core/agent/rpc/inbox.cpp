@@ -1,108 +1,96 @@
-// What comes of RPC connections: calls of other agents, answers to ours, and their ends.
+#include "core/agent/rpc/inbox.hpp"
+
 #include <utility>
 
-#include "core/agent/impl.hpp"
+#include <fmt/format.h>
 
 namespace core::agent {
 
-void Agent::Impl::take(Now now, Transport::Output& output, world::Effects& effects) {
-  std::visit(
-      [&]<class T>(T& what) {
-        if constexpr (std::same_as<T, Transport::Asked>) {
-          asked(now, what, effects);
-        } else if constexpr (std::same_as<T, Transport::Answered>) {
-          const auto found = calls_.find(what.call);
-          if (found == calls_.end()) return;
-          if (const auto* of_server = std::get_if<OfServer>(&found->second)) {
-            const auto call = of_server->call;
-            calls_.erase(found);
-            feed_server(now, server::Answered{call, std::move(what.body)}, effects);
-          } else if (const auto* of_client = std::get_if<OfClient>(&found->second)) {
-            const auto call = of_client->call;
-            calls_.erase(found);
-            feed_client(now, client::Replied{call, std::move(what.body)}, effects);
-          } else if (std::holds_alternative<OfIdentity>(found->second)) {
-            identity_told(now, what, effects);
-          } else if (const auto* relay = std::get_if<OfRelay>(&found->second)) {
-            transport_.reply(relay->connection, relay->call, std::move(what.body), false, effects);
-            calls_.erase(found);
-          } else {
-            forwarded_answered(now, what, effects);
-          }
-        } else if constexpr (std::same_as<T, Transport::Identified>) {
-          node_paths_.claimed(what.connection, what.hello);
-        } else if constexpr (std::same_as<T, Transport::Replaced>) {
-          transport_.open(what.address, next_stream_, effects);
-        } else if constexpr (std::same_as<T, Transport::Lost>) {
-          node_paths_.lost(what.connection);
-          if (what.accepted) {
-            // Streams to whoever was on the other side have nobody to go to.
-            std::vector<Caller> callers;
-            for (const auto& [caller, monitor] : monitors_)
-              if (caller.connection == what.connection) callers.push_back(caller);
-            for (const auto& [caller, follow] : event_follows_)
-              if (caller.connection == what.connection) callers.push_back(caller);
-            for (const auto& [id, follow] : follows_)
-              if (follow.caller.connection == what.connection) callers.push_back(follow.caller);
-            for (const Caller& caller : blocking_.of(what.connection)) callers.push_back(caller);
-            for (const Caller& caller : computations_.of(what.connection)) callers.push_back(caller);
-            for (const Held& held : held_)
-              if (held.request.caller.connection == what.connection) callers.push_back(held.request.caller);
-            for (const auto& [ticket, awaited] : awaited_)
-              if (awaited.caller.connection == what.connection) callers.push_back(awaited.caller);
-            for (const auto& [token, one] : inspections_)
-              if (one.caller.connection == what.connection) callers.push_back(one.caller);
-            for (const auto& [id, caller] : sessions_)
-              if (caller.connection == what.connection) callers.push_back(caller);
-            for (const auto& [id, call] : calls_)
-              if (const auto* of = std::get_if<OfRequest>(&call))
-                if (of->request.caller.connection == what.connection) callers.push_back(of->request.caller);
-            for (const Caller& caller : callers) cancelled(caller, effects);
-            if (server_) feed_server(now, server::AskerLost{what.connection}, effects);
-          } else if (server_ && what.address) {
-            feed_server(now, server::PeerLost{*what.address}, effects);
-          }
-        }
-      },
-      output);
+bool Inbox::work(Turn& turn) {
+  auto output = rpc_.take_output();
+  if (!output) return false;
+  std::visit([&](auto& what) { take(turn, what); }, *output);
+  return true;
 }
 
-void Agent::Impl::asked(Now now, const Transport::Asked& asked, world::Effects& effects) {
-  if (const auto* forwarded = std::get_if<wire::rpc::ApiForward>(&asked.body)) {
-    ApiRequest request{.caller = {{}, asked.connection, asked.call},
-                       .request = {forwarded->method, forwarded->target, forwarded->headers, forwarded->body, true},
-                       .node_id = forwarded->node_id,
-                       .hops = forwarded->hops,
-                       .asked = now.instant};
-    request.request.body_follows = forwarded->method == admit_method;
-    if (request.request.body_follows) request.request.method = "PUT";
-    // From another region it comes as from a user: nobody here has looked at it yet. An agent of the first release does
-    // not tell what its reader has taken, as users do.
-    const std::string region = transport_.region_of(asked.connection);
-    const bool is_a_users =
-        server_ && !region.empty() && region != config_.region &&
-        (api::waits(request.request) != api::Waits::for_its_reader || request.request.headers.contains(paced_header));
-    request.request.forwarded = !is_a_users;
-    // Whoever a client connects to has asked for it. Nobody but servers is connected to.
-    request.request.trusted = !server_ && transport_.is_ours(asked.connection);
-    return route(now, std::move(request), false, effects);
+void Inbox::take(Turn& turn, Transport::Answered& answered) { rpc_.deliver(turn, std::move(answered)); }
+
+void Inbox::take(Turn&, Transport::Identified& identified) {
+  node_paths_.claimed(identified.connection, identified.hello);
+}
+
+void Inbox::take(Turn& turn, Transport::Replaced& replaced) { rpc_.open(turn, replaced.address); }
+
+void Inbox::take(Turn& turn, Transport::Lost& lost) {
+  node_paths_.lost(lost.connection);
+  if (lost.accepted) {
+    turn.notify(CallersLeft{.connection = lost.connection});
+    if (server_) server_.feed(turn, server::AskerLost{lost.connection});
+  } else if (server_ && lost.address) {
+    server_.feed(turn, server::PeerLost{*lost.address});
   }
+}
+
+void Inbox::take(Turn& turn, Transport::Asked& asked) {
+  const Caller caller{.connection = asked.connection, .call = asked.call};
+  if (auto* forwarded = std::get_if<wire::rpc::ApiForward>(&asked.body)) return take_request(turn, caller, *forwarded);
   if (const auto* wanted = std::get_if<wire::rpc::TokenWanted>(&asked.body))
-    return tell_identity(now, asked, *wanted, effects);
-  if (std::holds_alternative<wire::rpc::Cancel>(asked.body))
-    return cancelled({{}, asked.connection, asked.call}, effects);
-  if (const auto* more = std::get_if<wire::rpc::ApiMore>(&asked.body))
-    return heard_from_caller(now, {{}, asked.connection, asked.call}, more->message.data, effects);
-  if (refused_for_its_region(now, asked, effects)) return;
-  if (const auto* carried = std::get_if<wire::rpc::RaftCarried>(&asked.body)) {
-    if (server_) feed_server(now, server::RaftReceived{*carried}, effects);
+    return identities_.serve(turn, caller, *wanted);
+  if (std::holds_alternative<wire::rpc::Cancel>(asked.body)) return turn.notify(CallersLeft{.one = caller});
+  if (auto* more = std::get_if<wire::rpc::ApiMore>(&asked.body))
+    return turn.notify(CallerSent{caller, std::move(more->message.data)});
+  if (refuse_other_region(turn, asked)) return;
+  if (auto* carried = std::get_if<wire::rpc::RaftCarried>(&asked.body)) {
+    if (server_) server_.feed(turn, server::RaftReceived{std::move(*carried)});
     return;
   }
-  if (server_) node_paths_.heard(asked.connection, asked.body, *server_, now.wall);
-  if (server_)
-    feed_server(now, server::Asked{asked.connection, asked.call, asked.body}, effects);
-  else
-    transport_.reply(asked.connection, asked.call, wire::rpc::Failure{"Server only endpoint"}, false, effects);
+  if (!server_)
+    return rpc_.reply(turn, asked.connection, asked.call,
+                      wire::rpc::Failure{"Server only endpoint", wire::rpc::FailureCode::unavailable});
+  node_paths_.heard(asked.connection, asked.body, turn.now.wall);
+  server_.feed(turn, server::Asked{asked.connection, asked.call, std::move(asked.body)});
+}
+
+void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward& forwarded) {
+  const bool body_follows = forwarded.method == admit_method;
+  ApiRequest request{.caller = caller,
+                     .request = {.method = body_follows ? "PUT" : std::move(forwarded.method),
+                                 .target = std::move(forwarded.target),
+                                 .headers = std::move(forwarded.headers),
+                                 .body = std::move(forwarded.body),
+                                 .body_follows = body_follows},
+                     .node_id = std::move(forwarded.node_id),
+                     .hops = forwarded.hops,
+                     .asked = turn.now.instant};
+  // A request from another region is treated like a user's, because nobody here has looked at it yet. The exception is
+  // a stream for an agent of release 0.1, which does not acknowledge parts as users do.
+  const std::string region = rpc_.connections().region_of(caller.connection);
+  const bool is_a_users =
+      server_ && !region.empty() && region != config_.region &&
+      (api::waits(request.request) != api::Waits::for_its_reader || request.request.headers.contains(paced_header));
+  request.request.forwarded = !is_a_users;
+  // A client connects only to servers, and they have checked the caller's rights.
+  request.request.trusted = !server_ && rpc_.connections().is_ours(caller.connection);
+  turn.route(std::move(request));
+}
+
+// Only API requests and the ping cross regions.
+bool Inbox::refuse_other_region(Turn& turn, const Transport::Asked& asked) {
+  const std::string region = rpc_.connections().region_of(asked.connection);
+  if (region.empty() || region == config_.region) return false;
+  if (std::holds_alternative<wire::rpc::RaftPeersWanted>(asked.body)) return false;
+  const std::string why =
+      fmt::format("this agent is of region \"{}\", and the one that asks is of region \"{}\"", config_.region, region);
+  // Not `refused`: the caller may know another server that is of its region.
+  if (asked.call != wire::rpc::CallId{})
+    rpc_.reply(turn, asked.connection, asked.call,
+               wire::rpc::Failure{"rpc error: " + why, wire::rpc::FailureCode::unavailable});
+  wrong_region_.log(turn, {world::LogLevel::error, "nomad.rpc", "refusing what is asked", {{"error", why}}});
+  return true;
+}
+
+void Inbox::add_metrics(Now, std::vector<base::Metric>& out) const {
+  out.push_back(base::Metric::counter_of("nomad.rpc.wrong_region", wrong_region_.count()));
 }
 
 }  // namespace core::agent

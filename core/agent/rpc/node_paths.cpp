@@ -6,7 +6,6 @@
 
 #include "core/crypto/token.hpp"
 #include "core/server/membership.hpp"
-#include "core/server/server.hpp"
 
 namespace core::agent {
 namespace {
@@ -34,14 +33,14 @@ void NodePaths::claimed(ConnectionId connection, const wire::rpc::Hello& hello) 
 }
 
 // A server that hands a client's call on to the leader shows that client's secret, but has not claimed its ID.
-void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, server::Server& server, WallTime now) {
+void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now) {
   const auto [node_id, shown] = credential_in(call);
   if (shown.empty() || shown.size() > crypto::longest_token) return;
   const auto found = claims_.find(connection);
   if (found == claims_.end() || found->second.node_id != node_id || found->second.shown == shown) return;
   found->second.shown = shown;
   // Now, while an identity is valid. If this server does not know the node yet, find() tries again.
-  is_proved(found->second, server, now);
+  is_proved(found->second, now);
 }
 
 void NodePaths::lost(ConnectionId connection) {
@@ -52,28 +51,29 @@ void NodePaths::lost(ConnectionId connection) {
   if (paths->second.empty()) by_node_.erase(paths);
 }
 
-bool NodePaths::is_proved(Claim& claim, server::Server& server, WallTime now) {
-  const auto node = server.state().node(claim.node_id);
+bool NodePaths::is_proved(Claim& claim, WallTime now) {
+  const auto node = server_->state().node(claim.node_id);
   if (node == nullptr || claim.shown.empty()) return false;
-  if (claim.proved != node->secret_id && server.is_client_of(*node, claim.shown, now)) claim.proved = node->secret_id;
+  if (claim.proved != node->secret_id && server_.is_client_of(*node, claim.shown, now)) claim.proved = node->secret_id;
   return claim.proved == node->secret_id;
 }
 
-std::optional<ConnectionId> NodePaths::find(const std::string& node_id, server::Server& server, WallTime now) {
+std::optional<ConnectionId> NodePaths::find(const std::string& node_id, WallTime now) {
   const auto paths = by_node_.find(node_id);
-  if (paths == by_node_.end()) return std::nullopt;
+  if (!server_ || paths == by_node_.end()) return std::nullopt;
   for (auto connection = paths->second.rbegin(); connection != paths->second.rend(); ++connection)
-    if (is_proved(claims_.at(*connection), server, now)) return *connection;
+    if (is_proved(claims_.at(*connection), now)) return *connection;
   return std::nullopt;
 }
 
-std::optional<Address> NodePaths::server_of(const std::string& node_id, const server::Server& server) const {
+std::optional<Address> NodePaths::server_of(const std::string& node_id) const {
   const auto paths = by_node_.find(node_id);
-  if (paths == by_node_.end() || server.gossip() == nullptr || server.raft() == nullptr) return std::nullopt;
+  if (!server_ || paths == by_node_.end() || server_->gossip() == nullptr || server_->raft() == nullptr)
+    return std::nullopt;
   for (const ConnectionId connection : paths->second)
-    for (const gossip::Member& member : server.gossip()->members()) {
+    for (const gossip::Member& member : server_->gossip()->members()) {
       const auto peer = member.name() == claims_.at(connection).member_name ? server::server_of(member) : std::nullopt;
-      if (peer && peer->id != server.id() && server.raft()->configuration().contains(peer->id)) return peer->rpc;
+      if (peer && peer->id != server_->id() && server_->raft()->configuration().contains(peer->id)) return peer->rpc;
     }
   return std::nullopt;
 }

@@ -8,26 +8,24 @@
 #include <string>
 #include <vector>
 
-#include "core/agent/rpc/transport.hpp"
-
-namespace core::server {
-class Server;
-}
+#include "core/agent/halves/server_half.hpp"
 
 namespace core::agent {
 
 class NodePaths {
  public:
+  explicit NodePaths(ServerHalf& server) : server_(server) {}
+
   void claimed(ConnectionId connection, const wire::rpc::Hello& hello);
   /// A call came on the connection.
-  void heard(ConnectionId connection, const wire::rpc::Body& call, server::Server& server, WallTime now);
+  void heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now);
   void lost(ConnectionId connection);
 
-  /// The newest connection that is proved to be the node's.
-  std::optional<ConnectionId> find(const std::string& node_id, server::Server& server, WallTime now);
+  /// The newest connection that is proved to be the node's. Nothing without a server.
+  std::optional<ConnectionId> find(const std::string& node_id, WallTime now);
   /// The address of a server that says it is this node, too. Such a server need not show the node's secret to others.
   /// The request goes to its own RPC address, so a false claim misleads nobody.
-  std::optional<Address> server_of(const std::string& node_id, const server::Server& server) const;
+  std::optional<Address> server_of(const std::string& node_id) const;
 
  private:
   struct Claim {
@@ -36,8 +34,9 @@ class NodePaths {
     std::string shown;   // last, as the node's secret or identity
     std::string proved;  // the secret that the node had when `shown` was found good
   };
-  static bool is_proved(Claim& claim, server::Server& server, WallTime now);
+  bool is_proved(Claim& claim, WallTime now);
 
+  ServerHalf& server_;
   std::map<ConnectionId, Claim> claims_;
   std::map<std::string, std::vector<ConnectionId>> by_node_;  // the newest last
 };

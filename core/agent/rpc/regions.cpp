@@ -1,5 +1,3 @@
-// Requests that another region answers (docs/federation.md). A server hands them to a server of that region, which
-// gossip knows; a client to its own servers first.
 #include "core/agent/rpc/regions.hpp"
 
 #include <algorithm>
@@ -8,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "core/agent/impl.hpp"
 #include "core/server/membership.hpp"
 
 namespace core::agent {
@@ -54,61 +51,65 @@ void RegionServers::failed(const Address& server, Instant now) {
   avoid_until_[server] = now + avoided_for;
 }
 
-std::vector<Address> Agent::Impl::servers_of_region(const std::string& region) const {
+std::vector<Address> Regions::servers_of(const std::string& region) const {
   std::vector<Address> out;
-  if (!server_ || server_->gossip() == nullptr) return out;
+  if (server_->gossip() == nullptr) return out;
   for (const gossip::Member& member : server_->gossip()->members())
     if (const auto server = server::server_of(member); server && server->region == region && server->alive())
       out.push_back(server->rpc);
   return out;
 }
 
-void Agent::Impl::to_region(Now now, ApiRequest& request, const std::string& region, world::Effects& effects) {
+void Regions::on(Turn& turn, const Routed<api::ToRegion>& routed) {
+  ApiRequest& request = routed.request;
+  const std::string& region = routed.what.region;
+  request.region = region;
   if (!server_) {
-    const auto to = some_server(0);
-    if (!to || request.hops >= max_hops) return answer(request.caller, api::failure(500, "No known servers"), effects);
-    request.region = region;
-    return forward(now, request, *to, false, effects);
+    const auto to = known_servers_.at(0);
+    if (!to || request.hops >= max_hops) return replies_.fail(turn, request.caller, 500, "No known servers");
+    return next_hop_.to_server(turn, std::move(request), *to);
   }
   const std::uint32_t passed = regions_passed(request.request);
   if (passed >= most_regions_passed)
-    return answer(request.caller,
-                  api::failure(500, fmt::format("region \"{}\" hands on to region \"{}\" what came from a region: they "
-                                                "do not agree on server.authoritative_region",
-                                                config_.region, region)),
-                  effects);
+    return replies_.fail(turn, request.caller, 500,
+                         fmt::format("region \"{}\" hands on to region \"{}\" what came from a region: they do not "
+                                     "agree on server.authoritative_region",
+                                     config_.region, region));
   request.request.headers[regions_passed_header] = std::to_string(passed + 1);
   request.request.target = api::target_in_region(request.request.target, region);
-  request.region = region;
-  request.hops = 0;  // those of the other region are counted anew
-  ask_region_server(now, std::move(request), {}, "No path to region", effects);
+  request.hops = 0;  // the other region counts its own
+  ask_next(turn, std::move(request), {}, "No path to region");
 }
 
-// `why`: what became of those that were tried.
-void Agent::Impl::ask_region_server(Now now, ApiRequest request, std::vector<Address> tried, const std::string& why,
-                                    world::Effects& effects) {
-  const bool may_try = tried.size() < most_tried && (tried.empty() || now.instant < request.asked + region_patience);
-  const auto to = may_try ? region_servers_.next(servers_of_region(request.region), tried, now.instant) : std::nullopt;
+void Regions::ask_next(Turn& turn, ApiRequest request, std::vector<Address> tried, const std::string& error) {
+  const Instant now = turn.now.instant;
+  const bool may_try = tried.size() < most_tried && (tried.empty() || now < request.asked + region_patience);
+  const auto to = may_try ? turns_.next(servers_of(request.region), tried, now) : std::nullopt;
   if (!to) {
-    tell_of(now, region_failures_, "nomad.rpc", "a region does not answer",
-            {{"region", request.region}, {"servers-tried", std::to_string(tried.size())}, {"error", why}}, effects);
-    return answer(request.caller, api::failure(500, why), effects);
+    failures_.log(turn,
+                  {world::LogLevel::error,
+                   "nomad.rpc",
+                   "a region does not answer",
+                   {{"region", request.region}, {"servers-tried", std::to_string(tried.size())}, {"error", error}}});
+    return replies_.fail(turn, request.caller, 500, error);
   }
-  transport_.expect_region(*to, request.region);
-  if (too_large_to_forward(request, effects)) return;
-  ++region_calls_[request.region];
-  forward(now, request, *to, false, effects);
+  rpc_.expect_region(*to, request.region);
   tried.push_back(*to);
-  std::get<OfRequest>(calls_.rbegin()->second).tried = std::move(tried);
+  const std::string region = request.region;
+  auto failed = [this, tried = std::move(tried)](Turn& later, ApiRequest& unanswered,
+                                                 const wire::rpc::Failure& failure) {
+    turns_.failed(tried.back(), later.now.instant);
+    if (unanswered.request.method != "GET" && failure.code != wire::rpc::FailureCode::not_sent)
+      return replies_.fail(later, unanswered.caller, 500, failure.message);
+    ask_next(later, std::move(unanswered), tried, failure.message);
+  };
+  if (forwarder_.forward(turn, std::move(request), {.server = *to}, std::move(failed))) ++forwarded_[region];
 }
 
-// A write that may have been carried out is not sent twice.
-void Agent::Impl::region_did_not_answer(Now now, OfRequest of, const std::string& why, world::Effects& effects) {
-  region_servers_.failed(of.tried.back(), now.instant);
-  const bool is_unsent = why.starts_with("rpc error: connect");
-  if (of.request.request.method != "GET" && !is_unsent)
-    return answer(of.request.caller, api::failure(500, why), effects);
-  ask_region_server(now, std::move(of.request), std::move(of.tried), why, effects);
+void Regions::add_metrics(Now, std::vector<base::Metric>& out) const {
+  out.push_back(base::Metric::counter_of("nomad.rpc.region_failed", failures_.count()));
+  for (const auto& [region, count] : forwarded_)
+    out.push_back(base::Metric::counter_of("nomad.rpc.cross-region." + region, count));
 }
 
 }  // namespace core::agent

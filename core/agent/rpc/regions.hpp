@@ -1,18 +1,23 @@
-// Which server of another region a request is handed to: they take turns, and one that gave no answer a moment ago is
-// asked only where there is no other to begin with. So a server that hangs is waited for by few, and for a region that
-// is cut off each request waits once.
+// Requests that another region answers (docs/federation.md). A server forwards them to a server of that region, which
+// gossip knows; a client to its own servers first. A write that may have arrived is never sent twice.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
-#include "core/base/address.hpp"
-#include "core/base/time.hpp"
+#include "core/agent/requests/forwarder.hpp"
+#include "core/agent/requests/next_hop.hpp"
+#include "core/agent/rpc/known_servers.hpp"
+#include "core/agent/telemetry/log_rate_limit.hpp"
 
 namespace core::agent {
 
+/// Which server of another region is asked. They take turns, and one that gave no answer a moment ago is asked only
+/// where there is no other to begin with. So few requests wait for a server that hangs, and each waits only once for a
+/// region that is cut off.
 class RegionServers {
  public:
   /// The next of `alive` after those that were `tried`. Nothing: there is none that may answer.
@@ -23,6 +28,38 @@ class RegionServers {
  private:
   std::map<Address, Instant> avoid_until_;
   std::uint64_t turn_ = 0;
+};
+
+class Regions {
+ public:
+  Regions(const Config& config, const ServerHalf& server, Rpc& rpc, const KnownServers& known_servers, Replies& replies,
+          Forwarder& forwarder, NextHop& next_hop)
+      : config_(config),
+        server_(server),
+        rpc_(rpc),
+        known_servers_(known_servers),
+        replies_(replies),
+        forwarder_(forwarder),
+        next_hop_(next_hop) {}
+
+  void on(Turn& turn, const Routed<api::ToRegion>& routed);
+  void add_metrics(Now now, std::vector<base::Metric>& out) const;
+
+ private:
+  /// `error` is what became of the servers that were tried.
+  void ask_next(Turn& turn, ApiRequest request, std::vector<Address> tried, const std::string& error);
+  std::vector<Address> servers_of(const std::string& region) const;
+
+  const Config& config_;
+  const ServerHalf& server_;
+  Rpc& rpc_;
+  const KnownServers& known_servers_;
+  Replies& replies_;
+  Forwarder& forwarder_;
+  NextHop& next_hop_;
+  RegionServers turns_;
+  LogRateLimit failures_;
+  std::map<std::string, std::uint64_t> forwarded_;  // requests, by region
 };
 
 }  // namespace core::agent

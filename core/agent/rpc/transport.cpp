@@ -8,6 +8,7 @@ using wire::rpc::Body;
 using wire::rpc::CallId;
 using wire::rpc::Envelope;
 using wire::rpc::Failure;
+using wire::rpc::FailureCode;
 
 void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
   ++accepted_;
@@ -57,7 +58,7 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
   if (found == connections_.end()) return false;
   found->second.last_heard = now.instant;
   if (std::string why = not_protected(found->second); !why.empty()) {
-    effects.push_back(world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why}})});
+    effects.push_back(world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
     refuse(now, stream, why, out, effects);
     return true;
   }
@@ -84,7 +85,8 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
     if (found->second.accepted && !found->second.greeted)
       if (std::string why = greet(stream, found->second, envelope); !why.empty()) {
         // The other side closes nothing for it, and tells its operator.
-        effects.push_back(world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why}})});
+        effects.push_back(
+            world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
         read = std::unexpected(std::move(why));
         break;
       }
@@ -93,7 +95,8 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
       continue;
     }
     if (std::string why = why_not_heard(now, found->second, envelope); !why.empty()) {
-      effects.push_back(world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why}})});
+      effects.push_back(
+          world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
       read = std::unexpected(std::move(why));
       break;
     }
@@ -173,11 +176,13 @@ void Transport::drop(ConnectionId id, const std::string& reason, std::vector<Out
   connections_.erase(found);
   held_bytes_ -= connection.reader.held();
   greetings_.erase({connection.greet_by, id});
+  // Until a connection is ready, its calls only wait in `waiting`.
+  const FailureCode code = connection.ready ? FailureCode::unavailable : FailureCode::not_sent;
   for (const CallId call : connection.calls) {
     const auto pending = pending_.find(call);
     deadlines_.erase({pending->second.deadline, call});
     pending_.erase(pending);
-    if (connection.ping != call) out.push_back(Answered{call, Failure{"rpc error: " + reason}});
+    if (connection.ping != call) out.push_back(Answered{call, Failure{"rpc error: " + reason, code}});
   }
   retired_.erase(id);
   // Another connection has taken a retired one's place: nobody was lost.
@@ -202,11 +207,11 @@ void Transport::wake(Now now, std::vector<Output>& out, world::Effects& effects)
     end_call(call);
     if (is_ping) {
       of->second.ping.reset();
-    } else if (!pending.unsent.empty()) {
-      out.push_back(Answered{call, Failure{std::move(pending.unsent)}});
+    } else if (pending.unsent) {
+      out.push_back(Answered{call, std::move(*pending.unsent)});
       continue;
     } else {
-      out.push_back(Answered{call, Failure{"rpc error: timed out"}});
+      out.push_back(Answered{call, Failure{"rpc error: timed out", FailureCode::timed_out}});
     }
     // Silent since before we asked: the other side is not there any more, though the network never said so.
     const auto found = connections_.find(pending.connection);
@@ -274,15 +279,16 @@ ConnectionId Transport::connection_to(const Address& to, world::StreamId& next_s
   return id;
 }
 
-std::string Transport::send(ConnectionId id, const Envelope& envelope, world::Effects& effects) {
+std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope, world::Effects& effects) {
   Connection& connection = connections_.at(id);
   std::string frame = encode_frame(envelope);
   if (frame.size() > wire::rpc::max_frame_bytes) {
     // The other side would close a connection that others use as well.
     if (!envelope.reply)
-      return fmt::format("rpc error: the call is too large for one frame: {} bytes, at most {} are taken", frame.size(),
-                         wire::rpc::max_frame_bytes);
-    frame = encode_frame(Envelope{envelope.call, true, wire::rpc::Failure{wire::rpc::too_large_text}});
+      return Failure{fmt::format("rpc error: the call is too large for one frame: {} bytes, at most {} are taken",
+                                 frame.size(), wire::rpc::max_frame_bytes),
+                     FailureCode::too_large};
+    frame = encode_frame(Envelope{envelope.call, true, Failure{wire::rpc::too_large_text, FailureCode::too_large}});
   }
   if (connection.ready) {
     effects.push_back(world::SendStream{id, std::move(frame)});
@@ -290,7 +296,8 @@ std::string Transport::send(ConnectionId id, const Envelope& envelope, world::Ef
   }
   // Past the limit a message is lost, as it would be on a network: a call fails, Raft sends again.
   if (connection.waiting.size() + frame.size() > config_.max_waiting_bytes)
-    return fmt::format("rpc error: connect: too much waits for the connection to {}", connection.peer.text());
+    return Failure{fmt::format("rpc error: connect: too much waits for the connection to {}", connection.peer.text()),
+                   FailureCode::not_sent};
   connection.waiting += frame;
   return {};
 }
@@ -302,8 +309,8 @@ CallId Transport::start(Now now, ConnectionId id, Body body, Duration wait, worl
   connection.last_sent = now.instant;
   if (!connection.ready && is_in_another_region(connection))
     connection.reach_by = std::min(connection.reach_by, now.instant + config_.region_patience);
-  std::string unsent = send(id, Envelope{call, false, std::move(body)}, effects);
-  const Instant deadline = unsent.empty() ? now.instant + config_.call_timeout + wait : now.instant;
+  std::optional<Failure> unsent = send(id, Envelope{call, false, std::move(body)}, effects);
+  const Instant deadline = unsent ? now.instant : now.instant + config_.call_timeout + wait;
   pending_.emplace(call,
                    Pending{.connection = id, .made = now.instant, .deadline = deadline, .unsent = std::move(unsent)});
   deadlines_.emplace(deadline, call);
@@ -316,8 +323,10 @@ std::string Transport::why_not_dialled(Now now, const Address& to) const {
 
 CallId Transport::fail_at_once(Now now, std::string why) {
   const CallId call = ++last_call_;
-  pending_.emplace(call,
-                   Pending{.connection = {}, .made = now.instant, .deadline = now.instant, .unsent = std::move(why)});
+  pending_.emplace(call, Pending{.connection = {},
+                                 .made = now.instant,
+                                 .deadline = now.instant,
+                                 .unsent = Failure{std::move(why), FailureCode::not_sent}});
   deadlines_.emplace(now.instant, call);
   return call;
 }

@@ -2,7 +2,7 @@
 // either side of a connection may call the other.
 //
 // Invariant: every call that is made ends exactly once, by its reply or by a Failure (the connection broke, its time
-// ran out, or it could not be sent at all).
+// ran out, or it could not be sent at all). The Failure has the code `not_sent` only if no byte of the call has left.
 #pragma once
 
 #include <cstdint>
@@ -118,6 +118,8 @@ class Transport {
   /// Forgets a call, and tells the other side that nobody waits any more.
   void cancel(wire::rpc::CallId call, world::Effects& effects);
 
+  /// How long a call may take beyond its `wait`.
+  Duration call_timeout() const { return config_.call_timeout; }
   /// By Nomad's names, without the "nomad." before them.
   std::vector<base::Metric> metrics() const;
 
@@ -160,12 +162,12 @@ class Transport {
     Instant made;
     Instant deadline;
     bool streaming = false;
-    std::string unsent{};  // why it never left; told at the deadline, which is at once
+    std::optional<wire::rpc::Failure> unsent{};  // why it never left; told at the deadline, which is at once
   };
 
   ConnectionId connection_to(const Address& to, world::StreamId& next_stream, world::Effects& effects);
-  /// Why it cannot be sent; empty when it is, or waits for its connection.
-  std::string send(ConnectionId id, const wire::rpc::Envelope& envelope, world::Effects& effects);
+  /// Why it cannot be sent; nothing when it is, or waits for its connection.
+  std::optional<wire::rpc::Failure> send(ConnectionId id, const wire::rpc::Envelope& envelope, world::Effects& effects);
   wire::rpc::CallId start(Now now, ConnectionId id, wire::rpc::Body body, Duration wait, world::Effects& effects);
   /// Why no connection to it is made now; empty: there is one, or may be.
   std::string why_not_dialled(Now now, const Address& to) const;

@@ -9,6 +9,7 @@ namespace core::agent {
 
 using wire::rpc::Envelope;
 using wire::rpc::Failure;
+using wire::rpc::FailureCode;
 
 namespace {
 
@@ -49,7 +50,7 @@ bool Transport::secured(Now now, const world::StreamSecured& what, std::vector<O
     // The other side's operator hears it, too; nothing else is said to whoever that is.
     effects.push_back(
         world::SendStream{what.stream, (connection.accepted ? "" : std::string(1, wire::rpc::protocol_byte)) +
-                                           encode_frame(Envelope{{}, true, Failure{why}})});
+                                           encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
     refuse(now, what.stream, why, out, effects);
     return true;
   }

@@ -1,14 +1,15 @@
-// Who follows what the state's commands change.
+#include "core/agent/streams/event_follows.hpp"
+
 #include <algorithm>
 #include <utility>
 #include <variant>
 
-#include "core/agent/impl.hpp"
 #include "core/api/agent/events.hpp"
 
 namespace core::agent {
 namespace {
 
+constexpr Duration event_heartbeat = 30s;
 // Nomad's words, behind the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
 
@@ -23,17 +24,17 @@ bool changes_rights(const server::Changes& changes) {
 
 }  // namespace
 
-void Agent::Impl::follow_events(Now now, const Caller& caller, const api::FollowEvents& what, world::Effects& effects) {
-  answer(caller, {200, {{"Content-Type", "application/json"}, {"Cache-Control", "no-cache"}}, ""}, effects, true);
-  const auto [follow, is_new] = event_follows_.emplace(caller, EventFollow{what, now.instant});
-  may_still_follow(now, follow->second);  // when its token ends
-  tell_events(now, effects);
+void EventFollows::on(Turn& turn, const Routed<api::FollowEvents>& routed) {
+  const Caller& caller = routed.request.caller;
+  replies_.answer(turn, caller, {200, {{"Content-Type", "application/json"}, {"Cache-Control", "no-cache"}}, ""}, true);
+  Follow& follow = follows_.emplace(caller, Follow{std::move(routed.what), turn.now.instant}).first->second;
+  refresh_rights(turn.now, follow);  // for the time at which its token ends
+  send_events(turn);
 }
 
-// Takes up the rights that the token has by now.
-bool Agent::Impl::may_still_follow(Now now, EventFollow& follow) {
+bool EventFollows::refresh_rights(Now now, Follow& follow) {
   if (!config_.acl.enabled) return true;
-  const auto identity = identities_.of(server_->state(), follow.what.secret, now.wall);
+  const auto identity = identities_.in_state(follow.what.secret, now.wall);
   if (!identity) return false;
   follow.what.rights = identity->rights;
   follow.token_ends = Instant::never();
@@ -43,55 +44,63 @@ bool Agent::Impl::may_still_follow(Now now, EventFollow& follow) {
   return api::may_follow(follow.what);
 }
 
-void Agent::Impl::end_unauthorised_follows(Now now, world::Effects& effects) {
-  for (auto at = event_follows_.begin(); at != event_follows_.end();) {
-    if (may_still_follow(now, at->second)) {
+void EventFollows::end_unauthorised(Turn& turn) {
+  for (auto at = follows_.begin(); at != follows_.end();) {
+    if (refresh_rights(turn.now, at->second)) {
       ++at;
       continue;
     }
-    const Caller caller = at->first;
-    at = event_follows_.erase(at);
-    stream(caller, closed_by_server, false, effects);
+    replies_.stream(turn, at->first, closed_by_server, false);
+    at = follows_.erase(at);
   }
 }
 
-void Agent::Impl::tell_events(Now now, world::Effects& effects) {
-  if (!server_ || event_follows_.empty()) return;
+void EventFollows::send_events(Turn& turn) {
+  if (!server_ || follows_.empty()) return;
   const auto& log = server_->event_log().changes();
   if (std::ranges::any_of(log, [this](const server::Changes& changes) {
-        return changes.index > rights_known_at_ && changes_rights(changes);
+        return changes.index > rights_checked_at_ && changes_rights(changes);
       }))
-    end_unauthorised_follows(now, effects);
-  if (!log.empty()) rights_known_at_ = log.back().index;
-  for (auto& [caller, follow] : event_follows_) {
+    end_unauthorised(turn);
+  if (!log.empty()) rights_checked_at_ = log.back().index;
+  for (auto& [caller, follow] : follows_) {
     for (const server::Changes& changes : log) {
       if (changes.index < follow.what.index) continue;
       follow.what.index = changes.index + 1;
       std::string line = api::line_of(changes, follow.what);
       if (line.empty()) continue;
-      follow.last_sent = now.instant;
-      stream(caller, std::move(line), true, effects);
+      follow.last_sent = turn.now.instant;
+      replies_.stream(turn, caller, std::move(line), true);
     }
   }
 }
 
-// Whoever reads on is told that there is no more, instead of a broken connection.
-void Agent::Impl::end_streams(world::Effects& effects) {
-  for (const auto& [caller, follow] : event_follows_) stream(caller, "", false, effects);
-  event_follows_.clear();
-  for (const auto& [caller, monitor] : monitors_) stream(caller, "", false, effects);
-  monitors_.clear();
+void EventFollows::on(Turn&, const CallersLeft& left) {
+  std::erase_if(follows_, [&](const auto& entry) { return left.includes(entry.first); });
 }
 
-// A caller who has gone is noticed by what cannot be sent.
-void Agent::Impl::events_wake(Now now, world::Effects& effects) {
-  if (std::ranges::any_of(event_follows_, [&](const auto& one) { return one.second.token_ends <= now.instant; }))
-    end_unauthorised_follows(now, effects);
-  for (auto& [caller, follow] : event_follows_) {
-    if (now.instant - follow.last_sent < event_heartbeat) continue;
-    follow.last_sent = now.instant;
-    stream(caller, "{}\n", true, effects);
+// Readers see the end of the stream instead of a broken connection.
+void EventFollows::on(Turn& turn, const Exiting&) {
+  for (const auto& [caller, follow] : std::exchange(follows_, {})) replies_.stream(turn, caller, "", false);
+}
+
+// A caller who has gone is noticed when the heartbeat cannot be sent.
+void EventFollows::wake(Turn& turn) {
+  const Instant now = turn.now.instant;
+  if (std::ranges::any_of(follows_, [&](const auto& one) { return one.second.token_ends <= now; }))
+    end_unauthorised(turn);
+  for (auto& [caller, follow] : follows_) {
+    if (now - follow.last_sent < event_heartbeat) continue;
+    follow.last_sent = now;
+    replies_.stream(turn, caller, "{}\n", true);
   }
+}
+
+Instant EventFollows::deadline() const {
+  Instant next = Instant::never();
+  for (const auto& [caller, follow] : follows_)
+    next = std::min({next, follow.last_sent + event_heartbeat, follow.token_ends});
+  return next;
 }
 
 }  // namespace core::agent

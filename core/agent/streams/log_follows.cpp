@@ -1,11 +1,15 @@
-// Logs that are followed: a task's output file by file, and the agent's own lines (http-api.md §5, §6).
+#include "core/agent/streams/log_follows.hpp"
+
 #include <algorithm>
 #include <charconv>
+#include <tuple>
+#include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
 
-#include "core/agent/impl.hpp"
+#include "core/agent/world_calls.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
@@ -13,6 +17,9 @@
 namespace core::agent {
 namespace {
 
+constexpr Duration log_poll_interval = 1s;
+constexpr Duration heartbeat_frame_interval = 10s;
+constexpr std::uint64_t log_chunk_bytes = 64 * 1024;
 constexpr const char* logs_folder = "alloc/logs";
 
 std::string file_name(const api::FollowLog& what, std::uint32_t number) {
@@ -45,196 +52,176 @@ std::vector<LogFile> log_files(const api::FollowLog& what, const world::AllocDir
   return out;
 }
 
-bool has_ended(const std::optional<client::Client>& client, const std::string& alloc_id) {
-  const model::Allocation* const alloc = client ? client->alloc(alloc_id) : nullptr;
-  return alloc != nullptr && alloc->client_terminal();
-}
-
-std::string upper(std::string text) {
-  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  return text;
+// The number of the file, and the offset in it, at which the caller wants to begin.
+std::pair<std::uint32_t, std::uint64_t> start_in(const std::vector<LogFile>& files, const api::FollowLog& what) {
+  std::int64_t skip = what.offset;
+  if (what.from_end) {
+    std::int64_t total = 0;
+    for (const LogFile& file : files) total += static_cast<std::int64_t>(file.size);
+    skip = std::max<std::int64_t>(0, total - skip);
+  }
+  std::uint32_t number = 0;
+  for (const LogFile& file : files) {
+    number = file.number;
+    if (skip < static_cast<std::int64_t>(file.size)) break;
+    if (&file != &files.back()) skip -= static_cast<std::int64_t>(file.size);
+  }
+  return {number, static_cast<std::uint64_t>(std::max<std::int64_t>(0, skip))};
 }
 
 }  // namespace
 
-void Agent::Impl::follow_log(Now now, const ApiRequest& request, const api::FollowLog& what, world::Effects& effects) {
-  const std::uint64_t id = ++last_follow_;
-  follows_.emplace(id,
-                   Follow{.caller = request.caller,
-                          .what = what,
-                          .last_sent = now.instant,
-                          .is_paced = !request.request.forwarded || request.request.headers.contains(paced_header)});
-  follow_list(id, effects);
+void LogFollows::on(Turn& turn, const Routed<api::FollowLog>& routed) {
+  const std::uint64_t id = ++last_id_;
+  Follow follow{id,
+                Calls::Owner(table_),
+                routed.request.caller,
+                std::move(routed.what),
+                routed.request.is_paced(),
+                turn.now.instant};
+  look(turn, follows_.emplace(id, std::move(follow)).first->second);
 }
 
-void Agent::Impl::follow_list(std::uint64_t id, world::Effects& effects) {
-  Follow& follow = follows_.at(id);
-  follow.look_again = Instant::never();
-  if (!follow.what.path.empty()) return follow_next(id, effects);
-  const auto token = ask_host<world::AllocDirListed>(
-      follow.caller, [this, id](Now now, const world::AllocDirListed& listed, world::Effects& out) {
-        follow_listed(now, id, listed, out);
-      });
-  effects.push_back(world::ListAllocDir{token, follow.what.alloc_id, logs_folder});
+// The continuations may refer to the follow, because its calls end with it.
+void LogFollows::look(Turn& turn, Follow& follow) {
+  check(!follow.calls.has_open(), "a follow asks the host one thing at a time");
+  if (!follow.what.path.empty()) return read_next(turn, follow);
+  follow.state = AtHost{};
+  ask(turn, follow.calls, world::ListAllocDir{{}, follow.what.alloc_id, logs_folder}, host_timeout,
+      [this, &follow](Turn& later, const world::AllocDirListed& listing) { listed(later, follow, listing); });
 }
 
-void Agent::Impl::follow_listed(Now now, std::uint64_t id, const world::AllocDirListed& listed,
-                                world::Effects& effects) {
-  const auto found = follows_.find(id);
-  if (found == follows_.end()) return;
-  Follow& follow = found->second;
-  const auto files = log_files(follow.what, listed);
-  if (!follow.begun) {
-    if (!listed.error.empty() || (files.empty() && !follow.what.follow)) {
-      const std::string why = !listed.error.empty()
-                                  ? listed.error
-                                  : fmt::format("log entry for task \"{}\" and log type \"{}\" not found",
-                                                follow.what.task, follow.what.type);
-      answer(follow.caller, api::failure(404, why), effects);
-      follows_.erase(found);
-      return;
-    }
-    follow.begun = true;
-    answer(follow.caller, {200, head_of(follow), ""}, effects, true);
-    follow.file = files.empty() ? 0 : files.front().number;
-    std::int64_t skip = follow.what.offset;
-    if (follow.what.from_end) {
-      std::int64_t total = 0;
-      for (const LogFile& file : files) total += static_cast<std::int64_t>(file.size);
-      skip = std::max<std::int64_t>(0, total - skip);
-    }
-    for (const LogFile& file : files) {
-      follow.file = file.number;
-      if (skip < static_cast<std::int64_t>(file.size)) break;
-      if (&file != &files.back()) skip -= static_cast<std::int64_t>(file.size);
-    }
-    follow.offset = static_cast<std::uint64_t>(std::max<std::int64_t>(0, skip));
+void LogFollows::listed(Turn& turn, Follow& follow, const world::AllocDirListed& listing) {
+  const auto files = log_files(follow.what, listing);
+  if (!follow.has_begun) {
+    if (!listing.error.empty()) return fail(turn, follow, listing.code, listing.error);
+    if (files.empty() && !follow.what.follow)
+      return fail(
+          turn, follow, world::ErrorCode::not_found,
+          fmt::format("log entry for task \"{}\" and log type \"{}\" not found", follow.what.task, follow.what.type));
+    begin(turn, follow);
+    std::tie(follow.file, follow.offset) = start_in(files, follow.what);
   }
   follow.newest = files.empty() ? follow.file : files.back().number;
-  // Rotation may have removed the file we were at.
-  if (!files.empty() && files.front().number > follow.file) {
+  if (files.empty()) {
+    if (alloc_has_ended(follow)) return end(turn, follow);
+    follow.state = Paused{turn.now.instant + log_poll_interval};
+    return;
+  }
+  // Rotation may have removed the file that was being read.
+  if (files.front().number > follow.file) {
     follow.file = files.front().number;
     follow.offset = 0;
   }
-  if (files.empty()) {
-    if (has_ended(client_, follow.what.alloc_id)) return follow_end(id, effects);
-    follow.look_again = now.instant + log_poll_interval;
-    return;
-  }
-  follow_next(id, effects);
+  read_next(turn, follow);
 }
 
-void Agent::Impl::follow_next(std::uint64_t id, world::Effects& effects) {
-  Follow& follow = follows_.at(id);
-  if (follow.is_paced && follow.ahead == 0) {
-    follow.waits = true;
+void LogFollows::read_next(Turn& turn, Follow& follow) {
+  check(!follow.calls.has_open(), "a follow asks the host one thing at a time");
+  if (follow.is_paced && follow.credit == 0) {
+    follow.state = AtReader{};
     return;
   }
-  const auto token = ask_host<world::AllocFileRead>(
-      follow.caller,
-      [this, id](Now now, const world::AllocFileRead& read, world::Effects& out) { follow_read(now, id, read, out); });
-  effects.push_back(world::ReadAllocFile{token, follow.what.alloc_id, file_name(follow.what, follow.file),
-                                         follow.offset, log_chunk_bytes});
+  follow.state = AtHost{};
+  ask(turn, follow.calls,
+      world::ReadAllocFile{
+          {}, follow.what.alloc_id, file_name(follow.what, follow.file), follow.offset, log_chunk_bytes},
+      host_timeout, [this, &follow](Turn& later, const world::AllocFileRead& read) {
+        if (follow.has_begun) return chunk_read(later, follow, read);
+        first_read(later, follow, read);
+      });
 }
 
-void Agent::Impl::follow_read(Now now, std::uint64_t id, const world::AllocFileRead& read, world::Effects& effects) {
-  const auto found = follows_.find(id);
-  if (found == follows_.end()) return;
-  Follow& follow = found->second;
-  if (!follow.begun) return follow_file(id, read, effects);
-  if (read.file_size < follow.offset) follow.offset = 0;  // it was cut, and is written anew
-  if (!read.bytes.empty()) {
-    follow.offset += read.bytes.size();
-    follow.last_sent = now.instant;
-    if (follow.is_paced) --follow.ahead;
-    stream(follow.caller,
-           follow.what.plain ? read.bytes : frame(file_name(follow.what, follow.file), follow.offset, read.bytes), true,
-           effects);
-    return follow_next(id, effects);
+// Of a file that is no log: it shows that the file is there, and its size.
+void LogFollows::first_read(Turn& turn, Follow& follow, const world::AllocFileRead& read) {
+  if (!read.error.empty()) return fail(turn, follow, read.code, read.error);
+  const auto offset = static_cast<std::uint64_t>(follow.what.offset);
+  follow.offset = follow.what.from_end ? read.file_size - std::min(offset, read.file_size) : offset;
+  begin(turn, follow);
+  read_next(turn, follow);
+}
+
+void LogFollows::chunk_read(Turn& turn, Follow& follow, const world::AllocFileRead& read) {
+  // A timeout says nothing about the file's size or its end.
+  if (read.code == world::ErrorCode::timed_out) {
+    follow.state = Paused{turn.now.instant + log_poll_interval};
+    return;
   }
+  if (read.file_size < follow.offset) follow.offset = 0;  // it was truncated, and is written again
+  if (read.bytes.empty()) return at_end_of_file(turn, follow);
+  follow.offset += read.bytes.size();
+  follow.last_sent = turn.now.instant;
+  if (follow.is_paced) --follow.credit;
+  replies_.stream(
+      turn, follow.caller,
+      follow.what.plain ? read.bytes : frame(file_name(follow.what, follow.file), follow.offset, read.bytes), true);
+  read_next(turn, follow);
+}
+
+void LogFollows::at_end_of_file(Turn& turn, Follow& follow) {
   if (follow.file < follow.newest) {
     ++follow.file;
     follow.offset = 0;
-    return follow_next(id, effects);
+    return read_next(turn, follow);
   }
-  if (!follow.what.follow) return follow_end(id, effects);
-  // Nothing is written after the end of an allocation's tasks: one more look, and there is nothing to wait for.
-  if (has_ended(client_, follow.what.alloc_id)) {
-    if (std::exchange(follow.ended, true)) return follow_end(id, effects);
-    return follow_list(id, effects);
+  if (!follow.what.follow) return end(turn, follow);
+  // Nothing is written after the end of an allocation's tasks, so one more look is enough.
+  if (alloc_has_ended(follow)) return std::exchange(follow.is_last_look, true) ? end(turn, follow) : look(turn, follow);
+  // A caller who has gone is noticed when this cannot be sent.
+  if (!follow.what.plain && turn.now.instant - follow.last_sent >= heartbeat_frame_interval) {
+    follow.last_sent = turn.now.instant;
+    replies_.stream(turn, follow.caller, "{}", true);
   }
-  // Said now and then, so that a caller who has gone is noticed.
-  if (!follow.what.plain && now.instant - follow.last_sent >= heartbeat_frame_interval) {
-    follow.last_sent = now.instant;
-    stream(follow.caller, "{}", true, effects);
-  }
-  follow.look_again = now.instant + log_poll_interval;
+  follow.state = Paused{turn.now.instant + log_poll_interval};
 }
 
-// The first look at a file that is no log: it is there, and so large.
-void Agent::Impl::follow_file(std::uint64_t id, const world::AllocFileRead& read, world::Effects& effects) {
-  Follow& follow = follows_.at(id);
-  if (!read.error.empty()) {
-    answer(follow.caller, api::failure(404, read.error), effects);
-    follows_.erase(id);
-    return;
-  }
-  follow.begun = true;
-  const auto offset = static_cast<std::uint64_t>(follow.what.offset);
-  follow.offset = follow.what.from_end ? read.file_size - std::min(offset, read.file_size) : offset;
-  answer(follow.caller, {200, head_of(follow), ""}, effects, true);
-  follow_next(id, effects);
+void LogFollows::begin(Turn& turn, Follow& follow) {
+  check(!std::exchange(follow.has_begun, true), "the head of an answer is sent once");
+  api::Answer head{200, {{"Content-Type", follow.what.plain ? "text/plain" : "application/json"}}, ""};
+  if (follow.is_paced && follow.caller.is_another_agent()) head.headers[paced_header] = "true";
+  replies_.answer(turn, follow.caller, std::move(head), true);
 }
 
-void Agent::Impl::follow_end(std::uint64_t id, world::Effects& effects) {
-  stream(follows_.at(id).caller, "", false, effects);
-  follows_.erase(id);
+void LogFollows::fail(Turn& turn, const Follow& follow, world::ErrorCode code, std::string error) {
+  const auto ended = follows_.extract(follow.id);
+  replies_.fail(turn, ended.mapped().caller, code == world::ErrorCode::timed_out ? 500 : 404, std::move(error));
 }
 
-std::map<std::string, std::string> Agent::Impl::head_of(const Follow& follow) {
-  std::map<std::string, std::string> out{{"Content-Type", follow.what.plain ? "text/plain" : "application/json"}};
-  if (follow.is_paced && follow.caller.connection.value != 0) out[paced_header] = "true";
-  return out;
+void LogFollows::end(Turn& turn, const Follow& follow) {
+  const auto ended = follows_.extract(follow.id);
+  replies_.stream(turn, ended.mapped().caller, "", false);
 }
 
-// Whoever reads has taken a part of what was sent.
-void Agent::Impl::part_taken(const Caller& caller, world::Effects& effects) {
-  const auto found = std::ranges::find(follows_, caller, [](const auto& entry) { return entry.second.caller; });
-  if (found == follows_.end()) return export_part_taken(caller, effects);
+bool LogFollows::alloc_has_ended(const Follow& follow) const {
+  const model::Allocation* const alloc = client_.alloc(follow.what.alloc_id);
+  return alloc != nullptr && alloc->client_terminal();
+}
+
+void LogFollows::on(Turn& turn, const CallerSent& sent) {
+  if (!sent.message.empty()) return;
+  const auto found = std::ranges::find(follows_, sent.caller, [](const auto& entry) { return entry.second.caller; });
+  if (found == follows_.end()) return;
   Follow& follow = found->second;
-  ++follow.ahead;
-  if (std::exchange(follow.waits, false)) follow_next(found->first, effects);
+  ++follow.credit;
+  if (std::holds_alternative<AtReader>(follow.state)) read_next(turn, follow);
 }
 
-void Agent::Impl::streams_wake(Now now, world::Effects& effects) {
-  std::vector<std::uint64_t> due;
+void LogFollows::on(Turn&, const CallersLeft& left) {
+  std::erase_if(follows_, [&](const auto& entry) { return left.includes(entry.second.caller); });
+}
+
+// look() only asks, so no follow ends during the loop.
+void LogFollows::wake(Turn& turn) {
+  for (auto& [id, follow] : follows_)
+    if (const auto* paused = std::get_if<Paused>(&follow.state); paused != nullptr && paused->until <= turn.now.instant)
+      look(turn, follow);
+}
+
+Instant LogFollows::deadline() const {
+  Instant next = Instant::never();
   for (const auto& [id, follow] : follows_)
-    if (follow.look_again <= now.instant) due.push_back(id);
-  for (const std::uint64_t id : due) follow_list(id, effects);
-}
-
-void Agent::Impl::monitor(const world::Logged& line, world::Effects& effects) {
-  for (const auto& [caller, monitor] : monitors_) {
-    if (line.level < monitor.what.level) continue;
-    std::string text;
-    std::string level = upper(describe::text_of(line.level));
-    if (monitor.what.json) {
-      boost::json::object object{{"@level", describe::text_of(line.level)},
-                                 {"@message", line.message},
-                                 {"@module", line.module},
-                                 {"@timestamp", describe::wall_time_text(now_.wall)}};
-      for (const world::LogField& field : line.fields) object[field.key] = field.value;
-      text = base::valid_utf8(boost::json::serialize(object)) + "\n";
-    } else {
-      level = "[" + level + "]";
-      text = fmt::format("{} {:<7} {}: {}", describe::wall_time_text(now_.wall), level, line.module, line.message);
-      for (std::size_t i = 0; i < line.fields.size(); ++i)
-        text += fmt::format("{} {}={}", i == 0 ? ":" : "", line.fields[i].key, line.fields[i].value);
-      text += "\n";
-    }
-    if (!monitor.what.plain) text = boost::json::serialize(boost::json::object{{"Data", describe::to_base64(text)}});
-    stream(caller, text, true, effects);
-  }
+    if (const auto* paused = std::get_if<Paused>(&follow.state)) next = std::min(next, paused->until);
+  return next;
 }
 
 }  // namespace core::agent

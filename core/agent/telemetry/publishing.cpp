@@ -1,44 +1,50 @@
-// Metrics that nobody asked for over HTTP: those for the sinks, and those that SIGUSR1 prints.
-#include "core/agent/impl.hpp"
+#include "core/agent/telemetry/publishing.hpp"
+
+#include <utility>
+
 #include "core/api/agent/metrics.hpp"
 
 namespace core::agent {
 
-void Agent::Impl::begin_publishing(Now now) {
-  if (!telemetry::Publisher::is_needed(config_.telemetry)) return;
-  publisher_ = std::make_unique<telemetry::Publisher>(config_.telemetry, now.instant);
+void Publishing::on(Turn& turn, const Started&) {
+  began_ = turn.now.instant;
+  if (!telemetry::Publisher::is_needed(config_)) return;
+  publisher_ = std::make_unique<telemetry::Publisher>(config_, turn.now.instant);
   publish_at_ = publisher_->deadline();
 }
 
-void Agent::Impl::read_metrics(Now now, Then<const std::vector<base::Metric>> then, world::Effects& effects) {
-  api::MetricsReading reading = api::read_metrics(*view(now));
-  auto done = [finish = std::move(reading.finish), then = std::move(then)](
-                  Now at, const api::Usage& usage, world::Effects& out) { then(at, finish(usage), out); };
-  begin_measuring(now, {}, std::move(reading.needs), effects, std::move(done));
+const telemetry::Summary* Publishing::last_interval() const {
+  return publisher_ == nullptr || publisher_->intervals().empty() ? nullptr : &publisher_->intervals().back();
 }
 
-// One reading at a time: a slow host delays the next one.
-void Agent::Impl::publish_metrics(Now now, world::Effects& effects) {
+void Publishing::read(Turn& turn, std::function<void(Turn&, const std::vector<base::Metric>&)> then) {
+  api::MetricsReading reading = api::read_metrics(*turn.view());
+  usage_.measure(turn, {}, reading.needs,
+                 [finish = std::move(reading.finish), then = std::move(then)](Turn& later, const api::Usage& usage) {
+                   then(later, finish(usage));
+                 });
+}
+
+void Publishing::wake(Turn& turn) {
+  if (turn.now.instant < publish_at_) return;
   publish_at_ = Instant::never();
-  const auto publish = [this](Now at, const std::vector<base::Metric>& all, world::Effects& out) {
-    for (world::SendMetrics& send : publisher_->publish(at, all)) out.push_back(std::move(send));
+  read(turn, [this](Turn& later, const std::vector<base::Metric>& all) {
+    for (world::SendMetrics& send : publisher_->publish(later.now, all)) later.out.emplace_back(std::move(send));
     publish_at_ = publisher_->deadline();
-  };
-  read_metrics(now, publish, effects);
+  });
 }
 
-void Agent::Impl::dump_metrics(Now now, world::Effects& effects) {
+void Publishing::on(Turn& turn, const world::MetricsDumpRequested&) {
   const auto print = [](const telemetry::Summary& summary, world::Effects& out) {
-    out.push_back(world::SendMetrics{{world::MetricsProtocol::console, "", 0}, {telemetry::summary_text(summary)}});
+    out.emplace_back(world::SendMetrics{{world::MetricsProtocol::console, "", 0}, {telemetry::summary_text(summary)}});
   };
-  if (publisher_ && !publisher_->intervals().empty()) {
-    for (const telemetry::Summary& interval : publisher_->intervals()) print(interval, effects);
+  if (last_interval() != nullptr) {
+    for (const telemetry::Summary& interval : publisher_->intervals()) print(interval, turn.out);
     return;
   }
-  const auto print_totals = [this, print](Now at, const std::vector<base::Metric>& all, world::Effects& out) {
-    print({at.wall, at.instant - began_, all}, out);
-  };
-  read_metrics(now, print_totals, effects);
+  read(turn, [this, print](Turn& later, const std::vector<base::Metric>& all) {
+    print({later.now.wall, age(later.now.instant), all}, later.out);
+  });
 }
 
 }  // namespace core::agent

@@ -1,11 +1,11 @@
-// What this client's host and tasks use. The kernel counts; shares are made of two readings, some time apart. The last
-// ones are kept for whoever asks next, so that only the first has to wait.
+#include "core/agent/telemetry/usage.hpp"
+
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 
-#include "core/agent/impl.hpp"
+#include "core/agent/world_calls.hpp"
+#include "core/api/agent/metrics.hpp"
 
 namespace core::agent {
 namespace {
@@ -16,106 +16,129 @@ constexpr Duration most_between = 2min;  // older readings tell nothing of now
 }  // namespace
 
 template <class Measured>
-void Agent::Impl::Counters<Measured>::add(Instant at, const Measured& what) {
+void Usage::Counters<Measured>::add(Instant at, const Measured& what) {
   if (now && at - now->first > most_between) now = before = std::nullopt;
   // Readings that follow each other closely would otherwise never be far enough apart.
   if (now && at - now->first < least_between) return;
   before = std::exchange(now, std::pair{at, what});
 }
 
-void Agent::Impl::begin_measuring(Now now, const Caller& caller, api::Measure what, world::Effects& effects,
-                                  Then<const api::Usage> then) {
-  Measuring measuring{.caller = caller, .what = std::move(what), .then = std::move(then)};
+void Usage::on(Turn& turn, const Routed<api::Measure>& routed) {
+  const Caller caller = routed.request.caller;
+  api::Measure& what = routed.what;
+  if (!what.alloc_id.empty() && client_.alloc(what.alloc_id) == nullptr)
+    return replies_.fail(turn, caller, 404, fmt::format("Unknown allocation \"{}\"", what.alloc_id));
+  auto reply = std::move(what.answer);
+  if (!api::asks_for_metrics(routed.request.request))
+    return measure(turn, caller, what, [this, caller, reply](Turn& later, const api::Usage& usage) {
+      replies_.answer(later, caller, reply(usage));
+    });
+  measure(turn, caller, what,
+          [request = std::move(routed.request), reply](Turn& later, const api::Usage& usage) mutable {
+            request.request.next = api::answering_metrics(reply, usage);
+            later.route(std::move(request));
+          });
+}
+
+void Usage::measure(Turn& turn, const Caller& caller, const api::Measure& what, Then then) {
+  Measurement measurement{Calls::Owner(table_), caller, std::move(then), what.host, what.process};
   const auto add = [&](const model::Allocation& alloc) {
     for (const auto& [name, task] : alloc.task_states)
-      if ((measuring.what.task.empty() || measuring.what.task == name) && task.state == model::TaskRunState::running)
-        measuring.tasks.push_back({alloc.id, name});
+      if ((what.task.empty() || what.task == name) && task.state == model::TaskRunState::running)
+        measurement.tasks.push_back({alloc.id, name});
   };
-  const std::string& wanted = measuring.what.alloc_id;
-  const model::Allocation* const alloc = client_ && !wanted.empty() ? client_->alloc(wanted) : nullptr;
-  if (!wanted.empty() && alloc == nullptr)
-    return answer(caller, api::failure(404, fmt::format("Unknown allocation \"{}\"", wanted)), effects);
-  if (alloc != nullptr) add(*alloc);
-  if (client_ && measuring.what.all_tasks)
-    for (const model::Allocation* const one : client_->allocs()) add(*one);
-  measurings_.emplace(++last_measuring_, std::move(measuring));
-  measure(now, last_measuring_, effects);
+  if (const model::Allocation* const alloc = client_.alloc(what.alloc_id)) add(*alloc);
+  if (client_ && what.all_tasks)
+    for (const model::Allocation* const alloc : client_->allocs()) add(*alloc);
+  measurements_.emplace(++last_id_, std::move(measurement));
+  read(turn, last_id_);
 }
 
-void Agent::Impl::measure(Now now, std::uint64_t id, world::Effects& effects) {
-  Measuring& measuring = measurings_.at(id);
-  measuring.again = Instant::never();
-  std::erase_if(task_counters_, [&](const auto& entry) {
-    return !entry.second.now || now.instant - entry.second.now->first > most_between;
+void Usage::read(Turn& turn, std::uint64_t id) {
+  Measurement& measurement = measurements_.at(id);
+  check(measurement.open == 0, "a round of readings begins after the last one has ended");
+  measurement.again = Instant::never();
+  std::erase_if(tasks_, [&](const auto& entry) {
+    return !entry.second.now || turn.now.instant - entry.second.now->first > most_between;
   });
-  const std::vector<world::TaskKey> tasks = measuring.tasks;
-  const Caller caller = measuring.caller;
-  measuring.open = tasks.size() + (measuring.what.host ? 2 : 1);  // one for this function: drivers may answer at once
-  if (measuring.what.host)
-    effects.push_back(world::MeasureHost{
-        ask_host<world::HostMeasured>(caller, [this, id](Now at, const world::HostMeasured& host, world::Effects& out) {
-          host_counters_.add(at.instant, host);
-          measured(at, id, out);
-        })});
-  if (measuring.what.process) {
-    ++measuring.open;
-    effects.push_back(world::InspectProcess{ask_host<world::ProcessInspected>(
-        caller, [this, id](Now at, const world::ProcessInspected& process, world::Effects& out) {
-          if (const auto found = measurings_.find(id); found != measurings_.end())
-            found->second.process = process.figures;
-          measured(at, id, out);
-        })});
-  }
-  for (const world::TaskKey& key : tasks) {
-    const world::HostToken token = ask_host<world::TaskMeasured>(
-        caller, [this, id, key](Now at, const world::TaskMeasured& task, world::Effects& out) {
-          if (task.error.empty())
-            task_counters_[key].add(at.instant, task);
-          else
-            task_counters_.erase(key);  // it has ended: nobody is to wait for its second reading
-          measured(at, id, out);
+  // One more for this function, because drivers may answer at once.
+  measurement.open = 1 + measurement.tasks.size() + (measurement.of_host ? 1 : 0) + (measurement.of_process ? 1 : 0);
+  if (measurement.of_host)
+    ask(turn, measurement.calls, world::MeasureHost{}, host_timeout,
+        [this, id](Turn& later, const world::HostMeasured& host) {
+          host_.add(later.now.instant, host);
+          one_less(later, id);
         });
-    feed_client(now, world::MeasureTask{token, key}, effects);
-  }
-  measured(now, id, effects);
+  if (measurement.of_process)
+    ask(turn, measurement.calls, world::InspectProcess{}, host_timeout,
+        [this, id](Turn& later, const world::ProcessInspected& process) {
+          measurements_.at(id).process = process.figures;
+          one_less(later, id);
+        });
+  for (const world::TaskKey& key : measurement.tasks) read_task(turn, id, key);
+  one_less(turn, id);
 }
 
-std::optional<api::Usage> Agent::Impl::usage_of(const Measuring& measuring) const {
-  api::Usage out;
-  out.process = measuring.process;
-  if (measuring.what.host) {
-    if (!host_counters_.before) return std::nullopt;
-    out.host = host_counters_.readings();
+// The task's driver knows whom to ask.
+void Usage::read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key) {
+  const parts::Ticket ticket = measurements_.at(id).calls.open<world::TaskMeasured>(
+      turn.now.instant,
+      {fmt::format("the resource usage of task {} of allocation {}", key.task, key.alloc_id), host_timeout},
+      [this, id, key](Turn& later, const world::TaskMeasured& task) {
+        if (task.error.empty())
+          tasks_[key].add(later.now.instant, task);
+        else
+          tasks_.erase(key);  // it has ended: nobody is to wait for its second reading
+        one_less(later, id);
+      });
+  client_.feed(turn, world::MeasureTask{{ticket.value}, key});
+}
+
+void Usage::one_less(Turn& turn, std::uint64_t id) {
+  Measurement& measurement = measurements_.at(id);
+  if (--measurement.open > 0) return;
+  const auto usage = usage_of(measurement);
+  if (!usage) {
+    measurement.again = turn.now.instant + least_between;
+    return;
   }
-  for (const world::TaskKey& key : measuring.tasks) {
-    const auto counters = task_counters_.find(key);
-    const model::Allocation* const alloc = client_->alloc(key.alloc_id);
-    if (counters == task_counters_.end() || alloc == nullptr) continue;  // it has ended, or its driver cannot tell
+  const auto done = measurements_.extract(id);
+  done.mapped().then(turn, *usage);
+}
+
+std::optional<api::Usage> Usage::usage_of(const Measurement& measurement) const {
+  api::Usage out;
+  out.process = measurement.process;
+  if (measurement.of_host) {
+    if (!host_.before) return std::nullopt;
+    out.host = host_.readings();
+  }
+  for (const world::TaskKey& key : measurement.tasks) {
+    const auto counters = tasks_.find(key);
+    const model::Allocation* const alloc = client_.alloc(key.alloc_id);
+    if (counters == tasks_.end() || alloc == nullptr) continue;  // it has ended, or its driver cannot tell
     if (!counters->second.before) return std::nullopt;
     out.tasks.push_back({alloc, key.task, counters->second.readings()});
   }
   return out;
 }
 
-void Agent::Impl::measured(Now now, std::uint64_t id, world::Effects& effects) {
-  const auto found = measurings_.find(id);
-  if (found == measurings_.end() || --found->second.open > 0) return;
-  const auto usage = usage_of(found->second);
-  if (!usage) {
-    found->second.again = now.instant + least_between;
-    return;
-  }
-  const auto done = measurings_.extract(found);
-  if (done.mapped().then) return done.mapped().then(now, *usage, effects);
-  answer(done.mapped().caller, done.mapped().what.answer(*usage), effects);
+void Usage::on(Turn&, const CallersLeft& left) {
+  std::erase_if(measurements_, [&](const auto& entry) { return left.includes(entry.second.caller); });
 }
 
-void Agent::Impl::usage_wakes(Now now, world::Effects& effects) {
+void Usage::wake(Turn& turn) {
   std::vector<std::uint64_t> due;
-  for (const auto& [id, measuring] : measurings_)
-    if (measuring.again <= now.instant) due.push_back(id);
+  for (const auto& [id, measurement] : measurements_)
+    if (measurement.again <= turn.now.instant) due.push_back(id);
   for (const std::uint64_t id : due)
-    if (measurings_.contains(id)) measure(now, id, effects);
+    if (measurements_.contains(id)) read(turn, id);
+}
+
+Instant Usage::deadline() const {
+  Instant next = Instant::never();
+  for (const auto& [id, measurement] : measurements_) next = std::min(next, measurement.again);
+  return next;
 }
 
 }  // namespace core::agent

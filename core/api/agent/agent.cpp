@@ -9,6 +9,7 @@
 #include "core/api/agent/inspection.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
+#include "core/describe/text.hpp"
 
 namespace core::api {
 namespace {
@@ -16,6 +17,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t max_join_addresses = 256;
+constexpr std::size_t max_shown_waits = 1000;
 constexpr std::uint64_t max_relay_factor = 5;
 
 json::object member_json(const Member& member) {
@@ -165,6 +167,19 @@ Outcome agent_servers(Call& call) {
   auto servers = call.view.known_servers();
   std::sort(servers.begin(), servers.end());
   return json_answer(call, texts_json(servers));
+}
+
+Outcome agent_waits(Call& call) {
+  std::vector<OpenCall> open = call.view.open_calls();
+  const std::size_t total = open.size();
+  open.resize(std::min(total, max_shown_waits));
+  json::array waits;
+  for (const OpenCall& one : open)
+    waits.push_back(json::object{
+        {"What", one.what},
+        {"Since", describe::wall_time_text(one.since)},
+        {"Deadline", one.deadline.is_set() ? json::value(describe::wall_time_text(one.deadline)) : json::value()}});
+  return json_answer(call, json::object{{"Total", total}, {"Waits", std::move(waits)}});
 }
 
 Outcome agent_health(Call& call) {

@@ -53,8 +53,10 @@ TEST(Blocking, WhoIsGoneIsForgotten) {
   blocking.add(from(1, 7), {state::watch::node("a")}, Instant{} + 5s);
   blocking.add(from(2, 8), {state::watch::node("a")}, Instant{} + 3s);
   blocking.add(from(3, 7), {state::watch::node("a")}, Instant{} + 4s);
-  ASSERT_EQ(blocking.of({7}).size(), 2U);
-  for (const Caller& caller : blocking.of({7})) blocking.cancel(caller);
+  blocking.add(from(4, 8), {state::watch::node("a")}, Instant{} + 2s);
+  blocking.cancel({.connection = {7}});
+  ASSERT_EQ(blocking.size(), 2U);
+  blocking.cancel({.one = from(4, 8).caller});
   EXPECT_EQ(blocking.deadline(), Instant{} + 3s);
   EXPECT_EQ(numbers(blocking.take_touched({state::watch::node("a")})), Numbers{2});
 }

@@ -38,7 +38,7 @@ TEST(Computations, ACallerWhoLeavesGivesUpHisTurn) {
   Computations computations;
   enqueue(computations, 1, "a");
   enqueue(computations, 2, "b");
-  computations.cancel(large_request(1, "a").caller);
+  computations.cancel({.one = large_request(1, "a").caller});
   EXPECT_EQ(take_all(computations), std::vector<std::uint64_t>{2});
 }
 

@@ -48,6 +48,19 @@ TEST(Transport, AFrameOfTheLongestWaitsForItsConnectionAndWhatIsTooMuchFailsAtOn
   EXPECT_GT(std::get<world::SendStream>(rig.effects.front()).bytes.size(), wire::rpc::max_frame_bytes - 1024);
 }
 
+TEST(Transport, OnlyACallThatNeverLeftFailsAsNotSent) {
+  const auto code_after_close = [](bool connected, const std::string& reason) {
+    Rig rig;
+    rig.call(1);
+    if (connected) rig.transport.connected({4}, rig.effects);
+    std::vector<Transport::Output> out;
+    rig.transport.closed(rig.now, {4}, reason, out);
+    return std::get<wire::rpc::Failure>(std::get<Transport::Answered>(out.at(0)).body).code;
+  };
+  EXPECT_EQ(code_after_close(false, "network is unreachable"), wire::rpc::FailureCode::not_sent);
+  EXPECT_EQ(code_after_close(true, "connection reset by peer"), wire::rpc::FailureCode::unavailable);
+}
+
 // Somebody connects to us, and sends this.
 struct Door : Rig {
   static constexpr world::StreamId stream{1};

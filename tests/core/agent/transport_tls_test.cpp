@@ -23,8 +23,8 @@ Hello hello_of(const std::string& region) {
   return hello;
 }
 
-struct Agent {
-  explicit Agent(const world::RpcTls& tls) : transport({.hello = hello_of("global"), .tls = tls}) {}
+struct Endpoint {
+  explicit Endpoint(const world::RpcTls& tls) : transport({.hello = hello_of("global"), .tls = tls}) {}
 
   void accept() { transport.accepted(now, theirs, *Address::parse("10.0.0.9:5000")); }
   void secure(world::StreamId stream, std::vector<std::string> names, std::string problem = "") {
@@ -75,7 +75,7 @@ struct Agent {
 };
 
 std::string refusal_of(const std::vector<std::string>& names, const std::string& region = "global") {
-  Agent agent(strict);
+  Endpoint agent(strict);
   agent.accept();
   agent.secure(theirs, names);
   agent.hear(theirs, {{}, false, hello_of(region)}, true);
@@ -97,7 +97,7 @@ TEST(TransportTls, ServersAndClientsAreKnownByTheirCertificates) {
 }
 
 TEST(TransportTls, WhatIsWrongWithACertificateIsSaidToBothSides) {
-  Agent agent(strict);
+  Endpoint agent(strict);
   agent.accept();
   const std::string why = "tls: failed to verify certificate: x509: certificate signed by unknown authority";
   agent.secure(theirs, {"server.global.nomad"}, why);
@@ -109,7 +109,7 @@ TEST(TransportTls, WhatIsWrongWithACertificateIsSaidToBothSides) {
 TEST(TransportTls, AClientTakesNoPartInRaft) {
   const Envelope raft{{}, false, wire::rpc::RaftCarried{"a", "b", raft::TimeoutNow{}}};
   for (const bool is_server : {true, false}) {
-    Agent agent(strict);
+    Endpoint agent(strict);
     agent.accept();
     agent.secure(theirs, {is_server ? "server.global.nomad" : "client.global.nomad"});
     agent.hear(theirs, {{}, false, hello_of("global")}, true);
@@ -122,21 +122,21 @@ TEST(TransportTls, AClientTakesNoPartInRaft) {
 }
 
 TEST(TransportTls, WithoutTlsNobodyIsHeardUnlessTheClusterIsBeingUpgraded) {
-  Agent agent(strict);
+  Endpoint agent(strict);
   agent.accept();
   agent.hear(theirs, {{}, false, hello_of("global")}, true);
   EXPECT_FALSE(agent.transport.is_open(theirs));
   EXPECT_EQ(agent.logged(), "non-TLS connection attempted: this agent takes TLS only (tls.rpc)");
   EXPECT_EQ(agent.told(theirs), agent.logged());
 
-  Agent patient(upgrading);
+  Endpoint patient(upgrading);
   patient.accept();
   patient.hear(theirs, {{}, false, hello_of("global")}, true);
   EXPECT_TRUE(patient.transport.is_open(theirs));
 }
 
 TEST(TransportTls, AServerIsToldNothingBeforeItHasShownThatItIsOne) {
-  Agent agent(strict);
+  Endpoint agent(strict);
   agent.ask();
   EXPECT_EQ(agent.count<world::OpenTlsStream>(), 1);
   agent.transport.connected({4}, agent.effects);
@@ -149,7 +149,7 @@ TEST(TransportTls, AServerIsToldNothingBeforeItHasShownThatItIsOne) {
   EXPECT_EQ(agent.count<world::SendStream>(), 1) << "the reason, and nothing else";
   EXPECT_FALSE(agent.transport.is_open({4}));
 
-  Agent trusting(strict);
+  Endpoint trusting(strict);
   trusting.transport.expect_region(*Address::parse("10.0.0.1:4647"), "west");
   trusting.ask();
   trusting.transport.connected({4}, trusting.effects);
@@ -160,7 +160,7 @@ TEST(TransportTls, AServerIsToldNothingBeforeItHasShownThatItIsOne) {
 
 // Raft's heartbeats would dial it ten times a second.
 TEST(TransportTls, WhoHasRefusedUsIsDialledAgainAfterPausesThatGrow) {
-  Agent agent(strict);
+  Endpoint agent(strict);
   const Address peer = *Address::parse("10.0.0.1:4647");
   const auto beat = [&] {
     agent.transport.tell(agent.now, peer, wire::rpc::RaftCarried{"a", "b", raft::TimeoutNow{}}, agent.next_stream,
@@ -206,7 +206,7 @@ TEST(TransportTls, WhoHasRefusedUsIsDialledAgainAfterPausesThatGrow) {
 }
 
 TEST(TransportTls, WhoSpeaksNoTlsYetIsSpokenToWithoutWhileTheClusterIsUpgraded) {
-  Agent agent(upgrading);
+  Endpoint agent(upgrading);
   const auto call = agent.ask();
   agent.transport.connected({4}, agent.effects);
   EXPECT_TRUE(agent.transport.speaks_plain({{4}, "EOF"}, agent.next_stream, agent.effects));
@@ -217,14 +217,14 @@ TEST(TransportTls, WhoSpeaksNoTlsYetIsSpokenToWithoutWhileTheClusterIsUpgraded) 
   ASSERT_EQ(agent.out.size(), 1u);
   EXPECT_EQ(std::get<Transport::Answered>(agent.out.front()).call, call);
 
-  Agent sure(strict);
+  Endpoint sure(strict);
   sure.ask();
   sure.transport.connected({4}, sure.effects);
   EXPECT_FALSE(sure.transport.speaks_plain({{4}, "EOF"}, sure.next_stream, sure.effects));
 }
 
 TEST(TransportTls, ConnectionsGoOverToTlsAndNoCallIsLost) {
-  Agent agent({});
+  Endpoint agent({});
   const auto old_call = agent.ask();
   agent.transport.connected({4}, agent.effects);
   agent.transport.set_tls(agent.now, upgrading, agent.out, agent.effects);
@@ -243,7 +243,7 @@ TEST(TransportTls, ConnectionsGoOverToTlsAndNoCallIsLost) {
 }
 
 TEST(TransportTls, AnIdleConnectionEndsWhenTheOtherSideKnowsTheNewOne) {
-  Agent agent({});
+  Endpoint agent({});
   agent.hear({4}, {agent.ask(), true, wire::rpc::RaftPeers{}});
   agent.transport.connected({4}, agent.effects);
   agent.transport.set_tls(agent.now, strict, agent.out, agent.effects);
@@ -258,7 +258,7 @@ TEST(TransportTls, AnIdleConnectionEndsWhenTheOtherSideKnowsTheNewOne) {
 }
 
 TEST(TransportTls, WhoIsStillConnectedWithoutTlsIsAskedToConnectAnew) {
-  Agent server({});
+  Endpoint server({});
   server.accept();
   server.hear(theirs, {{}, false, hello_of("global")}, true);
   server.hear(theirs, {{1}, false, wire::rpc::NodeHeartbeat{}});
@@ -272,7 +272,7 @@ TEST(TransportTls, WhoIsStillConnectedWithoutTlsIsAskedToConnectAnew) {
   EXPECT_EQ(server.asked(), 3u);
   EXPECT_FALSE(server.transport.is_open(theirs));
 
-  Agent client(upgrading);
+  Endpoint client(upgrading);
   client.ask();
   client.transport.connected({4}, client.effects);
   client.transport.speaks_plain({{4}, "EOF"}, client.next_stream, client.effects);

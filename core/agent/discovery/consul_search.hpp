@@ -1,0 +1,35 @@
+// Finds servers in Consul's catalogue (`auto_join`), one search at a time. A server searches while its region has no
+// leader and it knows nobody. A client searches at its start if no servers are configured, and when none answers.
+#pragma once
+
+#include "core/agent/discovery/consul_presence.hpp"
+#include "core/agent/discovery/joiner.hpp"
+#include "core/consul/discovery.hpp"
+
+namespace core::agent {
+
+class ConsulSearch {
+ public:
+  ConsulSearch(const Config& config, Calls& calls, const ServerHalf& server, Joiner& joiner, ConsulPresence& consul);
+
+  void on(Turn& turn, const Started& event);
+  void on(Turn& turn, const NoServerAnswers& event);
+  void wake(Turn& turn);
+  Instant deadline() const { return search_at_; }
+
+ private:
+  bool is_enabled() const { return config_.consul && config_.consul->auto_join; }
+  void answered(Turn& turn, const world::HttpAnswered& answer);
+  void found_for_server(Turn& turn, consul::Discovery::Found& found);
+  void found_for_client(Turn& turn, const consul::Discovery::Found& found);
+
+  const Config& config_;
+  const ServerHalf& server_;
+  Joiner& joiner_;
+  ConsulPresence& consul_;
+  consul::Discovery discovery_;
+  TokenMap tokens_;
+  Instant search_at_ = Instant::never();
+};
+
+}  // namespace core::agent

@@ -1,0 +1,56 @@
+// Turns a list of servers, as operators write them, into addresses: "10.0.0.5", "host:port", or a discovery query.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/agent/agent.hpp"
+#include "core/agent/turn.hpp"
+
+namespace core::agent {
+
+struct HostPort {
+  std::string host;
+  std::uint16_t port = 0;
+};
+/// Of "host" or "host:port". Nothing if it is neither.
+std::optional<HostPort> host_port(const std::string& text, std::uint16_t default_port);
+
+class Names {
+ public:
+  struct Found {
+    std::vector<Address> addresses;
+    std::string error;  // of the entries that gave none, with "; " between them
+  };
+  using Then = std::function<void(Turn&, Found&)>;
+
+  Names(const Config& config, Calls& calls) : config_(config), calls_(calls) {}
+
+  /// Looks all entries up side by side. `then` runs once, when the last has ended; at once if all are addresses.
+  void resolve(Turn& turn, const std::vector<std::string>& entries, std::uint16_t default_port, Then then);
+
+ private:
+  struct Search {
+    Then then;
+    Found found{};
+    std::size_t open = 1;  // lookups, and one for resolve() itself
+  };
+
+  /// Begins the lookup of one entry that is no address. It ends in looked_up().
+  void look_up(Turn& turn, std::uint64_t id, const std::string& entry, std::uint16_t default_port);
+  /// Addresses without a port get `port`.
+  void looked_up(Turn& turn, std::uint64_t id, const std::vector<Address>& addresses, std::uint16_t port,
+                 const std::string& error);
+
+  const Config& config_;
+  Calls::Owner calls_;
+  std::map<std::uint64_t, Search> searches_;
+  std::uint64_t last_id_ = 0;
+};
+
+}  // namespace core::agent

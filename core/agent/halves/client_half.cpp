@@ -1,0 +1,82 @@
+#include "core/agent/halves/client_half.hpp"
+
+#include <concepts>
+#include <vector>
+
+namespace core::agent {
+
+ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls)
+    : table_(calls), tokens_(calls, [this](Turn& turn, world::Event& event) {
+        std::visit(
+            [&]<class T>(T& answer) {
+              if constexpr (base::AlternativeOf<T, client::EventKinds>)
+                feed(turn, std::move(answer));
+              else
+                check(false, "the client takes the answers to its own calls");
+            },
+            event);
+      }) {
+  if (!config.client) return;
+  client::Config own = *config.client;
+  // A client beside a server reaches it in-process, whatever addresses it may hear of.
+  if (config.server) own.in_process_server = true;
+  client_.emplace(std::move(own), rng.fork());
+}
+
+const client::Client* ClientHalf::operator->() const {
+  check(client_.has_value(), "only an agent with a client reads it");
+  return &*client_;
+}
+
+void ClientHalf::feed(Turn& turn, const client::Event& event) {
+  check(client_.has_value(), "only an agent with a client feeds it");
+  const std::size_t from = turn.out.size();
+  std::vector<client::Call> calls;
+  client::Effects effects{turn.out, calls};
+  client_->handle(turn.now, event, effects);
+  tokens_.map(turn, from);
+  for (client::Call& call : calls) calls_.push_back(std::move(call));
+  hand_over_answers(turn, effects);
+  left_ = left_ || effects.left;
+  if (!effects.broken.empty()) failure_ = std::move(effects.broken);
+  if (effects.no_server_answers) turn.notify(NoServerAnswers{});
+  // Before its calls go out: servers reach the node by the connections that it opens.
+  if (client_->node().id == node_id_) return;
+  node_id_ = client_->node().id;
+  turn.notify(NodeIdChanged{node_id_});
+}
+
+void ClientHalf::hand_over_answers(Turn& turn, client::Effects& effects) {
+  const auto hand_over = [&]<class T>(T& answer) {
+    if constexpr (requires { answer.token; }) {
+      const parts::Ticket ticket{answer.token.value};
+      table_.deliver(turn, ticket, std::move(answer));
+    } else {
+      turn.notify(std::move(answer));
+    }
+  };
+  for (client::TaskNews& news : effects.of_tasks) std::visit(hand_over, news);
+  if (effects.metadata_kept) hand_over(*effects.metadata_kept);
+  for (client::VolumeAnswered& answer : effects.volume_answers) hand_over(answer);
+}
+
+void ClientHalf::set_api_tls(const world::ClientTls& tls) {
+  if (client_) client_->set_api_tls(tls);
+}
+
+void ClientHalf::set_configured_metadata(Now now, const std::map<std::string, std::string>& meta) {
+  if (client_) client_->set_configured_metadata(now, meta);
+}
+
+std::optional<client::Call> ClientHalf::take_call() {
+  if (calls_.empty()) return std::nullopt;
+  std::optional<client::Call> call = std::move(calls_.front());
+  calls_.pop_front();
+  return call;
+}
+
+void ClientHalf::wake(Turn& turn) {
+  if (deadline() <= turn.now.instant) feed(turn, world::Woken{});
+}
+
+}  // namespace core::agent

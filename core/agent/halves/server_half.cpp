@@ -1,0 +1,80 @@
+#include "core/agent/halves/server_half.hpp"
+
+namespace core::agent {
+
+ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls)
+    : tokens_(calls, [this](Turn& turn, world::Event& event) {
+        std::visit(
+            [&]<class T>(T& answer) {
+              if constexpr (base::AlternativeOf<T, server::EventKinds>)
+                feed(turn, std::move(answer));
+              else
+                check(false, "the server takes the answers to its own calls");
+            },
+            event);
+      }) {
+  if (config.server) server_.emplace(*config.server, rng.fork());
+}
+
+const server::Server* ServerHalf::operator->() const {
+  check(server_.has_value(), "only an agent with a server reads it");
+  return &*server_;
+}
+
+bool ServerHalf::is_client_of(const model::Node& node, std::string_view shown, WallTime now) {
+  return server_ && server_->is_client_of(node, shown, now);
+}
+
+void ServerHalf::feed(Turn& turn, const server::Event& event) {
+  check(server_.has_value(), "only an agent with a server feeds it");
+  const std::size_t from = turn.out.size();
+  std::vector<server::Output> outputs;
+  server::Effects effects{turn.out, outputs, touched_};
+  server_->handle(turn.now, event, effects);
+  tokens_.map(turn, from);
+  for (std::size_t at = from; at < turn.out.size(); ++at)
+    if (const auto* close = std::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
+  for (server::Output& output : outputs) outputs_.push_back(std::move(output));
+}
+
+std::optional<server::Output> ServerHalf::take_output() {
+  if (outputs_.empty()) return std::nullopt;
+  std::optional<server::Output> output = std::move(outputs_.front());
+  outputs_.pop_front();
+  return output;
+}
+
+// Of the even ids, which core chooses, Rpc has the multiples of four and gossip the others.
+bool ServerHalf::is_gossip(world::StreamId stream) const {
+  return server_ && (stream.value % 4 == 2 || accepted_.contains(stream));
+}
+
+void ServerHalf::on(Turn& turn, const world::DatagramReceived& event) {
+  if (server_) feed(turn, event);
+}
+
+void ServerHalf::on(Turn& turn, const world::StreamAccepted& event) {
+  if (!server_ || event.listener == world::Listener::rpc) return;
+  accepted_.insert(event.stream);
+  feed(turn, event);
+}
+
+void ServerHalf::on(Turn& turn, const world::StreamConnected& event) {
+  if (is_gossip(event.stream)) feed(turn, event);
+}
+
+void ServerHalf::on(Turn& turn, const world::StreamReceived& event) {
+  if (is_gossip(event.stream)) feed(turn, event);
+}
+
+void ServerHalf::on(Turn& turn, const world::StreamClosed& event) {
+  if (!is_gossip(event.stream)) return;
+  feed(turn, event);
+  accepted_.erase(event.stream);
+}
+
+void ServerHalf::wake(Turn& turn) {
+  if (deadline() <= turn.now.instant) feed(turn, world::Woken{});
+}
+
+}  // namespace core::agent

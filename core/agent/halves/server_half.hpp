@@ -1,0 +1,89 @@
+// The agent's server, if it has one. Parts read it through `->`, and change it only by feed() and ask().
+//
+// What the server says is queued, so that it is never fed while it handles an event. ServerOutputs and ChangedRows
+// empty the queues before the turn ends.
+#pragma once
+
+#include <deque>
+#include <expected>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/agent/agent.hpp"
+#include "core/agent/halves/token_map.hpp"
+#include "core/agent/turn.hpp"
+
+namespace core::agent {
+/// An output of the server that has a tag.
+struct ServerAnswer {
+  server::Output output;
+};
+}  // namespace core::agent
+
+template <>
+struct core::parts::CallKind<core::agent::ServerAnswer> {
+  static agent::ServerAnswer timed_out(Ticket ticket, const std::string& message) {
+    return {server::Refused{{ticket.value}, message, false, wire::rpc::FailureCode::timed_out}};
+  }
+  static void cancel(agent::Turn&, Ticket) {}
+};
+
+namespace core::agent {
+
+template <class Answer>
+using OrRefused = std::expected<Answer, server::Refused>;
+
+class ServerHalf {
+ public:
+  ServerHalf(const Config& config, Rng& rng, Calls& calls);
+
+  explicit operator bool() const { return server_.has_value(); }
+  /// Null without a server.
+  const server::Server* get() const { return server_ ? &*server_ : nullptr; }
+  const server::Server* operator->() const;
+  /// Nothing without a server, or while it knows no leader.
+  std::optional<Address> leader_address() const { return server_ ? server_->leader_address() : std::nullopt; }
+  /// Server::is_client_of, which remembers the identities that it has checked.
+  bool is_client_of(const model::Node& node, std::string_view shown, WallTime now);
+
+  /// Only with a server.
+  void feed(Turn& turn, const server::Event& event);
+  /// Feeds a question with a ticket as its tag. `then(Turn&, OrRefused<Answer>&)` hears the answer, later in this turn
+  /// at the earliest. A timeout is a refusal, so a question that changes something must have no limit.
+  template <class Answer, class Question, class Then>
+  void ask(Turn& turn, Calls::Owner& owner, parts::Wait wait, Question question, Then then) {
+    auto heard = [then = std::move(then)](Turn& later, ServerAnswer& answer) mutable {
+      auto* const refused = std::get_if<server::Refused>(&answer.output);
+      OrRefused<Answer> result = refused != nullptr ? OrRefused<Answer>(std::unexpect, std::move(*refused))
+                                                    : OrRefused<Answer>(std::move(std::get<Answer>(answer.output)));
+      then(later, result);
+    };
+    question.tag = {owner.open<ServerAnswer>(turn.now.instant, std::move(wait), std::move(heard)).value};
+    feed(turn, std::move(question));
+  }
+
+  std::optional<server::Output> take_output();
+  std::vector<state::Touched> take_touched() { return std::exchange(touched_, {}); }
+
+  // Gossip's packets and streams. Other streams are Rpc's.
+  void on(Turn& turn, const world::DatagramReceived& event);
+  void on(Turn& turn, const world::StreamAccepted& event);
+  void on(Turn& turn, const world::StreamConnected& event);
+  void on(Turn& turn, const world::StreamReceived& event);
+  void on(Turn& turn, const world::StreamClosed& event);
+  void wake(Turn& turn);
+  Instant deadline() const { return server_ ? server_->deadline() : Instant::never(); }
+
+ private:
+  bool is_gossip(world::StreamId stream) const;
+
+  std::optional<server::Server> server_;
+  TokenMap tokens_;
+  std::deque<server::Output> outputs_;
+  std::vector<state::Touched> touched_;
+  std::set<world::StreamId> accepted_;  // on the Serf port
+};
+
+}  // namespace core::agent

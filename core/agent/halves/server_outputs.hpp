@@ -1,0 +1,58 @@
+// The parts that carry on what the server has said: its calls and answers, the rows that it changed, its leader.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/agent/halves/client_half.hpp"
+#include "core/agent/halves/server_half.hpp"
+#include "core/agent/rpc/rpc.hpp"
+
+namespace core::agent {
+
+/// Takes the server's outputs one at a time, in the order in which it said them.
+class ServerOutputs {
+ public:
+  ServerOutputs(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
+      : table_(calls), calls_(calls), server_(server), client_(client), rpc_(rpc) {}
+
+  bool work(Turn& turn);
+
+ private:
+  void take(Turn& turn, server::Call& call);
+  void take(Turn& turn, server::RegionCall& call);
+  void take(Turn& turn, server::Tell& tell);
+  void take(Turn& turn, server::Reply& reply);
+  static void take(Turn& turn, server::Broken& broken);
+  static void take(Turn& turn, server::Left& left);
+
+  Calls& table_;
+  Calls::Owner calls_;
+  ServerHalf& server_;
+  ClientHalf& client_;
+  Rpc& rpc_;
+  std::vector<server::Answered> answers_;  // to its RegionCalls; they wait until its outputs are taken
+};
+
+/// Announces RowsChanged. It stands after the other queues, so that many commands wake a blocking query once.
+class ChangedRows {
+ public:
+  explicit ChangedRows(ServerHalf& server) : server_(server) {}
+  bool work(Turn& turn);
+
+ private:
+  ServerHalf& server_;
+};
+
+/// Announces LeaderChanged, once the queues are empty.
+class LeaderWatch {
+ public:
+  explicit LeaderWatch(const ServerHalf& server) : server_(server) {}
+  bool settle(Turn& turn);
+
+ private:
+  const ServerHalf& server_;
+  std::optional<raft::ServerId> known_;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,22 @@
+// What callers of this agent's HTTP API do: ask, send a message, hang up. Inbox is the same for other agents.
+#pragma once
+
+#include "core/agent/requests/request_log.hpp"
+#include "core/agent/streams/monitors.hpp"
+
+namespace core::agent {
+
+class HttpRequests {
+ public:
+  HttpRequests(RequestLog& log, const Monitors& monitors) : log_(log), monitors_(monitors) {}
+
+  void on(Turn& turn, const world::ApiRequested& event);
+  static void on(Turn& turn, const world::ApiReceived& event);
+  void on(Turn& turn, const world::ApiCancelled& event);
+
+ private:
+  RequestLog& log_;
+  const Monitors& monitors_;
+};
+
+}  // namespace core::agent

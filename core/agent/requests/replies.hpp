@@ -1,0 +1,56 @@
+// The way back to a caller: over HTTP, over RPC, or to a part of this agent.
+//
+// Each request gets one answer(). If that has `more`, stream() follows until one without. Answers to a caller who has
+// left are dropped outside. A local caller's continuation runs before answer() returns.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+
+#include "core/agent/halves/server_half.hpp"
+#include "core/agent/requests/request_log.hpp"
+#include "core/agent/rpc/rpc.hpp"
+
+namespace core::agent {
+
+struct LocalAnswer {
+  wire::rpc::ApiReply reply;
+};
+
+/// The caller of a request that a part of this agent makes; `then` hears the whole answer. The call has no limit of its
+/// own, because each place where the request can wait has one.
+Caller local_caller(Turn& turn, Calls::Owner& owner, std::string what, std::function<void(Turn&, LocalAnswer&)> then);
+
+class Replies {
+ public:
+  Replies(Calls& calls, const ServerHalf& server, Rpc& rpc, RequestLog& log)
+      : table_(calls), server_(server), rpc_(rpc), log_(log) {}
+
+  void answer(Turn& turn, const Caller& caller, api::Answer answer, bool more = false);
+  void stream(Turn& turn, const Caller& caller, std::string bytes, bool more);
+  void fail(Turn& turn, const Caller& caller, std::uint16_t status, std::string text);
+  /// Status 500, with a code that lets a forwarding agent try another server.
+  void no_path_to_node(Turn& turn, const Caller& caller);
+  /// Status 413 for what cannot pass between agents. It tells the operator to ask the leader directly.
+  void too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit);
+
+  /// For calls that only serve this caller. They are cancelled when it is answered or leaves.
+  Calls::Owner& calls_for(const Caller& caller);
+
+  void on(Turn& turn, const Routed<api::Answer>& routed);
+  void on(Turn& turn, const CallersLeft& left);
+
+ private:
+  void send(Turn& turn, const Caller& caller, wire::rpc::ApiReply reply);
+  void send_in_frames(Turn& turn, const Caller& caller, wire::rpc::ApiReply reply);
+
+  Calls& table_;
+  const ServerHalf& server_;
+  Rpc& rpc_;
+  RequestLog& log_;
+  std::map<Caller, Calls::Owner> calls_;
+};
+
+}  // namespace core::agent

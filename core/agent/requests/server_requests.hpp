@@ -1,0 +1,37 @@
+// What operators ask of this server itself: about its peers, its gossip keys, its schedulers, snapshots of its state.
+//
+// What changes Raft's configuration or the state has no time limit here, and goes on when its caller leaves.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class ServerRequests {
+ public:
+  ServerRequests(Calls& calls, ServerHalf& server, Replies& replies)
+      : calls_(calls), server_(server), replies_(replies) {}
+
+  void on(Turn& turn, const Routed<api::ForceLeave>& routed);
+  void on(Turn& turn, const Routed<api::SetSchedulers>& routed);
+  void on(Turn& turn, const Routed<api::GossipKeys>& routed);
+  void on(Turn& turn, const Routed<api::RemovePeer>& routed);
+  void on(Turn& turn, const Routed<api::TransferLeadership>& routed);
+  void on(Turn& turn, const Routed<api::SaveSnapshot>& routed);
+  void on(Turn& turn, const Routed<api::RestoreArchive>& routed);
+
+ private:
+  /// Asks, and answers the caller with `reply(answer)` or with the refusal.
+  template <class Answer, class Question, class Reply>
+  void ask(Turn& turn, const Caller& caller, Calls::Owner& owner, parts::Wait wait, Question question, Reply reply);
+
+  Calls::Owner calls_;
+  ServerHalf& server_;
+  Replies& replies_;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,72 @@
+#include "core/agent/requests/writes.hpp"
+
+#include <memory>
+#include <utility>
+
+namespace core::agent {
+namespace {
+
+constexpr std::uint32_t max_writes = 32;    // of one request, each refused because something had changed
+constexpr Duration transfer_pause = 100ms;  // before a write is retried that came during a leadership transfer
+// Raft refuses a read much earlier when it loses its quorum. This is for a leader whose own disk hangs.
+constexpr Duration read_timeout = 1min;
+
+}  // namespace
+
+void Writes::on(Turn& turn, const Routed<api::Write>& routed) {
+  struct Open {
+    ApiRequest request;
+    api::Write write;  // without its command
+  };
+  server::WriteRequested question{{}, std::make_shared<const state::Command>(std::move(routed.what.command))};
+  ++open_writes_;
+  server_.ask<server::Committed>(
+      turn, calls_, parts::Wait::without_limit("a Raft commit"), std::move(question),
+      [this, open = std::make_shared<Open>(Open{std::move(routed.request), std::move(routed.what)})](
+          Turn& later, OrRefused<server::Committed>& done) {
+        --open_writes_;
+        if (done) return committed(later, open->request, open->write, *done);
+        refused(later, open->request, done.error());
+      });
+}
+
+void Writes::committed(Turn& turn, ApiRequest& request, const api::Write& write, const server::Committed& done) {
+  const std::string& error = done.applied.error;
+  const bool may_repeat = (write.again_when_refused || write.then_again) && ++request.writes < max_writes;
+  if (write.next != nullptr) {
+    request.request.next = write.next;
+    request.request.step_result = {};
+    if (!error.empty()) request.request.step_result = std::unexpected(error);
+    return turn.route(std::move(request));
+  }
+  if (may_repeat && (write.then_again || !error.empty())) return turn.route(std::move(request));
+  replies_.answer(turn, request.caller, write.answer(done.index, done.applied, server_->state()));
+}
+
+void Writes::refused(Turn& turn, ApiRequest& request, const server::Refused& refusal) {
+  if (refusal.code == wire::rpc::FailureCode::leadership_transfer && held_.can_hold(turn.now, request))
+    return held_.retry_after(turn.now, std::move(request), transfer_pause);
+  replies_.fail(turn, request.caller, refusal.bad_request ? 400 : 500, refusal.error);
+}
+
+void Writes::on(Turn& turn, const Routed<api::VerifyLeader>& routed) {
+  if (open_writes_ + reads_.size() >= max_waiting_requests)
+    return replies_.fail(turn, routed.request.caller, 429, "too many consistent reads");
+  const std::uint64_t id = ++last_read_;
+  Read& read = reads_.emplace(id, Read{std::move(routed.request), Calls::Owner(table_)}).first->second;
+  server_.ask<server::ReadReady>(turn, read.calls, {"a quorum to confirm the leadership", read_timeout},
+                                 server::ReadRequested{}, [this, id](Turn& later, OrRefused<server::ReadReady>& ready) {
+                                   ApiRequest request = std::move(reads_.at(id).request);
+                                   reads_.erase(id);
+                                   // Another may lead by now, or this server in a moment.
+                                   if (!ready) return later.carry_out(request, api::ToLeader{});
+                                   request.request.verified = true;
+                                   later.route(std::move(request));
+                                 });
+}
+
+void Writes::on(Turn&, const CallersLeft& left) {
+  std::erase_if(reads_, [&](const auto& entry) { return left.includes(entry.second.request.caller); });
+}
+
+}  // namespace core::agent

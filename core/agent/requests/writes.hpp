@@ -1,0 +1,43 @@
+// Requests that go through Raft on the leader: writes, and reads that first confirm the leadership.
+//
+// A write has no time limit and goes on when its caller leaves. Only Raft knows what became of it, and Raft ends it at
+// the latest when this server loses its leadership.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+
+#include "core/agent/requests/held.hpp"
+
+namespace core::agent {
+
+class Writes {
+ public:
+  Writes(Calls& calls, ServerHalf& server, Replies& replies, Held& held)
+      : table_(calls), calls_(calls), server_(server), replies_(replies), held_(held) {}
+
+  void on(Turn& turn, const Routed<api::Write>& routed);
+  void on(Turn& turn, const Routed<api::VerifyLeader>& routed);
+  void on(Turn& turn, const CallersLeft& left);
+
+ private:
+  struct Read {
+    ApiRequest request;
+    Calls::Owner calls;
+  };
+
+  void committed(Turn& turn, ApiRequest& request, const api::Write& write, const server::Committed& done);
+  void refused(Turn& turn, ApiRequest& request, const server::Refused& refusal);
+
+  Calls& table_;
+  Calls::Owner calls_;
+  ServerHalf& server_;
+  Replies& replies_;
+  Held& held_;
+  std::size_t open_writes_ = 0;
+  std::map<std::uint64_t, Read> reads_;
+  std::uint64_t last_read_ = 0;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,19 @@
+#include "core/agent/rpc/known_servers.hpp"
+
+#include <string>
+#include <vector>
+
+namespace core::agent {
+
+std::optional<Address> KnownServers::at(std::size_t attempt) const {
+  if (!server_ && !client_) return std::nullopt;
+  const std::vector<std::string> servers = server_ ? server_->server_addresses() : client_->status().servers;
+  for (const std::string& text : servers) {
+    const auto address = Address::parse(text);
+    if (!address || (server_ && *address == config_.server->rpc_advertise)) continue;
+    if (attempt-- == 0) return address;
+  }
+  return std::nullopt;
+}
+
+}  // namespace core::agent

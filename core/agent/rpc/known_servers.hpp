@@ -1,0 +1,26 @@
+// The other servers of this region that the agent can ask: those that gossip knows, or those that the client talks to.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "core/agent/halves/client_half.hpp"
+#include "core/agent/halves/server_half.hpp"
+
+namespace core::agent {
+
+class KnownServers {
+ public:
+  KnownServers(const Config& config, const ServerHalf& server, const ClientHalf& client)
+      : config_(config), server_(server), client_(client) {}
+
+  /// The server for this attempt, counted from 0. Nothing once all were tried.
+  std::optional<Address> at(std::size_t attempt) const;
+
+ private:
+  const Config& config_;
+  const ServerHalf& server_;
+  const ClientHalf& client_;
+};
+
+}  // namespace core::agent

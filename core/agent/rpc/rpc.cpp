@@ -1,0 +1,125 @@
+#include "core/agent/rpc/rpc.hpp"
+
+#include <algorithm>
+#include <utility>
+
+template <>
+struct core::parts::CallKind<core::agent::RpcAnswer> : core::agent::EndedByCallee<core::agent::RpcAnswer> {};
+
+namespace core::agent {
+
+Rpc::Rpc(const Config& config, Calls& calls)
+    : table_(calls),
+      calls_(calls),
+      transport_({.hello = {.region = config.region, .name = config.node_name},
+                  .tls = config.rpc_tls,
+                  .handshake_timeout = config.rpc_handshake_timeout}) {}
+
+wire::rpc::CallId Rpc::call(Turn& turn, const Address& to, Question question, Then then) {
+  const auto id = transport_.call(turn.now, to, std::move(question.body), question.wait, next_stream_, turn.out);
+  enter(turn, id, std::string(question.what) + " at " + to.text(), question, std::move(then));
+  return id;
+}
+
+wire::rpc::CallId Rpc::call_back(Turn& turn, ConnectionId connection, Question question, Then then) {
+  check(transport_.is_open(connection), "a call back goes over an open connection");
+  const auto id = transport_.call_back(turn.now, connection, std::move(question.body), question.wait, turn.out);
+  enter(turn, id, std::string(question.what), question, std::move(then));
+  return id;
+}
+
+void Rpc::enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then) {
+  // A client chooses the wait of the calls that a server passes on, so it may be any number.
+  const Duration limit = transport_.call_timeout() + std::clamp<Duration>(question.wait, {}, 24h);
+  const parts::Ticket ticket =
+      calls_.open<RpcAnswer>(turn.now.instant, parts::Wait::limited_elsewhere(std::move(what), limit), std::move(then));
+  open_.emplace_hint(open_.end(), call, Open{ticket, question.in_parts});
+}
+
+void Rpc::deliver(Turn& turn, RpcAnswer answer) {
+  const auto found = open_.find(answer.call);
+  if (found == open_.end()) return;  // it was cancelled while its reply was queued
+  const parts::Ticket ticket = found->second.ticket;
+  const bool stays_open = answer.more && found->second.in_parts;
+  if (stays_open)
+    calls_.lift_deadline(ticket);
+  else
+    open_.erase(found);
+  const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
+  if (failure != nullptr && failure->code == wire::rpc::FailureCode::timed_out)
+    turn.notify(CallTimedOut{*table_.find(ticket)});
+  table_.deliver(turn, ticket, std::move(answer), stays_open);
+}
+
+void Rpc::add(Turn& turn, wire::rpc::CallId call, const std::string& message) {
+  transport_.add(call, {{message}}, turn.out);
+}
+
+void Rpc::cancel(Turn& turn, wire::rpc::CallId call) {
+  transport_.cancel(call, turn.out);
+  if (const auto entry = open_.extract(call); !entry.empty()) calls_.forget(entry.mapped().ticket);
+}
+
+void Rpc::tell(Turn& turn, const Address& to, wire::rpc::Body body) {
+  transport_.tell(turn.now, to, std::move(body), next_stream_, turn.out);
+}
+
+void Rpc::reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more) {
+  transport_.reply(connection, call, std::move(body), more, turn.out);
+}
+
+void Rpc::queue(std::vector<Transport::Output>& outputs) {
+  for (Transport::Output& output : outputs) outputs_.push_back(std::move(output));
+}
+
+std::optional<Transport::Output> Rpc::take_output() {
+  if (outputs_.empty()) return std::nullopt;
+  std::optional<Transport::Output> output = std::move(outputs_.front());
+  outputs_.pop_front();
+  return output;
+}
+
+void Rpc::on(Turn& turn, const world::StreamAccepted& event) {
+  if (event.listener == world::Listener::rpc) transport_.accepted(turn.now, event.stream, event.peer);
+}
+
+void Rpc::on(Turn& turn, const world::StreamConnected& event) { transport_.connected(event.stream, turn.out); }
+
+void Rpc::on(Turn& turn, const world::StreamSecured& event) {
+  std::vector<Transport::Output> outputs;
+  transport_.secured(turn.now, event, outputs, turn.out);
+  queue(outputs);
+}
+
+void Rpc::on(Turn& turn, const world::StreamReceived& event) {
+  std::vector<Transport::Output> outputs;
+  transport_.received(turn.now, event.stream, event.bytes, outputs, turn.out);
+  queue(outputs);
+}
+
+void Rpc::on(Turn& turn, const world::StreamClosed& event) {
+  if (transport_.speaks_plain(event, next_stream_, turn.out)) return;
+  std::vector<Transport::Output> outputs;
+  transport_.closed(turn.now, event.stream, event.reason, outputs);
+  queue(outputs);
+}
+
+void Rpc::on(Turn& turn, const world::Reloaded& event) {
+  std::vector<Transport::Output> outputs;
+  transport_.set_tls(turn.now, event.rpc_tls, outputs, turn.out);
+  queue(outputs);
+}
+
+void Rpc::on(Turn& turn, const NodeIdChanged& event) { transport_.introduce(event.node_id, turn.out); }
+
+void Rpc::wake(Turn& turn) {
+  std::vector<Transport::Output> outputs;
+  transport_.wake(turn.now, outputs, turn.out);
+  queue(outputs);
+}
+
+void Rpc::add_metrics(Now, std::vector<base::Metric>& out) const {
+  for (base::Metric& metric : transport_.metrics()) out.push_back(std::move(metric));
+}
+
+}  // namespace core::agent

@@ -1,0 +1,88 @@
+// The agent's RPC connections (Transport), with each outgoing call entered in the table of calls.
+//
+// A call's continuation hears its reply or a Failure, and never before call() has returned. Transport keeps the
+// deadlines, because a call that times out on a silent connection also closes that connection.
+// What arrives is queued; Inbox takes it from here.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/agent/agent.hpp"
+#include "core/agent/rpc/transport.hpp"
+#include "core/agent/turn.hpp"
+
+namespace core::agent {
+
+inline constexpr std::uint16_t default_http_port = 4646;
+inline constexpr std::uint16_t default_rpc_port = 4647;
+inline constexpr std::uint16_t default_serf_port = 4648;
+
+using RpcAnswer = Transport::Answered;
+
+class Rpc {
+ public:
+  struct Question {
+    std::string_view what;  // completes "waiting for ...", before " at ADDRESS"
+    wire::rpc::Body body;
+    Duration wait{};        // how long the other side may take on purpose
+    bool in_parts = false;  // the continuation hears all parts of a streamed reply, not only the first
+  };
+  using Then = std::function<void(Turn&, RpcAnswer&)>;
+
+  Rpc(const Config& config, Calls& calls);
+
+  wire::rpc::CallId call(Turn& turn, const Address& to, Question question, Then then);
+  /// Calls the other side of a connection that it has opened. The connection must be open.
+  wire::rpc::CallId call_back(Turn& turn, ConnectionId connection, Question question, Then then);
+  /// Sends more of a call that is being answered.
+  void add(Turn& turn, wire::rpc::CallId call, const std::string& message);
+  /// Its continuation hears nothing more, and the other side is told.
+  void cancel(Turn& turn, wire::rpc::CallId call);
+  /// Sends a message that has no reply. It may be lost.
+  void tell(Turn& turn, const Address& to, wire::rpc::Body body);
+  /// Does nothing if the connection is gone.
+  void reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more = false);
+  /// Connects unless there is a connection, so that the other side can call this agent.
+  void open(Turn& turn, const Address& to) { transport_.open(to, next_stream_, turn.out); }
+  void expect_region(const Address& to, const std::string& region) { transport_.expect_region(to, region); }
+  const Transport& connections() const { return transport_; }
+
+  std::optional<Transport::Output> take_output();
+  /// Hands a reply that was taken from the queue to the continuation of its call.
+  void deliver(Turn& turn, RpcAnswer answer);
+
+  // Streams that are not Transport's are gossip's, and are ignored here.
+  void on(Turn& turn, const world::StreamAccepted& event);
+  void on(Turn& turn, const world::StreamConnected& event);
+  void on(Turn& turn, const world::StreamSecured& event);
+  void on(Turn& turn, const world::StreamReceived& event);
+  void on(Turn& turn, const world::StreamClosed& event);
+  void on(Turn& turn, const world::Reloaded& event);
+  void on(Turn& turn, const NodeIdChanged& event);
+  void wake(Turn& turn);
+  Instant deadline() const { return transport_.deadline(); }
+  void add_metrics(Now now, std::vector<base::Metric>& out) const;
+
+ private:
+  struct Open {
+    parts::Ticket ticket;
+    bool in_parts = false;
+  };
+  void enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then);
+  void queue(std::vector<Transport::Output>& outputs);
+
+  Calls& table_;
+  Calls::Owner calls_;
+  Transport transport_;
+  world::StreamId next_stream_{4};  // multiples of four: gossip has the other even numbers
+  std::map<wire::rpc::CallId, Open> open_;
+  std::deque<Transport::Output> outputs_;
+};
+
+}  // namespace core::agent

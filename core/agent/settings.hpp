@@ -1,0 +1,37 @@
+// The reload of the configuration, which the shell reads, and the settings that it replaces. Config itself never
+// changes. Parts that keep a reloadable setting themselves have their own on(world::Reloaded).
+#pragma once
+
+#include <optional>
+
+#include <boost/json/value.hpp>
+
+#include "core/agent/halves/client_half.hpp"
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class Settings {
+ public:
+  Settings(const Config& config, ServerHalf& server, ClientHalf& client, Replies& replies)
+      : config_(config), server_(server), client_(client), replies_(replies) {}
+
+  /// The configuration in force, as /v1/agent/self shows it.
+  const boost::json::value& shown() const { return shown_ ? *shown_ : config_.shown; }
+
+  void on(Turn& turn, const Routed<api::ReloadAgent>& routed);
+  void on(Turn& turn, const world::Reloaded& event);
+
+ private:
+  void replace(Turn& turn, const world::ReloadedSettings& settings);
+
+  const Config& config_;
+  ServerHalf& server_;
+  ClientHalf& client_;
+  Replies& replies_;
+  // As the files said at the last reload; nothing before the first.
+  std::optional<boost::json::value> shown_;
+  std::optional<server::SchedulerWorkers> schedulers_;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,43 @@
+// Profiles, host reports and exported logs, from the request to the last byte. The shell produces them, each on a
+// thread of its own, and is told when the caller leaves.
+//
+// The next part of an export is read when the caller has acknowledged the last one, so a large log is never in memory.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class Inspections {
+ public:
+  Inspections(Calls& calls, Replies& replies) : calls_(calls), replies_(replies) {}
+
+  void on(Turn& turn, const Routed<api::Inspect>& routed);
+  void on(Turn& turn, const Routed<api::ExportLogs>& routed);
+  void on(Turn& turn, const CallerSent& sent);
+  void on(Turn& turn, const CallersLeft& left);
+
+ private:
+  struct Open {
+    Caller caller;
+    std::function<api::Answer(const std::string&)> answer{};  // empty for an export, which is streamed
+    bool plain = false;
+    bool is_paced = true;
+    bool has_begun = false;
+    bool waits_for_reader = false;
+  };
+
+  void start(Turn& turn, const world::InspectProcess& what, Duration limit, Open open);
+  void inspected(Turn& turn, const world::ProcessInspected& result);
+  void export_part(Turn& turn, Open& open, const world::ProcessInspected& part);
+
+  Calls::Owner calls_;
+  Replies& replies_;
+  std::map<parts::Ticket, Open> open_;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,69 @@
+// Callers who follow a task's log across its rotated files, or one file of an allocation.
+//
+// A follow does one thing at a time: it lists the logs, reads a chunk, waits for the reader, or pauses at the end of
+// the file. It is never more than 16 chunks ahead of a reader that acknowledges them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <variant>
+
+#include "core/agent/halves/client_half.hpp"
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class LogFollows {
+ public:
+  LogFollows(Calls& calls, const ClientHalf& client, Replies& replies)
+      : table_(calls), client_(client), replies_(replies) {}
+
+  void on(Turn& turn, const Routed<api::FollowLog>& routed);
+  void on(Turn& turn, const CallerSent& sent);
+  void on(Turn& turn, const CallersLeft& left);
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  struct AtHost {};  // a listing or a read is under way
+  struct AtReader {};
+  struct Paused {
+    Instant until;
+  };
+  struct Follow {
+    std::uint64_t id = 0;
+    Calls::Owner calls;
+    Caller caller;
+    api::FollowLog what;
+    bool is_paced = true;
+    Instant last_sent;
+    std::variant<AtHost, AtReader, Paused> state{};
+    bool has_begun = false;     // the head of the answer is sent
+    bool is_last_look = false;  // the allocation has ended
+    std::uint32_t file = 0;     // the number at the end of the file's name
+    std::uint32_t newest = 0;
+    std::uint64_t offset = 0;
+    std::uint32_t credit = 16;  // chunks that may be sent before the reader has to acknowledge one
+  };
+
+  // Each of these may end the follow.
+  void look(Turn& turn, Follow& follow);
+  void listed(Turn& turn, Follow& follow, const world::AllocDirListed& listing);
+  void read_next(Turn& turn, Follow& follow);
+  void first_read(Turn& turn, Follow& follow, const world::AllocFileRead& read);
+  void chunk_read(Turn& turn, Follow& follow, const world::AllocFileRead& read);
+  void at_end_of_file(Turn& turn, Follow& follow);
+  void fail(Turn& turn, const Follow& follow, world::ErrorCode code, std::string error);
+  void end(Turn& turn, const Follow& follow);
+
+  void begin(Turn& turn, Follow& follow);
+  bool alloc_has_ended(const Follow& follow) const;
+
+  Calls& table_;
+  const ClientHalf& client_;
+  Replies& replies_;
+  std::map<std::uint64_t, Follow> follows_;
+  std::uint64_t last_id_ = 0;
+};
+
+}  // namespace core::agent

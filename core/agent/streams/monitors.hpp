@@ -1,0 +1,31 @@
+// Who reads the agent's log: the shell, at the configured level, and callers of /v1/agent/monitor, each at its own.
+// Parts log at all levels; the lines are sorted out at the end of each turn.
+#pragma once
+
+#include <cstddef>
+#include <map>
+
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class Monitors {
+ public:
+  Monitors(const Config& config, Replies& replies) : replies_(replies), level_(config.log_level) {}
+
+  bool may_read_debug() const { return level_ <= world::LogLevel::debug || !monitors_.empty(); }
+  /// Sends the lines among the effects from `from` on to the monitors, and removes those below the configured level.
+  void filter_lines(Turn& turn, std::size_t from);
+
+  void on(Turn& turn, const Routed<api::MonitorLogs>& routed);
+  void on(Turn&, const world::Reloaded& event) { level_ = event.log_level; }
+  void on(Turn& turn, const CallersLeft& left);
+  void on(Turn& turn, const Exiting& event);
+
+ private:
+  Replies& replies_;
+  world::LogLevel level_;
+  std::map<Caller, api::MonitorLogs> monitors_;
+};
+
+}  // namespace core::agent

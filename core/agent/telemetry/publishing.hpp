@@ -1,0 +1,38 @@
+// Metrics that nobody asked for over HTTP: those for the sinks, at their intervals, and those that SIGUSR1 prints.
+// Without sinks and in-memory intervals it keeps nothing and is never woken.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "core/agent/telemetry/usage.hpp"
+#include "core/telemetry/publisher.hpp"
+
+namespace core::agent {
+
+class Publishing {
+ public:
+  Publishing(const Config& config, Usage& usage) : config_(config.telemetry), usage_(usage) {}
+
+  /// How long the agent has run, and so counted.
+  Duration age(Instant now) const { return now - began_; }
+  /// Null if no interval is kept, or none has ended yet.
+  const telemetry::Summary* last_interval() const;
+
+  void on(Turn& turn, const Started& event);
+  void on(Turn& turn, const world::MetricsDumpRequested& event);
+  void wake(Turn& turn);
+  Instant deadline() const { return publish_at_; }
+
+ private:
+  void read(Turn& turn, std::function<void(Turn&, const std::vector<base::Metric>&)> then);
+
+  const telemetry::Config& config_;
+  Usage& usage_;
+  Instant began_;
+  std::unique_ptr<telemetry::Publisher> publisher_;
+  Instant publish_at_ = Instant::never();  // never while a reading is under way: a slow host delays the next one
+};
+
+}  // namespace core::agent

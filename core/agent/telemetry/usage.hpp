@@ -1,0 +1,68 @@
+// What this client's host and tasks use. The kernel only counts, so a share is made of two readings some time apart.
+// The last readings are kept for whoever asks next, and only the first has to wait for a second one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/agent/halves/client_half.hpp"
+#include "core/agent/requests/replies.hpp"
+
+namespace core::agent {
+
+class Usage {
+ public:
+  using Then = std::function<void(Turn&, const api::Usage&)>;
+
+  Usage(Calls& calls, ClientHalf& client, Replies& replies) : table_(calls), client_(client), replies_(replies) {}
+
+  /// `then` hears the usage, perhaps at once, unless the caller leaves first. The agent itself is an empty Caller.
+  void measure(Turn& turn, const Caller& caller, const api::Measure& what, Then then);
+
+  void on(Turn& turn, const Routed<api::Measure>& routed);
+  void on(Turn& turn, const CallersLeft& left);
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  template <class Measured>
+  struct Counters {
+    std::optional<std::pair<Instant, Measured>> before{};
+    std::optional<std::pair<Instant, Measured>> now{};
+    void add(Instant at, const Measured& what);
+    api::Readings<Measured> readings() const { return {before->second, now->second, now->first - before->first}; }
+  };
+  struct Measurement {
+    Calls::Owner calls;
+    Caller caller;
+    Then then;
+    bool of_host = false;
+    bool of_process = false;
+    std::vector<world::TaskKey> tasks{};
+    std::map<std::string, double> process{};
+    std::size_t open = 0;              // readings that are awaited
+    Instant again = Instant::never();  // when a second reading is taken
+  };
+
+  void read(Turn& turn, std::uint64_t id);
+  void read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key);
+  void one_less(Turn& turn, std::uint64_t id);
+  /// Nothing if something that is wanted has only one reading.
+  std::optional<api::Usage> usage_of(const Measurement& measurement) const;
+
+  Calls& table_;
+  ClientHalf& client_;
+  Replies& replies_;
+  Counters<world::HostMeasured> host_;
+  std::map<world::TaskKey, Counters<world::TaskMeasured>> tasks_;
+  std::map<std::uint64_t, Measurement> measurements_;
+  std::uint64_t last_id_ = 0;
+};
+
+}  // namespace core::agent
