@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "core/client/alloc_runner.hpp"
+#include "core/client/alloc/alloc_runner.hpp"
 
 namespace core::client {
 

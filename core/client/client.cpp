@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/client/impl.hpp"
-#include "core/client/node.hpp"
+#include "core/client/node/node.hpp"
 
 namespace core::client {
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "core/client/restarts.hpp"
-#include "core/client/script_checks.hpp"
+#include "core/client/services/restarts.hpp"
+#include "core/client/services/script_checks.hpp"
 #include "core/consul/consul.hpp"
 
 namespace core::client {

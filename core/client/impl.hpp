@@ -11,13 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "core/client/alloc_runner.hpp"
-#include "core/client/checks.hpp"
+#include "core/client/alloc/alloc_runner.hpp"
 #include "core/client/client.hpp"
 #include "core/client/consul_side.hpp"
-#include "core/client/health.hpp"
-#include "core/client/metadata.hpp"
-#include "core/client/server_list.hpp"
+#include "core/client/node/metadata.hpp"
+#include "core/client/servers/server_list.hpp"
+#include "core/client/services/checks.hpp"
+#include "core/client/services/health.hpp"
 #include "core/client/store.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/vault/presence.hpp"

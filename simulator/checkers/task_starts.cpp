@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "core/client/lifecycle.hpp"
+#include "core/client/alloc/lifecycle.hpp"
 #include "simulator/cluster/cluster.hpp"
 
 namespace simulator::checkers {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 #include "core/client/client.hpp"
-#include "core/client/steps/step.hpp"
+#include "core/client/task/steps/step.hpp"
 #include "core/client/volumes/programs.hpp"
 
 namespace core::client {

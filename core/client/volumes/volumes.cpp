@@ -5,7 +5,7 @@
 #include <limits>
 #include <set>
 #include "core/client/impl.hpp"
-#include "core/client/node.hpp"
+#include "core/client/node/node.hpp"
 
 namespace core::client {
 namespace {

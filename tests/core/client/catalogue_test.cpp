@@ -1,5 +1,5 @@
 // Whom the client asks for what its tasks read, and as whom.
-#include "core/client/catalogue.hpp"
+#include "core/client/servers/catalogue.hpp"
 
 #include <gtest/gtest.h>
 

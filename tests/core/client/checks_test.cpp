@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "core/client/checks.hpp"
-#include "core/client/health.hpp"
+#include "core/client/services/checks.hpp"
+#include "core/client/services/health.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {

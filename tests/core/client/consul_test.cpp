@@ -1,8 +1,8 @@
 // What a client does for checks of Consul's: scripts that it runs, and tasks that start again.
 #include <gtest/gtest.h>
 
-#include "core/client/restarts.hpp"
-#include "core/client/script_checks.hpp"
+#include "core/client/services/restarts.hpp"
+#include "core/client/services/script_checks.hpp"
 
 namespace tests {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <boost/json/parse.hpp>
 
-#include "core/client/cni.hpp"
-#include "core/client/packet_rules.hpp"
+#include "core/client/network/cni.hpp"
+#include "core/client/network/packet_rules.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace {

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "core/client/task_runner.hpp"
+#include "core/client/task/task_runner.hpp"
 #include "core/describe/text.hpp"
 #include "tests/support/script.hpp"
 

@@ -1,7 +1,7 @@
 // The list of servers: who is asked first, and who is not forgotten.
 #include <gtest/gtest.h>
 
-#include "core/client/server_list.hpp"
+#include "core/client/servers/server_list.hpp"
 
 namespace core::client {
 namespace {

@@ -3,8 +3,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "core/client/node.hpp"
-#include "core/client/task_env.hpp"
+#include "core/client/node/node.hpp"
+#include "core/client/task/task_env.hpp"
 
 namespace tests {
 namespace {

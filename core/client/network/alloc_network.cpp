@@ -1,0 +1,266 @@
+#include "core/client/network/alloc_network.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/client/alloc/alloc_runner.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr int most_tries = 3;  // as Nomad: plugins that run beside each other may be in each other's way
+constexpr Duration try_again = 1s;
+constexpr Duration look_again = 100ms;  // whether another one is made
+constexpr Duration rules_patience = 30s;
+constexpr std::uint64_t rules_output = 4096;
+
+// The plugins' own rules let traffic out of the bridge, and answers in. This one lets connections in.
+world::RunProgram allow_traffic(const std::string& bridge, const std::string& subnet) {
+  constexpr const char* script =
+      "iptables -w -n -L \"$1\" >/dev/null 2>&1 || iptables -w -N \"$1\" || exit; "
+      "iptables -w -C \"$1\" -o \"$2\" -d \"$3\" -j ACCEPT 2>/dev/null || "
+      "iptables -w -A \"$1\" -o \"$2\" -d \"$3\" -j ACCEPT";
+  return {.token = {},
+          .argv = {"sh", "-c", script, "sh", admin_chain, bridge, subnet},
+          .env = {},
+          .input = {},
+          .inside = {},
+          .timeout = rules_patience,
+          .output_limit = rules_output};
+}
+
+// The namespace that a driver holds gets the name of ours, by which other drivers' tasks find it. Ours has nothing in
+// it.
+world::RunProgram take_over(std::int64_t pid, const std::string& path) {
+  return {
+      .token = {},
+      .argv = {"sh", "-c", "umount \"$2\" && mount --bind \"/proc/$1/ns/net\" \"$2\"", "sh", std::to_string(pid), path},
+      .env = {},
+      .input = {},
+      .inside = {},
+      .timeout = rules_patience,
+      .output_limit = rules_output};
+}
+
+}  // namespace
+
+void AllocNetwork::restore(const StoredNetwork& stored) {
+  config_ = stored.config;
+  if (auto network = parse_cni_network(stored.config)) network_ = std::move(*network);
+  attachment_ = {.alloc_id = alloc_id_,
+                 .network_namespace = stored.path,
+                 .port_mappings = {},
+                 .args = {},
+                 .result = stored.result};
+  phase_ = stored.is_up ? Phase::up : Phase::left;
+  wanted_ = stored.is_up;
+  is_clean_ = false;  // the earlier life may have begun to remove it
+  hold_ = stored.is_up;
+}
+
+std::optional<StoredNetwork> AllocNetwork::stored() const {
+  if (phase_ == Phase::none || phase_ == Phase::resting) return std::nullopt;
+  return StoredNetwork{config_, attachment_.network_namespace, attachment_.result, phase_ == Phase::up};
+}
+
+std::optional<model::AllocNetworkStatus> AllocNetwork::status() const {
+  auto status = cni_status(attachment_.result);
+  return status ? std::optional(std::move(*status)) : std::nullopt;
+}
+
+void AllocNetwork::log(Turn& turn, world::LogLevel level, std::string message, const std::string& error) const {
+  turn.out.push_back(
+      world::Logged{level, "client.alloc_runner", std::move(message), {{"alloc_id", alloc_id_}, {"error", error}}});
+}
+
+void AllocNetwork::run(Turn& turn, world::RunProgram program, Phase phase) {
+  phase_ = phase;
+  token_ = turn.work.next({alloc_id_, ""});
+  program.token = token_;
+  program.env["PATH"] = turn.cni.program_path();
+  turn.out.emplace_back(std::move(program));
+}
+
+void AllocNetwork::make(Turn& turn, const Plan& plan) {
+  if (!turn.cni.judged() || (phase_ != Phase::none && phase_ != Phase::left)) return;
+  wanted_ = true;
+  plan_ = plan;
+  tries_ = 0;
+  first_error_.clear();
+  if (phase_ == Phase::left)
+    begin_removal(turn);  // and then anew
+  else
+    begin(turn);
+}
+
+void AllocNetwork::begin(Turn& turn) {
+  if (!turn.cni.may_make(alloc_id_)) {
+    phase_ = Phase::resting;
+    retry_at_ = turn.now.instant + look_again;
+    return;
+  }
+  ++tries_;
+  config_ = plan_.config;
+  attachment_ = {.alloc_id = alloc_id_,
+                 .network_namespace = {},
+                 .port_mappings = plan_.port_mappings,
+                 .args = plan_.args,
+                 .result = {}};
+  network_ = {};
+  if (!plan_.config.empty()) {
+    auto network = parse_cni_network(plan_.config);
+    if (!network) return failed(turn, "failed to load CNI config: " + network.error());
+    network_ = std::move(*network);
+  }
+  is_clean_ = true;
+  plugin_ = 0;
+  phase_ = Phase::recording;
+  changed_ = true;
+}
+
+void AllocNetwork::persisted(Turn& turn) {
+  if (phase_ == Phase::closing) return begin_removal(turn);
+  if (phase_ != Phase::recording) return;
+  if (!wanted_) {
+    phase_ = Phase::none;
+    changed_ = true;
+    turn.cni.made(alloc_id_, false);
+    return;
+  }
+  phase_ = Phase::making;
+  token_ = turn.work.next({alloc_id_, ""});
+  turn.out.emplace_back(world::MakeNetworkNamespace{token_, alloc_id_});
+}
+
+void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
+  if (phase_ == Phase::up && (held.is_new || !held.error.empty())) {
+    // What the tasks shared is gone; those that start anew want another.
+    log(turn, world::LogLevel::warn, "the network of the allocation is gone", held.error);
+    phase_ = Phase::left;
+    changed_ = true;
+  }
+  if (phase_ != Phase::holding) return;
+  if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);
+  run(turn, take_over(held.pid, attachment_.network_namespace), Phase::joining);
+}
+
+void AllocNetwork::fill(Turn& turn) {
+  if (wanted_ && !plan_.bridge.empty())
+    run(turn, allow_traffic(plan_.bridge, plan_.subnet), Phase::allowing);
+  else
+    add_next(turn);
+}
+
+void AllocNetwork::add_next(Turn& turn) {
+  if (!wanted_) return begin_removal(turn);
+  if (plugin_ == network_.plugins.size()) {
+    phase_ = Phase::up;
+    changed_ = true;
+    turn.cni.made(alloc_id_, true);
+    return;
+  }
+  const std::string type = network_.type(plugin_);
+  const std::string file = turn.cni.plugin(type);
+  if (file.empty())
+    return failed(turn, fmt::format("failed to find plugin \"{}\" in path [{}]", type, turn.cni.search_path()));
+  run(turn, cni_call(CniCommand::add, network_, plugin_, attachment_, file, turn.cni.search_path()), Phase::adding);
+}
+
+void AllocNetwork::added(Turn& turn, const world::ProgramRan& ran) {
+  auto result = cni_answer(CniCommand::add, network_.type(plugin_), ran);
+  if (!result) return failed(turn, std::move(result.error()));
+  attachment_.result = std::move(*result);
+  ++plugin_;
+  if (plugin_ == network_.plugins.size())
+    if (const auto status = cni_status(attachment_.result); !status) return failed(turn, status.error());
+  add_next(turn);
+}
+
+void AllocNetwork::failed(Turn& turn, std::string why) {
+  log(turn, world::LogLevel::warn, "failed to configure network", why);
+  if (first_error_.empty()) first_error_ = std::move(why);
+  is_clean_ = false;
+  begin_removal(turn);
+}
+
+void AllocNetwork::unmade(Turn& turn, const std::string& error) {
+  if (!error.empty()) log(turn, world::LogLevel::error, "failed to remove the network namespace", error);
+  changed_ = release_ = true;
+  turn.cni.made(alloc_id_, false);
+  removals_ = 0;
+  phase_ = Phase::none;
+  if (!wanted_) return;
+  if (tries_ == 0) return begin(turn);
+  if (tries_ < most_tries) {
+    phase_ = Phase::resting;
+    retry_at_ = turn.now.instant + try_again + turn.rng.between(Duration{}, try_again);
+    return;
+  }
+  wanted_ = false;
+  failure_ = "failed to configure networking for alloc: failed to configure network: " + first_error_;
+}
+
+void AllocNetwork::wake(Turn& turn) {
+  if (retry_at_ > turn.now.instant) return;
+  retry_at_ = Instant::never();
+  if (phase_ == Phase::pausing) begin_removal(turn);
+  if (phase_ == Phase::resting) begin(turn);
+}
+
+bool AllocNetwork::handle(Turn& turn, const WorkAnswer& answer) {
+  if (const auto* made = std::get_if<world::NetworkNamespaceMade>(&answer)) {
+    if (made->token != token_ || phase_ != Phase::making) return false;
+    attachment_.network_namespace = made->path;
+    if (!made->error.empty()) {
+      failed(turn, made->error);
+    } else if (wanted_ && plan_.is_held) {
+      phase_ = Phase::holding;
+      hold_ = true;
+    } else {
+      fill(turn);
+    }
+    return true;
+  }
+  if (const auto* removed = std::get_if<world::NetworkNamespaceRemoved>(&answer)) {
+    if (removed->token != token_ || phase_ != Phase::unmaking) return false;
+    unmade(turn, removed->error);
+    return true;
+  }
+  const auto* ran = std::get_if<world::ProgramRan>(&answer);
+  if (ran == nullptr || ran->token != token_) return false;
+  const std::string trouble = !ran->error.empty() ? ran->error : ran->exit_code != 0 ? ran->errors : "";
+  switch (phase_) {
+    case Phase::joining:
+      if (trouble.empty())
+        fill(turn);
+      else
+        failed(turn, "failed to create network for alloc: " + trouble);
+      return true;
+    case Phase::allowing:
+      if (trouble.empty())
+        add_next(turn);
+      else
+        failed(turn, "failed to initialize table forwarding rules: " + trouble);
+      return true;
+    case Phase::adding:
+      added(turn, *ran);
+      return true;
+    case Phase::listing:
+      listed(turn, *ran);
+      return true;
+    case Phase::purging:
+      if (!trouble.empty()) removal_failed("iptables-restore: " + trouble);
+      delete_next(turn);
+      return true;
+    case Phase::deleting:
+      if (const auto deleted = cni_answer(CniCommand::del, network_.type(plugin_), *ran); !deleted)
+        removal_failed(deleted.error());
+      delete_next(turn);
+      return true;
+    default:
+      return false;
+  }
+}
+
+}  // namespace core::client

@@ -1,0 +1,89 @@
+// How an allocation's network goes: what plugins have made, in the reverse order, and the namespace last.
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/network/alloc_network.hpp"
+#include "core/client/network/packet_rules.hpp"
+
+namespace core::client {
+namespace {
+
+// Each after twice the time: one and a half minutes in all.
+constexpr int most_removals = 10;
+constexpr Duration first_pause = 100ms;
+constexpr Duration purge_patience = 30s;
+constexpr std::uint64_t purge_output = 4096;
+
+}  // namespace
+
+void AllocNetwork::remove(Turn& turn) {
+  wanted_ = false;
+  if (!turn.cni.judged()) return;  // until it is known where the plugins are
+  if (phase_ == Phase::left || phase_ == Phase::holding) begin_removal(turn);
+  if (phase_ == Phase::up) {
+    phase_ = Phase::closing;
+    changed_ = true;
+  }
+  if (phase_ == Phase::resting) {
+    phase_ = Phase::none;
+    retry_at_ = Instant::never();
+  }
+}
+
+void AllocNetwork::begin_removal(Turn& turn) {
+  ++removals_;
+  removal_error_.clear();
+  plugin_ = network_.plugins.size();
+  if (is_clean_ || network_.plugins.empty()) return delete_next(turn);
+  run(turn, list_rules(network_.name, alloc_id_), Phase::listing);
+}
+
+void AllocNetwork::listed(Turn& turn, const world::ProgramRan& ran) {
+  std::string removal = removal_of_rules(ran.output);
+  if (removal.empty()) return delete_next(turn);
+  run(turn,
+      {.token = {},
+       .argv = {"iptables-restore", "--noflush", "-w"},
+       .env = {},
+       .input = std::move(removal),
+       .inside = {},
+       .timeout = purge_patience,
+       .output_limit = purge_output},
+      Phase::purging);
+}
+
+// One that fails does not keep the others from removing what is theirs.
+void AllocNetwork::delete_next(Turn& turn) {
+  while (plugin_ > 0) {
+    --plugin_;
+    const std::string file = turn.cni.plugin(network_.type(plugin_));
+    if (!file.empty())
+      return run(turn, cni_call(CniCommand::del, network_, plugin_, attachment_, file, turn.cni.search_path()),
+                 Phase::deleting);
+    removal_failed(fmt::format("failed to find plugin \"{}\"", network_.type(plugin_)));
+  }
+  unmake(turn);
+}
+
+void AllocNetwork::removal_failed(std::string why) {
+  is_clean_ = false;
+  if (removal_error_.empty()) removal_error_ = std::move(why);
+}
+
+void AllocNetwork::unmake(Turn& turn) {
+  if (!removal_error_.empty() && removals_ < most_removals) {
+    phase_ = Phase::pausing;
+    retry_at_ = turn.now.instant + first_pause * (1 << removals_);
+    return;
+  }
+  if (!removal_error_.empty())
+    log(turn, world::LogLevel::error, "failed to cleanup network for allocation, resources may have leaked",
+        removal_error_);
+  phase_ = Phase::unmaking;
+  token_ = turn.work.next({alloc_id_, ""});
+  turn.out.emplace_back(world::RemoveNetworkNamespace{token_, alloc_id_});
+}
+
+}  // namespace core::client

@@ -1,0 +1,206 @@
+#include "core/client/network/cni.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+namespace core::client {
+namespace {
+
+namespace json = boost::json;
+
+constexpr Duration plugin_patience = 1min;
+constexpr std::uint64_t max_plugin_output = 256 * 1024;
+constexpr const char* interface_name = "eth0";
+
+std::string text_of(const json::object& object, std::string_view key) {
+  const json::value* const value = object.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+}
+
+std::optional<json::object> parse_object(std::string_view text) {
+  boost::system::error_code error;
+  json::value value = json::parse(text, error);
+  if (error || !value.is_object()) return std::nullopt;
+  return std::move(value.get_object());
+}
+
+std::vector<std::string> texts_of(const json::object& object, std::string_view key) {
+  std::vector<std::string> out;
+  if (const json::value* const list = object.if_contains(key); list != nullptr && list->is_array())
+    for (const json::value& item : list->get_array())
+      if (item.is_string()) out.emplace_back(item.get_string());
+  return out;
+}
+
+// "IgnoreUnknown=true;IP=10.0.0.7"
+std::string joined(std::map<std::string, std::string> args) {
+  args.try_emplace("IgnoreUnknown", "true");  // each plugin gets those that are meant for others, too
+  std::string out;
+  for (const auto& [name, value] : args) out += fmt::format("{}{}={}", out.empty() ? "" : ";", name, value);
+  return out;
+}
+
+std::string input(CniCommand command, const CniNetwork& network, std::size_t plugin, const CniAttachment& attachment) {
+  json::object config = network.plugins[plugin];
+  config["name"] = network.name;
+  config["cniVersion"] = network.version;
+  const json::value* const abilities = config.if_contains("capabilities");
+  const json::value* const maps_ports =
+      abilities != nullptr && abilities->is_object() ? abilities->get_object().if_contains("portMappings") : nullptr;
+  json::array ports = attachment.port_mappings;
+  // The plugin removes what it has made for an allocation, whatever ports are named; without any it does nothing.
+  if (ports.empty() && command == CniCommand::del)
+    ports.push_back({{"hostPort", 1}, {"containerPort", 1}, {"protocol", "tcp"}});
+  if (maps_ports != nullptr && maps_ports->is_bool() && maps_ports->get_bool() && !ports.empty())
+    config["runtimeConfig"] = {{"portMappings", std::move(ports)}};
+  if (auto result = parse_object(attachment.result)) config["prevResult"] = std::move(*result);
+  return json::serialize(config);
+}
+
+struct Interface {
+  std::string name;
+  bool in_namespace = false;
+  std::vector<std::string> addresses;
+};
+
+std::vector<Interface> interfaces_of(const json::object& result) {
+  std::vector<Interface> out;
+  if (const json::value* const list = result.if_contains("interfaces"); list != nullptr && list->is_array())
+    for (const json::value& one : list->get_array())
+      if (one.is_object())
+        out.push_back({text_of(one.get_object(), "name"), !text_of(one.get_object(), "sandbox").empty(), {}});
+  const json::value* const ips = result.if_contains("ips");
+  if (ips == nullptr || !ips->is_array()) return out;
+  for (const json::value& one : ips->get_array()) {
+    if (!one.is_object()) continue;
+    const std::string address = text_of(one.get_object(), "address");
+    const json::value* const at = one.get_object().if_contains("interface");
+    const std::size_t index = at != nullptr && at->is_int64() && at->get_int64() >= 0
+                                  ? static_cast<std::size_t>(at->get_int64())
+                                  : out.size();
+    if (index >= out.size()) {
+      // It does not say which, so the one that it was told to make is meant.
+      const auto made = std::ranges::find(out, interface_name, &Interface::name);
+      (made == out.end() ? out.emplace_back(Interface{interface_name, true, {}}) : *made)
+          .addresses.push_back(address.substr(0, address.find('/')));
+    } else {
+      out[index].addresses.push_back(address.substr(0, address.find('/')));
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string CniNetwork::type(std::size_t plugin) const { return text_of(plugins[plugin], "type"); }
+
+std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) {
+  auto object = parse_object(text);
+  if (!object) return std::unexpected("it is no JSON object");
+  CniNetwork network{.name = text_of(*object, "name"), .version = text_of(*object, "cniVersion"), .plugins = {}};
+  if (network.version.empty()) network.version = "0.1.0";  // as the specification has it
+  if (network.name.empty()) return std::unexpected("it has no name");
+  if (const json::value* const plugins = object->if_contains("plugins")) {
+    if (!plugins->is_array()) return std::unexpected("its plugins are no list");
+    for (const json::value& plugin : plugins->get_array())
+      if (plugin.is_object()) network.plugins.push_back(plugin.get_object());
+  } else {
+    network.plugins.push_back(std::move(*object));
+  }
+  if (network.plugins.empty()) return std::unexpected("it has no plugins");
+  for (const json::object& plugin : network.plugins)
+    if (const std::string type = text_of(plugin, "type"); type.empty() || type.find('/') != std::string::npos)
+      return std::unexpected("the type of a plugin is the name of its program");
+  return network;
+}
+
+std::string bridge_network(const BridgeSettings& bridge) {
+  // The addresses that are given out are forgotten with the namespaces, when the machine starts anew.
+  // Compilers do not agree on what an array in braces is: a copy, or the one item of another.
+  json::array ranges;
+  ranges.emplace_back(json::array{json::object{{"subnet", bridge.subnet}}});
+  const json::object addresses{{"type", "host-local"},
+                               {"dataDir", "/var/run/cni"},
+                               {"ranges", ranges},
+                               {"routes", json::array{json::object{{"dst", "0.0.0.0/0"}}}}};
+  json::array plugins;
+  plugins.push_back(json::object{{"type", "loopback"}});
+  plugins.push_back(json::object{{"type", "bridge"},
+                                 {"bridge", bridge.name},
+                                 {"ipMasq", true},
+                                 {"isGateway", true},
+                                 {"forceAddress", true},
+                                 {"hairpinMode", bridge.hairpin_mode},
+                                 {"ipam", addresses}});
+  plugins.push_back(
+      json::object{{"type", "firewall"}, {"backend", "iptables"}, {"iptablesAdminChainName", admin_chain}});
+  plugins.push_back(
+      json::object{{"type", "portmap"}, {"capabilities", json::object{{"portMappings", true}}}, {"snat", true}});
+  return json::serialize(json::object{{"cniVersion", "0.4.0"}, {"name", "nomad"}, {"plugins", std::move(plugins)}});
+}
+
+world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::size_t plugin,
+                           const CniAttachment& attachment, const std::string& path, const std::string& search_path) {
+  return {.token = {},
+          .argv = {path},
+          .env = {{"CNI_COMMAND", command == CniCommand::add ? "ADD" : "DEL"},
+                  {"CNI_CONTAINERID", attachment.alloc_id},
+                  {"CNI_NETNS", attachment.network_namespace},
+                  {"CNI_IFNAME", interface_name},
+                  {"CNI_ARGS", joined(attachment.args)},
+                  {"CNI_PATH", search_path}},
+          .input = input(command, network, plugin, attachment),
+          .inside = {},
+          .timeout = plugin_patience,
+          .output_limit = max_plugin_output};
+}
+
+std::expected<std::string, std::string> cni_answer(CniCommand command, const std::string& type,
+                                                   const world::ProgramRan& ran) {
+  const auto failed = [&](std::string why) {
+    return std::unexpected(
+        fmt::format("plugin type=\"{}\" failed ({}): {}", type, command == CniCommand::add ? "add" : "delete", why));
+  };
+  if (!ran.error.empty()) return failed(ran.error);
+  const auto said = parse_object(ran.output);
+  if (ran.exit_code == 0) {
+    if (command == CniCommand::add && !said) return failed("its answer is no JSON object");
+    return ran.output;
+  }
+  if (!said) return failed(ran.errors.empty() ? fmt::format("exit status {}", ran.exit_code) : ran.errors);
+  const std::string details = text_of(*said, "details");
+  return failed(text_of(*said, "msg") + (details.empty() ? "" : "; " + details));
+}
+
+// The first interface within the namespace that has an address, by name; where there is none, the first of all.
+std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_view result) {
+  const auto object = parse_object(result);
+  std::vector<Interface> interfaces = object ? interfaces_of(*object) : std::vector<Interface>{};
+  if (interfaces.empty()) return std::unexpected("failed to configure network: no interfaces found");
+  std::ranges::stable_sort(interfaces, {}, &Interface::name);
+  std::ranges::stable_partition(interfaces, &Interface::in_namespace);
+  model::AllocNetworkStatus status;
+  for (const Interface& one : interfaces) {
+    for (const std::string& address : one.addresses) {
+      std::string& into = address.find(':') == std::string::npos ? status.address : status.address_ipv6;
+      if (into.empty()) into = address;
+    }
+    if (status.address.empty()) continue;
+    status.interface_name = one.name;
+    break;
+  }
+  if (status.address.empty()) return std::unexpected("failed to configure network: no interface with an address");
+  const json::value* const dns = object->if_contains("dns");
+  if (dns == nullptr || !dns->is_object()) return status;
+  model::DnsConfig told{texts_of(dns->get_object(), "nameservers"), texts_of(dns->get_object(), "search"),
+                        texts_of(dns->get_object(), "options")};
+  if (!told.servers.empty()) status.dns = std::move(told);
+  return status;
+}
+
+}  // namespace core::client

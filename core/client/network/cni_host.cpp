@@ -1,0 +1,173 @@
+#include "core/client/network/cni_host.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include <fmt/format.h>
+
+namespace core::client {
+namespace {
+
+constexpr const char* probe_name = "cni";
+// Where the plugins' own packages put them, and where Debian's does.
+constexpr std::string_view usual_folder = "/opt/cni/bin";
+constexpr std::string_view debian_folder = "/usr/lib/cni";
+constexpr std::string_view system_programs = "/usr/sbin:/sbin";
+constexpr std::array bridge_plugins{"bridge", "firewall", "host-local", "loopback", "portmap"};
+
+// Each is started without a word, which has it say its version.
+constexpr const char* ask_plugins = R"(PATH="$PATH:/usr/sbin:/sbin"
+command -v iptables >/dev/null && echo "has iptables"
+for folder; do
+  for file in "$folder"/*; do
+    [ -f "$file" ] && [ -x "$file" ] && echo "plugin $file" && timeout 3 "$file" </dev/null 2>&1
+  done
+done
+true)";
+
+std::vector<std::string> split(std::string_view text, char at) {
+  std::vector<std::string> out;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(at), text.size());
+    if (end > 0) out.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return out;
+}
+
+// "1.0.0", "v1.4.1-rc1"
+bool is_version(std::string_view word) {
+  if (word.starts_with('v')) word.remove_prefix(1);
+  int dots = 0;
+  for (std::size_t i = 0; i < word.size(); ++i) {
+    if (word[i] == '.' && i > 0 && word[i - 1] != '.')
+      ++dots;
+    else if ((word[i] == '-' || word[i] == '+') && dots == 2)
+      return i + 1 < word.size() && word[i - 1] != '.';
+    else if (std::isdigit(static_cast<unsigned char>(word[i])) == 0)
+      return false;
+  }
+  return dots == 2 && !word.ends_with('.');
+}
+
+bool describes_network(std::string_view path) {
+  return path.ends_with(".conf") || path.ends_with(".conflist") || path.ends_with(".json");
+}
+
+}  // namespace
+
+CniHost::CniHost(const Config& config)
+    : plugin_folders_(split(config.cni_path, ':')),
+      network_folder_(config.cni_config_dir),
+      bridge_(config.bridge),
+      maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
+  if (config.cni_path == usual_folder) plugin_folders_.emplace_back(debian_folder);
+}
+
+std::vector<std::string> CniHost::folders() const {
+  return network_folder_.empty() ? std::vector<std::string>{} : std::vector{network_folder_};
+}
+
+world::Probe CniHost::probe() const {
+  world::Probe probe{probe_name, {"sh", "-c", ask_plugins, "sh"}};
+  probe.argv.insert(probe.argv.end(), plugin_folders_.begin(), plugin_folders_.end());
+  return probe;
+}
+
+std::vector<std::string> CniHost::read_networks(const world::HostFingerprinted& host) {
+  is_root_ = host.is_root;
+  const auto path = host.environment.find("PATH");
+  program_path_ = path == host.environment.end() ? "/usr/bin:/bin" : path->second;
+  program_path_ += fmt::format(":{}", system_programs);
+  std::vector<std::string> wrong;
+  for (const auto& [file, text] : host.files) {
+    if (!describes_network(file)) continue;
+    const auto network = parse_cni_network(text);
+    if (!network)
+      wrong.push_back(fmt::format("{}: {}", file, network.error()));
+    else if (!networks_.emplace(network->name, text).second)
+      wrong.push_back(fmt::format("{}: another file has a network of the name {}", file, network->name));
+  }
+  return wrong;
+}
+
+bool CniHost::is_asked_by(const world::HostFingerprinted& host) { return host.probes.contains(probe_name); }
+
+bool CniHost::read_plugins(const world::HostFingerprinted& host) {
+  if (judged_) return false;
+  judged_ = true;
+  std::string type;
+  for (const std::string& line : split(host.probes.at(probe_name).output, '\n')) {
+    if (line == "has iptables") has_iptables_ = true;
+    if (line.starts_with("plugin /")) {
+      const std::string path = line.substr(std::string_view("plugin ").size());
+      type = path.substr(path.rfind('/') + 1);
+      if (plugins_.contains(type))
+        type.clear();  // the folder that is named first counts
+      else
+        plugins_[type].path = path;
+      continue;
+    }
+    if (type.empty() || !plugins_[type].version.empty()) continue;
+    const auto words = split(line, ' ');
+    if (const auto version = std::ranges::find_if(words, is_version); version != words.end())
+      plugins_[type].version = *version;
+  }
+  return true;
+}
+
+std::string CniHost::plugin(const std::string& type) const {
+  const auto found = plugins_.find(type);
+  return found == plugins_.end() ? "" : found->second.path;
+}
+
+std::string CniHost::search_path() const { return fmt::format("{}", fmt::join(plugin_folders_, ":")); }
+
+std::optional<std::string> CniHost::network(std::string_view mode) const {
+  if (mode == "none") return "";
+  if (mode == "bridge") return bridge_network(bridge_);
+  const auto found = networks_.find(std::string(mode.substr(std::min(mode.find('/') + 1, mode.size()))));
+  return found == networks_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool CniHost::may_make(const std::string& alloc_id) {
+  if (has_made_one_) return true;
+  if (first_.empty()) first_ = alloc_id;
+  return first_ == alloc_id;
+}
+
+void CniHost::made(const std::string& alloc_id, bool is_whole) {
+  if (first_ != alloc_id) return;
+  first_.clear();
+  has_made_one_ = is_whole;
+}
+
+bool CniHost::can_bridge() const {
+  return is_root_ && has_iptables_ &&
+         std::ranges::all_of(bridge_plugins, [&](const char* type) { return plugins_.contains(type); });
+}
+
+void CniHost::describe(model::Node& node) const {
+  if (!is_root_) return;
+  for (const auto& [type, plugin] : plugins_)
+    if (!plugin.version.empty()) node.attributes["plugins.cni.version." + type] = plugin.version;
+  auto& has = node.node_resources;
+  const auto offer = [&](const std::string& mode) {
+    if (std::ranges::find(has.networks, mode, &model::NetworkResource::mode) != has.networks.end()) return;
+    model::NetworkResource network;
+    network.mode = mode;
+    has.networks.push_back(std::move(network));
+  };
+  for (const auto& [name, text] : networks_) offer("cni/" + name);
+  if (!can_bridge()) return;
+  offer("bridge");
+  node.attributes["nomad.bridge.hairpin_mode"] = bridge_.hairpin_mode ? "true" : "false";
+  if (std::ranges::find(has.node_networks, "bridge", &model::NodeNetwork::mode) != has.node_networks.end()) return;
+  model::NodeNetwork bridge;
+  bridge.mode = "bridge";
+  bridge.device = bridge_.name;
+  has.node_networks.push_back(std::move(bridge));
+}
+
+}  // namespace core::client

@@ -1,0 +1,76 @@
+// What the host has for networks of allocations: CNI plugins, iptables, and networks that its operator has described.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/client/client.hpp"
+#include "core/client/network/cni.hpp"
+
+namespace core::client {
+
+class CniHost {
+ public:
+  explicit CniHost(const Config& config);
+
+  /// What the host is asked for: files that describe networks, at once, and what the plugins say of themselves.
+  std::vector<std::string> folders() const;
+  world::Probe probe() const;
+
+  /// The first fingerprint. Returns what is wrong with files.
+  std::vector<std::string> read_networks(const world::HostFingerprinted& host);
+  /// A later one, which is_asked_by() this, with what plugins say. False: that was known.
+  static bool is_asked_by(const world::HostFingerprinted& host);
+  bool read_plugins(const world::HostFingerprinted& host);
+  /// The plugins have answered: before that no network is made or removed.
+  bool judged() const { return judged_; }
+
+  /// The file of a plugin; "": it is not there.
+  std::string plugin(const std::string& type) const;
+  /// Where plugins look for others.
+  std::string search_path() const;
+  /// With what programs find each other on this host.
+  const std::string& program_path() const { return program_path_; }
+  /// The description of a group's network ("bridge", "cni/lan"). Nothing: there is none; "": it is an empty one.
+  std::optional<std::string> network(std::string_view mode) const;
+  /// The plugins for it are there.
+  bool offers(std::string_view mode) const {
+    return network(mode) && (mode == "bridge" ? can_bridge() : mode != "none");
+  }
+  const BridgeSettings& bridge() const { return bridge_; }
+  /// Of the host's address too, where it has several with names of their own.
+  bool maps_by_address() const { return maps_by_address_; }
+
+  /// What networks share, such as the bridge, is made with the first of them. So that one is made alone: false, as long
+  /// as another is. Who was told true says in the end whether it was `made`.
+  bool may_make(const std::string& alloc_id);
+  void made(const std::string& alloc_id, bool is_whole);
+
+  /// Tells the servers' view of this node what networks there are.
+  void describe(model::Node& node) const;
+
+ private:
+  bool can_bridge() const;
+
+  std::vector<std::string> plugin_folders_;
+  std::string network_folder_;
+  BridgeSettings bridge_;
+  bool maps_by_address_ = false;
+  bool is_root_ = false;
+  bool judged_ = false;
+  bool has_iptables_ = false;
+  std::string program_path_;
+  std::string first_;  // the allocation whose network is the first one, while it is made
+  bool has_made_one_ = false;
+  std::map<std::string, std::string> networks_;  // by name, as their files have them
+  struct Plugin {
+    std::string path;
+    std::string version;
+  };
+  std::map<std::string, Plugin> plugins_;
+};
+
+}  // namespace core::client

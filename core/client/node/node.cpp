@@ -1,0 +1,188 @@
+#include "core/client/node/node.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/client/node/node_networks.hpp"
+#include "core/describe/compare.hpp"
+#include "core/describe/hash.hpp"
+
+namespace core::client {
+namespace {
+
+const std::map<std::string, std::string>& default_meta() {
+  static const std::map<std::string, std::string> meta{
+      {"connect.sidecar_image", "envoyproxy/envoy:v${NOMAD_envoy_version}"},
+      {"connect.gateway_image", "envoyproxy/envoy:v${NOMAD_envoy_version}"},
+      {"connect.log_level", "info"},
+      {"connect.proxy_concurrency", "1"}};
+  return meta;
+}
+
+void add_attributes(model::Node& node, const Config& config) {
+  const auto set = [&](const char* name, const std::string& value) {
+    if (!value.empty()) node.attributes[name] = value;
+  };
+  set("nomad.version", config.version);
+  set("nomad.revision", config.revision);
+  set("nomad.advertise.address", config.http_address);
+  if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";
+  if (config.cpu_total_compute_mhz > 0)
+    node.attributes["cpu.totalcompute"] = std::to_string(config.cpu_total_compute_mhz);
+}
+
+// Reserved cores take the place of reserved MHz, as in Nomad.
+void set_cores(model::Node& node, const Config& config, const world::HostFingerprinted& host) {
+  model::NodeCpu& cpu = node.node_resources.cpu;
+  cpu.reservable_cpu_cores = host.usable_cores;
+  const auto is_in = [](const std::vector<std::uint16_t>& cores, std::uint16_t core) {
+    return std::ranges::find(cores, core) != cores.end();
+  };
+  if (!config.placement.reservable_cores.empty())
+    std::erase_if(cpu.reservable_cpu_cores,
+                  [&](std::uint16_t core) { return !is_in(config.placement.reservable_cores, core); });
+  if (!host.usable_cores.empty())
+    node.attributes["cpu.reservablecores"] = std::to_string(cpu.reservable_cpu_cores.size());
+  model::NodeReservedCpu& kept = node.reserved_resources.cpu;
+  for (const std::uint16_t core : host.usable_cores)
+    if (is_in(config.placement.reserved_cores, core)) kept.reserved_cpu_cores.push_back(core);
+  if (!kept.reserved_cpu_cores.empty() && cpu.total_cpu_cores > 0)
+    kept.cpu_shares = cpu.cpu_shares / cpu.total_cpu_cores * std::ssize(kept.reserved_cpu_cores);
+}
+
+// A group can have a network of its own where some driver makes it.
+void set_group_networks(model::Node& node) {
+  if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI plugins make it (cni_host.cpp)
+  auto& networks = node.node_resources.networks;
+  std::erase_if(networks, [](const model::NetworkResource& network) { return network.mode == "bridge"; });
+  const bool some_driver = std::ranges::any_of(node.drivers, [](const auto& entry) {
+    const drivers::Row* const row = drivers::find_row(entry.first);
+    return row != nullptr && row->abilities.group_networks && entry.second.healthy;
+  });
+  if (!some_driver) return;
+  model::NetworkResource bridge;
+  bridge.mode = "bridge";
+  networks.push_back(std::move(bridge));
+}
+
+}  // namespace
+
+std::map<std::string, std::string> configured_metadata(const Config& config) {
+  std::map<std::string, std::string> out = default_meta();
+  for (const auto& [key, value] : config.meta) out[key] = value;
+  return out;
+}
+
+model::Node make_node(const Config& config, std::string id, std::string secret_id,
+                      const world::HostFingerprinted& host) {
+  model::Node node;
+  node.id = std::move(id);
+  node.secret_id = std::move(secret_id);
+  node.datacenter = config.datacenter;
+  node.name = config.node_name.empty() ? host.hostname : config.node_name;
+  node.http_addr = config.http_address;
+  node.tls_enabled = config.tls_enabled;
+  node.node_class = config.node_class;
+  node.node_pool = config.node_pool;
+  node.attributes = host.attributes;
+  node.meta = configured_metadata(config);
+  add_attributes(node, config);
+  auto& has = node.node_resources;
+  has.cpu.cpu_shares =
+      config.cpu_total_compute_mhz > 0 ? config.cpu_total_compute_mhz : static_cast<std::int64_t>(host.cpu_mhz);
+  has.cpu.total_cpu_cores = static_cast<std::uint16_t>(host.cpu_cores);
+  has.memory.memory_mb =
+      config.memory_total_mb > 0 ? config.memory_total_mb : static_cast<std::int64_t>(host.memory_mb);
+  has.disk.disk_mb = config.disk_free_mb > 0 ? config.disk_free_mb : static_cast<std::int64_t>(host.disk_mb);
+  has.min_dynamic_port = config.min_dynamic_port;
+  has.max_dynamic_port = config.max_dynamic_port;
+  node.reserved_resources.cpu.cpu_shares = config.reserved_cpu_mhz;
+  node.reserved_resources.memory.memory_mb = config.reserved_memory_mb;
+  node.reserved_resources.disk.disk_mb = config.reserved_disk_mb;
+  node.reserved_resources.networks.reserved_host_ports = config.reserved_ports;
+  if (config.placement.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
+  set_cores(node, config, host);
+  set_networks(node, config, host);
+  for (const auto& [name, volume] : config.host_volumes) node.host_volumes[name] = volume;
+  node.computed_class = computed_class(node);
+  return node;
+}
+
+void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
+  const std::string own = "driver." + found.driver;
+  std::erase_if(node.attributes,
+                [&](const auto& entry) { return entry.first == own || entry.first.starts_with(own + '.'); });
+  if (!found.detected) {
+    node.drivers.erase(found.driver);
+  } else {
+    model::DriverInfo info{.attributes = found.attributes,
+                           .detected = true,
+                           .healthy = found.healthy,
+                           .health_description = found.health_description,
+                           .update_time = now};
+    for (const auto& [key, value] : found.attributes) node.attributes[key] = value;
+    info.attributes[own] = "true";
+    if (found.healthy)
+      node.attributes[own] = "1";
+    else
+      node.attributes.erase(own);
+    node.drivers[found.driver] = std::move(info);
+  }
+  set_group_networks(node);
+  node.computed_class = computed_class(node);
+}
+
+void set_consul(model::Node& node, const std::map<std::string, std::string>& attributes) {
+  std::erase_if(node.attributes, [](const auto& entry) {
+    return entry.first.starts_with("consul.") || entry.first.starts_with("unique.consul.");
+  });
+  for (const auto& [key, value] : attributes) node.attributes[key] = value;
+  const auto text = [&](const char* key) {
+    const auto found = attributes.find(key);
+    return found == attributes.end() ? std::string() : found->second;
+  };
+  node.links["consul"] = text("consul.datacenter") + "." + text("unique.consul.name");
+  node.computed_class = computed_class(node);
+}
+
+void add_attributes(model::Node& node, const std::map<std::string, std::string>& attributes) {
+  for (const auto& [key, value] : attributes) node.attributes[key] = value;
+  node.computed_class = computed_class(node);
+}
+
+bool differs_for_servers(const model::Node& before, const model::Node& after) {
+  if (!describe::equal(before.host_volumes, after.host_volumes) ||
+      !describe::equal(before.csi_controller_plugins, after.csi_controller_plugins) ||
+      !describe::equal(before.csi_node_plugins, after.csi_node_plugins))
+    return true;
+  if (before.attributes != after.attributes || before.meta != after.meta ||
+      before.drivers.size() != after.drivers.size())
+    return true;
+  return !std::equal(before.drivers.begin(), before.drivers.end(), after.drivers.begin(),
+                     [](const auto& one, const auto& other) {
+                       return one.first == other.first && one.second.healthy == other.second.healthy &&
+                              one.second.health_description == other.second.health_description;
+                     });
+}
+
+std::string computed_class(const model::Node& node) {
+  describe::Hasher hasher;
+  hasher.add(node.datacenter);
+  hasher.add(node.node_class);
+  hasher.add(node.node_pool);
+  const auto add_all = [&](const std::map<std::string, std::string>& values) {
+    for (const auto& [key, value] : values) {
+      if (key.starts_with("unique.")) continue;
+      hasher.add(key);
+      hasher.add(value);
+    }
+    hasher.add(std::uint64_t{0});  // a border between the two
+  };
+  add_all(node.attributes);
+  add_all(node.meta);
+  return fmt::format("v1:{}", hasher.value());
+}
+
+}  // namespace core::client

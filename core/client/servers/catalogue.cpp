@@ -1,0 +1,133 @@
+#include "core/client/servers/catalogue.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+
+namespace core::client {
+namespace {
+
+namespace json = boost::json;
+
+constexpr Duration held_back = 60s;      // by a server, while nothing changes
+constexpr Duration patience = 90s;       // with its answer
+constexpr Duration between_asking = 1s;  // however fast the answers come
+constexpr Duration retry = 3s;
+constexpr Duration between_tokens = 5min;  // when the last one is refused
+constexpr std::string_view of_identities = "identities ";
+constexpr char before_owner = ' ';  // is in no target
+
+std::string identities_question(const world::TaskKey& who) {
+  return std::string(of_identities) + who.alloc_id + '/' + who.task;
+}
+
+// When tokens are to be renewed; never: they have no end.
+Instant renewal_of(Now now, const json::value& tokens) {
+  const json::value* const after = tokens.as_object().if_contains("RenewAfter");
+  const bool ends = after != nullptr && after->is_int64() && after->get_int64() > 0;
+  return ends ? now.instant + std::max(between_asking, Duration{after->get_int64()}) : Instant::never();
+}
+
+}  // namespace
+
+Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
+  const std::string question = identities_question(who);
+  asked_as_[question] = who;
+  return ask(question, who);
+}
+
+Catalogue::Answer Catalogue::ask_as(const std::string& question, const world::TaskKey& who) {
+  identities(who);
+  // What one task may read another may not: each has its own answer.
+  const std::string own = question + before_owner + who.alloc_id + '/' + who.task;
+  asked_as_[own] = who;
+  return ask(own, who);
+}
+
+std::string Catalogue::token_of(const world::TaskKey& who) const {
+  const auto found = questions_.find(identities_question(who));
+  if (found == questions_.end() || found->second.answer == nullptr) return "";
+  const json::value* const tokens = found->second.answer->as_object().if_contains("Tokens");
+  const json::value* const token =
+      tokens != nullptr && tokens->is_object() ? tokens->get_object().if_contains("default") : nullptr;
+  return token != nullptr && token->is_string() ? std::string(token->get_string()) : "";
+}
+
+std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due(Now now,
+                                                                                 const std::string& node_secret) {
+  std::erase_if(asked_as_, [&](const auto& entry) { return !questions_.contains(entry.first); });
+  std::erase_if(signed_at_, [&](const auto& entry) { return !questions_.contains(entry.first); });
+  for (auto& [text, question] : questions_) {
+    if (question.due > now.instant) continue;
+    wire::rpc::ApiForward body{.method = "GET", .target = {}, .headers = {}, .body = {}, .node_id = {}};
+    const auto owner = asked_as_.find(text);
+    if (text.starts_with(of_identities)) {
+      body.method = "PUT";
+      body.target = "/v1/allocation/" + owner->second.alloc_id + "/identities";
+      body.headers["x-nomad-node-secret"] = node_secret;
+      body.headers["x-nomad-task"] = owner->second.task;
+    } else if (owner != asked_as_.end()) {
+      const std::string token = token_of(owner->second);
+      if (token.empty()) {
+        question.due = Instant::never();  // until there is one
+        continue;
+      }
+      body.target = target(text.substr(0, text.rfind(before_owner)), question, held_back);
+      body.headers["x-nomad-token"] = token;
+    } else {
+      body.target = target(text, question, held_back);
+    }
+    question.due = now.instant + patience;
+    return std::pair(text, std::move(body));
+  }
+  return std::nullopt;
+}
+
+void Catalogue::put(const std::string& question, wire::rpc::CallId call) { questions_.at(question).call = call; }
+
+std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call, const wire::rpc::Body& body,
+                                                Rng& rng) {
+  const auto found = answered_by(call);
+  if (found == questions_.end()) return {};
+  auto& [text, question] = *found;
+  question.call.reset();
+  const bool is_tokens = text.starts_with(of_identities);
+  const auto owner = asked_as_.find(text);
+  const auto* reply = std::get_if<wire::rpc::ApiReply>(&body);
+  json::error_code error;
+  json::value value;
+  if (reply != nullptr && reply->status == 200 && !reply->more) value = json::parse(reply->body.data, error);
+  const bool is_nothing = reply != nullptr && reply->status == 404 && owner != asked_as_.end() && !is_tokens;
+  const bool is_list = value.is_array() && !is_tokens;
+  const bool is_one = value.is_object() && owner != asked_as_.end();
+  if ((!is_list && !is_one && !is_nothing) || error) {
+    question.due = now.instant + rng.between(retry, 2 * retry);
+    // Its token may be none any more, of servers whose state was replaced. Or the task may not read this: tasks that
+    // hear of new tokens are not to be bothered all the time.
+    if (reply != nullptr && reply->status == 403 && owner != asked_as_.end() && !is_tokens)
+      if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
+        tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + between_tokens);
+    return {};
+  }
+  if (!is_tokens) {
+    question.due = now.instant + between_asking;
+    return take(question, index_in(reply->headers, "X-Nomad-Index"), std::move(value));
+  }
+  question.due = renewal_of(now, value);
+  signed_at_[text] = now.instant;
+  for (auto& [other, waits] : questions_)
+    if (const auto whose = asked_as_.find(other); whose != asked_as_.end() && whose->second == owner->second &&
+                                                  !other.starts_with(of_identities) && waits.due == Instant::never())
+      waits.due = now.instant;
+  return take(question, 0, std::move(value));
+}
+
+Instant Catalogue::deadline() const {
+  Instant out = Instant::never();
+  for (const auto& [text, question] : questions_) out = std::min(out, question.due);
+  return out;
+}
+
+}  // namespace core::client

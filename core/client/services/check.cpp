@@ -1,0 +1,177 @@
+#include "core/client/services/check.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "core/client/services/check_address.hpp"
+#include "core/template/digest.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr std::uint64_t kept_output = 3 * 1024;  // of an answer's body
+constexpr Duration least_time = 1s;  // of intervals and timeouts; validation refuses less, older servers may not
+constexpr std::string_view deadline_exceeded = "context deadline exceeded";
+
+// 64 bits, the lowest byte first.
+void add_duration(std::string& to, Duration duration) {
+  auto rest = static_cast<std::uint64_t>(duration.count());
+  for (int i = 0; i < 8; ++i, rest >>= 8) to += static_cast<char>(rest & 0xff);
+}
+
+std::string id_of(const model::Allocation& alloc, const model::ServiceCheck& check, const std::string& task) {
+  std::string text = alloc.id + alloc.task_group + task + check.name + check.type + check.port_label + check.on_update +
+                     check.address_mode;
+  add_duration(text, check.interval);
+  add_duration(text, check.timeout);
+  text += check.protocol + check.path + check.method + (check.tls_skip_verify ? "true" : "false");
+  return templates::hex_digest(templates::Digest::sha256, text);
+}
+
+model::ServiceCheck interpolated(const TaskEnv& env, const model::ServiceCheck& written) {
+  model::ServiceCheck out = written;
+  for (std::string* text : {&out.name, &out.type, &out.path, &out.protocol, &out.port_label, &out.method, &out.body})
+    *text = env.interpolate(*text);
+  out.header.clear();
+  for (const auto& [name, values] : written.header)
+    for (const std::string& value : values) out.header[env.interpolate(name)].push_back(env.interpolate(value));
+  return out;
+}
+
+// A path of the job file as it stands in a request: with what may not stand there in its escaped form.
+std::string target_of(std::string_view path) {
+  path = path.substr(0, path.find('#'));
+  std::string out;
+  if (!path.starts_with('/')) out = "/";
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte <= ' ' || byte >= 0x7f || std::string_view(R"("<>\^`{|})").contains(c))
+      out += fmt::format("%{:02X}", byte);
+    else
+      out += c;
+  }
+  return out;
+}
+
+bool has_header(const std::map<std::string, std::vector<std::string>>& headers, std::string_view name) {
+  return std::ranges::any_of(headers, [&](const auto& header) {
+    return std::ranges::equal(header.first, name, [](char a, char b) {
+      return std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
+    });
+  });
+}
+
+world::CallHttp http_question(const model::ServiceCheck& check, const std::string& address,
+                              const std::string& agent_version) {
+  world::CallHttp out;
+  if (!check.method.empty()) out.method = check.method;
+  out.url = fmt::format("{}://{}{}", check.protocol.empty() ? "http" : check.protocol, address, target_of(check.path));
+  out.headers = check.header;
+  if (!has_header(out.headers, "User-Agent"))
+    out.headers["User-Agent"] = {fmt::format("Nomad/{} (+https://developer.hashicorp.com/nomad/)", agent_version)};
+  out.body = check.body;
+  out.tls.skip_verify = check.tls_skip_verify;
+  out.answer_limit = kept_output;
+  return out;
+}
+
+// "Get", as Go's errors begin.
+std::string verb_of(std::string method) {
+  for (std::size_t i = 1; i < method.size(); ++i)
+    method[i] = static_cast<char>(std::tolower(static_cast<unsigned char>(method[i])));
+  return method;
+}
+
+Finding refused(const world::CallHttp& question, std::string_view error) {
+  return {.output = fmt::format("nomad: {} \"{}\": {}", verb_of(question.method), question.url, error)};
+}
+
+}  // namespace
+
+void add_checks(const TaskPlace& place, const std::vector<model::Service>& services, const std::string& task,
+                const std::string& agent_version, std::vector<Check>& out) {
+  const auto has_checks = [](const model::Service& service) {
+    return service.provider == "nomad" && !service.checks.empty();
+  };
+  if (std::ranges::none_of(services, has_checks)) return;
+  const TaskEnv env(place);
+  for (const model::Service& service : services) {
+    if (!has_checks(service)) continue;
+    const std::string custom = env.interpolate(service.address);
+    const std::string port = env.interpolate(service.port_label);
+    for (const model::ServiceCheck& written : service.checks) {
+      const model::ServiceCheck check = interpolated(env, written);
+      // Without a mode of its own, a check asks where the service says that it is.
+      const std::string mode = !check.address_mode.empty() ? check.address_mode : custom.empty() ? "host" : "auto";
+      const auto reached =
+          find_address(place.alloc, task, custom, mode, check.port_label.empty() ? port : check.port_label);
+      std::string address = reached ? reached->text() : "";
+      if (address.starts_with(':')) address.insert(0, "127.0.0.1");  // a port that was given as a number
+      Check one{.stub = {.id = id_of(place.alloc, check, check.task_name.empty() ? task : check.task_name),
+                         .mode = check.on_update == "ignore" ? "readiness" : "healthiness",
+                         .status = "pending",
+                         .output = "nomad: waiting to run",
+                         .group = place.alloc.name,
+                         .task = service.task_name.empty() ? task : service.task_name,
+                         .service = env.interpolate(service.name),
+                         .check = check.name},
+                .question = world::ConnectTcp{.address = address},
+                .no_address = reached ? "" : reached.error(),
+                .interval = std::max(check.interval, least_time),
+                .timeout = std::max(check.timeout, least_time),
+                .restart = check.check_restart,
+                .restarts = task};
+      if (check.type == "http") one.question = http_question(check, address, agent_version);
+      out.push_back(std::move(one));
+    }
+  }
+}
+
+void tell_apart(std::vector<Check>& checks) {
+  std::set<std::string_view> ids;
+  for (Check& check : checks)
+    while (!ids.insert(check.stub.id).second)
+      check.stub.id = templates::hex_digest(templates::Digest::sha256, check.stub.id + check.stub.service);
+}
+
+Finding judge(const world::CallHttp& question, const world::HttpAnswered& answer) {
+  if (!answer.error.empty()) {
+    const bool late = answer.error.contains(deadline_exceeded) || answer.error.contains("i/o timeout");
+    return refused(question, late ? deadline_exceeded : answer.error);
+  }
+  if (answer.status == 200) return {.success = true, .status_code = 200, .output = "nomad: http ok"};
+  return {.success = answer.status < 400, .status_code = answer.status, .output = answer.body.substr(0, kept_output)};
+}
+
+Finding judge(const world::ConnectTcp& /*question*/, const world::TcpConnected& answer) {
+  if (!answer.error.empty()) return {.output = answer.error};
+  return {.success = true, .output = "nomad: tcp ok"};
+}
+
+std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer) {
+  const bool goes_on = answer.status == 307 || answer.status == 308;  // with method and body
+  const auto to = answer.headers.find("location");
+  if (!answer.error.empty() || to == answer.headers.end() || to->second.empty() ||
+      !(goes_on || (answer.status >= 301 && answer.status <= 303)))
+    return std::nullopt;
+  const std::size_t host = question.url.find("://") + 3;
+  const std::size_t path = question.url.find('/', host);
+  const std::string target = target_of(to->second);
+  world::CallHttp out = question;
+  if (to->second.starts_with("http://") || to->second.starts_with("https://"))
+    out.url = target.substr(1);
+  else if (to->second.starts_with("//"))
+    out.url = question.url.substr(0, host - 2) + target;
+  else if (to->second.starts_with('/'))
+    out.url = question.url.substr(0, path) + target;
+  else
+    out.url = question.url.substr(0, question.url.rfind('/', question.url.find('?')) + 1) + target.substr(1);
+  if (!goes_on && out.method != "HEAD") out.method = "GET";
+  if (!goes_on) out.body.clear();
+  return out;
+}
+
+}  // namespace core::client

@@ -1,0 +1,196 @@
+#include "core/client/services/checks.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+
+namespace core::client {
+namespace {
+
+// What falls due within this time is asked together: a thousand checks a second wake the agent fifty times.
+constexpr Duration one_wake = 20ms;
+constexpr std::uint32_t max_redirects = 10;  // as Go's client
+constexpr std::int64_t ns_a_second = 1'000'000'000;
+
+Instant next_tick(Instant when) {
+  const std::int64_t since = when.ns % one_wake.count();
+  return since == 0 ? when : when + (one_wake - Duration{since});
+}
+
+}  // namespace
+
+void Checks::set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks) {
+  const auto known = allocs_.find(alloc_id);
+  if (known != allocs_.end()) {
+    std::vector<Number> gone;
+    for (const auto& [id, number] : known->second)
+      if (std::ranges::none_of(checks, [&](const Check& check) { return check.stub.id == id; })) gone.push_back(number);
+    for (const Number number : gone) remove(turn, number);
+  }
+  for (Check& check : checks) {
+    const auto mine = allocs_.find(alloc_id);
+    const auto found =
+        mine == allocs_.end() ? std::map<std::string, Number>::iterator{} : mine->second.find(check.stub.id);
+    if (mine == allocs_.end() || found == mine->second.end())
+      add(turn, alloc_id, std::move(check));
+    else
+      replace(turn.now, found->second, std::move(check));
+  }
+}
+
+// Between at once, which is too early for most, and a whole interval, which is late: half of one, as in Nomad, but not
+// the same half for all that begin together.
+void Checks::add(Turn& turn, const std::string& alloc_id, Check check) {
+  const Number number = ++last_;
+  allocs_[alloc_id].emplace(check.stub.id, number);
+  const Duration quarter = check.interval / 4;
+  CheckResult result = check.stub;
+  result.timestamp = turn.now.wall.unix_ns / ns_a_second;
+  One& one = all_.emplace(number, One{.alloc_id = alloc_id, .check = std::move(check), .result = std::move(result)})
+                 .first->second;
+  const auto since = std::exchange(one.check.runs_since, std::nullopt);
+  watch_run(turn.now, one, since);
+  put_due(turn.now.instant + quarter + turn.rng.between(Duration{}, 2 * quarter), number);
+}
+
+void Checks::replace(Now now, Number number, Check check) {
+  One& one = all_.at(number);
+  const auto since = std::exchange(check.runs_since, one.check.runs_since);
+  one.check = std::move(check);
+  watch_run(now, one, since);
+}
+
+// Each run of the tasks has a grace, in which failures do not count.
+void Checks::watch_run(Now now, One& one, std::optional<WallTime> runs_since) {
+  if (one.check.runs_since == runs_since) return;
+  one.check.runs_since = runs_since;
+  one.failures = 0;
+  one.restarting = false;
+  one.grace_ends = runs_since && one.check.restart && one.check.restart->limit > 0
+                       ? now.instant + one.check.restart->grace
+                       : Instant::never();
+}
+
+void Checks::remove(Turn& turn, Number number) {
+  const auto found = all_.find(number);
+  const One& one = found->second;
+  if (one.asked) {
+    turn.out.emplace_back(world::EndWork{*one.asked});
+    turn.work.forget(*one.asked);
+    asked_.erase(*one.asked);
+    --under_way_[one.silent];
+  }
+  due_[one.silent].erase({one.due, number});
+  const auto alloc = allocs_.find(one.alloc_id);
+  alloc->second.erase(one.result.id);
+  if (alloc->second.empty()) allocs_.erase(alloc);
+  all_.erase(found);
+}
+
+void Checks::put_due(Instant when, Number number) {
+  One& one = all_.at(number);
+  one.due = next_tick(when);
+  due_[one.silent].emplace(one.due, number);
+}
+
+void Checks::wake(Turn& turn) {
+  for (const bool silent : {false, true}) {
+    Queue& due = due_[silent];
+    while (!due.empty() && due.begin()->first <= turn.now.instant && has_place(silent))
+      ask(turn, due.extract(due.begin()).value().second);
+  }
+}
+
+void Checks::ask(Turn& turn, Number number) {
+  One& one = all_.at(number);
+  one.asked_at = turn.now.instant;
+  if (!one.check.no_address.empty()) return found(turn.now, number, {.output = one.check.no_address});
+  one.question = one.check.question;
+  one.redirects = 0;
+  ++under_way_[one.silent];
+  send(turn, number, one);
+}
+
+void Checks::send(Turn& turn, Number number, One& one) {
+  one.asked = turn.work.next({one.alloc_id, ""});
+  asked_.emplace(*one.asked, number);
+  std::visit(
+      [&](auto question) {
+        question.token = *one.asked;
+        question.timeout = one.check.timeout - (turn.now.instant - one.asked_at);
+        turn.out.emplace_back(std::move(question));
+      },
+      one.question);
+}
+
+template <class Answer>
+std::optional<std::string> Checks::answered(Turn& turn, const Answer& answer) {
+  const auto mine = asked_.extract(answer.token);
+  if (mine.empty()) return std::nullopt;
+  turn.work.forget(answer.token);
+  const Number number = mine.mapped();
+  One& one = all_.at(number);
+  one.asked.reset();
+  std::string alloc_id = one.alloc_id;
+  const bool late = turn.now.instant - one.asked_at >= one.check.timeout;
+  Finding finding;
+  if constexpr (std::same_as<Answer, world::HttpAnswered>) {
+    const auto& question = std::get<world::CallHttp>(one.question);
+    auto next = redirected(question, answer);
+    if (next && !late && one.redirects++ < max_redirects) {
+      one.question = std::move(*next);
+      send(turn, number, one);
+      return alloc_id;
+    }
+    finding = judge(question, answer);
+    if (next) finding = judge(question, {.error = late ? "context deadline exceeded" : "stopped after 10 redirects"});
+  } else {
+    finding = judge(std::get<world::ConnectTcp>(one.question), answer);
+  }
+  --under_way_[one.silent];
+  one.silent = late && !finding.success;
+  found(turn.now, number, finding);
+  return alloc_id;
+}
+template std::optional<std::string> Checks::answered(Turn&, const world::HttpAnswered&);
+template std::optional<std::string> Checks::answered(Turn&, const world::TcpConnected&);
+
+void Checks::found(Now now, Number number, const Finding& finding) {
+  One& one = all_.at(number);
+  one.result = one.check.stub;
+  one.result.status = finding.success ? "success" : "failure";
+  one.result.status_code = finding.status_code;
+  one.result.output = finding.output;
+  one.result.timestamp = now.wall.unix_ns / ns_a_second;
+  Instant next = now.instant + one.check.interval;
+  // What was asked in the grace does not count, so whether it still fails is asked right after.
+  const bool in_grace = one.asked_at < one.grace_ends;
+  if (!finding.success && in_grace) next = std::min(next, std::max(one.grace_ends, now.instant));
+  put_due(next, number);
+  if (finding.success)
+    one.failures = 0;
+  else if (!in_grace && !one.restarting)
+    count_failure(one);
+}
+
+void Checks::count_failure(One& one) {
+  if (++one.failures < one.check.restart->limit) return;
+  one.restarting = true;
+  restarts_.push_back({one.alloc_id, one.check.restarts, one.result.check});
+}
+
+Instant Checks::deadline() const {
+  Instant out = Instant::never();
+  for (const bool silent : {false, true})
+    if (!due_[silent].empty() && has_place(silent)) out = std::min(out, due_[silent].begin()->first);
+  return out;
+}
+
+std::vector<const CheckResult*> Checks::results(const std::string& alloc_id) const {
+  std::vector<const CheckResult*> out;
+  if (const auto found = allocs_.find(alloc_id); found != allocs_.end())
+    for (const auto& [id, number] : found->second) out.push_back(&all_.at(number).result);
+  return out;
+}
+
+}  // namespace core::client

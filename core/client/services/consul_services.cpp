@@ -1,0 +1,168 @@
+#include "core/client/services/consul_services.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/client/services/check_address.hpp"
+#include "core/consul/registry.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration report_delay = 31s;  // a script's result may come so much later than its interval says
+
+struct Offering {
+  const TaskPlace& place;
+  const TaskEnv& env;
+  std::string task;  // empty: the group offers it
+  const model::Service& service;
+  consul::Registration& registration;
+  ConsulOffer& out;
+};
+
+std::vector<std::string> interpolated(const TaskEnv& env, const std::vector<std::string>& texts) {
+  std::vector<std::string> out;
+  for (const std::string& text : texts) out.push_back(env.interpolate(text));
+  return out;
+}
+
+// The task in which a script runs: its own, or the one that the check or the service names.
+std::string task_of(const Offering& at, const model::ServiceCheck& check) {
+  if (!check.task_name.empty()) return check.task_name;
+  return at.service.task_name.empty() ? at.task : at.service.task_name;
+}
+
+std::string error_of(const Offering& at, const model::ServiceCheck& check, const std::string& why) {
+  return fmt::format("check \"{}\" of service \"{}\": {}", check.name, at.registration.name, why);
+}
+
+// Where Consul asks; an error is why nobody can.
+std::expected<void, std::string> set_target(const Offering& at, const model::ServiceCheck& check, consul::Check& to) {
+  const std::string port = at.env.interpolate(check.port_label.empty() ? at.service.port_label : check.port_label);
+  const std::string address = at.env.interpolate(at.service.address);
+  std::string mode = check.address_mode;
+  if (mode.empty()) mode = address.empty() ? "host" : "auto";
+  const auto where = service_address(at.place, mode == "auto" ? address : "", mode, port);
+  if (!where) return std::unexpected(where.error());
+  if (where->port == 0) return std::unexpected(fmt::format("{} checks require an address", check.type));
+  const std::string host_port = where->host.empty() ? fmt::format(":{}", where->port) : where->text();
+  if (check.type == "http") {
+    const std::string path = at.env.interpolate(check.path);
+    to.http = fmt::format("{}://{}{}{}", check.protocol.empty() ? "http" : at.env.interpolate(check.protocol),
+                          host_port, path.starts_with('/') ? "" : "/", path);
+    to.method = at.env.interpolate(check.method);
+    to.body = at.env.interpolate(check.body);
+    for (const auto& [name, values] : check.header) to.header[at.env.interpolate(name)] = interpolated(at.env, values);
+  } else if (check.type == "grpc") {
+    to.grpc = fmt::format("{}/{}", host_port, at.env.interpolate(check.grpc_service));
+    to.grpc_use_tls = check.grpc_use_tls;
+  } else {
+    to.tcp = host_port;
+  }
+  return {};
+}
+
+void add_script(const Offering& at, const model::ServiceCheck& check, const consul::Check& made) {
+  ScriptChecks::Script script{
+      .check_id = made.id, .service_id = at.registration.id, .program = {}, .interval = check.interval};
+  script.program.inside = world::TaskKey{at.place.alloc.id, task_of(at, check)};
+  script.program.argv.push_back(at.env.interpolate(check.command));
+  for (const std::string& argument : check.args) script.program.argv.push_back(at.env.interpolate(argument));
+  script.program.env = at.env.variables();
+  script.program.timeout = check.timeout;
+  at.out.scripts.push_back(std::move(script));
+}
+
+void add_check(const Offering& at, const model::ServiceCheck& check) {
+  consul::Check made;
+  made.name = at.env.interpolate(check.name);
+  made.timeout = check.timeout;
+  made.status = at.env.interpolate(check.initial_status);
+  made.notes = check.notes;
+  made.success_before_passing = check.success_before_passing;
+  made.failures_before_warning = check.failures_before_warning;
+  made.failures_before_critical = check.failures_before_critical;
+  if (check.type == "script") {
+    made.ttl = check.interval + report_delay;
+    made.timeout = {};
+  } else {
+    made.interval = check.interval;
+    made.tls_server_name = check.tls_server_name;
+    made.tls_skip_verify = check.tls_skip_verify;
+    if (const auto set = set_target(at, check, made); !set) {
+      at.out.errors.push_back(error_of(at, check, set.error()));
+      return;
+    }
+  }
+  made.id = consul::check_id(at.registration.id, made);
+  if (check.type == "script") add_script(at, check, made);
+  if (check.check_restart && check.check_restart->limit > 0)
+    at.out.restarts.push_back({.check_id = made.id,
+                               .check_name = made.name,
+                               .task = at.task.empty() ? check.task_name : at.task,
+                               .interval = check.interval,
+                               .grace = check.check_restart->grace,
+                               .limit = check.check_restart->limit,
+                               .ignore_warnings = check.check_restart->ignore_warnings});
+  at.registration.checks.push_back(std::move(made));
+}
+
+std::map<std::string, std::string> meta_of(const model::Service& service, const TaskEnv& env, bool canary,
+                                           const std::string& mark) {
+  std::map<std::string, std::string> out;
+  for (const auto& [name, value] : canary && !service.canary_meta.empty() ? service.canary_meta : service.meta)
+    out[env.interpolate(name)] = env.interpolate(value);
+  out["external-source"] = "nomad";
+  out[consul::Registry::mark_key] = mark;
+  return out;
+}
+
+// "10.0.0.5", "10.0.0.5:80", "[fd00::1]:80": without a port it is the service's.
+consul::Address tagged_address(const std::string& text, std::int32_t port) {
+  const auto parsed = base::Address::parse(text, static_cast<std::uint16_t>(port));
+  if (!parsed) return {text, port};
+  return {parsed->ip_text(), parsed->port};
+}
+
+}  // namespace
+
+void add_consul_services(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
+                         const std::string& mark, ConsulOffer& out) {
+  const auto is_ours = [](const model::Service& service) { return service.provider != "nomad"; };
+  if (std::ranges::none_of(services, is_ours)) return;
+  const TaskEnv env(place);
+  const bool canary = place.alloc.deployment_status && place.alloc.deployment_status->canary;
+  for (const model::Service& service : services) {
+    if (!is_ours(service)) continue;
+    const std::string port = env.interpolate(service.port_label);
+    consul::Registration made;
+    made.name = env.interpolate(service.name);
+    made.id = fmt::format("_nomad-task-{}-{}-{}-{}", place.alloc.id, workload, made.name, port);
+    const auto where = service_address(place, env.interpolate(service.address), service.address_mode, port);
+    if (!where) {
+      out.errors.push_back(fmt::format("service \"{}\": {}", made.name, where.error()));
+      continue;
+    }
+    made.address = where->host;
+    made.port = where->port;
+    made.tags = interpolated(env, canary && !service.canary_tags.empty() ? service.canary_tags : service.tags);
+    made.meta = meta_of(service, env, canary, mark);
+    for (const auto& [name, address] : service.tagged_addresses)
+      made.tagged_addresses[env.interpolate(name)] = tagged_address(env.interpolate(address), made.port);
+    if (service.weights) {
+      made.weight_passing = service.weights->passing;
+      made.weight_warning = service.weights->warning;
+    }
+    made.enable_tag_override = service.enable_tag_override;
+    const auto* const connect = service.connect.if_object();
+    const auto* const native = connect == nullptr ? nullptr : connect->if_contains("Native");
+    made.speaks_connect = native != nullptr && *native == boost::json::value(true);
+    const bool of_task = workload == place.task.name;
+    const Offering offering{place, env, of_task ? place.task.name : "", service, made, out};
+    for (const model::ServiceCheck& check : service.checks) add_check(offering, check);
+    out.services.push_back(std::move(made));
+  }
+}
+
+}  // namespace core::client

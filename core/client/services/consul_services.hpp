@@ -1,0 +1,29 @@
+// The services that an allocation registers with Consul, and those of their checks that this client runs itself.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/client/services/restarts.hpp"
+#include "core/client/services/script_checks.hpp"
+#include "core/client/task/task_env.hpp"
+#include "core/consul/registration.hpp"
+#include "core/model/allocation.hpp"
+
+namespace core::client {
+
+struct ConsulOffer {
+  std::vector<consul::Registration> services;
+  std::vector<ScriptChecks::Script> scripts;
+  std::vector<Restarts::Rule> restarts;
+  /// Why some are left out: "service \"web\": invalid port ...".
+  std::vector<std::string> errors;
+};
+
+/// Adds those of `services` to `out`. `workload` is the task that offers them, or "group-NAME"; `mark` says in their
+/// meta whose they are.
+void add_consul_services(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
+                         const std::string& mark, ConsulOffer& out);
+
+}  // namespace core::client

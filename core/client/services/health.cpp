@@ -1,0 +1,115 @@
+#include "core/client/services/health.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/client/alloc/lifecycle.hpp"
+#include "core/describe/text.hpp"
+
+namespace core::client {
+namespace {
+
+using model::TaskRunState;
+
+// Nomad's, for groups without a `migrate` block.
+const model::MigrateStrategy usual_migration{
+    .max_parallel = 1, .health_check = "checks", .min_healthy_time = 10s, .healthy_deadline = 5min};
+
+// A task that has its part to do and then ends.
+bool is_to_end(const model::Task& task) { return task.lifecycle && !task.lifecycle->sidecar; }
+
+}  // namespace
+
+std::optional<Health::Rules> Health::rules_of(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr || (alloc.job->type != "service" && alloc.job->type != "system")) return std::nullopt;
+  if (alloc.server_terminal() || (alloc.deployment_status && alloc.deployment_status->healthy)) return std::nullopt;
+  if (alloc.deployment_id.empty()) {
+    const model::MigrateStrategy& migrate = group->migrate ? *group->migrate : usual_migration;
+    return Rules{migrate.min_healthy_time, migrate.healthy_deadline, migrate.health_check == "checks", ""};
+  }
+  if (!group->update || group->update->max_parallel == 0 || group->update->health_check == "manual")
+    return std::nullopt;
+  return Rules{group->update->min_healthy_time, group->update->healthy_deadline,
+               group->update->health_check == "checks", alloc.deployment_id};
+}
+
+std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& alloc,
+                                            const std::vector<const CheckResult*>& checks) {
+  const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr) return std::nullopt;
+  WallTime last_start;
+  const Tasks tasks = tasks_of(alloc, *group, last_start);
+  if (tasks == Tasks::ended || alloc.client_status == model::ClientStatus::failed)
+    return unhealthy(now, alloc, *group, checks);
+  if (tasks != Tasks::run)
+    tasks_since_ = Instant::never();
+  else if (tasks_since_ == Instant::never() || last_start != last_start_)
+    tasks_since_ = now.instant;
+  last_start_ = last_start;
+  if (rules_.use_checks && !std::ranges::all_of(checks, [](const auto* check) { return check->allows_health(); }))
+    checks_since_ = Instant::never();
+  else if (checks_since_ == Instant::never())
+    checks_since_ = now.instant;
+  healthy_at_ = std::max(tasks_since_, checks_since_) + rules_.min_healthy_time;
+  if (healthy_at_ <= now.instant) return Verdict{.healthy = true};
+  if (deadline_ <= now.instant) return unhealthy(now, alloc, *group, checks);
+  return std::nullopt;
+}
+
+Health::Tasks Health::tasks_of(const model::Allocation& alloc, const model::TaskGroup& group,
+                               WallTime& last_start) const {
+  bool all_run = true;
+  for (const model::Task& task : group.tasks) {
+    const auto found = alloc.task_states.find(task.name);
+    if (is_poststop(task)) continue;
+    if (found == alloc.task_states.end()) {
+      all_run = false;
+      continue;
+    }
+    const model::TaskState& state = found->second;
+    const bool done = state.state == TaskRunState::dead && !state.failed && is_to_end(task);
+    if (done && has_hook(task, "poststart")) continue;
+    if (state.failed || (state.state == TaskRunState::dead && !done)) return Tasks::ended;
+    all_run = all_run && state.state != TaskRunState::pending;
+    last_start = std::max(last_start, state.started_at);
+  }
+  return all_run ? Tasks::run : Tasks::starting;
+}
+
+Health::Verdict Health::unhealthy(Now now, const model::Allocation& alloc, const model::TaskGroup& group,
+                                  const std::vector<const CheckResult*>& checks) const {
+  Verdict out;
+  if (rules_.deployment.empty()) return out;
+  for (const model::Task& task : group.tasks) {
+    const auto state = alloc.task_states.find(task.name);
+    if (state == alloc.task_states.end()) continue;
+    if (std::string why = reason(now, task, state->second, checks); !why.empty())
+      out.reasons.emplace(task.name, std::move(why));
+  }
+  return out;
+}
+
+std::string Health::reason(Now now, const model::Task& task, const model::TaskState& state,
+                           const std::vector<const CheckResult*>& checks) const {
+  const std::string deadline = describe::duration_text(rules_.healthy_deadline);
+  if (state.failed) return "Unhealthy because of failed task";
+  if (state.state == TaskRunState::pending)
+    return is_poststop(task) ? "" : fmt::format("Task not running by healthy_deadline of {}", deadline);
+  if (state.state == TaskRunState::dead) return is_to_end(task) ? "" : "Unhealthy because of dead task";
+  if (deadline_ > now.instant) return "";  // it is another one's fault
+  if (state.started_at + rules_.min_healthy_time > now.wall)
+    return fmt::format("Task not running for min_healthy_time of {} by healthy_deadline of {}",
+                       describe::duration_text(rules_.min_healthy_time), deadline);
+  std::vector<std::string> failing;
+  for (const CheckResult* check : checks)
+    if (!check->allows_health() && (check->task.empty() || check->task == task.name) &&
+        std::ranges::find(failing, check->service) == failing.end())
+      failing.push_back(check->service);
+  if (!rules_.use_checks || failing.empty()) return "";
+  return fmt::format("Services not healthy by deadline: {}", fmt::join(failing, ", "));
+}
+
+}  // namespace core::client

@@ -1,0 +1,51 @@
+#include "core/client/task/steps/change_script.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/client/task/task_event.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration default_timeout = 5s;
+constexpr std::uint64_t output_limit = 4096;  // nobody reads it
+
+}  // namespace
+
+void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
+  world::RunProgram program;
+  program.token = turn.work.next(turn.key());
+  // A copy, so that each run has the same room for its expansions.
+  const TaskEnv env = turn.prepared.env;
+  program.argv.push_back(env.interpolate(script.command));
+  for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));
+  program.env = turn.prepared.env.variables();
+  program.inside = turn.key();
+  program.timeout = script.timeout > Duration{} ? script.timeout : default_timeout;
+  program.output_limit = output_limit;
+  open_.emplace(program.token, script);
+  turn.news.emplace_back(RunWanted{std::move(program)});
+}
+
+void ChangeScripts::ran(StepTurn& turn, const world::ProgramRan& answer) {
+  const auto found = open_.find(answer.token);
+  if (found == open_.end()) return;
+  const model::ChangeScript script = std::move(found->second);
+  open_.erase(found);
+  const std::string what = fmt::format("{} with arguments [{}]", script.command, fmt::join(script.args, " "));
+  if (answer.error.empty() && answer.exit_code == 0) {
+    turn.news.emplace_back(
+        StepNoted{task_event::hook_message(fmt::format("Template successfully ran script {}. Exit code: 0", what))});
+    return;
+  }
+  turn.news.emplace_back(StepNoted{task_event::hook_failed(
+      answer.error.empty()
+          ? fmt::format("Template ran script {} on change but it exited with code: {}", what, answer.exit_code)
+          : fmt::format("Template failed to run script {} on change: {}. Exit code: {}", what, answer.error,
+                        answer.exit_code))});
+  if (script.fail_on_error)
+    turn.news.emplace_back(FailWanted{task_event::killing_failed("Template script failed, task is being killed")});
+}
+
+}  // namespace core::client

@@ -1,0 +1,150 @@
+#include "core/client/task/steps/identities.hpp"
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+
+#include "core/client/task/task_event.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration missing_tokens_told_after = 3s;
+
+void for_each_identity(const model::Task& task, const std::function<void(const model::WorkloadIdentity&)>& visit) {
+  if (task.identity) visit(*task.identity);
+  for (const model::WorkloadIdentity& one : task.identities) visit(one);
+}
+
+std::string name_of(const model::WorkloadIdentity& identity) {
+  return identity.name.empty() ? "default" : identity.name;
+}
+
+class Identities final : public Step {
+ public:
+  void begin(StepTurn& turn) override {
+    waits_ = true;
+    tokens_.clear();  // of the run before
+    changed_.clear();
+    tell_at_ = turn.now.instant + missing_tokens_told_after;
+    look(turn);
+  }
+  // Its files are there, and may be old: nobody has to hear of it.
+  void resume(StepTurn& turn) override { look(turn); }
+
+  void handle(StepTurn& turn, const WorkAnswer& answer) override {
+    if (std::holds_alternative<ServicesHeard>(answer)) return look(turn);
+    const auto* const written = std::get_if<world::TaskFileWritten>(&answer);
+    if (written == nullptr || writes_.erase(written->token) == 0) return;
+    if (!written->error.empty() && waits_) {
+      stop(turn);
+      turn.news.emplace_back(StepFailed{task_event::setup_failure(written->error, false), true});
+      return;
+    }
+    if (writes_.empty()) all_written(turn);
+  }
+
+  void wake(StepTurn& turn) override {
+    tell_at_ = Instant::never();
+    if (waits_ && tokens_.empty())
+      turn.news.emplace_back(StepNoted{task_event::of_source("Identity", "Waiting for the servers to sign tokens")});
+  }
+  Instant deadline() const override { return tell_at_; }
+
+  void stop(StepTurn& turn) override {
+    turn.catalogue.forget(turn.key());
+    for (const world::WorkToken token : std::exchange(writes_, {})) {
+      turn.work.forget(token);
+      turn.out.emplace_back(world::EndWork{token});
+    }
+    tokens_.clear();
+    changed_.clear();
+    waits_ = false;
+    tell_at_ = Instant::never();
+  }
+
+ private:
+  void look(StepTurn& turn) {
+    const Catalogue::Answer answer = turn.catalogue.identities(turn.key());
+    const boost::json::value* const given =
+        answer != nullptr && answer->is_object() ? answer->get_object().if_contains("Tokens") : nullptr;
+    if (given == nullptr || !given->is_object()) return;
+    std::map<std::string, std::string> tokens;
+    for (const auto& [name, token] : given->get_object())
+      if (token.is_string()) tokens.emplace(name, token.get_string());
+    if (tokens == tokens_) return;
+    const auto before = std::exchange(tokens_, std::move(tokens));
+    for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
+      const std::string name = name_of(identity);
+      const auto old = before.find(name);
+      if (old != before.end() && old->second == tokens_[name]) return;
+      if (!before.empty()) changed_.insert(name);
+      if (identity.file) write(turn, identity);
+    });
+    if (writes_.empty()) all_written(turn);
+  }
+
+  void write(StepTurn& turn, const model::WorkloadIdentity& identity) {
+    const std::string name = name_of(identity);
+    const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
+    const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
+    if (!path) return;
+    const world::WorkToken token = turn.work.next(turn.key());
+    writes_.insert(token);
+    // The folder `secrets` is open to the task's user alone, but `filepath` may name another.
+    turn.out.emplace_back(world::WriteTaskFile{.token = token,
+                                               .key = turn.key(),
+                                               .path = *path,
+                                               .bytes = tokens_[name],
+                                               .uid = {},
+                                               .gid = {},
+                                               .owner = turn.place.task.user});
+  }
+
+  void all_written(StepTurn& turn) {
+    if (waits_) {
+      for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
+        const std::string name = name_of(identity);
+        if (!identity.env) return;
+        turn.prepared.env.set(name == "default" ? "NOMAD_TOKEN" : "NOMAD_TOKEN_" + name, tokens_[name]);
+        const std::string secrets = turn.prepared.env.variables().at("NOMAD_SECRETS_DIR");
+        turn.prepared.env.set("NOMAD_UNIX_ADDR", "unix://" + secrets + "/api.sock");
+      });
+      waits_ = false;
+      changed_.clear();
+      tell_at_ = Instant::never();
+      turn.news.emplace_back(StepDone{});
+      return;
+    }
+    for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
+      const std::string name = name_of(identity);
+      if (!changed_.contains(name)) return;
+      const std::string why = fmt::format("Identity[{}]: new token acquired", name);
+      if (identity.change_mode == "restart") turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
+      if (identity.change_mode == "signal")
+        turn.news.emplace_back(
+            SignalWanted{identity.change_signal, task_event::signaling(identity.change_signal, why)});
+    });
+    changed_.clear();
+  }
+
+  bool waits_ = false;  // the task does, for its start
+  std::map<std::string, std::string> tokens_;
+  std::set<std::string> changed_;  // identities whose token is another since the task's start
+  std::set<world::WorkToken> writes_;
+  Instant tell_at_ = Instant::never();
+};
+
+}  // namespace
+
+bool wants_identities(const model::TaskGroup&, const model::Task& task) {
+  return (task.identity && (task.identity->env || task.identity->file)) || !task.identities.empty();
+}
+
+std::unique_ptr<Step> make_identities_step() { return std::make_unique<Identities>(); }
+
+}  // namespace core::client

@@ -1,0 +1,72 @@
+#include "core/client/task/steps/template_variables.hpp"
+
+#include <cctype>
+#include <map>
+#include <vector>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "core/template/records.hpp"
+
+namespace core::client {
+namespace {
+
+namespace json = boost::json;
+
+std::string in_url(std::string_view text, bool keeps_slashes) {
+  std::string out;
+  for (const char c : text)
+    if (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '~' ||
+        (c == '/' && keeps_slashes))
+      out += c;
+    else
+      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  return out;
+}
+
+const json::value& field_of(const json::value& value, std::string_view name) {
+  static const json::value none;
+  const json::object* const object = value.if_object();
+  const json::value* const found = object == nullptr ? nullptr : object->if_contains(name);
+  return found == nullptr ? none : *found;
+}
+
+std::string text_of(const json::value& value) { return value.is_string() ? std::string(value.get_string()) : ""; }
+std::int64_t number_of(const json::value& value) { return value.is_int64() ? value.get_int64() : 0; }
+
+templates::VariableMetadata metadata_of(const json::value& variable) {
+  return {.name_space = text_of(field_of(variable, "Namespace")),
+          .path = text_of(field_of(variable, "Path")),
+          .create_index = static_cast<std::uint64_t>(number_of(field_of(variable, "CreateIndex"))),
+          .modify_index = static_cast<std::uint64_t>(number_of(field_of(variable, "ModifyIndex"))),
+          .create_time = {number_of(field_of(variable, "CreateTime"))},
+          .modify_time = {number_of(field_of(variable, "ModifyTime"))}};
+}
+
+}  // namespace
+
+std::optional<templates::Value> find_variables(Catalogue& catalogue, const templates::Dependency& wanted,
+                                               const std::string& name_space, const world::TaskKey& who) {
+  const bool is_one = wanted.kind == templates::Dependency::Kind::nomad_variable;
+  const std::string place = in_url(wanted.name_space.empty() ? name_space : wanted.name_space, false);
+  std::string question = is_one ? "/v1/var/" + in_url(wanted.subject, true) + "?namespace=" + place
+                                : "/v1/vars?prefix=" + in_url(wanted.subject, false) + "&namespace=" + place;
+  if (!wanted.region.empty()) question += "&region=" + in_url(wanted.region, false);
+  const Catalogue::Answer answer = catalogue.ask_as(question, who);
+  if (answer == nullptr) return std::nullopt;
+  if (!is_one) {
+    std::vector<templates::VariableMetadata> list;
+    if (answer->is_array())
+      for (const json::value& one : answer->get_array()) list.push_back(metadata_of(one));
+    return templates::variable_list(list);
+  }
+  if (!answer->is_object()) return templates::Value();
+  std::map<std::string, std::string> items;
+  if (const json::object* const all = field_of(*answer, "Items").if_object())
+    for (const auto& [name, value] : *all) items.emplace(name, text_of(value));
+  return templates::variable_items(metadata_of(*answer), items);
+}
+
+}  // namespace core::client

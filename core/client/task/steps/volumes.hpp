@@ -1,0 +1,12 @@
+// The host volumes and CSI volumes that a task mounts. It waits until all volumes of its group are there.
+#pragma once
+
+#include <memory>
+
+#include "core/client/task/steps/step.hpp"
+
+namespace core::client {
+
+std::unique_ptr<Step> make_volumes_step();
+
+}  // namespace core::client

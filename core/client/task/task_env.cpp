@@ -1,0 +1,299 @@
+#include "core/client/task/task_env.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include <fmt/format.h>
+
+namespace core::client {
+namespace {
+
+// The separators of no name: longer references than this are text.
+constexpr std::size_t max_reference_length = 256;
+
+std::string upper(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
+}
+
+bool is_name_char(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
+
+// "3-5,7"
+std::string core_ranges(std::vector<std::uint16_t> cores) {
+  std::sort(cores.begin(), cores.end());
+  std::string out;
+  for (std::size_t i = 0; i < cores.size();) {
+    std::size_t last = i;
+    while (last + 1 < cores.size() && cores[last + 1] == cores[last] + 1) ++last;
+    if (!out.empty()) out += ',';
+    out += last == i ? std::to_string(cores[i]) : fmt::format("{}-{}", cores[i], cores[last]);
+    i = last + 1;
+  }
+  return out;
+}
+
+std::string host_and_port(const std::string& ip, std::int32_t port) {
+  return ip.find(':') == std::string::npos ? fmt::format("{}:{}", ip, port) : fmt::format("[{}]:{}", ip, port);
+}
+
+// `x["y"]` is `y` of `x`.
+struct Indexed {
+  std::string_view object;
+  std::string_view key;
+};
+std::optional<Indexed> indexed(std::string_view reference) {
+  const auto open = reference.find("[\"");
+  if (open == std::string_view::npos || !reference.ends_with("\"]") || open + 4 > reference.size()) return {};
+  return Indexed{reference.substr(0, open), reference.substr(open + 2, reference.size() - open - 4)};
+}
+
+}  // namespace
+
+TaskEnv::TaskEnv(const TaskPlace& place) {
+  const model::Node& node = place.node;
+  node_values_ = {{"node.unique.id", node.id},          {"node.unique.name", node.name},
+                  {"node.datacenter", node.datacenter}, {"node.region", std::string(place.region)},
+                  {"node.class", node.node_class},      {"node.pool", node.node_pool}};
+  for (const auto& [key, value] : node.attributes) node_values_.emplace("attr." + key, value);
+  for (const auto& [key, value] : node.meta) node_values_.emplace("meta." + key, value);
+  add_place(place);
+  add_limits(place);
+  add_task_ports(place);
+  add_group_ports(place.alloc);
+  add_meta(place);
+  if (place.host_env != nullptr && place.files != drivers::Files::image)
+    variables_.insert(place.host_env->begin(), place.host_env->end());  // names that are there stay as they are
+  // Each value sees what is there so far, not its neighbours in the block: their order would decide.
+  std::map<std::string, std::string> own;
+  for (const auto& [key, value] : place.task.env) own[interpolate(key)] = interpolate(value);
+  for (auto& [key, value] : own) variables_[key] = std::move(value);
+  clean_names();
+}
+
+void TaskEnv::add_place(const TaskPlace& place) {
+  const model::Allocation& alloc = place.alloc;
+  const model::Job& job = *alloc.job;
+  // A task with a root of its own finds its folders at the top of it.
+  const bool on_host = place.files == drivers::Files::host;
+  const std::string root = on_host ? fmt::format("{}/{}", place.alloc_dir, alloc.id) : "";
+  const std::string of_task = on_host ? fmt::format("{}/{}", root, place.task.name) : "";
+  auto& env = variables_;
+  env["NOMAD_ALLOC_DIR"] = root + "/alloc";
+  env["NOMAD_TASK_DIR"] = of_task + "/local";
+  env["NOMAD_SECRETS_DIR"] = of_task + "/secrets";
+  env["NOMAD_ALLOC_ID"] = alloc.id;
+  env["NOMAD_SHORT_ALLOC_ID"] = alloc.id.substr(0, 8);
+  env["NOMAD_ALLOC_NAME"] = alloc.name;
+  env["NOMAD_ALLOC_INDEX"] = std::to_string(alloc.index());
+  env["NOMAD_TASK_NAME"] = place.task.name;
+  env["NOMAD_GROUP_NAME"] = place.group.name;
+  env["NOMAD_JOB_ID"] = job.id;
+  env["NOMAD_JOB_NAME"] = job.name;
+  if (!job.parent_id.empty()) env["NOMAD_JOB_PARENT_ID"] = job.parent_id;
+  env["NOMAD_DC"] = place.node.datacenter;
+  env["NOMAD_REGION"] = place.region;
+  env["NOMAD_NAMESPACE"] = alloc.namespace_;
+  env["NOMAD_PARENT_CGROUP"] = place.cgroup_parent;
+}
+
+void TaskEnv::add_limits(const TaskPlace& place) {
+  const auto found = place.alloc.allocated_resources.tasks.find(place.task.name);
+  if (found == place.alloc.allocated_resources.tasks.end()) return;
+  const model::AllocatedTaskResources& had = found->second;
+  if (had.memory.memory_mb > 0) variables_["NOMAD_MEMORY_LIMIT"] = std::to_string(had.memory.memory_mb);
+  if (had.memory.memory_max_mb > 0) variables_["NOMAD_MEMORY_MAX_LIMIT"] = std::to_string(had.memory.memory_max_mb);
+  if (had.cpu.cpu_shares > 0) variables_["NOMAD_CPU_LIMIT"] = std::to_string(had.cpu.cpu_shares);
+  if (!had.cpu.reserved_cores.empty()) variables_["NOMAD_CPU_CORES"] = core_ranges(had.cpu.reserved_cores);
+}
+
+void TaskEnv::add_group_ports(const model::Allocation& alloc) {
+  for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) {
+    const std::string inside = std::to_string(port.to > 0 ? port.to : port.value);
+    const std::string outside = host_and_port(port.host_ip, port.value);
+    variables_["NOMAD_IP_" + port.label] = port.host_ip;
+    variables_["NOMAD_PORT_" + port.label] = inside;
+    variables_["NOMAD_ADDR_" + port.label] = outside;
+    variables_["NOMAD_HOST_IP_" + port.label] = port.host_ip;
+    variables_["NOMAD_HOST_PORT_" + port.label] = std::to_string(port.value);
+    variables_["NOMAD_HOST_ADDR_" + port.label] = outside;
+    variables_["NOMAD_ALLOC_PORT_" + port.label] = inside;
+    if (!alloc.network_status || alloc.network_status->address.empty()) continue;
+    const model::AllocNetworkStatus& network = *alloc.network_status;
+    variables_["NOMAD_ALLOC_INTERFACE_" + port.label] = network.interface_name;
+    variables_["NOMAD_ALLOC_IP_" + port.label] = network.address;
+    variables_["NOMAD_ALLOC_ADDR_" + port.label] = host_and_port(network.address, port.to > 0 ? port.to : port.value);
+  }
+}
+
+// Ports that belong to tasks: the task's own under their label, those of its siblings under task and label.
+void TaskEnv::add_task_ports(const TaskPlace& place) {
+  for (const auto& [task, had] : place.alloc.allocated_resources.tasks) {
+    const bool own = task == place.task.name;
+    for (const model::NetworkResource& network : had.networks) {
+      const auto add = [&](const model::Port& port) {
+        const std::string label = own ? port.label : task + '_' + port.label;
+        variables_["NOMAD_IP_" + label] = network.ip;
+        variables_["NOMAD_PORT_" + label] = std::to_string(port.to > 0 && own ? port.to : port.value);
+        variables_["NOMAD_ADDR_" + label] = host_and_port(network.ip, port.value);
+        if (own) variables_["NOMAD_HOST_PORT_" + label] = std::to_string(port.value);
+      };
+      for (const model::Port& port : network.reserved_ports) add(port);
+      for (const model::Port& port : network.dynamic_ports) add(port);
+    }
+  }
+}
+
+void TaskEnv::add_meta(const TaskPlace& place) {
+  const model::Job& job = *place.alloc.job;
+  std::map<std::string, std::string> meta = place.task.meta;
+  meta.insert(place.group.meta.begin(), place.group.meta.end());  // those that are there stay
+  meta.insert(job.meta.begin(), job.meta.end());
+  if (job.parameterized_job && job.dispatched)
+    for (const std::string& key : job.parameterized_job->meta_optional) meta.emplace(key, "");
+  for (auto& [key, value] : meta) value = interpolate(value);
+  for (const auto& [key, value] : meta) {
+    variables_["NOMAD_META_" + upper(key)] = value;
+    variables_["NOMAD_META_" + key] = value;
+  }
+}
+
+// A label such as "my-port" makes no name that a shell can read.
+void TaskEnv::clean_names() {
+  static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
+                                                            "NOMAD_HOST_PORT_", "NOMAD_META_"};
+  std::map<std::string, std::string> cleaned;
+  for (auto& [key, value] : variables_) {
+    std::string name = key;
+    if (std::any_of(prefixes.begin(), prefixes.end(), [&](std::string_view p) { return key.starts_with(p); }))
+      std::replace_if(name.begin(), name.end(), [](char c) { return !is_name_char(c); }, '_');
+    cleaned.insert_or_assign(std::move(name), std::move(value));
+  }
+  variables_ = std::move(cleaned);
+}
+
+const std::string* TaskEnv::find(std::string_view reference) const {
+  std::string name(reference);
+  if (const auto index = indexed(reference)) {
+    name = index->object == "env" ? std::string(index->key) : fmt::format("{}.{}", index->object, index->key);
+  }
+  if (const auto found = variables_.find(name); found != variables_.end()) return &found->second;
+  if (const auto found = node_values_.find(name); found != node_values_.end()) return &found->second;
+  return nullptr;
+}
+
+std::map<std::string, std::string> TaskEnv::all() const {
+  std::map<std::string, std::string> out = variables_;
+  out.insert(node_values_.begin(), node_values_.end());
+  return out;
+}
+
+std::string TaskEnv::interpolate(std::string_view text) const {
+  std::string out;
+  while (true) {
+    const auto open = text.find("${");
+    if (open == std::string_view::npos) return out.append(text);
+    const auto close = text.substr(0, open + max_reference_length + 3).find('}', open);
+    const std::string* const value =
+        close == std::string_view::npos ? nullptr : find(text.substr(open + 2, close - open - 2));
+    if (value != nullptr && !has_overflowed()) expanded_ += value->size();
+    if (value != nullptr && !has_overflowed()) {
+      out.append(text.substr(0, open)).append(*value);
+      text.remove_prefix(close + 1);
+    } else {
+      // What looks like a reference within this one may be one: "${x ${NOMAD_DC}".
+      out.append(text.substr(0, open + 2));
+      text.remove_prefix(open + 2);
+    }
+  }
+}
+
+std::string TaskEnv::interpolate_alone(std::string_view text) const {
+  // No path or argument is longer.
+  constexpr std::size_t room = 128 << 10;
+  const std::size_t before = std::exchange(expanded_, max_expansion_bytes - room);
+  std::string out = interpolate(text);
+  expanded_ = before;
+  return out;
+}
+
+boost::json::value TaskEnv::interpolate(const boost::json::value& value) const {
+  if (const auto* text = value.if_string()) return boost::json::value(interpolate(std::string_view(*text)));
+  if (const auto* list = value.if_array()) {
+    boost::json::array out;
+    for (const boost::json::value& item : *list) out.push_back(interpolate(item));
+    return out;
+  }
+  if (const auto* object = value.if_object()) {
+    boost::json::object out;
+    for (const auto& [key, item] : *object) out[interpolate(std::string_view(key))] = interpolate(item);
+    return out;
+  }
+  return value;
+}
+
+namespace {
+
+// "a/./b/../c" is "a/c"; what climbs above the start keeps its "..".
+std::string cleaned(std::string_view path) {
+  std::vector<std::string_view> parts;
+  for (std::size_t from = 0; from <= path.size();) {
+    const std::size_t to = std::min(path.find('/', from), path.size());
+    const std::string_view part = path.substr(from, to - from);
+    from = to + 1;
+    if (part.empty() || part == ".") continue;
+    if (part == ".." && !parts.empty() && parts.back() != "..")
+      parts.pop_back();
+    else
+      parts.push_back(part);
+  }
+  return fmt::format("{}", fmt::join(parts, "/"));
+}
+
+bool lies_in(std::string_view path, std::string_view folder) {
+  return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
+}
+
+}  // namespace
+
+namespace {
+
+TaskPlace on_host(TaskPlace place) {
+  place.files = drivers::Files::host;
+  return place;
+}
+
+}  // namespace
+
+std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_view written, bool is_source) {
+  return TaskPaths(place).in_alloc(written, is_source);
+}
+
+TaskPaths::TaskPaths(const TaskPlace& place)
+    : env_(on_host(place)),
+      task_(place.task.name),
+      root_(cleaned(fmt::format("{}/{}", place.alloc_dir, place.alloc.id)) + '/') {}
+
+std::optional<std::string> TaskPaths::in_alloc(std::string_view written, bool is_source) const {
+  const std::string path = env_.interpolate_alone(written);
+  const std::string& task = task_;
+  const auto allowed = [&](const std::string& within) { return lies_in(within, task) || lies_in(within, "alloc"); };
+  if (path.starts_with('/')) {
+    const std::string& root = root_;
+    const std::string whole = cleaned(path) + '/';
+    if (whole.starts_with(root)) {
+      std::string within = whole.substr(root.size());
+      if (!within.empty()) within.pop_back();
+      if (allowed(within)) return within;
+    }
+    if (is_source) return std::nullopt;
+  }
+  std::string within = cleaned(task + '/' + path);
+  return allowed(within) ? std::optional(std::move(within)) : std::nullopt;
+}
+
+}  // namespace core::client
