@@ -9,7 +9,9 @@ Ticket CallTable::open(OwnerId owner, const Kind& kind, Instant now, Wait wait, 
   check(!wait.what.empty() && wait.limit > Duration{}, "a call says what it waits for, and how long");
   const Ticket ticket = ++last_ticket_;
   const Instant deadline = wait.limit == Duration::max() ? Instant::never() : now + wait.limit;
-  open_.emplace_hint(open_.end(), ticket, Call{owner, &kind, {std::move(wait.what), now, deadline}, std::move(then)});
+  open_.emplace_hint(
+      open_.end(), ticket,
+      Call{owner, &kind, {std::move(wait.what), now, deadline}, std::move(then), wait.gives_up, wait.is_listed});
   by_owner_.emplace(owner, ticket);
   if (wait.is_enforced && deadline != Instant::never()) deadlines_.emplace(deadline, ticket);
   return ticket;
@@ -65,6 +67,13 @@ std::vector<Waiting> CallTable::wake(void* turn, Instant now) {
   std::vector<Waiting> timed_out;
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const Ticket ticket = deadlines_.begin()->second;
+    if (Call& kept = open_.at(ticket); !kept.gives_up) {
+      deadlines_.erase(deadlines_.begin());
+      kept.waiting.deadline = now + (now - kept.waiting.since);
+      deadlines_.emplace(kept.waiting.deadline, ticket);
+      overdue_.push_back(kept.waiting);
+      continue;
+    }
     const Call call = close(open_.find(ticket));
     const Waiting& waited = call.waiting;
     call.kind->cancel(turn, ticket);
@@ -83,7 +92,9 @@ void CallTable::flush(void* turn) {
 std::vector<Waiting> CallTable::waits() const {
   std::vector<Waiting> out;
   out.reserve(open_.size());
-  for (const auto& [ticket, call] : open_) out.push_back(call.waiting);
+  for (const auto& [ticket, call] : open_)
+    if (call.is_listed)
+      out.push_back({call.waiting.what, call.waiting.since, call.gives_up ? call.waiting.deadline : Instant::never()});
   return out;
 }
 

@@ -22,11 +22,18 @@ struct Wait {
   std::string what;  // completes "waiting for ...": "the CNI plugin bridge"
   Duration limit{};
   bool is_enforced = true;  // false: the limit is only shown
+  bool gives_up = true;     // false: at the limit the call stays open, and is listed as overdue
+  bool is_listed = true;    // false: waits() leaves it out, because another table lists the same call
 
   /// For an answer that may rightly never come, such as the end of a container or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
   /// For a call that whoever carries it out ends after `limit`. The table shows that deadline and does not act on it.
   static Wait limited_elsewhere(std::string what, Duration limit) { return {std::move(what), limit, false}; }
+  /// For an answer that must come, and for which neither success nor failure may be assumed: a write to the disk. The
+  /// call is overdue after `warn_after`, and again each time that it has waited twice as long.
+  static Wait until_answered(std::string what, Duration warn_after) {
+    return {std::move(what), warn_after, true, false};
+  }
 };
 
 /// An open call, as operators see it.
@@ -59,6 +66,7 @@ class CallTable {
   bool has_open(OwnerId owner) const;
   std::vector<Waiting> wake(void* turn, Instant now);
   void flush(void* turn);
+  std::vector<Waiting> take_overdue() { return std::exchange(overdue_, {}); }
   Instant deadline() const { return deadlines_.empty() ? Instant::never() : deadlines_.begin()->first; }
   std::vector<Waiting> waits() const;
 
@@ -68,6 +76,8 @@ class CallTable {
     const Kind* kind;
     Waiting waiting;
     Then then;
+    bool gives_up;
+    bool is_listed;
   };
   Call close(std::map<Ticket, Call>::iterator call);
 
@@ -75,6 +85,7 @@ class CallTable {
   std::set<std::pair<OwnerId, Ticket>> by_owner_;
   std::set<std::pair<Instant, Ticket>> deadlines_;         // of the calls that have one
   std::vector<std::pair<Ticket, const Kind*>> cancelled_;  // of which the outside has not heard yet
+  std::vector<Waiting> overdue_;
   Ticket last_ticket_;
   OwnerId last_owner_;
 };

@@ -97,6 +97,8 @@ class Calls {
   Instant deadline() const { return table_.deadline(); }
   /// Tells the outside of the calls that were cancelled. Call it at the end of each turn.
   void flush(Turn& turn) { table_.flush(&turn); }
+  /// The calls of Wait::until_answered that wake() has found overdue since this was last called.
+  std::vector<Waiting> take_overdue() { return table_.take_overdue(); }
   /// The open calls, oldest first.
   std::vector<Waiting> waits() const { return table_.waits(); }
   /// Null if the call has ended.

@@ -26,7 +26,7 @@ struct Slot {
 template <class Part, class... Uses>
 struct Wired : Part {
   template <class Context>
-  explicit Wired(Context& context) : Part(context.template get<Uses>()...) {}
+  explicit Wired([[maybe_unused]] Context& context) : Part(context.template get<Uses>()...) {}
 };
 
 // Bases, because std::tuple does not say in which order it constructs.
