@@ -1,15 +1,7 @@
 # The client half of an agent: registration and heartbeats, allocations and their tasks, what is kept of them.
 add_library(core_client STATIC)
-target_sources(core_client
-  PRIVATE alloc_checks.cpp alloc/alloc_data.cpp services/offers.cpp network/alloc_network.cpp network/alloc_network_removal.cpp network/group_network.cpp servers/alloc_reports.cpp alloc/alloc_runner.cpp task/task.cpp servers/alloc_watch.cpp servers/server_link.cpp servers/catalogue.cpp services/check.cpp services/check_address.cpp services/health_watch.cpp services/checks.cpp client.cpp node/folder_gc.cpp services/consul_sync.cpp services/consul_services.cpp network/cni.cpp network/cni_host.cpp node/drivers.cpp services/health.cpp
-    servers/heartbeat.cpp node/shutdown.cpp node/metadata.cpp node/node.cpp node/node_identity.cpp node/node_networks.cpp options.cpp network/packet_rules.cpp task/preparation.cpp servers/registration.cpp task/restart_policy.cpp services/restarts.cpp services/script_checks.cpp servers/server_list.cpp services/services.cpp node/startup.cpp
-    store.cpp task/task_env.cpp task/task_event.cpp task/task_runner.cpp task/task_sessions.cpp node/copied_node.cpp services/vault_presence.cpp
-    task/steps/api_socket.cpp task/steps/artifacts.cpp task/steps/change_script.cpp task/steps/csi_plugin.cpp task/steps/identities.cpp task/steps/name_files.cpp task/steps/payload.cpp task/steps/steps.cpp task/steps/template_consul.cpp task/steps/template_files.cpp task/steps/template_rendering.cpp task/steps/template_services.cpp task/steps/template_variables.cpp task/steps/template_vault.cpp task/steps/templates.cpp
-    task/steps/vault_token.cpp task/steps/volumes.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    network/alloc_network.hpp alloc/alloc_runner.hpp servers/catalogue.hpp services/check.hpp services/check_address.hpp services/checks.hpp client.hpp counts.hpp services/consul_services.hpp consul_side.hpp network/cni.hpp network/cni_host.hpp node/drivers.hpp services/health.hpp impl.hpp alloc/lifecycle.hpp node/metadata.hpp node/node.hpp node/node_networks.hpp options.hpp network/packet_rules.hpp task/preparation.hpp task/restart_policy.hpp services/restarts.hpp services/script_checks.hpp
-    servers/server_list.hpp services/services.hpp store.hpp stored.hpp task/task_env.hpp task/task_event.hpp task/task_runner.hpp
-    task/steps/api_socket.hpp task/steps/artifacts.hpp task/steps/change_script.hpp task/steps/csi_plugin.hpp task/steps/identities.hpp task/steps/name_files.hpp task/steps/payload.hpp task/steps/step.hpp task/steps/template_consul.hpp task/steps/template_files.hpp task/steps/template_rendering.hpp task/steps/template_services.hpp task/steps/template_variables.hpp task/steps/template_vault.hpp task/steps/templates.hpp
-    task/steps/vault_token.hpp task/steps/volumes.hpp)
-target_link_libraries(core_client PUBLIC core_consul core_vault core_drivers core_template core_model core_wire_rpc core_world core_raft PRIVATE core_artifact core_crypto core_wire_protobuf fmt::fmt Boost::json PkgConfig::re2)
-add_subdirectory(volumes)
+# Every file below this folder, so that a new part, step or template source needs no line here.
+file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE headers RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.hpp)
+target_sources(core_client PRIVATE ${sources} PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${headers})
+target_link_libraries(core_client PUBLIC core_parts core_consul core_vault core_drivers core_template core_model core_wire_rpc core_world core_raft PRIVATE core_artifact core_crypto core_wire_csi core_wire_protobuf fmt::fmt Boost::json PkgConfig::re2)

@@ -1,299 +1,287 @@
+// What the client is made of, in three lists: its parts, the steps of a task's start, and the sources of templates.
 #include "core/client/client.hpp"
 
 #include <algorithm>
+#include <array>
+#include <concepts>
+#include <utility>
 
-#include "core/client/impl.hpp"
-#include "core/client/node/node.hpp"
+#include "core/client/alloc/allocations.hpp"
+#include "core/client/calls.hpp"
+#include "core/client/network/cni_host.hpp"
+#include "core/client/network/stray_networks.hpp"
+#include "core/client/node/copied_node.hpp"
+#include "core/client/node/drivers.hpp"
+#include "core/client/node/folder_gc.hpp"
+#include "core/client/node/local_node.hpp"
+#include "core/client/node/node_identity.hpp"
+#include "core/client/node/node_metadata.hpp"
+#include "core/client/node/shutdown.hpp"
+#include "core/client/node/startup.hpp"
+#include "core/client/servers/alloc_reports.hpp"
+#include "core/client/servers/alloc_watch.hpp"
+#include "core/client/servers/disconnect.hpp"
+#include "core/client/servers/heartbeat.hpp"
+#include "core/client/servers/queries.hpp"
+#include "core/client/servers/registration.hpp"
+#include "core/client/servers/server_link.hpp"
+#include "core/client/services/consul_link.hpp"
+#include "core/client/services/consul_sync.hpp"
+#include "core/client/services/health_watch.hpp"
+#include "core/client/services/vault_presence.hpp"
+#include "core/client/store.hpp"
+#include "core/client/task/steps/api_socket.hpp"
+#include "core/client/task/steps/artifacts.hpp"
+#include "core/client/task/steps/csi_plugin.hpp"
+#include "core/client/task/steps/identities.hpp"
+#include "core/client/task/steps/name_files.hpp"
+#include "core/client/task/steps/payload.hpp"
+#include "core/client/task/steps/step.hpp"
+#include "core/client/task/steps/template_consul.hpp"
+#include "core/client/task/steps/template_services.hpp"
+#include "core/client/task/steps/template_variables.hpp"
+#include "core/client/task/steps/template_vault.hpp"
+#include "core/client/task/steps/templates.hpp"
+#include "core/client/task/steps/vault_token.hpp"
+#include "core/client/task/steps/volumes.hpp"
+#include "core/client/task/task_sessions.hpp"
+#include "core/client/volumes/volumes.hpp"
+#include "core/describe/text.hpp"
+#include "core/parts/parts.hpp"
 
 namespace core::client {
+namespace {
 
-Client::Client(Config config, Rng rng) : impl_(std::make_unique<Impl>(std::move(config), rng)) {}
+using parts::Wired;
+
+// Each row names a part, and then all that it uses: only parts that come before it. They are constructed, told and
+// woken in this order.
+// clang-format off
+using ClientParts = parts::Parts<
+    // the node
+    Wired<Store, Config>,
+    Wired<LocalNode>,
+    Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
+    Wired<NodeIdentity, Calls, Store, LocalNode>,
+    // what allocations use
+    Wired<ServerLink, Config, LocalNode, NodeIdentity>,
+    Wired<Queries, Calls, ServerLink>,
+    Wired<Drivers, Config, Calls, LocalNode>,
+    Wired<CniHost, Config, Calls, LocalNode>,
+    Wired<ConsulLink, Config, Calls, LocalNode>,
+    Wired<Volumes, Config, Calls, Store, LocalNode, ServerLink>,
+    // what runs here
+    Wired<Allocations, Config, Calls, Store, LocalNode, Queries, Drivers, CniHost, ConsulLink, Volumes>,
+    Wired<StrayNetworks, Calls, CniHost>,
+    Wired<TaskSessions, Drivers, Allocations>,
+    // services
+    Wired<HealthWatch, Config, Calls, Allocations>,
+    Wired<ConsulSync, Calls, ConsulLink, Drivers, Allocations>,
+    Wired<VaultPresence, Config, Calls, LocalNode>,
+    // the servers
+    Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Allocations>,
+    Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
+    Wired<Disconnect, Allocations, Heartbeat>,
+    Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
+    Wired<AllocReports, Calls, ServerLink, Registration, AllocWatch, Allocations>,
+    // cleaning up, starting and ending
+    Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
+    Wired<CopiedNode, Calls, Store, LocalNode>,
+    Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
+    Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
+// clang-format on
+
+// What one part does may give work to one before it. Work that is left after so many rounds waits for the next event.
+constexpr int max_rounds = 16;
+
+// A HostToken is the caller's, except in the two answers that dispatch() names.
+template <class Event>
+concept HasTicket = requires(Event event) { event.token; } && !std::same_as<decltype(Event::token), world::HostToken>;
+
+}  // namespace
+
+std::span<const StepRow> step_rows() {
+  static constexpr std::array rows{
+      StepRow{"api", StepSpan::whole_run, [](const model::TaskGroup&, const model::Task&) { return true; },
+              &make_api_socket_step},
+      StepRow{"volumes", StepSpan::before_start,
+              [](const model::TaskGroup& group, const model::Task& task) {
+                return !group.volumes.empty() || !task.volume_mounts.empty();
+              },
+              &make_volumes_step},
+      StepRow{"csi_plugin", StepSpan::whole_run,
+              [](const model::TaskGroup&, const model::Task& task) { return task.csi_plugin_config.has_value(); },
+              &make_csi_plugin_step},
+      StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step},
+      StepRow{"identities", StepSpan::whole_run, &wants_identities, &make_identities_step},
+      // Before those who read secrets: they find its token in Prepared.
+      StepRow{"vault", StepSpan::whole_run, &wants_vault_token, &make_vault_token_step},
+      StepRow{"payload", StepSpan::before_start, &wants_payload, &make_payload_step},
+      StepRow{"artifacts", StepSpan::before_start,
+              [](const model::TaskGroup&, const model::Task& task) { return !task.artifacts.empty(); },
+              &make_artifacts_step},
+      StepRow{"templates", StepSpan::whole_run,
+              [](const model::TaskGroup&, const model::Task& task) { return !task.templates.empty(); },
+              &make_templates_step},
+  };
+  return rows;
+}
+
+std::span<const MakeTemplateSource> template_source_rows() {
+  static constexpr std::array rows{&make_services_source, &make_variables_source, &make_consul_source,
+                                   &make_vault_source};
+  return rows;
+}
+
+/// The parts, and what drives them. It knows nothing of what they do.
+class Client::Machine {
+ public:
+  Machine(Config settings, Rng rng) : config(std::move(settings)), rng_(rng), parts_(*this) {}
+
+  /// A part, the configuration or the table of calls.
+  template <class T>
+  T& get() {
+    if constexpr (std::same_as<T, Config>)
+      return config;
+    else if constexpr (std::same_as<T, Calls>)
+      return calls_;
+    else
+      return parts_.find<T>();
+  }
+
+  void handle(Now now, const Event& event, Effects& effects) {
+    if (has_stopped_) return;
+    Turn turn{now, rng_, effects};
+    if (!std::exchange(has_begun_, true)) get<Startup>().begin(turn);
+    std::visit([&](const auto& what) { dispatch(turn, what); }, event);
+    settle(turn);
+  }
+
+  // The caller takes no effects, so no part is woken.
+  void reload_metadata(Now now) {
+    world::Effects none;
+    std::vector<Call> no_calls;
+    Effects effects{none, no_calls};
+    Turn turn{now, rng_, effects};
+    get<NodeMetadata>().reload(turn);
+    tell_notices(turn);
+    check(none.empty() && no_calls.empty(), "reloading metadata has no effects");
+    deadline_ = std::min(deadline_, std::max(parts_.deadline(), now.instant));
+  }
+
+  Instant deadline() const { return has_stopped_ ? Instant::never() : deadline_; }
+
+  Config config;
+
+ private:
+  // An answer goes to the owner of its call, and anything else to the parts.
+  template <class T>
+  void dispatch(Turn& turn, const T& what) {
+    if constexpr (HasTicket<T> || std::same_as<T, world::HostFingerprinted> || std::same_as<T, world::HostMeasured>)
+      deliver(turn, calls_, what);
+    else
+      parts_.tell(turn, what);
+  }
+  void dispatch(Turn& turn, const Replied& reply) {
+    calls_.deliver(turn, {reply.call.value}, ServerAnswer{&reply.body});
+  }
+  void dispatch(Turn& turn, const world::EngineAnswered& answer) {
+    calls_.deliver(turn, {answer.call.value}, EngineAnswer{answer}, answer.more);
+  }
+  void dispatch(Turn&, const world::Woken&) {}
+
+  bool tell_notices(Turn& turn) {
+    const bool any = !turn.notices.empty();
+    while (!turn.notices.empty())
+      for (const Notice& notice : std::exchange(turn.notices, {}))
+        std::visit([&](const auto& what) { dispatch(turn, what); }, notice);
+    return any;
+  }
+
+  // Whatever has come due is done now, so that the deadline never lies in the past.
+  void settle(Turn& turn) {
+    const Instant now = turn.now.instant;
+    const auto stops = [&] { return turn.effects.left || !turn.effects.broken.empty(); };
+    tell_notices(turn);
+    deadline_ = now;
+    for (int round = 0; round < max_rounds && deadline_ <= now && !stops(); ++round) {
+      calls_.wake(turn, now);
+      tell_notices(turn);
+      parts_.wake(turn);
+      if (!tell_notices(turn)) deadline_ = std::max(std::min(parts_.deadline(), calls_.deadline()), now);
+    }
+    for (const parts::Waiting& overdue : calls_.take_overdue())
+      turn.log(world::LogLevel::warn, "still waiting",
+               {{"for", overdue.what}, {"waited", describe::duration_text(now - overdue.since)}});
+    calls_.flush(turn);
+    has_stopped_ = stops();
+  }
+
+  Rng rng_;
+  Calls calls_;
+  ClientParts parts_;
+  Instant deadline_ = Instant::never();
+  bool has_begun_ = false;
+  bool has_stopped_ = false;
+};
+
+Client::Client(Config config, Rng rng) : machine_(std::make_unique<Machine>(std::move(config), rng)) {}
 Client::~Client() = default;
 Client::Client(Client&&) noexcept = default;
 
-void Client::handle(Now now, const Event& event, Effects& effects) { impl_->handle(now, event, effects); }
-Instant Client::deadline() const { return impl_->deadline(); }
-void Client::set_api_tls(world::ClientTls tls) { impl_->config_.api_tls = std::move(tls); }
-Status Client::status() const { return impl_->status(); }
-AllocCounts Client::counts(const std::string& alloc_id) const { return impl_->allocs_.at(alloc_id)->counts(); }
-const StepCounts& Client::step_counts() const { return impl_->step_counts_; }
-const model::Node& Client::node() const { return impl_->node_; }
-const std::string& Client::identity() const { return impl_->identity_; }
-const std::string& Client::credential() const { return impl_->credential(); }
-const Metadata& Client::metadata() const { return impl_->metadata_; }
+void Client::handle(Now now, const Event& event, Effects& effects) { machine_->handle(now, event, effects); }
+Instant Client::deadline() const { return machine_->deadline(); }
+std::vector<parts::Waiting> Client::waits() const { return machine_->get<Calls>().waits(); }
 
-const model::Allocation* Client::alloc(std::string_view id) const {
-  const auto found = impl_->allocs_.find(std::string(id));
-  return found == impl_->allocs_.end() ? nullptr : &found->second->alloc();
+void Client::set_api_tls(world::ClientTls tls) { machine_->config.api_tls = std::move(tls); }
+
+void Client::set_configured_metadata(Now now, std::map<std::string, std::string> meta) {
+  if (meta == machine_->config.meta) return;
+  machine_->config.meta = std::move(meta);
+  machine_->reload_metadata(now);
 }
 
-std::vector<CheckResult> Client::check_results(const std::string& alloc_id) const {
-  return impl_->check_results(alloc_id);
+Status Client::status() const {
+  const Heartbeat& heartbeat = machine_->get<Heartbeat>();
+  Status out;
+  out.node_id = node().id;
+  out.registered = machine_->get<Registration>().has_ever_registered();
+  for (const Address& server : machine_->get<ServerLink>().servers()) out.servers.push_back(server.text());
+  out.heartbeat_ttl = heartbeat.ttl();
+  out.last_heartbeat = heartbeat.last_answer().value_or(Instant{});
+  out.allocations = machine_->get<Allocations>().all().size();
+  out.eligible = heartbeat.is_eligible();
+  return out;
+}
+
+const model::Node& Client::node() const { return machine_->get<LocalNode>().get(); }
+const std::string& Client::identity() const { return machine_->get<NodeIdentity>().token(); }
+const std::string& Client::credential() const { return machine_->get<NodeIdentity>().credential(); }
+const Metadata& Client::metadata() const { return machine_->get<NodeMetadata>().get(); }
+const StepCounts& Client::step_counts() const { return machine_->get<Allocations>().step_counts(); }
+
+AllocCounts Client::counts(const std::string& alloc_id) const {
+  return machine_->get<Allocations>().all().at(alloc_id)->counts();
+}
+
+const model::Allocation* Client::alloc(std::string_view id) const {
+  const AllocRunner* const runner = machine_->get<Allocations>().find(std::string(id));
+  return runner == nullptr ? nullptr : &runner->alloc();
 }
 
 std::vector<const model::Allocation*> Client::allocs() const {
   std::vector<const model::Allocation*> out;
-  for (const auto& [id, runner] : impl_->allocs_) out.push_back(&runner->alloc());
+  for (const auto& [id, runner] : machine_->get<Allocations>().all()) out.push_back(&runner->alloc());
   return out;
 }
 
-void Client::Impl::handle(Now now, const Event& event, Effects& effects) {
-  if (stage_ == Stage::left) return;
-  if (stage_ == Stage::fresh) start(effects);
-  std::visit([&](const auto& what) { on(now, what, effects); }, event);
-  hear_drivers(now, effects);
-  // Whatever has come due meanwhile is done now, so that a deadline never lies in the past.
-  if (!std::holds_alternative<world::Woken>(event) && stage_ != Stage::left) on(now, world::Woken{}, effects);
-  effects.no_server_answers = std::exchange(no_server_answers_, false);
+bool Client::can_collect(const std::string& alloc_id) const {
+  const AllocRunner* const runner = machine_->get<Allocations>().find(alloc_id);
+  return runner != nullptr && runner->may_remove_folder();
 }
 
-void Client::Impl::on(Now now, const Replied& event, Effects& effects) {
-  for (std::size_t i = 0; i < matters; ++i)
-    if (calls_[i] && calls_[i]->id == event.call) return answered(now, static_cast<Matter>(i), event.body, effects);
-  if (VolumeTurn turn = volume_turn(now, effects); volumes_.mounts.claim_answered(turn, event)) return;
-  catalogue_answered(now, event, effects);
-}
-
-void Client::Impl::on(Now now, const ServersSet& event, Effects&) {
-  const bool had = can_call();
-  servers_.set(event.servers, rng_);
-  tries_ = {};
-  if (!had && can_call() && stage_ == Stage::up && !registered_) register_at_ = now.instant;
-}
-
-void Client::Impl::on(Now now, const TasksTold& event, Effects& effects) {
-  const auto found = allocs_.find(event.alloc_id);
-  if (found == allocs_.end()) return;
-  Turn turn = this->turn(now, effects);
-  if (event.in_turn)
-    found->second->begin_again(turn);
-  else
-    found->second->told(turn, event.task, event.signal);
-  report_later(now, event.alloc_id);
-}
-
-void Client::Impl::on(Now now, const LeaveRequested&, Effects& effects) {
-  if (leaving_ != Leaving::no) return;
-  log(effects, world::LogLevel::info, "leaving");
-  ask_to_leave(now, effects);
-}
-
-void Client::Impl::on(Now now, const ShutdownRequested&, Effects& effects) {
-  log(effects, world::LogLevel::info, "shutting down");
-  if (!config_.dev || allocs_.empty()) return leave(now, effects);
-  leaving_ = Leaving::killing_tasks;
-  leave_limit_ = now.instant + config_.max_kill_timeout + 5s;  // what the host needs to end them
-  Turn turn = this->turn(now, effects);
-  for (auto& [id, runner] : allocs_) runner->destroy(turn);
-}
-
-void Client::Impl::on(Now now, const world::Woken&, Effects& effects) {
-  if (start_again_at_ <= now.instant) {
-    start_again_at_ = Instant::never();
-    ids_write_ = store_.put_ids(node_.id, node_.secret_id, effects.world);
-  }
-  if (drivers_.deadline() <= now.instant) drivers_.wake(now, effects.world);
-  if (stage_ != Stage::up) return go_on_leaving(now, effects);
-  for (std::size_t i = 0; i < matters; ++i)
-    if (calls_[i] && calls_[i]->until <= now.instant)
-      answered(now, static_cast<Matter>(i), wire::rpc::Failure{"rpc error: timed out"}, effects);
-  Turn turn = this->turn(now, effects);
-  for (auto& [id, runner] : allocs_)
-    if (runner->deadline() <= now.instant) {
-      runner->wake(turn);
-      report_later(now, id);
-    }
-  for (auto& [id, stray] : strays_) stray.wake(turn);
-  for (auto& [id, runner] : allocs_)
-    if (runner->is_held_back()) hold_back(now, *runner, effects);
-  stop_those_alone(now, effects);
-  forget_removed(now, effects);
-  do {
-    follow_checks(now, effects);
-    wake_checks(now, effects);
-  } while (!changed_.empty());
-  if (register_at_ <= now.instant) register_node(now, effects);
-  if (heartbeat_at_ <= now.instant) heartbeat(now, effects);
-  if (watch_at_ <= now.instant) watch(now, effects);
-  if (report_at_ <= now.instant) report(now, effects);
-  if (catalogue_.deadline() <= now.instant) ask_catalogue(now, effects);
-  if (measure_disk_at_ <= now.instant) {
-    measure_disk_at_ = Instant::never();
-    effects.world.push_back(world::MeasureHost{own_measurement});
-  }
-  wake_consul(now, effects);
-  wake_vaults(now, effects);
-  hear_drivers(now, effects);
-  settle_volumes(now, effects);
-  go_on_leaving(now, effects);
-}
-
-void Client::Impl::on(Now now, const world::DiskBatchDone& event, Effects& effects) {
-  if (stage_ == Stage::keeping_ids && event.token == ids_write_) {
-    if (event.error.empty()) return come_up(now, effects);
-    log(effects, world::LogLevel::error, "could not write the node's ids, trying again", {{"error", event.error}});
-    start_again_at_ = now.instant + 15s;
-    return;
-  }
-  if (stage_ == Stage::up && event.token == ids_write_) {
-    if (event.error.empty())
-      register_at_ = now.instant;
-    else
-      effects.broken = event.error;
-    return;
-  }
-  if (volumes_.write == event.token) return volumes_saved(now, event.error, effects);
-  if (!metadata_changes_.empty() && event.token == metadata_write_) return metadata_kept(now, event.error, effects);
-  Turn turn = this->turn(now, effects);
-  for (auto& [id, runner] : allocs_)
-    if (runner->disk_done(turn, event.token, event.error)) return report_later(now, id);
-}
-
-void Client::Impl::on(Now now, const world::AllocDirMade& event, Effects& effects) {
-  const auto found = allocs_.find(event.alloc_id);
-  if (found == allocs_.end()) return;
-  Turn turn = this->turn(now, effects);
-  found->second->dir_made(turn, event.error);
-  report_later(now, event.alloc_id);
-}
-
-void Client::Impl::on(Now now, const world::TaskStarted& event, Effects& effects) {
-  tell_task(now, event.key, TaskRunner::Started{event.handle}, effects);
-  for (const std::string& warning : event.warnings)
-    tell_task(now, event.key, TaskRunner::Noted{task_event::driver_message(warning, {})}, effects);
-}
-void Client::Impl::on(Now now, const world::TaskStartFailed& event, Effects& effects) {
-  tell_task(now, event.key, TaskRunner::StartFailed{event.error, event.recoverable, false}, effects);
-}
-void Client::Impl::on(Now now, const world::TaskExited& event, Effects& effects) {
-  tell_task(now, event.key, TaskRunner::Exited{event.exit_code, event.signal, event.oom_killed}, effects);
-}
-void Client::Impl::on(Now now, const world::TaskLost& event, Effects& effects) {
-  tell_task(now, event.key, TaskRunner::Lost{event.error}, effects);
-}
-
-void Client::Impl::on(Now, const world::TaskSocketFailed& event, Effects& effects) {
-  log(effects, world::LogLevel::warn, "a task has no socket to the API",
-      {{"alloc_id", event.key.alloc_id}, {"task", event.key.task}, {"error", event.error}});
-}
-
-void Client::Impl::on(Now now, const world::EngineAnswered& event, Effects& effects) {
-  drivers_.handle(now, event, effects.world);
-}
-
-void Client::Impl::on(Now now, const drivers::NetworkHeld& event, Effects& effects) {
-  const auto found = allocs_.find(event.alloc_id);
-  if (found == allocs_.end()) return;
-  Turn turn = this->turn(now, effects);
-  found->second->network_held(turn, event);
-  report_later(now, event.alloc_id);
-}
-
-void Client::Impl::work_done(Now now, world::WorkToken token, const WorkAnswer& answer, Effects& effects) {
-  if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && ran_for_consul(now, *ran, effects))
-    return;
-  const auto owner = work_.take(token);
-  if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && ran_for_volumes(now, *ran, effects))
-    return;
-  if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && !owner)
-    drivers_.handle(now, *ran, effects.world);
-  const auto found = owner ? allocs_.find(owner->alloc_id) : allocs_.end();
-  Turn turn = this->turn(now, effects);
-  if (const auto stray = owner ? strays_.find(owner->alloc_id) : strays_.end(); stray != strays_.end()) {
-    stray->second.handle(turn, answer);
-    if (stray->second.is_gone()) strays_.erase(stray);
-  }
-  if (found == allocs_.end()) return;
-  found->second->work_done(turn, owner->task, answer);
-  report_later(now, owner->alloc_id);
-}
-
-// What is done about it may make drivers say more.
-void Client::Impl::hear_drivers(Now now, Effects& effects) {
-  for (auto news = drivers_.take_news(); !news.empty(); news = drivers_.take_news())
-    for (const drivers::News& one : news)
-      std::visit(
-          [&]<class T>(const T& what) {
-            if constexpr (std::same_as<T, drivers::Found>)
-              driver_found(now, what, effects);
-            else if constexpr (std::same_as<T, drivers::Said>)
-              tell_task(now, what.key, TaskRunner::Noted{task_event::driver_message(what.message, what.details)},
-                        effects);
-            else if constexpr (std::same_as<T, drivers::NotStarted>)
-              tell_task(now, what.key, TaskRunner::StartFailed{what.why.error, what.why.recoverable, what.why.invalid},
-                        effects);
-            else
-              on(now, what, effects);
-          },
-          one);
-}
-
-void Client::Impl::driver_found(Now now, const drivers::Found& found, Effects& effects) {
-  const model::Node before = node_;
-  set_driver(node_, found, now.wall);
-  const bool is_first = drivers_.judged(found.driver);
-  if (stage_ != Stage::up) return;
-  if (is_first) {
-    Turn turn = this->turn(now, effects);
-    for (auto& [id, runner] : allocs_) runner->wake(turn);
-    if (registration_waits_ && !waits_for_drivers(now)) register_at_ = now.instant;
-  }
-  tell_of_changes(now, before);
-}
-
-void Client::Impl::tell_of_changes(Now now, const model::Node& before) { tell_of_node(now, before); }
-
-void Client::Impl::tell_of_node(Now now, const model::Node& before) {
-  if (!differs_for_servers(before, node_)) return;
-  // Before the node is registered the news go out with it.
-  if (is_open(Matter::registration))
-    has_news_ = true;
-  else if (registered_ && register_at_ == Instant::never())
-    register_at_ = now.instant;
-}
-
-void Client::Impl::tell_task(Now now, const world::TaskKey& key, const TaskRunner::Event& event, Effects& effects) {
-  const auto found = allocs_.find(key.alloc_id);
-  if (found == allocs_.end()) return;
-  Turn turn = this->turn(now, effects);
-  found->second->task_event(turn, key.task, event);
-  report_later(now, key.alloc_id);
-}
-
-Instant Client::Impl::deadline() const {
-  if (stage_ == Stage::left) return Instant::never();
-  Instant earliest = std::min(
-      {start_again_at_, register_at_, heartbeat_at_, watch_at_, report_at_, leave_at_, leave_limit_, measure_disk_at_});
-  earliest = std::min({earliest, drivers_.deadline(), consul_deadline(), vaults_deadline()});
-  if (can_call()) earliest = std::min(earliest, catalogue_.deadline());
-  earliest = std::min({earliest, checks_.deadline(), volumes_.mounts.deadline(), volumes_.write_again_at});
-  for (const auto& [id, health] : healths_) earliest = std::min(earliest, health.deadline());
-  for (const auto& call : calls_)
-    if (call) earliest = std::min(earliest, call->until);
-  for (const auto& [id, stray] : strays_) earliest = std::min(earliest, stray.deadline());
-  for (const auto& [id, runner] : allocs_) earliest = std::min({earliest, runner->deadline(), stop_alone_at(*runner)});
-  return earliest;
-}
-
-Status Client::Impl::status() const {
-  Status out;
-  out.node_id = node_.id;
-  out.registered = ever_registered_;
-  for (const Address& server : servers_.all()) out.servers.push_back(server.text());
-  out.heartbeat_ttl = heartbeat_ttl_;
-  out.last_heartbeat = last_heartbeat_.value_or(Instant{});
-  out.allocations = allocs_.size();
-  out.eligible = eligible_;
-  return out;
-}
-
-void Client::Impl::log(Effects& effects, world::LogLevel level, std::string message,
-                       std::vector<world::LogField> fields) {
-  effects.world.push_back(world::Logged{level, "client", std::move(message), std::move(fields)});
-}
-
-Duration Client::Impl::retry(Duration base) {
-  return config_.dev ? Duration{1s} : base + rng_.between(Duration{}, base);
+std::vector<CheckResult> Client::check_results(const std::string& alloc_id) const {
+  return machine_->get<HealthWatch>().results(alloc_id);
 }
 
 NOMAD_COMPILE_HERE(Config)

@@ -1,7 +1,12 @@
 // The client half of an agent: it makes the host a node of the cluster and runs the allocations that the
-// servers place on it (client-internals.md).
+// servers place on it.
 //
-// It never speaks to a socket: what it wants said is a Call to one server; the answer comes back as Replied.
+// The owner passes every event to handle(), carries out the effects in order, and sends Woken at deadline(). The first
+// event starts the client. After Effects::left or Effects::broken it does nothing more.
+//
+// It never speaks to a socket: what it wants said is a Call to one server; the answer comes back as Replied. An answer
+// may come late, twice or never. A call that is safe to give up then times out; for any other the log says what the
+// client is waiting for.
 #pragma once
 
 #include <expected>
@@ -19,6 +24,7 @@
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
 #include "core/model/node.hpp"
+#include "core/parts/call_table.hpp"
 #include "core/vault/config.hpp"
 #include "core/wire/rpc/messages.hpp"
 #include "core/world/world.hpp"
@@ -195,9 +201,6 @@ struct EventKinds
           world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged, world::Computed> {};
 using Event = base::Variant<EventKinds>;
 
-/// Of the MeasureHost that the client asks for itself. The agent counts its own from 1 on.
-inline constexpr world::HostToken own_measurement{0};
-
 /// What a driver tells of such a wish. Of others the host tells the agent itself.
 using TaskNews = std::variant<world::SessionOutput, world::SessionEnded, world::TaskMeasured>;
 
@@ -237,14 +240,16 @@ class Metadata;
 
 class Client {
  public:
-  /// Disk, host and call tokens count from 1 within this part; the owner translates them, so that answers find
-  /// their way back to the part that asked.
+  /// The tokens of all its effects and calls come from one counter, from 1 on. The owner translates them where others
+  /// count as well.
   Client(Config config, Rng rng);
   ~Client();
   Client(Client&&) noexcept;
 
   void handle(Now now, const Event& event, Effects& effects);
   Instant deadline() const;
+  /// All that it is waiting for, the oldest first.
+  std::vector<parts::Waiting> waits() const;
   /// The agent's own API has other certificates by now.
   void set_api_tls(world::ClientTls tls);
   /// The configuration has other metadata by now. What operators have set by the API still counts more.
@@ -270,8 +275,8 @@ class Client {
   const StepCounts& step_counts() const;
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  class Machine;
+  std::unique_ptr<Machine> machine_;
 };
 
 }  // namespace core::client

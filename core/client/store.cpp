@@ -44,13 +44,8 @@ bool is_file_safe(std::string_view id) {
   });
 }
 
-world::DiskToken Store::read(world::Effects& effects) {
-  effects.push_back(world::ReadDirectory{++last_token_, directory_});
-  return last_token_;
-}
-
-Store::Loaded Store::load(const world::DirectoryRead& read) const {
-  Loaded out;
+StoredState load_state(const world::DirectoryRead& read) {
+  StoredState out;
   for (const world::FileContents& file : read.files) {
     if (file.name.ends_with(unfinished)) continue;
     if (file.name == "client-id")
@@ -89,10 +84,12 @@ void Store::replace(std::vector<world::DiskOp>& ops, const std::string& name, st
   ops.push_back(world::Rename{beside, path});
 }
 
-world::DiskToken Store::send(std::vector<world::DiskOp> ops, world::Effects& effects) {
-  ops.push_back(world::SyncDirectory{directory_});
-  effects.push_back(world::DiskBatch{++last_token_, std::move(ops)});
-  return last_token_;
+void Store::write(Turn& turn, Calls::Owner& owner, StoreChange change, Then then) const {
+  check(keeps(), "only a store with a folder writes");
+  change.ops.emplace_back(world::SyncDirectory{directory_});
+  send<world::DiskBatchDone>(
+      turn, owner, world::DiskBatch{{}, std::move(change.ops)}, "the disk to store " + change.what,
+      [then = std::move(then)](Turn& next, const world::DiskBatchDone& done) { then(next, done.error); });
 }
 
 void Store::sync_parents(std::vector<world::DiskOp>& ops) const {
@@ -102,54 +99,53 @@ void Store::sync_parents(std::vector<world::DiskOp>& ops) const {
   ops.push_back(world::SyncDirectory{""});  // which names the first of them
 }
 
-world::DiskToken Store::settle(world::Effects& effects) {
+StoreChange Store::settle() const {
   std::vector<world::DiskOp> ops;
   sync_parents(ops);
-  return send(std::move(ops), effects);
+  return {"the client's folder", std::move(ops)};
 }
 
-world::DiskToken Store::put_ids(const std::string& node_id, const std::string& secret_id, world::Effects& effects) {
+StoreChange Store::put_ids(const std::string& node_id, const std::string& secret_id) const {
   std::vector<world::DiskOp> ops;
   ops.push_back(world::MakeDirectory{directory_});
   sync_parents(ops);
   // The secret first: an id without one would be taken for a node whose secret was lost.
   replace(ops, "secret-id", secret_id);
   replace(ops, "client-id", node_id);
-  return send(std::move(ops), effects);
+  return {"the node's IDs", std::move(ops)};
 }
 
-world::DiskToken Store::put_identity(const std::string& identity, world::Effects& effects) {
+StoreChange Store::put_identity(const std::string& identity) const {
   std::vector<world::DiskOp> ops;
   replace(ops, "identity", identity);
-  return send(std::move(ops), effects);
+  return {"the node's identity", std::move(ops)};
 }
 
-world::DiskToken Store::put_metadata(const StoredMetadata& metadata, world::Effects& effects) {
+StoreChange Store::put_metadata(const StoredMetadata& metadata) const {
   std::vector<world::DiskOp> ops;
   replace(ops, metadata_file, wire::protobuf::encode(metadata));
-  return send(std::move(ops), effects);
+  return {"the node's metadata", std::move(ops)};
 }
 
-world::DiskToken Store::put_volumes(const StoredVolumes& volumes, world::Effects& effects) {
+StoreChange Store::put_volumes(const StoredVolumes& volumes) const {
   std::vector<world::DiskOp> ops;
   replace(ops, volumes_file, wire::protobuf::encode(volumes));
-  return send(std::move(ops), effects);
+  return {"the state of volumes", std::move(ops)};
 }
 
-world::DiskToken Store::put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks,
-                            world::Effects& effects) {
+StoreChange Store::put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const {
   std::vector<world::DiskOp> ops;
   if (alloc != nullptr) replace(ops, std::string(alloc_prefix) + alloc_id, wire::protobuf::encode(StoredAlloc{*alloc}));
   replace(ops, std::string(tasks_prefix) + alloc_id, wire::protobuf::encode(tasks));
-  return send(std::move(ops), effects);
+  return {"the state of allocation " + alloc_id, std::move(ops)};
 }
 
-world::DiskToken Store::forget_alloc(const std::string& alloc_id, world::Effects& effects) {
+StoreChange Store::forget_alloc(const std::string& alloc_id) const {
   std::vector<world::DiskOp> ops;
-  // The allocation first: tasks without it are left out, but it without its tasks would be started anew.
+  // The allocation first: tasks without it are left out, but it without its tasks would be started again.
   ops.push_back(world::Remove{directory_ + '/' + std::string(alloc_prefix) + alloc_id});
   ops.push_back(world::Remove{directory_ + '/' + std::string(tasks_prefix) + alloc_id});
-  return send(std::move(ops), effects);
+  return {"the removal of allocation " + alloc_id, std::move(ops)};
 }
 
 }  // namespace core::client

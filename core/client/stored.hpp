@@ -30,7 +30,7 @@ struct StoredTask {
   world::TaskHandle handle;
   std::int32_t restart_count = 0;
   WallTime restart_interval_start;
-  std::vector<std::string> steps;  // what need not be done again: Preparation::kept()
+  std::vector<std::string> steps;  // what need not be done again: Preparation::stored()
 };
 BOOST_DESCRIBE_STRUCT(StoredTask, (), (state, run, handle, restart_count, restart_interval_start, steps))
 

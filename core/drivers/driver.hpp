@@ -50,8 +50,6 @@ struct Setup {
   std::map<std::string, std::string> chroot_env;  // empty: the driver's own
   std::string alloc_dir;                          // of all allocations
   std::string node_name;
-  /// Numbers from here on are the driver's own, for programs that it has run (world::RunProgram).
-  world::WorkToken first_work{std::uint64_t{1} << 63};
 };
 
 struct LogLimits {
@@ -167,7 +165,7 @@ class Driver {
   virtual void hold_network(Now /*now*/, const NetworkOrder& /*order*/, Out& /*out*/) {}
   virtual void release_network(Now /*now*/, const std::string& /*alloc_id*/, Out& /*out*/) {}
 
-  /// Answers to what it asked of the world itself.
+  /// Answers to what it asked of the world itself, under its own numbers: the client keeps those of drivers apart.
   virtual void handle(Now /*now*/, const world::EngineAnswered& /*event*/, Out& /*out*/) {}
   virtual void handle(Now /*now*/, const world::ProgramRan& /*event*/, Out& /*out*/) {}
   virtual void wake(Now /*now*/, Out& /*out*/) {}

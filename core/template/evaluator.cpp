@@ -56,6 +56,8 @@ class Evaluator {
     error_ = {Error::Stage::execute, line, column,
               fmt::format("template: {}:{}:{}: executing {} at <{}>: {}", name, line, column, quote(template_), written,
                           words)};
+    // Functions fail with a text alone. This is the one place where that text becomes a code.
+    error_->is_over_budget = words.ends_with(Context::too_much().error());
     return {};
   }
 

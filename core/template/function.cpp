@@ -71,7 +71,7 @@ std::expected<std::optional<Value>, std::string> Context::find(const Dependency&
   } else {
     if (!used_names_.insert(wanted.name()).second) return found;
     used.push_back(wanted);
-    if (wanted.kind == Dependency::Kind::nomad_variable || wanted.kind == Dependency::Kind::vault)
+    if (wanted.kind == Dependency::Kind::nomad_variable || wanted.kind == Dependency::Kind::outside)
       add_secret_texts(**found, secrets_);
   }
   return found;

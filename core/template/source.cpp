@@ -41,8 +41,8 @@ std::string label_of(const Dependency& one) {
 
 std::string or_else(const std::string& text, const char* instead) { return text.empty() ? instead : text; }
 
-std::string_view place_of(Dependency::Kind kind) {
-  switch (kind) {
+std::string_view place_of(const Dependency& one) {
+  switch (one.kind) {
     case Dependency::Kind::file:
       return "files";
     case Dependency::Kind::nomad_service:
@@ -55,8 +55,8 @@ std::string_view place_of(Dependency::Kind kind) {
       return "the host's network interfaces";
     case Dependency::Kind::consul:
       return "Consul";
-    case Dependency::Kind::vault:
-      return "Vault";
+    case Dependency::Kind::outside:
+      return one.service;
   }
   return "";
 }
@@ -81,14 +81,14 @@ std::string Dependency::name() const {
     case Kind::addresses:
       return fmt::format("sockaddr({})", subject);
     case Kind::consul:
-    case Kind::vault:
+    case Kind::outside:
       return arguments.empty() ? label_of(*this) : fmt::format("{}({})", label_of(*this), fmt::join(arguments, "|"));
   }
   return function;
 }
 
 std::string Dependency::shown() const {
-  if (kind != Kind::vault || arguments.size() < 2) return name();
+  if (service != "Vault" || arguments.size() < 2) return name();
   if (function == "pkiCert") return fmt::format("vault.pki({})", arguments.front());
   // Enough to tell two writes apart, and too little to try passwords against.
   std::uint32_t hash = 2166136261U;  // FNV-1a
@@ -98,7 +98,7 @@ std::string Dependency::shown() const {
 
 std::expected<std::optional<Value>, std::string> Source::find(const Dependency& wanted) const {
   return std::unexpected(fmt::format("the function \"{}\" needs {}, which this version does not read from yet",
-                                     wanted.function, place_of(wanted.kind)));
+                                     wanted.function, place_of(wanted)));
 }
 
 }  // namespace core::templates

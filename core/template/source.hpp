@@ -22,7 +22,7 @@ struct Dependency {
     nomad_variables,  // those whose path begins with `subject`; with `name_space`, `region`
     addresses,        // what go-sockaddr's expression `subject` makes of the host's interfaces
     consul,           // anything of Consul's: `arguments` as given to `function`
-    vault,
+    outside,          // anything of the outside `service`, in the same way. It counts as a secret.
   };
   Kind kind = Kind::file;
   /// The function whose call wants it first.
@@ -33,6 +33,7 @@ struct Dependency {
   /// Without it the template waits until it exists; else it renders with nothing there.
   bool may_be_absent = false;
   std::vector<std::string> arguments;
+  std::string_view service{};  // as people call it: "Vault". It is a literal.
 
   /// Tells dependencies apart. It may hold secrets.
   std::string name() const;

@@ -92,6 +92,7 @@ struct Error {
   std::size_t column = 0;  // in bytes from the line's beginning; 0 while parsing
   /// Go's words: `template: :3: function "x" not defined`. consul-template puts "parse: " or "execute: " before them.
   std::string message;
+  bool is_over_budget = false;  // it takes more steps or output than `Limits` allow
 };
 
 /// Never throws, reads nothing but its argument, and ends within the limits.

@@ -20,7 +20,7 @@ int client_state(Call& call) {
     if (std::error_code ignored; std::filesystem::exists(given + below + "/client-id", ignored)) folder = given + below;
   const core::world::DirectoryRead read = read_directory(folder);
   if (!read.error.empty()) return call.fail("failed to open client state: " + read.error);
-  const core::client::Store::Loaded found = core::client::Store(folder).load(read);
+  const core::client::StoredState found = core::client::load_state(read);
   if (found.node_id.empty())
     return call.fail(
         fmt::format("failed to open client state: there is no file \"client-id\" in {} or {}/client", given, given));

@@ -6,16 +6,20 @@
 namespace core::agent {
 
 ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls)
-    : table_(calls), tokens_(calls, [this](Turn& turn, world::Event& event) {
-        std::visit(
-            [&]<class T>(T& answer) {
-              if constexpr (base::AlternativeOf<T, client::EventKinds>)
-                feed(turn, std::move(answer));
-              else
-                check(false, "the client takes the answers to its own calls");
-            },
-            event);
-      }) {
+    : table_(calls),
+      tokens_(
+          calls,
+          [this](Turn& turn, world::Event& event) {
+            std::visit(
+                [&]<class T>(T& answer) {
+                  if constexpr (base::AlternativeOf<T, client::EventKinds>)
+                    feed(turn, std::move(answer));
+                  else
+                    check(false, "the client takes the answers to its own calls");
+                },
+                event);
+          },
+          /*is_listed=*/false) {
   if (!config.client) return;
   client::Config own = *config.client;
   // A client beside a server reaches it in-process, whatever addresses it may hear of.

@@ -21,18 +21,19 @@ template <class Effect>
 void TokenMap::open(Turn& turn, Effect& effect) {
   auto awaited = awaits(effect);
   using Answer = typename decltype(awaited)::Answer;
+  parts::Wait wait = parts::Wait::without_limit(std::move(awaited.what));
+  wait.is_listed = is_listed_;
   const parts::Ticket ticket =
-      calls_.open<Answer>(turn.now.instant, parts::Wait::without_limit(std::move(awaited.what)),
-                          [this, token = effect.token](Turn& later, Answer& answer) {
-                            if constexpr (std::same_as<decltype(Answer::token), world::WorkToken> &&
-                                          !std::same_as<Answer, world::ArtifactFetched>) {
-                              const auto found = work_.find(token);
-                              if (found != work_.end() && found->second.value == answer.token.value) work_.erase(found);
-                            }
-                            answer.token = token;
-                            world::Event event(std::move(answer));
-                            receiver_(later, event);
-                          });
+      calls_.open<Answer>(turn.now.instant, std::move(wait), [this, token = effect.token](Turn& later, Answer& answer) {
+        if constexpr (std::same_as<decltype(Answer::token), world::WorkToken> &&
+                      !std::same_as<Answer, world::ArtifactFetched>) {
+          const auto found = work_.find(token);
+          if (found != work_.end() && found->second.value == answer.token.value) work_.erase(found);
+        }
+        answer.token = token;
+        world::Event event(std::move(answer));
+        receiver_(later, event);
+      });
   if constexpr (std::same_as<decltype(Effect::token), world::WorkToken>) work_.insert_or_assign(effect.token, ticket);
   effect.token = {ticket.value};
 }

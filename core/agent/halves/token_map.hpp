@@ -18,7 +18,9 @@ class TokenMap {
   /// Hears each answer, with the component's token in it. It may move from the event.
   using Receiver = std::function<void(Turn&, world::Event&)>;
 
-  TokenMap(Calls& calls, Receiver receiver) : calls_(calls), receiver_(std::move(receiver)) {}
+  /// Not `is_listed`: the component lists its waits itself.
+  TokenMap(Calls& calls, Receiver receiver, bool is_listed = true)
+      : calls_(calls), receiver_(std::move(receiver)), is_listed_(is_listed) {}
   TokenMap(const TokenMap&) = delete;
   TokenMap& operator=(const TokenMap&) = delete;
 
@@ -36,6 +38,7 @@ class TokenMap {
 
   Calls::Owner calls_;
   Receiver receiver_;
+  bool is_listed_;
   // What EndWork may name: open work, and staged artifacts, which keep their token after the answer.
   std::map<world::WorkToken, parts::Ticket> work_;
 };

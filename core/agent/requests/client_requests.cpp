@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/world_calls.hpp"
-#include "core/client/metadata.hpp"
+#include "core/client/node/metadata.hpp"
 
 namespace core::agent {
 namespace {

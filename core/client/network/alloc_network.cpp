@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/network/cni_host.hpp"
 
 namespace core::client {
 namespace {
@@ -45,18 +45,20 @@ world::RunProgram take_over(std::int64_t pid, const std::string& path) {
 
 }  // namespace
 
-void AllocNetwork::restore(const StoredNetwork& stored) {
-  config_ = stored.config;
-  if (auto network = parse_cni_network(stored.config)) network_ = std::move(*network);
+AllocNetwork::AllocNetwork(Calls& calls, CniHost& cni, std::string alloc_id, const std::optional<StoredNetwork>& stored)
+    : cni_(cni), calls_(calls), alloc_id_(std::move(alloc_id)) {
+  if (!stored) return;
+  config_ = stored->config;
+  if (auto network = parse_cni_network(stored->config)) network_ = std::move(*network);
   attachment_ = {.alloc_id = alloc_id_,
-                 .network_namespace = stored.path,
+                 .network_namespace = stored->path,
                  .port_mappings = {},
                  .args = {},
-                 .result = stored.result};
-  phase_ = stored.is_up ? Phase::up : Phase::left;
-  wanted_ = stored.is_up;
+                 .result = stored->result};
+  phase_ = stored->is_up ? Phase::up : Phase::left;
+  wanted_ = stored->is_up;
   is_clean_ = false;  // the earlier life may have begun to remove it
-  hold_ = stored.is_up;
+  hold_ = stored->is_up;
 }
 
 std::optional<StoredNetwork> AllocNetwork::stored() const {
@@ -75,27 +77,31 @@ void AllocNetwork::log(Turn& turn, world::LogLevel level, std::string message, c
 }
 
 void AllocNetwork::run(Turn& turn, world::RunProgram program, Phase phase) {
+  check(!calls_.has_open(), "one piece of work is done for a network at a time");
   phase_ = phase;
-  token_ = turn.work.next({alloc_id_, ""});
-  program.token = token_;
-  program.env["PATH"] = turn.cni.program_path();
-  turn.out.emplace_back(std::move(program));
+  program.env["PATH"] = cni_.program_path();
+  std::string what = fmt::format("{} to change the network of allocation {}", program.argv.front(), alloc_id_);
+  send<world::ProgramRan>(turn, calls_, std::move(program), std::move(what),
+                          [this](Turn& next, const world::ProgramRan& ran) {
+                            program_ran(next, ran);
+                            next.tell(AllocProgressed{alloc_id_});
+                          });
 }
 
 void AllocNetwork::make(Turn& turn, const Plan& plan) {
-  if (!turn.cni.judged() || (phase_ != Phase::none && phase_ != Phase::left)) return;
+  if (!cni_.judged() || (phase_ != Phase::none && phase_ != Phase::left)) return;
   wanted_ = true;
   plan_ = plan;
   tries_ = 0;
   first_error_.clear();
   if (phase_ == Phase::left)
-    begin_removal(turn);  // and then anew
+    begin_removal(turn);  // and then it is made again
   else
     begin(turn);
 }
 
 void AllocNetwork::begin(Turn& turn) {
-  if (!turn.cni.may_make(alloc_id_)) {
+  if (!cni_.may_make(alloc_id_)) {
     phase_ = Phase::resting;
     retry_at_ = turn.now.instant + look_again;
     return;
@@ -125,17 +131,21 @@ void AllocNetwork::persisted(Turn& turn) {
   if (!wanted_) {
     phase_ = Phase::none;
     changed_ = true;
-    turn.cni.made(alloc_id_, false);
+    cni_.made(alloc_id_, false);
     return;
   }
   phase_ = Phase::making;
-  token_ = turn.work.next({alloc_id_, ""});
-  turn.out.emplace_back(world::MakeNetworkNamespace{token_, alloc_id_});
+  send<world::NetworkNamespaceMade>(turn, calls_, world::MakeNetworkNamespace{{}, alloc_id_},
+                                    "the host to make the network namespace of allocation " + alloc_id_,
+                                    [this](Turn& next, const world::NetworkNamespaceMade& made) {
+                                      namespace_made(next, made);
+                                      next.tell(AllocProgressed{alloc_id_});
+                                    });
 }
 
 void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
   if (phase_ == Phase::up && (held.is_new || !held.error.empty())) {
-    // What the tasks shared is gone; those that start anew want another.
+    // What the tasks shared is gone; those that start again want another.
     log(turn, world::LogLevel::warn, "the network of the allocation is gone", held.error);
     phase_ = Phase::left;
     changed_ = true;
@@ -157,14 +167,14 @@ void AllocNetwork::add_next(Turn& turn) {
   if (plugin_ == network_.plugins.size()) {
     phase_ = Phase::up;
     changed_ = true;
-    turn.cni.made(alloc_id_, true);
+    cni_.made(alloc_id_, true);
     return;
   }
   const std::string type = network_.type(plugin_);
-  const std::string file = turn.cni.plugin(type);
+  const std::string file = cni_.plugin(type);
   if (file.empty())
-    return failed(turn, fmt::format("failed to find plugin \"{}\" in path [{}]", type, turn.cni.search_path()));
-  run(turn, cni_call(CniCommand::add, network_, plugin_, attachment_, file, turn.cni.search_path()), Phase::adding);
+    return failed(turn, fmt::format("failed to find plugin \"{}\" in path [{}]", type, cni_.search_path()));
+  run(turn, cni_call(CniCommand::add, network_, plugin_, attachment_, file, cni_.search_path()), Phase::adding);
 }
 
 void AllocNetwork::added(Turn& turn, const world::ProgramRan& ran) {
@@ -185,9 +195,10 @@ void AllocNetwork::failed(Turn& turn, std::string why) {
 }
 
 void AllocNetwork::unmade(Turn& turn, const std::string& error) {
+  check(phase_ == Phase::unmaking, "a network stays in its phase while the host works for it");
   if (!error.empty()) log(turn, world::LogLevel::error, "failed to remove the network namespace", error);
   changed_ = release_ = true;
-  turn.cni.made(alloc_id_, false);
+  cni_.made(alloc_id_, false);
   removals_ = 0;
   phase_ = Phase::none;
   if (!wanted_) return;
@@ -208,58 +219,39 @@ void AllocNetwork::wake(Turn& turn) {
   if (phase_ == Phase::resting) begin(turn);
 }
 
-bool AllocNetwork::handle(Turn& turn, const WorkAnswer& answer) {
-  if (const auto* made = std::get_if<world::NetworkNamespaceMade>(&answer)) {
-    if (made->token != token_ || phase_ != Phase::making) return false;
-    attachment_.network_namespace = made->path;
-    if (!made->error.empty()) {
-      failed(turn, made->error);
-    } else if (wanted_ && plan_.is_held) {
-      phase_ = Phase::holding;
-      hold_ = true;
-    } else {
-      fill(turn);
-    }
-    return true;
+void AllocNetwork::namespace_made(Turn& turn, const world::NetworkNamespaceMade& made) {
+  check(phase_ == Phase::making, "a network stays in its phase while the host works for it");
+  attachment_.network_namespace = made.path;
+  if (!made.error.empty()) {
+    failed(turn, made.error);
+  } else if (wanted_ && plan_.is_held) {
+    phase_ = Phase::holding;
+    hold_ = true;
+  } else {
+    fill(turn);
   }
-  if (const auto* removed = std::get_if<world::NetworkNamespaceRemoved>(&answer)) {
-    if (removed->token != token_ || phase_ != Phase::unmaking) return false;
-    unmade(turn, removed->error);
-    return true;
-  }
-  const auto* ran = std::get_if<world::ProgramRan>(&answer);
-  if (ran == nullptr || ran->token != token_) return false;
-  const std::string trouble = !ran->error.empty() ? ran->error : ran->exit_code != 0 ? ran->errors : "";
+}
+
+void AllocNetwork::program_ran(Turn& turn, const world::ProgramRan& ran) {
+  const std::string trouble = !ran.error.empty() ? ran.error : ran.exit_code != 0 ? ran.errors : "";
   switch (phase_) {
     case Phase::joining:
-      if (trouble.empty())
-        fill(turn);
-      else
-        failed(turn, "failed to create network for alloc: " + trouble);
-      return true;
+      return trouble.empty() ? fill(turn) : failed(turn, "failed to create network for alloc: " + trouble);
     case Phase::allowing:
-      if (trouble.empty())
-        add_next(turn);
-      else
-        failed(turn, "failed to initialize table forwarding rules: " + trouble);
-      return true;
+      return trouble.empty() ? add_next(turn) : failed(turn, "failed to initialize table forwarding rules: " + trouble);
     case Phase::adding:
-      added(turn, *ran);
-      return true;
+      return added(turn, ran);
     case Phase::listing:
-      listed(turn, *ran);
-      return true;
+      return listed(turn, ran);
     case Phase::purging:
       if (!trouble.empty()) removal_failed("iptables-restore: " + trouble);
-      delete_next(turn);
-      return true;
+      return delete_next(turn);
     case Phase::deleting:
-      if (const auto deleted = cni_answer(CniCommand::del, network_.type(plugin_), *ran); !deleted)
+      if (const auto deleted = cni_answer(CniCommand::del, network_.type(plugin_), ran); !deleted)
         removal_failed(deleted.error());
-      delete_next(turn);
-      return true;
+      return delete_next(turn);
     default:
-      return false;
+      check(false, "a network stays in its phase while a program runs for it");
   }
 }
 

@@ -2,9 +2,11 @@
 //
 // Invariants:
 // - Nothing is made, or removed, before a record that says so is on the disk: whatever an agent was killed at, its next
-//   life removes what there is and begins anew.
+//   life removes what there is and begins again.
 // - Only a network that is whole, and recorded so, is up(): tasks start in no other.
 // - What is made is removed in the reverse order, and the namespace last; is_gone() only when all of it is.
+//
+// After each answer of the host it tells AllocProgressed.
 #pragma once
 
 #include <cstddef>
@@ -13,19 +15,18 @@
 #include <string>
 #include <utility>
 
+#include "core/client/calls.hpp"
 #include "core/client/network/cni.hpp"
 #include "core/client/stored.hpp"
-#include "core/client/task/steps/step.hpp"
 
 namespace core::client {
 
-struct Turn;
+class CniHost;
 
 class AllocNetwork {
  public:
-  explicit AllocNetwork(std::string alloc_id) : alloc_id_(std::move(alloc_id)) {}
-  /// As an earlier life of the agent has left it.
-  void restore(const StoredNetwork& stored);
+  /// `stored` is what stored() has said in an earlier life of the agent.
+  AllocNetwork(Calls& calls, CniHost& cni, std::string alloc_id, const std::optional<StoredNetwork>& stored);
 
   /// What plugins are told of the allocation.
   struct Plan {
@@ -40,10 +41,8 @@ class AllocNetwork {
   void make(Turn& turn, const Plan& plan);
   /// It is wanted no more.
   void remove(Turn& turn);
-  /// What changed() told of is on the disk.
+  /// What was marked as saved is on the disk.
   void persisted(Turn& turn);
-  /// False: not an answer to this one's questions.
-  bool handle(Turn& turn, const WorkAnswer& answer);
   void wake(Turn& turn);
   /// A driver is to hold the namespace, or need not any more. Once each.
   bool take_hold() { return std::exchange(hold_, false); }
@@ -54,7 +53,8 @@ class AllocNetwork {
   bool is_up() const { return phase_ == Phase::up; }
   bool is_gone() const { return phase_ == Phase::none; }
   /// A newer stored() is to be written.
-  bool take_changed() { return std::exchange(changed_, false); }
+  bool has_changes() const { return changed_; }
+  void mark_saved() { changed_ = false; }
   std::optional<StoredNetwork> stored() const;
   /// Why it could not be made, once, after the last try.
   std::optional<std::string> take_failure() { return std::exchange(failure_, std::nullopt); }
@@ -85,6 +85,8 @@ class AllocNetwork {
   void begin(Turn& turn);
   void fill(Turn& turn);
   void add_next(Turn& turn);
+  void namespace_made(Turn& turn, const world::NetworkNamespaceMade& made);
+  void program_ran(Turn& turn, const world::ProgramRan& ran);
   void added(Turn& turn, const world::ProgramRan& ran);
   void failed(Turn& turn, std::string why);
   void begin_removal(Turn& turn);
@@ -96,6 +98,8 @@ class AllocNetwork {
   void run(Turn& turn, world::RunProgram program, Phase phase);
   void log(Turn& turn, world::LogLevel level, std::string message, const std::string& error) const;
 
+  CniHost& cni_;
+  Calls::Owner calls_;  // at most one is open
   std::string alloc_id_;
   Phase phase_ = Phase::none;
   bool wanted_ = false;
@@ -104,7 +108,6 @@ class AllocNetwork {
   CniNetwork network_;  // the same, read
   CniAttachment attachment_;
   std::size_t plugin_ = 0;  // the next to be called; while deleting: the last that was
-  world::WorkToken token_;  // of the answer that is waited for
   bool is_clean_ = true;    // all that was begun was answered: plugins remove it without help
   int removals_ = 0;        // tries, in a row
   std::string removal_error_;

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "core/client/alloc/alloc_runner.hpp"
 #include "core/client/network/alloc_network.hpp"
+#include "core/client/network/cni_host.hpp"
 #include "core/client/network/packet_rules.hpp"
 
 namespace core::client {
@@ -20,7 +20,7 @@ constexpr std::uint64_t purge_output = 4096;
 
 void AllocNetwork::remove(Turn& turn) {
   wanted_ = false;
-  if (!turn.cni.judged()) return;  // until it is known where the plugins are
+  if (!cni_.judged()) return;  // until it is known where the plugins are
   if (phase_ == Phase::left || phase_ == Phase::holding) begin_removal(turn);
   if (phase_ == Phase::up) {
     phase_ = Phase::closing;
@@ -58,9 +58,9 @@ void AllocNetwork::listed(Turn& turn, const world::ProgramRan& ran) {
 void AllocNetwork::delete_next(Turn& turn) {
   while (plugin_ > 0) {
     --plugin_;
-    const std::string file = turn.cni.plugin(network_.type(plugin_));
+    const std::string file = cni_.plugin(network_.type(plugin_));
     if (!file.empty())
-      return run(turn, cni_call(CniCommand::del, network_, plugin_, attachment_, file, turn.cni.search_path()),
+      return run(turn, cni_call(CniCommand::del, network_, plugin_, attachment_, file, cni_.search_path()),
                  Phase::deleting);
     removal_failed(fmt::format("failed to find plugin \"{}\"", network_.type(plugin_)));
   }
@@ -82,8 +82,12 @@ void AllocNetwork::unmake(Turn& turn) {
     log(turn, world::LogLevel::error, "failed to cleanup network for allocation, resources may have leaked",
         removal_error_);
   phase_ = Phase::unmaking;
-  token_ = turn.work.next({alloc_id_, ""});
-  turn.out.emplace_back(world::RemoveNetworkNamespace{token_, alloc_id_});
+  send<world::NetworkNamespaceRemoved>(turn, calls_, world::RemoveNetworkNamespace{{}, alloc_id_},
+                                       "the host to remove the network namespace of allocation " + alloc_id_,
+                                       [this](Turn& next, const world::NetworkNamespaceRemoved& removed) {
+                                         unmade(next, removed.error);
+                                         next.tell(AllocProgressed{alloc_id_});
+                                       });
 }
 
 }  // namespace core::client

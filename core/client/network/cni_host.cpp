@@ -57,8 +57,10 @@ bool describes_network(std::string_view path) {
 
 }  // namespace
 
-CniHost::CniHost(const Config& config)
-    : plugin_folders_(split(config.cni_path, ':')),
+CniHost::CniHost(const Config& config, Calls& calls, LocalNode& node)
+    : node_(node),
+      calls_(calls),
+      plugin_folders_(split(config.cni_path, ':')),
       network_folder_(config.cni_config_dir),
       bridge_(config.bridge),
       maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
@@ -69,13 +71,22 @@ std::vector<std::string> CniHost::folders() const {
   return network_folder_.empty() ? std::vector<std::string>{} : std::vector{network_folder_};
 }
 
-world::Probe CniHost::probe() const {
+// In a fingerprint of their own, because they answer sooner than the programs of drivers.
+void CniHost::on(Turn& turn, const ClientStarted&) {
   world::Probe probe{probe_name, {"sh", "-c", ask_plugins, "sh"}};
   probe.argv.insert(probe.argv.end(), plugin_folders_.begin(), plugin_folders_.end());
-  return probe;
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {std::move(probe)}, {}},
+                                 "the CNI plugins to print their versions",
+                                 [this](Turn& next, const world::HostFingerprinted& host) {
+                                   const auto result = host.probes.find(probe_name);
+                                   read_plugins(result == host.probes.end() ? "" : result->second.output);
+                                   node_.change(next, [&](model::Node& node) { describe(node); });
+                                   next.tell(CniPluginsDetected{});
+                                 });
 }
 
-std::vector<std::string> CniHost::read_networks(const world::HostFingerprinted& host) {
+void CniHost::on(Turn& turn, const HostKnown& known) {
+  const world::HostFingerprinted& host = *known.host;
   is_root_ = host.is_root;
   const auto path = host.environment.find("PATH");
   program_path_ = path == host.environment.end() ? "/usr/bin:/bin" : path->second;
@@ -89,16 +100,14 @@ std::vector<std::string> CniHost::read_networks(const world::HostFingerprinted& 
     else if (!networks_.emplace(network->name, text).second)
       wrong.push_back(fmt::format("{}: another file has a network of the name {}", file, network->name));
   }
-  return wrong;
+  for (const std::string& error : wrong)
+    turn.log(world::LogLevel::warn, "a CNI network was left out", {{"error", error}});
 }
 
-bool CniHost::is_asked_by(const world::HostFingerprinted& host) { return host.probes.contains(probe_name); }
-
-bool CniHost::read_plugins(const world::HostFingerprinted& host) {
-  if (judged_) return false;
+void CniHost::read_plugins(const std::string& output) {
   judged_ = true;
   std::string type;
-  for (const std::string& line : split(host.probes.at(probe_name).output, '\n')) {
+  for (const std::string& line : split(output, '\n')) {
     if (line == "has iptables") has_iptables_ = true;
     if (line.starts_with("plugin /")) {
       const std::string path = line.substr(std::string_view("plugin ").size());
@@ -114,7 +123,6 @@ bool CniHost::read_plugins(const world::HostFingerprinted& host) {
     if (const auto version = std::ranges::find_if(words, is_version); version != words.end())
       plugins_[type].version = *version;
   }
-  return true;
 }
 
 std::string CniHost::plugin(const std::string& type) const {

@@ -1,4 +1,5 @@
 // What the host has for networks of allocations: CNI plugins, iptables, and networks that its operator has described.
+// It adds them to the node, and tells CniPluginsDetected once the plugins have answered.
 #pragma once
 
 #include <map>
@@ -7,24 +8,21 @@
 #include <string_view>
 #include <vector>
 
-#include "core/client/client.hpp"
+#include "core/client/calls.hpp"
 #include "core/client/network/cni.hpp"
+#include "core/client/node/local_node.hpp"
 
 namespace core::client {
 
 class CniHost {
  public:
-  explicit CniHost(const Config& config);
+  CniHost(const Config& config, Calls& calls, LocalNode& node);
 
-  /// What the host is asked for: files that describe networks, at once, and what the plugins say of themselves.
+  /// The first fingerprint is to read these: their files describe networks.
   std::vector<std::string> folders() const;
-  world::Probe probe() const;
+  void on(Turn& turn, const HostKnown& known);
+  void on(Turn& turn, const ClientStarted&);
 
-  /// The first fingerprint. Returns what is wrong with files.
-  std::vector<std::string> read_networks(const world::HostFingerprinted& host);
-  /// A later one, which is_asked_by() this, with what plugins say. False: that was known.
-  static bool is_asked_by(const world::HostFingerprinted& host);
-  bool read_plugins(const world::HostFingerprinted& host);
   /// The plugins have answered: before that no network is made or removed.
   bool judged() const { return judged_; }
 
@@ -49,12 +47,13 @@ class CniHost {
   bool may_make(const std::string& alloc_id);
   void made(const std::string& alloc_id, bool is_whole);
 
-  /// Tells the servers' view of this node what networks there are.
-  void describe(model::Node& node) const;
-
  private:
+  void read_plugins(const std::string& output);
+  void describe(model::Node& node) const;
   bool can_bridge() const;
 
+  LocalNode& node_;
+  Calls::Owner calls_;
   std::vector<std::string> plugin_folders_;
   std::string network_folder_;
   BridgeSettings bridge_;

@@ -1,12 +1,20 @@
-// When an allocation has a network of its own, what it is made of, and what its tasks know of it.
+#include "core/client/network/group_network.hpp"
+
 #include <algorithm>
 
-#include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/network/cni_host.hpp"
+#include "core/client/node/drivers.hpp"
 
 namespace core::client {
 namespace {
 
 bool is_own_mode(std::string_view mode) { return mode == "bridge" || mode == "none" || mode.starts_with("cni/"); }
+
+// Its driver holds the group's namespace, and can make a network where the host cannot.
+bool has_holding_driver(const model::Task& task) {
+  const drivers::Row* const row = drivers::find_row(task.driver);
+  return row != nullptr && row->abilities.group_networks;
+}
 
 // TCP and UDP both: a job does not say which it is.
 boost::json::array port_mappings(const model::AllocatedResources& had, bool by_address) {
@@ -23,118 +31,101 @@ boost::json::array port_mappings(const model::AllocatedResources& had, bool by_a
 
 }  // namespace
 
-const model::NetworkResource* AllocRunner::own_network() const {
-  const bool is_own = group_ != nullptr && !group_->networks.empty() && is_own_mode(group_->networks.front().mode);
-  return is_own ? &group_->networks.front() : nullptr;
+GroupNetwork::GroupNetwork(Turn& turn, const Facilities& facilities, Placement& placement,
+                           const std::optional<StoredNetwork>& stored)
+    : facilities_(facilities), placement_(placement) {
+  if (placement_.group == nullptr) return;
+  if (!stored && (wanted() == nullptr || std::ranges::all_of(placement_.group->tasks, has_holding_driver))) return;
+  create(stored);
+  if (network_->is_up()) placement_.alloc.network_status = network_->status();
+  tell_holder(turn);
 }
 
-// Others can have a network made by their driver.
-bool AllocRunner::has_task_of_host() const {
-  return std::ranges::any_of(group_->tasks, [](const model::Task& task) {
-    const drivers::Row* const row = drivers::find_row(task.driver);
-    return row == nullptr || !row->abilities.group_networks;
-  });
+void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
+  network_ = std::make_unique<AllocNetwork>(facilities_.calls, facilities_.cni, placement_.alloc.id, stored);
 }
 
-bool AllocRunner::none_runs() const {
-  return std::ranges::all_of(tasks_, [](const auto& entry) {
-    const Task& task = entry.second;
-    return task.runner.dead() || task.runner.waiting() || task.runner.rests() || task.waits_for_network;
-  });
+const model::NetworkResource* GroupNetwork::wanted() const {
+  const auto& networks = placement_.group->networks;
+  return !networks.empty() && is_own_mode(networks.front().mode) ? &networks.front() : nullptr;
 }
 
-void AllocRunner::find_network(Turn& turn, const StoredTasks* stored) {
-  const bool was_made = stored != nullptr && stored->network;
-  if (!was_made && (own_network() == nullptr || !has_task_of_host())) return;
-  network_ = std::make_unique<AllocNetwork>(alloc_.id);
-  if (was_made) network_->restore(*stored->network);
-  if (network_->is_up()) alloc_.network_status = network_->status();
-  settle_holder(turn);
+bool GroupNetwork::waits_for_plugins() const { return wanted() != nullptr && !facilities_.cni.judged(); }
+
+std::string GroupNetwork::hostname(const TaskEnv& env) const {
+  return wanted() == nullptr ? "" : env.interpolate(wanted()->hostname);
 }
 
-/// True when something follows from it for the tasks.
-bool AllocRunner::settle_network(Turn& turn) {
-  // One that is left in parts is not touched while a task may run in it.
-  const bool may_begin = dir_made_ && !tasks_ended() && none_runs() && turn.cni.judged();
-  if (!network_ && may_begin && own_network() != nullptr && turn.cni.offers(own_network()->mode))
-    network_ = std::make_unique<AllocNetwork>(alloc_.id);
-  if (!network_) return false;
-  if (tasks_ended())
+std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
+  const bool makes = demand == Demand::make && wanted() != nullptr && facilities_.cni.judged();
+  if (!network_ && makes && facilities_.cni.offers(wanted()->mode)) create(std::nullopt);
+  if (!network_) return std::nullopt;
+  std::optional<std::string> failure = network_->take_failure();
+  if (demand == Demand::remove)
     network_->remove(turn);
-  else if (may_begin && !network_->is_up())
-    make_network(turn);
-  settle_holder(turn);
-  if (network_->take_changed()) network_unsaved_ = needs_write_ = true;
-  if (network_->is_up()) alloc_.network_status = network_->status();
-  if (network_->is_up())
-    for (auto& [name, task] : tasks_)
-      if (std::exchange(task.waits_for_network, false)) prepare(turn, name, task);
-  if (const auto failure = network_->take_failure())
-    return fail_setup(turn, "pre-run hook \"network\" failed: " + *failure);
-  return false;
+  else if (makes && !network_->is_up() && !failure)
+    failure = make(turn);
+  tell_holder(turn);
+  if (network_->is_up()) placement_.alloc.network_status = network_->status();
+  return failure;
 }
 
-void AllocRunner::settle_holder(Turn& turn) {
-  const bool holds = network_->take_hold();
-  const bool releases = network_->take_release();
-  for (const auto& [name, task] : tasks_) {
-    const drivers::Row* const row = drivers::find_row(task.spec->driver);
-    if (row == nullptr || !row->abilities.group_networks) continue;
-    drivers::Driver* const driver = turn.drivers.find(task.spec->driver);
-    drivers::Out out = turn.drivers.out(turn.out);
-    if (releases) driver->release_network(turn.now, alloc_.id, out);
-    if (holds)
-      driver->hold_network(turn.now,
-                           {.alloc = alloc_,
-                            .hostname = hostname(TaskEnv(place_of(turn, task))),
-                            .alloc_dir = turn.config.alloc_dir + '/' + alloc_.id},
-                           out);
-    return;
-  }
-}
-
-void AllocRunner::network_held(Turn& turn, const drivers::NetworkHeld& held) {
-  if (network_) network_->held(turn, held);
-  settle(turn);
-}
-
-void AllocRunner::make_network(Turn& turn) {
-  const model::NetworkResource* const wanted = own_network();
-  if (wanted == nullptr || !turn.cni.judged()) return;
-  const auto config = turn.cni.network(wanted->mode);
-  if (!config) {
-    fail_setup(turn, "pre-run hook \"network\" failed: no CNI network config found for \"" + wanted->mode + '"');
-    return;
-  }
+std::optional<std::string> GroupNetwork::make(Turn& turn) {
+  const CniHost& cni = facilities_.cni;
+  const model::NetworkResource& network = *wanted();
+  const auto& tasks = placement_.group->tasks;
+  const auto config = cni.network(network.mode);
+  if (!config) return "no CNI network config found for \"" + network.mode + '"';
   AllocNetwork::Plan plan{.config = *config,
                           .bridge = {},
                           .subnet = {},
-                          .port_mappings = port_mappings(alloc_.allocated_resources, turn.cni.maps_by_address()),
+                          .port_mappings = port_mappings(placement_.alloc.allocated_resources, cni.maps_by_address()),
                           .args = {},
-                          .is_held = std::ranges::any_of(group_->tasks, [](const model::Task& task) {
-                            const drivers::Row* const row = drivers::find_row(task.driver);
-                            return row != nullptr && row->abilities.group_networks;
-                          })};
-  if (wanted->mode == "bridge") {
-    plan.bridge = turn.cni.bridge().name;
-    plan.subnet = turn.cni.bridge().subnet;
+                          .is_held = std::ranges::any_of(tasks, has_holding_driver)};
+  if (network.mode == "bridge") {
+    plan.bridge = cni.bridge().name;
+    plan.subnet = cni.bridge().subnet;
   }
-  if (wanted->cni) {
-    const TaskEnv env(place_of(turn, tasks_.begin()->second));
-    for (const auto& [name, value] : wanted->cni->args) plan.args[name] = env.interpolate(value);
+  if (network.cni) {
+    const TaskEnv env(place_of(facilities_, placement_, *std::ranges::min_element(tasks, {}, &model::Task::name)));
+    for (const auto& [name, value] : network.cni->args) plan.args[name] = env.interpolate(value);
   }
   network_->make(turn, plan);
+  return std::nullopt;
 }
 
-bool AllocRunner::fail_setup(Turn& turn, const std::string& why) {
-  for (auto& [name, task] : tasks_)
-    if (!task.runner.dead()) feed(turn, name, task, TaskRunner::SetupFailed{"failed to setup alloc: " + why});
-  return true;
+void GroupNetwork::tell_holder(Turn& turn) {
+  const bool holds = network_->take_hold();
+  const bool releases = network_->take_release();
+  const model::Task* holder = nullptr;  // the first by name
+  for (const model::Task& task : placement_.group->tasks)
+    if (has_holding_driver(task) && (holder == nullptr || task.name < holder->name)) holder = &task;
+  if (holder == nullptr || (!holds && !releases)) return;
+  facilities_.drivers.use(turn, holder->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    if (releases) driver.release_network(turn.now, placement_.alloc.id, out);
+    if (holds)
+      driver.hold_network(turn.now,
+                          {.alloc = placement_.alloc,
+                           .hostname = hostname(TaskEnv(place_of(facilities_, placement_, *holder))),
+                           .alloc_dir = facilities_.config.alloc_dir + '/' + placement_.alloc.id},
+                          out);
+  });
 }
 
-std::string AllocRunner::hostname(const TaskEnv& env) const {
-  const model::NetworkResource* const network = own_network();
-  return network == nullptr ? "" : env.interpolate(network->hostname);
+void GroupNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
+  if (network_) network_->held(turn, held);
+}
+
+void GroupNetwork::wake(Turn& turn) {
+  if (network_) network_->wake(turn);
+}
+
+void GroupNetwork::mark_saved() {
+  if (network_) network_->mark_saved();
+}
+
+void GroupNetwork::persisted(Turn& turn) {
+  if (network_ && !network_->has_changes()) network_->persisted(turn);
 }
 
 }  // namespace core::client

@@ -1,46 +1,53 @@
-// The drivers of this node, by name, and what they have told.
+// The drivers of this node (core/drivers), by name.
+//
+// What a driver tells becomes a notice. A driver numbers its calls to an engine and its own programs itself; here each
+// gets a ticket, and the answer goes back to that driver under its own number.
 #pragma once
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
-#include <vector>
 
-#include "core/client/client.hpp"
+#include "core/base/function_ref.hpp"
+#include "core/client/calls.hpp"
+#include "core/client/node/local_node.hpp"
 #include "core/drivers/driver.hpp"
 
 namespace core::client {
 
-class DriverSet {
+class Drivers {
  public:
-  explicit DriverSet(const Config& config);
+  Drivers(const Config& config, Calls& calls, LocalNode& node);
 
-  std::vector<world::Probe> probes() const;
-  /// Drivers that judge by what programs say wait for a fingerprint that has it.
-  enum class Judging { by_the_host, by_probes };
-  void begin(Now now, const world::HostFingerprinted& host, Judging judging, world::Effects& effects);
-  void handle(Now now, const world::EngineAnswered& event, world::Effects& effects);
-  /// Of a program that no allocation has asked for: one that a driver wanted.
-  void handle(Now now, const world::ProgramRan& event, world::Effects& effects);
-  void wake(Now now, world::Effects& effects);
+  void on(Turn& turn, const HostKnown& known);
+  void on(Turn& turn, const ClientStarted&);
+  void on(Turn& turn, const drivers::Found& found);
+  void wake(Turn& turn);
   Instant deadline() const;
 
-  /// It has told what it can do here. One that there is not has nothing to tell.
-  bool has_judged(const std::string& name) const { return judged_.contains(name) || !drivers_.contains(name); }
-  /// True when it is the first time.
-  bool judged(const std::string& name) { return judged_.insert(name).second; }
+  bool has(const std::string& name) const { return drivers_.contains(name); }
+  /// It has told what it can do here. One that does not exist has nothing to tell.
+  bool is_detected(const std::string& name) const;
 
-  /// Null when there is no such driver.
-  drivers::Driver* find(const std::string& name) const;
-  /// What a driver is called with; what it tells waits for take_news().
-  drivers::Out out(world::Effects& effects) { return {effects, news_}; }
-  std::vector<drivers::News> take_news() { return std::exchange(news_, {}); }
+  using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
+  /// Calls the driver, and passes on its effects and news. False: there is no such driver.
+  bool use(Turn& turn, const std::string& name, Use what);
 
  private:
-  std::map<std::string, std::unique_ptr<drivers::Driver>> drivers_;
-  std::set<std::string> judged_;
-  std::vector<drivers::News> news_;
+  struct Entry {
+    std::unique_ptr<drivers::Driver> driver;
+    bool is_detected = false;
+    std::map<world::EngineCallId, parts::Ticket> engine_calls{};  // that are open, by the driver's number
+  };
+
+  void use(Turn& turn, Entry& entry, Use what);
+  void pass_on(Turn& turn, Entry& entry, world::Effect effect);
+  void open_engine_call(Turn& turn, Entry& entry, world::EngineCallId& call, parts::Wait wait);
+  void run_program(Turn& turn, Entry& entry, world::RunProgram program);
+
+  LocalNode& node_;
+  Calls::Owner calls_;
+  std::map<std::string, Entry> drivers_;
 };
 
 }  // namespace core::client

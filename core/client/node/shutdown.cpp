@@ -1,80 +1,97 @@
-// The node leaves: its work is moved away first, then it is down (issue 2, "clients that leave").
-#include <algorithm>
+#include "core/client/node/shutdown.hpp"
 
-#include "core/client/impl.hpp"
+#include <algorithm>
 
 namespace core::client {
 namespace {
 
-constexpr Duration leave_patience = 10s;
-constexpr Duration ask_again = 1s;
-constexpr Duration down_patience = 5s;
-constexpr Duration consul_patience = 3s;  // to hear of services that are gone
+constexpr Duration leave_timeout = 10s;
+constexpr Duration leave_retry = 1s;
+constexpr Duration down_timeout = 5s;
+constexpr Duration consul_timeout = 3s;
+constexpr Duration kill_margin = 5s;  // what the host needs to end tasks by force
 
 }  // namespace
 
-void Client::Impl::ask_to_leave(Now now, Effects& effects) {
-  if (stage_ != Stage::up || !registered_) return leave(now, effects);
-  if (leaving_ == Leaving::no) leave_limit_ = now.instant + config_.leave_deadline;
-  leaving_ = Leaving::asking;
-  leave_at_ = Instant::never();
-  call(now, Matter::leave, wire::rpc::NodeLeave{node_.id, credential()}, leave_patience, effects);
+void Shutdown::on(Turn& turn, const LeaveRequested&) {
+  if (!std::holds_alternative<Staying>(state_)) return;
+  turn.log(world::LogLevel::info, "leaving");
+  ask(turn, turn.now.instant + config_.leave_deadline);
 }
 
-void Client::Impl::leave_asked(Now) {
-  if (leaving_ == Leaving::asking) leaving_ = Leaving::waiting;
+void Shutdown::on(Turn& turn, const ShutdownRequested&) {
+  turn.log(world::LogLevel::info, "shutting down");
+  if (!config_.dev || allocs_.all().empty()) return finish(turn);
+  call_.cancel();
+  state_ = KillingTasks{turn.now.instant + config_.max_kill_timeout + kill_margin};
+  allocs_.close(turn);
 }
 
-void Client::Impl::leave_failed(Now now, const std::string&) {
-  if (leaving_ == Leaving::asking) leave_at_ = now.instant + ask_again;
+void Shutdown::ask(Turn& turn, Instant limit) {
+  if (!registration_.is_registered()) return finish(turn);
+  state_ = Asking{limit};
+  call_.send<wire::rpc::Done>(
+      turn, wire::rpc::NodeLeave{link_.node_id(), link_.credential()}, {"a server to drain this node", leave_timeout},
+      [this, limit](Turn&, const wire::rpc::Done&) {
+        check(std::holds_alternative<Asking>(state_), "the call is cancelled when its state is left");
+        state_ = Draining{limit};
+      },
+      [this, limit](Turn& next, const CallFailure&) {
+        check(std::holds_alternative<Asking>(state_), "the call is cancelled when its state is left");
+        state_ = Asking{limit, next.now.instant + leave_retry};
+      });
 }
 
-bool Client::Impl::all_ended() const {
-  return std::all_of(allocs_.begin(), allocs_.end(),
-                     [](const auto& entry) { return entry.second->ended() && entry.second->durable(); });
+void Shutdown::say_down(Turn& turn, bool is_late) {
+  if (is_late)
+    turn.log(world::LogLevel::warn, "leaving before all allocations have ended",
+             {{"allocations", std::to_string(allocs_.all().size())}});
+  state_ = SayingDown{};
+  call_.cancel();
+  call_.send<wire::rpc::NodeHeard>(
+      turn, heartbeat_.stop(), {"a server to mark this node down", down_timeout},
+      [this](Turn& next, const wire::rpc::NodeHeard&) { finish(next); },
+      [this](Turn& next, const CallFailure&) { finish(next); });
 }
 
-void Client::Impl::go_on_leaving(Now now, Effects& effects) {
-  const bool late = leave_limit_ <= now.instant;
-  switch (leaving_) {
-    case Leaving::no:
-      return;
-    case Leaving::killing_tasks:
-      if (late || all_ended()) leave(now, effects);
-      return;
-    case Leaving::asking:
-      if (leave_at_ <= now.instant && !late) ask_to_leave(now, effects);
-      if (!late) return;
-      break;
-    case Leaving::waiting:
-      if (!late && !(all_ended() && unreported_.empty() && !is_open(Matter::update))) return;
-      break;
-    case Leaving::saying_down:
-      return;  // leave() follows from the answer, or from its lateness
-    case Leaving::telling_consul:
-      if (late || !consul_->consul.is_behind()) leave(now, effects);
-      return;
+void Shutdown::finish(Turn& turn) {
+  call_.cancel();
+  if (!std::holds_alternative<TellingConsul>(state_) && consul_.is_behind())
+    state_ = TellingConsul{turn.now.instant + consul_timeout};
+  else
+    turn.effects.left = true;
+}
+
+void Shutdown::wake(Turn& turn) {
+  // What the other parts say is not final before they have heard all notices. This part is woken again after that.
+  if (!turn.notices.empty()) return;
+  const Instant now = turn.now.instant;
+  if (const auto* asking = std::get_if<Asking>(&state_)) {
+    if (asking->limit <= now)
+      say_down(turn, true);
+    else if (asking->retry_at <= now)
+      ask(turn, asking->limit);
+  } else if (const auto* draining = std::get_if<Draining>(&state_)) {
+    const bool is_late = draining->limit <= now;
+    if (is_late || (allocs_.have_all_ended() && reports_.is_idle())) say_down(turn, is_late);
+  } else if (const auto* killing = std::get_if<KillingTasks>(&state_)) {
+    if (killing->limit <= now || allocs_.have_all_ended()) finish(turn);
+  } else if (const auto* telling = std::get_if<TellingConsul>(&state_)) {
+    if (telling->limit <= now || !consul_.is_behind()) finish(turn);
   }
-  if (late)
-    log(effects, world::LogLevel::warn, "leaving before all allocations have ended",
-        {{"allocations", std::to_string(allocs_.size())}});
-  leaving_ = Leaving::saying_down;
-  leave_limit_ = leave_at_ = heartbeat_at_ = Instant::never();
-  call(now, Matter::down,
-       wire::rpc::NodeHeartbeat{node_.id, credential(), model::NodeStatus::down, life_, heard_stamp_}, down_patience,
-       effects);
 }
 
-void Client::Impl::leave(Now now, Effects& effects) {
-  if (stage_ == Stage::left) return;
-  // Tasks have ended a moment ago, and Consul lists their services still.
-  if (consul_ && leaving_ != Leaving::telling_consul && consul_->consul.is_behind()) {
-    leaving_ = Leaving::telling_consul;
-    leave_limit_ = now.instant + consul_patience;
-    return;
-  }
-  stage_ = Stage::left;
-  effects.left = true;
+Instant Shutdown::deadline() const {
+  return std::visit(
+      []<class State>(const State& state) {
+        if constexpr (std::same_as<State, Asking>)
+          return std::min(state.limit, state.retry_at);
+        else if constexpr (requires { state.limit; })
+          return state.limit;
+        else
+          return Instant::never();
+      },
+      state_);
 }
 
 }  // namespace core::client

@@ -1,14 +1,11 @@
-// From nothing to a node: what the disk kept, what the host is, ids (client-internals.md §1).
-#include <algorithm>
+#include "core/client/node/startup.hpp"
 
-#include "core/client/impl.hpp"
 #include "core/client/node/node.hpp"
 
 namespace core::client {
 namespace {
 
-// A network of which nothing is known but that it is there. Most are the bridge's.
-StoredNetwork left_behind() { return {.config = bridge_network({}), .path = {}, .result = {}, .is_up = false}; }
+constexpr Duration ids_write_retry = 15s;
 
 // What an agent that root does not run cannot do for tasks.
 constexpr const char* missing_without_root[] = {
@@ -22,116 +19,101 @@ constexpr const char* missing_without_root[] = {
 
 }  // namespace
 
-void Client::Impl::start(Effects& effects) {
-  stage_ = Stage::reading;
+void Startup::begin(Turn& turn) {
   if (store_.keeps()) {
-    log(effects, world::LogLevel::info, "using state directory", {{"state_dir", config_.state_dir}});
-    store_.read(effects.world);
+    turn.log(world::LogLevel::info, "using state directory", {{"state_dir", config_.state_dir}});
+    send<world::DirectoryRead>(turn, calls_, world::ReadDirectory{{}, store_.directory()},
+                               "the disk to read the client's state",
+                               [this](Turn& next, const world::DirectoryRead& read) { state_read(next, read); });
   } else {
-    loaded_ = std::make_unique<Store::Loaded>();
+    std::get<Reading>(state_).stored = std::make_shared<const StoredState>();
   }
-  log(effects, world::LogLevel::info, "using alloc directory", {{"alloc_dir", config_.alloc_dir}});
-  effects.world.push_back(world::FingerprintHost{world::HostToken{1}, {}, cni_.folders()});
+  turn.log(world::LogLevel::info, "using alloc directory", {{"alloc_dir", config_.alloc_dir}});
+  send<world::HostFingerprinted>(
+      turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the fingerprint of the host",
+      [this](Turn& next, const world::HostFingerprinted& host) {
+        check(std::holds_alternative<Reading>(state_), "the host is fingerprinted first");
+        std::get<Reading>(state_).host = std::make_shared<const world::HostFingerprinted>(host);
+        make_node_when_ready(next);
+      });
 }
 
-void Client::Impl::on(Now now, const world::DirectoryRead& event, Effects& effects) {
-  if (stage_ != Stage::reading || loaded_) return;
-  if (!event.error.empty()) {
-    // Ids made up while the old ones cannot be read would make this machine another node, and its tasks nobody's.
-    stage_ = Stage::left;
-    effects.broken = event.error;
+void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
+  check(std::holds_alternative<Reading>(state_), "the state is read first");
+  if (!read.error.empty()) {
+    // New IDs beside old ones that cannot be read would make this machine another node, and its tasks nobody's.
+    turn.effects.broken = read.error;
     return;
   }
-  loaded_ = std::make_unique<Store::Loaded>(store_.load(event));
-  if (loaded_->is_foreign) {
-    stage_ = Stage::left;
-    effects.broken =
+  auto stored = std::make_shared<const StoredState>(load_state(read));
+  if (stored->is_foreign) {
+    turn.effects.broken =
         config_.state_dir +
         "/state.db is the state of a client of HashiCorp's Nomad. This agent cannot take over its tasks, and "
         "would start them a second time. Drain the node and stop that client, then give this one an empty data_dir";
     return;
   }
-  for (const std::string& refused : loaded_->refused)
-    log(effects, world::LogLevel::error, "could not restore allocation state", {{"error", refused}});
-  set_up(now, effects);
+  for (const std::string& refused : stored->refused)
+    turn.log(world::LogLevel::error, "could not restore allocation state", {{"error", refused}});
+  std::get<Reading>(state_).stored = std::move(stored);
+  make_node_when_ready(turn);
 }
 
-void Client::Impl::on(Now now, const world::HostFingerprinted& event, Effects& effects) {
-  if (stage_ == Stage::up && CniHost::is_asked_by(event)) return plugins_judged(now, event, effects);
-  if (stage_ == Stage::up) return drivers_.begin(now, event, DriverSet::Judging::by_probes, effects.world);
-  if (stage_ != Stage::reading || host_) return;
-  host_ = std::make_unique<world::HostFingerprinted>(event);
-  set_up(now, effects);
-}
-
-void Client::Impl::set_up(Now now, Effects& effects) {
-  if (!host_ || !loaded_) return;
-  const bool known = !loaded_->node_id.empty() && !loaded_->secret_id.empty();
-  if (!known) {
-    loaded_->node_id = rng_.uuid();
-    loaded_->secret_id = rng_.uuid();
+void Startup::make_node_when_ready(Turn& turn) {
+  const auto [stored, host] = std::get<Reading>(state_);
+  if (!stored || !host) return;
+  const bool has_ids = !stored->node_id.empty() && !stored->secret_id.empty();
+  const std::string id = has_ids ? stored->node_id : turn.rng.uuid();
+  const std::string secret = has_ids ? stored->secret_id : turn.rng.uuid();
+  node_.set(make_node(config_, id, secret, *host));
+  if (!host->is_root)
+    for (const char* missing : missing_without_root) turn.log(world::LogLevel::warn, missing);
+  turn.tell(HostKnown{host});
+  ClientStarted started{stored, host->network_namespaces};
+  if (!store_.keeps()) {
+    state_ = Ready{std::move(started)};
+    return;
   }
-  node_ = make_node(config_, loaded_->node_id, loaded_->secret_id, *host_);
-  metadata_ = Metadata(std::move(node_.meta), loaded_->metadata);
-  node_.meta = metadata_.merged();
-  node_.computed_class = computed_class(node_);
-  for (const std::string& wrong : cni_.read_networks(*host_))
-    log(effects, world::LogLevel::warn, "a CNI network was left out", {{"error", wrong}});
-  if (!host_->is_root)
-    for (const char* missing : missing_without_root) log(effects, world::LogLevel::warn, missing);
-  network_namespaces_ = host_->network_namespaces;
-  host_env_ = host_->environment;
-  drivers_.begin(now, *host_, DriverSet::Judging::by_the_host, effects.world);
-  hear_drivers(now, effects);
-  host_.reset();
-  if (!store_.keeps()) return come_up(now, effects);
-  // The ids are on the disk before any server hears of them, and so is what an earlier process left unsynced.
-  stage_ = Stage::keeping_ids;
-  ids_write_ = known ? store_.settle(effects.world) : store_.put_ids(node_.id, node_.secret_id, effects.world);
+  state_ = StoringIds{std::move(started)};
+  // What an earlier process left unsynced is synced now, too.
+  store_ids(turn, has_ids ? store_.settle() : store_.put_ids(id, secret));
 }
 
-void Client::Impl::come_up(Now now, Effects& effects) {
-  stage_ = Stage::up;
-  began_ = now.instant;
-  while (life_ == 0) life_ = rng_.next();
-  log(effects, world::LogLevel::info, "started client", {{"node_id", node_.id}});
-  begin_consul();
-  for (const auto& [name, vault] : config_.vaults) vaults_.push_back({vault::Presence(name), {}});
-  const auto loaded = std::move(loaded_);
-  restore_identity(now, std::move(loaded->identity));
-  restore_volumes(now, loaded->volumes, effects);
-  Turn turn = this->turn(now, effects);
-  for (auto& [id, stored] : loaded->allocs) {
-    stored.alloc.task_states.clear();  // as they were when the servers last said something
-    const auto tasks = loaded->tasks.find(id);
-    const StoredTasks nothing;
-    // The machine may have been started anew: then nothing of it is there.
-    if (tasks != loaded->tasks.end() && tasks->second.network)
-      tasks->second.network->is_up &= std::ranges::find(network_namespaces_, id) != network_namespaces_.end();
-    allocs_.emplace(id, std::make_unique<AllocRunner>(turn, std::move(stored.alloc),
-                                                      tasks == loaded->tasks.end() ? &nothing : &tasks->second));
-    report_later(now, id);
+void Startup::store_ids(Turn& turn, StoreChange change) {
+  store_.write(turn, calls_, std::move(change),
+               [this](Turn& next, const std::string& error) { ids_stored(next, error); });
+}
+
+void Startup::ids_stored(Turn& turn, const std::string& error) {
+  auto* const storing = std::get_if<StoringIds>(&state_);
+  check(storing != nullptr, "the IDs are stored once");
+  if (!error.empty()) {
+    turn.log(world::LogLevel::error, "could not write the node's ids, trying again", {{"error", error}});
+    storing->retry_at = turn.now.instant + ids_write_retry;
+    return;
   }
-  for (const std::string& id : network_namespaces_)
-    if (!allocs_.contains(id)) strays_.emplace(id, AllocNetwork(id)).first->second.restore(left_behind());
-  for (auto& [id, runner] : allocs_) hold_back(now, *runner, effects);
-  if (can_call()) register_at_ = now.instant;
-  // Programs take their time to say their version, and nobody who wants another driver waits for that.
-  if (auto probes = drivers_.probes(); !probes.empty())
-    effects.world.push_back(world::FingerprintHost{world::HostToken{2}, std::move(probes), {}});
-  // On their own, because they answer sooner.
-  effects.world.push_back(world::FingerprintHost{world::HostToken{3}, {cni_.probe()}, {}});
+  state_ = Ready{std::move(storing->then)};
 }
 
-void Client::Impl::plugins_judged(Now now, const world::HostFingerprinted& host, Effects& effects) {
-  if (!cni_.read_plugins(host)) return;
-  const model::Node before = node_;
-  cni_.describe(node_);
-  node_.computed_class = computed_class(node_);
-  tell_of_changes(now, before);
-  Turn turn = this->turn(now, effects);
-  for (auto& [id, runner] : allocs_) runner->wake(turn);
-  for (auto& [id, stray] : strays_) stray.remove(turn);
+void Startup::release() {
+  check(holds_ > 0, "the start is released by a part that holds it");
+  --holds_;
+}
+
+void Startup::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  if (auto* const storing = std::get_if<StoringIds>(&state_)) {
+    storing->retry_at = Instant::never();
+    return store_ids(turn, store_.put_ids(node_.get().id, node_.get().secret_id));
+  }
+  turn.log(world::LogLevel::info, "started client", {{"node_id", node_.get().id}});
+  turn.tell(std::move(std::get<Ready>(state_).then));
+  state_ = Done{};
+}
+
+Instant Startup::deadline() const {
+  if (const auto* const storing = std::get_if<StoringIds>(&state_)) return storing->retry_at;
+  return std::holds_alternative<Ready>(state_) && holds_ == 0 ? at_once : Instant::never();
 }
 
 }  // namespace core::client

@@ -1,68 +1,110 @@
-// What became of the allocations, told to the servers in batches (client-internals.md §3).
-//
-// Told is only what is on the disk: what the servers have heard must still be true after a power loss.
-#include <algorithm>
+#include "core/client/servers/alloc_reports.hpp"
 
-#include "core/client/impl.hpp"
+#include "core/client/services/offers.hpp"
 #include "core/describe/hash.hpp"
 
 namespace core::client {
 namespace {
 
-constexpr Duration tick = 200ms;
+constexpr Duration report_delay_for_batching = 200ms;
 constexpr Duration update_retry = 5s;
-constexpr Duration report_patience = 30s;
+constexpr Duration report_timeout = 30s;
 constexpr std::size_t allocs_an_update = 256;
+
+// Without what the servers know already.
+model::Allocation report_of(const AllocRunner& runner) {
+  const model::Allocation& alloc = runner.alloc();
+  model::Allocation out;
+  out.id = alloc.id;
+  out.namespace_ = alloc.namespace_;
+  out.eval_id = alloc.eval_id;
+  out.node_id = alloc.node_id;
+  out.job_id = alloc.job_id;
+  out.task_group = alloc.task_group;
+  out.client_status = alloc.client_status;
+  out.client_description = alloc.client_description;
+  out.task_states = alloc.task_states;
+  out.services = service_instances_of(runner);
+  out.network_status = alloc.network_status;
+  if (const auto& known = alloc.deployment_status; known && known->healthy)
+    out.deployment_status = model::AllocDeploymentStatus{.healthy = known->healthy, .timestamp = known->timestamp};
+  return out;
+}
 
 }  // namespace
 
-void Client::Impl::report_later(Now now, const std::string& alloc_id) {
-  unreported_.insert(alloc_id);
-  changed_.insert(alloc_id);
-  if (consul_) consul_->changed.insert(alloc_id);
-  if (report_at_ == Instant::never()) report_at_ = now.instant + tick;
+void AllocReports::on(Turn& turn, const AllocChanged& changed) {
+  unreported_.insert(changed.alloc_id);
+  if (report_at_ == Instant::never()) report_at_ = turn.now.instant + report_delay_for_batching;
 }
 
-void Client::Impl::report(Now now, Effects& effects) {
+void AllocReports::on(Turn&, const AllocRemoved& removed) {
+  unreported_.erase(removed.alloc_id);
+  acknowledged_.erase(removed.alloc_id);
+}
+
+void AllocReports::on(Turn& turn, const Registered& registered) {
+  if (registered.index > registration_index_) {
+    registration_index_ = registered.index;
+    last_number_ = 0;
+  }
+  if (!unreported_.empty() && report_at_ == Instant::never()) report_at_ = turn.now.instant;
+}
+
+// A server answers again, so a retry need not wait any longer.
+void AllocReports::on(Turn& turn, const HeartbeatAnswered&) {
+  if (report_at_ != Instant::never() && !unreported_.empty()) report_at_ = turn.now.instant;
+}
+
+void AllocReports::on(Turn&, const NodeIdsInUse&) {
+  call_.cancel();
+  unreported_.clear();
+  acknowledged_.clear();
   report_at_ = Instant::never();
-  // Each of these comes back here when it changes: registered(), contacted(), reported().
-  if (!registered_ || !contacted_ || is_open(Matter::update)) return;
-  wire::rpc::AllocsUpdate update{node_.id, credential(), {}, report_life_, report_number_ + 1};
+}
+
+void AllocReports::wake(Turn& turn) {
+  if (report_at_ > turn.now.instant) return;
+  report_at_ = Instant::never();
+  // Each of these leads back here when it changes: by Registered, by AllocChanged, by the answer.
+  if (!registration_.is_registered() || !watch_.has_listed() || call_.is_open()) return;
+  wire::rpc::AllocsUpdate update{link_.node_id(), link_.credential(), {}, registration_index_, last_number_ + 1};
+  Hashes sent;
   for (auto id = unreported_.begin(); id != unreported_.end() && update.allocs.size() < allocs_an_update;) {
-    const auto held = allocs_.find(*id);
+    const AllocRunner* const runner = allocs_.find(*id);
     // What is not on the disk yet comes back here when it is.
-    if (held != allocs_.end() && !held->second->durable()) {
+    if (runner != nullptr && !runner->durable()) {
       ++id;
       continue;
     }
-    if (held != allocs_.end() && !removed_.contains(*id)) {
-      model::Allocation alloc = held->second->report(node_, config_);
-      const std::uint64_t hash = describe::hash_of(alloc);
-      const auto known = acknowledged_.find(*id);
-      if (known == acknowledged_.end() || known->second != hash) {
-        sent_[*id] = hash;
-        update.allocs.push_back(std::move(alloc));
+    if (runner != nullptr && !allocs_.is_being_removed(*id)) {
+      model::Allocation report = report_of(*runner);
+      const std::uint64_t hash = describe::hash_of(report);
+      if (const auto known = acknowledged_.find(*id); known == acknowledged_.end() || known->second != hash) {
+        sent[*id] = hash;
+        update.allocs.push_back(std::move(report));
       }
     }
     id = unreported_.erase(id);
   }
-  if (update.allocs.empty()) return;
-  ++report_number_;
-  call(now, Matter::update, std::move(update), report_patience, effects);
+  if (!update.allocs.empty()) send_batch(turn, std::move(update), sent);
 }
 
-void Client::Impl::reported(Now now, Effects&) {
-  for (const auto& [id, hash] : sent_)
-    if (allocs_.contains(id)) acknowledged_[id] = hash;
-  sent_.clear();
-  if (!unreported_.empty() && report_at_ == Instant::never()) report_at_ = now.instant + tick;
-}
-
-void Client::Impl::report_failed(Now now, const std::string& error, std::optional<Duration> soon, Effects& effects) {
-  log(effects, world::LogLevel::error, "error updating allocations", {{"error", error}});
-  for (const auto& [id, hash] : sent_) unreported_.insert(id);
-  sent_.clear();
-  report_at_ = now.instant + (soon ? *soon : retry(update_retry));
+void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent) {
+  ++last_number_;
+  call_.send<wire::rpc::Done>(
+      turn, std::move(update), {"a server to store the status of allocations", report_timeout},
+      [this, sent](Turn& next, const wire::rpc::Done&) {
+        for (const auto& [id, hash] : sent)
+          if (allocs_.find(id) != nullptr) acknowledged_[id] = hash;
+        if (!unreported_.empty() && report_at_ == Instant::never())
+          report_at_ = next.now.instant + report_delay_for_batching;
+      },
+      [this, sent](Turn& next, const CallFailure& failure) {
+        next.log(world::LogLevel::error, "error updating allocations", {{"error", failure.message}});
+        for (const auto& [id, hash] : sent) unreported_.insert(id);
+        report_at_ = next.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(next, update_retry));
+      });
 }
 
 }  // namespace core::client

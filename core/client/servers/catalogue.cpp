@@ -12,7 +12,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr Duration held_back = 60s;      // by a server, while nothing changes
-constexpr Duration patience = 90s;       // with its answer
 constexpr Duration between_asking = 1s;  // however fast the answers come
 constexpr Duration retry = 3s;
 constexpr Duration between_tokens = 5min;  // when the last one is refused
@@ -79,7 +78,7 @@ std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due
     } else {
       body.target = target(text, question, held_back);
     }
-    question.due = now.instant + patience;
+    question.due = now.instant + timeout;
     return std::pair(text, std::move(body));
   }
   return std::nullopt;

@@ -19,6 +19,9 @@ namespace core::client {
 
 class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
  public:
+  /// A question without an answer is due again after this.
+  static constexpr Duration timeout = 90s;
+
   /// The task's tokens, by the names of its identities: {"Tokens": {"default": "..."}}. They are renewed in time.
   Answer identities(const world::TaskKey& who);
   /// As ask(), with the rights of the task. An answer that is JSON's null: there is nothing at that path.

@@ -1,74 +1,95 @@
-// Registration: the servers get to know the node (client-internals.md §3).
-#include <algorithm>
+#include "core/client/servers/registration.hpp"
 
-#include "core/client/impl.hpp"
+#include <algorithm>
 
 namespace core::client {
 namespace {
 
-constexpr Duration register_patience = 30s;
-constexpr Duration first_heartbeat_within = 10s;
+constexpr Duration register_timeout = 30s;
 constexpr Duration longest_wait_for_drivers = 5s;
 
 }  // namespace
 
-// Servers stop the system tasks of a node that lacks their driver. After a restart they run on meanwhile.
-bool Client::Impl::waits_for_drivers(Now now) const {
-  return !ever_registered_ && now.instant < began_ + longest_wait_for_drivers &&
-         std::ranges::any_of(allocs_, [&](const auto& entry) { return !entry.second->knows_drivers(drivers_); });
+void Registration::on(Turn& turn, const ClientStarted&) {
+  while (life_ == 0) life_ = turn.rng.next();
+  drivers_due_at_ = turn.now.instant + longest_wait_for_drivers;
+  on(turn, NodeIdsReplaced{});
 }
 
-void Client::Impl::register_node(Now now, Effects& effects) {
-  registration_waits_ = waits_for_drivers(now);
-  if (registration_waits_) {
-    register_at_ = began_ + longest_wait_for_drivers;
+void Registration::on(Turn& turn, const NodeIdsReplaced&) {
+  check(state_ == State::without_stored_ids, "IDs are stored before the node registers with them");
+  state_ = State::unregistered;
+  register_at_ = turn.now.instant;
+}
+
+void Registration::on(Turn&, const NodeIdsInUse&) {
+  state_ = State::without_stored_ids;
+  register_at_ = Instant::never();
+  call_.cancel();
+}
+
+void Registration::on(Turn& turn, const ServersKnown&) {
+  if (state_ == State::unregistered) register_at_ = turn.now.instant;
+}
+
+// Before the node is registered, the change goes out with the registration that is due anyway.
+void Registration::on(Turn& turn, const NodeChanged&) {
+  if (call_.is_open())
+    is_outdated_ = true;
+  else if (is_registered() && register_at_ == Instant::never())
+    register_at_ = turn.now.instant;
+}
+
+void Registration::on(Turn& turn, const DriverDetected&) {
+  if (register_at_ == drivers_due_at_ && !waits_for_drivers(turn.now)) register_at_ = turn.now.instant;
+}
+
+void Registration::lost(Instant when) {
+  if (state_ == State::without_stored_ids) return;
+  state_ = State::unregistered;
+  if (!call_.is_open() && register_at_ == Instant::never()) register_at_ = when;
+}
+
+// Servers stop the system tasks of a node that lacks their driver. After a restart they run on meanwhile.
+bool Registration::waits_for_drivers(Now now) const {
+  return !has_ever_registered_ && now.instant < drivers_due_at_ &&
+         std::ranges::any_of(allocs_.all(), [](const auto& entry) { return entry.second->waits_for_drivers(); });
+}
+
+void Registration::wake(Turn& turn) {
+  if (register_at_ > turn.now.instant) return;
+  check(state_ != State::without_stored_ids, "no server hears of IDs that are not on the disk");
+  if (waits_for_drivers(turn.now)) {
+    register_at_ = drivers_due_at_;
     return;
   }
   register_at_ = Instant::never();
-  if (is_open(Matter::registration) || !can_call()) return;
-  has_news_ = false;
-  call(now, Matter::registration,
-       wire::rpc::NodeRegister{std::make_shared<const model::Node>(node_), life_, config_.introduction, identity_,
-                               wants_identity(now)},
-       register_patience, effects);
+  if (call_.is_open() || !link_.can_call()) return;
+  is_outdated_ = false;
+  call_.send<wire::rpc::NodeHeard>(
+      turn,
+      wire::rpc::NodeRegister{std::make_shared<const model::Node>(node_.get()), life_, config_.introduction,
+                              identity_.token(), identity_.wants_renewal(turn.now)},
+      {"a server to register this node", register_timeout},
+      [this](Turn& next, const wire::rpc::NodeHeard& heard) { answered(next, heard); },
+      [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
 }
 
-void Client::Impl::registered(Now now, const wire::rpc::NodeHeard& told, Effects& effects) {
-  servers_.set(told.servers, rng_);
-  if (told.heartbeat_ttl > Duration{}) heartbeat_ttl_ = told.heartbeat_ttl;
-  registered_ = true;
-  identity_signed(now, told.identity, effects);
-  if (told.index > report_life_) {
-    report_life_ = told.index;
-    report_number_ = 0;
-  }
-  log(effects, world::LogLevel::info, "node registration complete");
-  ever_registered_ = true;
-  if (has_news_) register_at_ = now.instant;
-  // It registers as `initializing`; from now on it says `ready`.
-  node_.status = model::NodeStatus::ready;
-  // No time to live: the servers had given this node up. They take nothing from it until it says `ready` again, and its
-  // work is being moved, so that comes at once; otherwise the first heartbeats of many nodes are spread.
-  const bool was_down = told.heartbeat_ttl <= Duration{};
-  heartbeat_at_ = now.instant + (config_.dev || was_down
-                                     ? Duration{}
-                                     : rng_.between(Duration{}, std::min(first_heartbeat_within, heartbeat_ttl_)));
-  if (was_down) list_anew(now);
-  if (!is_open(Matter::watch) && !is_open(Matter::pull)) watch_at_ = now.instant;
-  if (!unreported_.empty() && report_at_ == Instant::never()) report_at_ = now.instant;
+void Registration::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
+  link_.learn(turn, heard.servers);
+  identity_.signed_by_server(turn, heard.identity);
+  turn.log(world::LogLevel::info, "node registration complete");
+  state_ = State::registered;
+  has_ever_registered_ = true;
+  if (is_outdated_) register_at_ = turn.now.instant;
+  node_.set_ready();
+  turn.tell(Registered{std::max(heard.heartbeat_ttl, Duration{}), heard.index});
 }
 
-void Client::Impl::registration_failed(Now now, const std::string& error, std::optional<Duration> soon,
-                                       Effects& effects) {
-  if (error.find(wire::rpc::second_agent_text) != std::string::npos) return become_another_node(now, effects);
-  log(effects, world::LogLevel::error, "error registering", {{"error", error}});
-  register_at_ = now.instant + (soon ? *soon : retry(register_retry));
-}
-
-void Client::Impl::register_again(Now now) {
-  registered_ = false;
-  heartbeat_at_ = watch_at_ = Instant::never();
-  if (!is_open(Matter::registration) && register_at_ == Instant::never()) register_at_ = now.instant;
+void Registration::failed(Turn& turn, const CallFailure& failure) {
+  if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
+  turn.log(world::LogLevel::error, "error registering", {{"error", failure.message}});
+  register_at_ = turn.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(turn, retry));
 }
 
 }  // namespace core::client

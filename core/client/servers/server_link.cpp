@@ -1,105 +1,72 @@
-// One question to one server: its answer, its failure, the next server.
-#include "core/client/impl.hpp"
+#include "core/client/servers/server_link.hpp"
 
 namespace core::client {
 namespace {
 
 constexpr Duration next_server_within = 5s / 16;  // Nomad's RPC hold, by its share for one retry
 
-// What a server says that is in order: asking another one would not help.
-bool is_answer(std::string_view error) {
-  constexpr std::string_view answers[] = {
-      "node not found",       "node secret ID does not match", "is not allowed to",         "Permission denied",
-      "too many allocations", "too large for one frame",       wire::rpc::second_agent_text};
-  for (const std::string_view text : answers)
-    if (error.find(text) != std::string_view::npos) return true;
-  return false;
+// A server that works says this: asking another one would not help.
+bool is_final(wire::rpc::FailureCode code) {
+  using enum wire::rpc::FailureCode;
+  return code == node_not_found || code == wrong_secret || code == refused || code == too_large || code == second_agent;
 }
 
 }  // namespace
 
-void Client::Impl::call(Now now, Matter matter, wire::rpc::Body body, Duration patience, Effects& effects) {
-  ++last_call_;
-  const Address to = servers_.empty() ? Address{} : servers_.first();
-  calls_[static_cast<std::size_t>(matter)] = OpenCall{last_call_, to, now.instant + patience};
-  effects.calls.push_back({last_call_, to, std::move(body)});
+void ServerLink::on(Turn& turn, const ServersSet& set) {
+  const bool could_call = can_call();
+  servers_.set(set.servers, turn.rng);
+  ++list_version_;
+  if (!could_call && can_call()) turn.tell(ServersKnown{});
 }
 
-void Client::Impl::ask_catalogue(Now now, Effects& effects) {
-  while (can_call()) {
-    auto due = catalogue_.take_due(now, credential());
-    if (!due) return;
-    ++last_call_;
-    catalogue_.put(due->first, last_call_);
-    effects.calls.push_back({last_call_, servers_.empty() ? Address{} : servers_.first(), std::move(due->second)});
-  }
+parts::Ticket ServerLink::send(Turn& turn, Calls::Owner& owner, wire::rpc::Body body, parts::Wait wait,
+                               Then then) const {
+  const parts::Ticket ticket = owner.open<ServerAnswer>(
+      turn.now.instant, std::move(wait), [then = std::move(then)](Turn& next, const ServerAnswer& answer) {
+        if (answer.body != nullptr) return then(next, *answer.body);
+        then(next, wire::rpc::Failure{"rpc error: " + answer.timeout_message, wire::rpc::FailureCode::timed_out});
+      });
+  turn.effects.calls.push_back({{ticket.value}, current(), std::move(body)});
+  return ticket;
 }
 
-void Client::Impl::catalogue_answered(Now now, const Replied& event, Effects& effects) {
-  for (const world::TaskKey& who : catalogue_.answered(now, event.call, event.body, rng_)) {
-    const auto found = allocs_.find(who.alloc_id);
-    if (found == allocs_.end()) continue;
-    Turn turn = this->turn(now, effects);
-    found->second->work_done(turn, who.task, ServicesHeard{});
-    report_later(now, who.alloc_id);
-  }
+Duration ServerLink::backoff(Turn& turn, Duration base) const {
+  return config_.dev ? Duration{1s} : base + turn.rng.between(Duration{}, base);
 }
 
-void Client::Impl::answered(Now now, Matter matter, const wire::rpc::Body& body, Effects& effects) {
-  auto& open = calls_[static_cast<std::size_t>(matter)];
-  const Address asked = open->to;
-  open.reset();
-  if (const auto* failure = std::get_if<wire::rpc::Failure>(&body)) {
-    const auto soon = is_identity_refused(failure->message) ? std::optional(Duration{})
-                                                            : next_server_soon(matter, asked, failure->message);
-    switch (matter) {
-      case Matter::registration:
-        return registration_failed(now, failure->message, soon, effects);
-      case Matter::heartbeat:
-        return heartbeat_failed(now, failure->message, soon, effects);
-      case Matter::watch:
-      case Matter::pull:
-        return watch_failed(now, failure->message, soon, effects);
-      case Matter::update:
-        return report_failed(now, failure->message, soon, effects);
-      case Matter::leave:
-        return leave_failed(now, failure->message);
-      case Matter::down:
-        return leave(now, effects);
+CallFailure ServerLink::failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries) {
+  CallFailure out{failure.message, wire::rpc::code_of(failure)};
+  if (std::exchange(tries.list_version, list_version_) != list_version_) tries.count = 0;
+  if (identity_.note_refusal(out.code)) {
+    out.retry_soon = Duration{};
+  } else if (is_final(out.code)) {
+    tries.count = 0;
+  } else {
+    servers_.failed(asked);
+    if (++tries.count < servers_.size()) {
+      out.retry_soon = turn.rng.between(Duration{}, next_server_within);
+    } else {
+      tries.count = 0;
+      servers_.all_failed();
+      turn.effects.no_server_answers = true;
     }
   }
-  tries_[static_cast<std::size_t>(matter)] = 0;
-  if (const auto* node_heard = std::get_if<wire::rpc::NodeHeard>(&body)) {
-    if (matter == Matter::registration) return registered(now, *node_heard, effects);
-    if (matter == Matter::heartbeat) return heard(now, *node_heard, effects);
-    if (matter == Matter::down) return leave(now, effects);
-  } else if (const auto* list = std::get_if<wire::rpc::NodeAllocs>(&body); list && matter == Matter::watch) {
-    return listed(now, *list, effects);
-  } else if (const auto* allocs = std::get_if<wire::rpc::Allocs>(&body); allocs && matter == Matter::pull) {
-    return pulled(now, *allocs, effects);
-  } else if (std::holds_alternative<wire::rpc::Done>(body)) {
-    if (matter == Matter::update) return reported(now, effects);
-    if (matter == Matter::leave) return leave_asked(now);
-  }
-  // An answer to something else than was asked.
-  open = OpenCall{last_call_, asked, now.instant};
-  answered(now, matter, wire::rpc::Failure{"rpc error: unexpected answer"}, effects);
+  return out;
 }
 
-std::optional<Duration> Client::Impl::next_server_soon(Matter matter, const Address& asked, const std::string& error) {
-  auto& tries = tries_[static_cast<std::size_t>(matter)];
-  if (is_answer(error)) {
-    tries = 0;
-    return {};
-  }
-  servers_.failed(asked);
-  if (++tries >= servers_.size()) {
-    tries = 0;
-    servers_.all_failed();
-    no_server_answers_ = true;
-    return {};
-  }
-  return rng_.between(Duration{}, next_server_within);
+void ServerCall::open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFailure on_failure,
+                      std::function<bool(Turn&, const wire::rpc::Body&)> take) {
+  check(!is_open(), "at most one call of a kind is open");
+  link_.send(turn, calls_, std::move(body), std::move(wait),
+             [this, asked = link_.current(), on_failure = std::move(on_failure), take = std::move(take)](
+                 Turn& next, const wire::rpc::Body& answer) {
+               if (const auto* const failure = std::get_if<wire::rpc::Failure>(&answer))
+                 return on_failure(next, link_.failed(next, asked, *failure, tries_));
+               tries_.count = 0;
+               if (!take(next, answer))
+                 on_failure(next, link_.failed(next, asked, {"rpc error: unexpected answer"}, tries_));
+             });
 }
 
 }  // namespace core::client

@@ -138,10 +138,8 @@ void tell_apart(std::vector<Check>& checks) {
 }
 
 Finding judge(const world::CallHttp& question, const world::HttpAnswered& answer) {
-  if (!answer.error.empty()) {
-    const bool late = answer.error.contains(deadline_exceeded) || answer.error.contains("i/o timeout");
-    return refused(question, late ? deadline_exceeded : answer.error);
-  }
+  if (!answer.error.empty())
+    return refused(question, answer.code == world::ErrorCode::timed_out ? deadline_exceeded : answer.error);
   if (answer.status == 200) return {.success = true, .status_code = 200, .output = "nomad: http ok"};
   return {.success = answer.status < 400, .status_code = answer.status, .output = answer.body.substr(0, kept_output)};
 }

@@ -25,7 +25,7 @@ void Checks::set(Turn& turn, const std::string& alloc_id, std::vector<Check> che
     std::vector<Number> gone;
     for (const auto& [id, number] : known->second)
       if (std::ranges::none_of(checks, [&](const Check& check) { return check.stub.id == id; })) gone.push_back(number);
-    for (const Number number : gone) remove(turn, number);
+    for (const Number number : gone) remove(number);
   }
   for (Check& check : checks) {
     const auto mine = allocs_.find(alloc_id);
@@ -71,13 +71,11 @@ void Checks::watch_run(Now now, One& one, std::optional<WallTime> runs_since) {
                        : Instant::never();
 }
 
-void Checks::remove(Turn& turn, Number number) {
+void Checks::remove(Number number) {
   const auto found = all_.find(number);
   const One& one = found->second;
   if (one.asked) {
-    turn.out.emplace_back(world::EndWork{*one.asked});
-    turn.work.forget(*one.asked);
-    asked_.erase(*one.asked);
+    calls_.cancel(*one.asked);
     --under_way_[one.silent];
   }
   due_[one.silent].erase({one.due, number});
@@ -112,26 +110,23 @@ void Checks::ask(Turn& turn, Number number) {
 }
 
 void Checks::send(Turn& turn, Number number, One& one) {
-  one.asked = turn.work.next({one.alloc_id, ""});
-  asked_.emplace(*one.asked, number);
   std::visit(
-      [&](auto question) {
-        question.token = *one.asked;
+      [&]<class Question>(Question question) {
+        using Answer =
+            std::conditional_t<std::same_as<Question, world::CallHttp>, world::HttpAnswered, world::TcpConnected>;
         question.timeout = one.check.timeout - (turn.now.instant - one.asked_at);
-        turn.out.emplace_back(std::move(question));
+        one.asked = client::send<Answer>(
+            turn, calls_, std::move(question), "the check \"" + one.result.check + "\" of allocation " + one.alloc_id,
+            [this, number](Turn& next, const Answer& answer) { answered(next, number, answer); });
       },
       one.question);
 }
 
 template <class Answer>
-std::optional<std::string> Checks::answered(Turn& turn, const Answer& answer) {
-  const auto mine = asked_.extract(answer.token);
-  if (mine.empty()) return std::nullopt;
-  turn.work.forget(answer.token);
-  const Number number = mine.mapped();
+void Checks::answered(Turn& turn, Number number, const Answer& answer) {
   One& one = all_.at(number);
   one.asked.reset();
-  std::string alloc_id = one.alloc_id;
+  answered_.insert(one.alloc_id);
   const bool late = turn.now.instant - one.asked_at >= one.check.timeout;
   Finding finding;
   if constexpr (std::same_as<Answer, world::HttpAnswered>) {
@@ -139,21 +134,19 @@ std::optional<std::string> Checks::answered(Turn& turn, const Answer& answer) {
     auto next = redirected(question, answer);
     if (next && !late && one.redirects++ < max_redirects) {
       one.question = std::move(*next);
-      send(turn, number, one);
-      return alloc_id;
+      return send(turn, number, one);
     }
     finding = judge(question, answer);
-    if (next) finding = judge(question, {.error = late ? "context deadline exceeded" : "stopped after 10 redirects"});
+    if (next)
+      finding = judge(question, {.error = "stopped after 10 redirects",
+                                 .code = late ? world::ErrorCode::timed_out : world::ErrorCode::unspecified});
   } else {
     finding = judge(std::get<world::ConnectTcp>(one.question), answer);
   }
   --under_way_[one.silent];
   one.silent = late && !finding.success;
   found(turn.now, number, finding);
-  return alloc_id;
 }
-template std::optional<std::string> Checks::answered(Turn&, const world::HttpAnswered&);
-template std::optional<std::string> Checks::answered(Turn&, const world::TcpConnected&);
 
 void Checks::found(Now now, Number number, const Finding& finding) {
   One& one = all_.at(number);

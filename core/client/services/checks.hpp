@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/client/calls.hpp"
 #include "core/client/services/check.hpp"
-#include "core/client/task/steps/step.hpp"
 
 namespace core::client {
 
@@ -28,13 +28,8 @@ class Checks {
   static constexpr std::size_t max_under_way = 256;         // at the same time, of checks that are answered in time
   static constexpr std::size_t max_silent_under_way = 256;  // ... and of those whose last answer was late
 
-  /// What one event hands down.
-  struct Turn {
-    Now now;
-    Rng& rng;
-    WorkNumbers& work;
-    world::Effects& out;
-  };
+  explicit Checks(Calls& calls) : calls_(calls) {}
+
   /// A check has failed as often as its job allows.
   struct RestartWanted {
     std::string alloc_id;
@@ -45,9 +40,8 @@ class Checks {
   /// These are the checks of an allocation from now on; what was known of them stays known. None: it is not checked.
   void set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks);
   void wake(Turn& turn);
-  /// The allocation whose check this was an answer to; nothing: it was none.
-  template <class Answer>
-  std::optional<std::string> answered(Turn& turn, const Answer& answer);
+  /// The allocations of which a check has a new result.
+  std::set<std::string> take_answered() { return std::exchange(answered_, {}); }
   std::vector<RestartWanted> take_restarts() { return std::exchange(restarts_, {}); }
   Instant deadline() const;
 
@@ -62,8 +56,8 @@ class Checks {
     Check check;
     CheckResult result;
     Instant due{};
-    std::optional<world::WorkToken> asked{};  // under way
-    CheckQuestion question{};                 // ... as it was asked: a redirect's may be another
+    std::optional<parts::Ticket> asked{};  // under way
+    CheckQuestion question{};              // ... as it was asked: a redirect's may be another
     Instant asked_at{};
     std::uint32_t redirects = 0;
     bool silent = false;                    // the last answer did not come in time
@@ -75,19 +69,22 @@ class Checks {
   using Queue = std::set<std::pair<Instant, Number>>;
 
   void add(Turn& turn, const std::string& alloc_id, Check check);
-  void remove(Turn& turn, Number number);
+  void remove(Number number);
   void replace(Now now, Number number, Check check);
   void watch_run(Now now, One& one, std::optional<WallTime> runs_since);
   void ask(Turn& turn, Number number);
   void send(Turn& turn, Number number, One& one);
+  template <class Answer>
+  void answered(Turn& turn, Number number, const Answer& answer);
   void found(Now now, Number number, const Finding& finding);
   void count_failure(One& one);
   bool has_place(bool silent) const { return under_way_[silent] < (silent ? max_silent_under_way : max_under_way); }
   void put_due(Instant when, Number number);
 
+  Calls::Owner calls_;
   std::map<Number, One> all_;
   std::map<std::string, std::map<std::string, Number>> allocs_;  // by allocation and the check's id
-  std::map<world::WorkToken, Number> asked_;
+  std::set<std::string> answered_;
   std::array<Queue, 2> due_;  // the second: of those that were silent
   std::array<std::size_t, 2> under_way_{};
   std::vector<RestartWanted> restarts_;

@@ -1,97 +1,70 @@
-// Consul: what allocations offer there, and what its answers mean to this node and its tasks.
-#include <algorithm>
+#include "core/client/services/consul_sync.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/client/impl.hpp"
-#include "core/client/node/node.hpp"
 #include "core/client/services/consul_services.hpp"
+#include "core/client/services/offers.hpp"
 
 namespace core::client {
 
-void Client::Impl::begin_consul() {
-  if (!config_.consul) return;
-  consul_ = std::make_unique<ConsulSide>(
-      ConsulSide{.consul = consul::Consul(*config_.consul, consul::Asker::client, rng_.fork())});
-  consul_->consul.registry().set_mark(node_.id, config_.http_address);
+void ConsulSync::note(const std::string& alloc_id) {
+  if (link_.get() != nullptr) changed_.insert(alloc_id);
 }
 
-void Client::Impl::on(Now now, const world::HttpAnswered& event, Effects& effects) {
-  if (!consul_ || !consul_->consul.owns(event.token)) {
-    if (!heard_of_vault(now, event, effects) && !check_answered(now, event, effects))
-      work_done(now, event.token, event, effects);
-    return;
-  }
-  const consul::Consul::News news = consul_->consul.handle(now, event, effects.world);
-  if (news.attributes) {
-    const model::Node before = node_;
-    set_consul(node_, *news.attributes);
-    tell_of_node(now, before);
-  }
-  for (const world::TaskKey& who : news.heard) {
-    const auto found = allocs_.find(who.alloc_id);
-    if (found == allocs_.end()) continue;
-    Turn turn = this->turn(now, effects);
-    found->second->work_done(turn, who.task, ServicesHeard{});
-    report_later(now, who.alloc_id);
-  }
-  if (!news.results) return;
-  consul_->scripts.report_again(consul_->consul.registry().take_registered(), consul_->consul.connection(),
-                                effects.world);
-  for (const Restarts::Wanted& wanted : consul_->restarts.look(now, consul_->consul.registry().results())) {
-    const auto found = allocs_.find(wanted.alloc_id);
-    if (found == allocs_.end()) continue;
-    Turn turn = this->turn(now, effects);
-    found->second->check_failed(turn, wanted.task, wanted.check_name);
-    report_later(now, wanted.alloc_id);
-  }
+void ConsulSync::on(Turn& turn, const ConsulChecksRead&) {
+  consul::Consul& agent = *link_.get();
+  link_.request(turn, [&](world::Effects& effects) {
+    scripts_.report_again(agent.registry().take_registered(), agent.connection(), effects);
+  });
+  for (const Restarts::Wanted& wanted : restarts_.look(turn.now, agent.registry().results()))
+    if (AllocRunner* const runner = allocs_.find(wanted.alloc_id))
+      runner->check_failed(turn, wanted.task, wanted.check_name);
 }
 
-void Client::Impl::tell_consul(Now now, const std::string& alloc_id, Effects& effects) {
-  ConsulOffer offer;
-  const std::string mark = consul_->consul.registry().mark();
-  if (const auto found = allocs_.find(alloc_id); found != allocs_.end())
-    found->second->each_offer(
-        node_, config_,
-        [&](const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload) {
-          add_consul_services(place, services, workload, mark, offer);
+void ConsulSync::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  for (const std::string& id : std::exchange(changed_, {})) offer(turn, id);
+  link_.get()->watch_results(!restarts_.empty());
+  for (world::RunProgram& program : scripts_.take_due(turn.now)) run_script(turn, std::move(program));
+}
+
+void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
+  ConsulOffer offered;
+  const std::string mark = link_.get()->registry().mark();
+  if (const AllocRunner* const runner = allocs_.find(alloc_id))
+    for_each_offer(
+        *runner, [&](const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload) {
+          add_consul_services(place, services, workload, mark, offered);
         });
-  consul_->consul.want(now, alloc_id, std::move(offer.services));
-  consul_->scripts.set(now, alloc_id, std::move(offer.scripts));
-  consul_->restarts.set(now, alloc_id, std::move(offer.restarts));
-  const std::string why = fmt::format("{}", fmt::join(offer.errors, "; "));
-  if (why.empty()) {
-    consul_->errors.erase(alloc_id);
-  } else if (std::exchange(consul_->errors[alloc_id], why) != why) {
-    log(effects, world::LogLevel::error, "services cannot be registered with Consul",
-        {{"alloc_id", alloc_id}, {"error", why}});
-  }
+  link_.get()->want(turn.now, alloc_id, std::move(offered.services));
+  scripts_.set(turn.now, alloc_id, std::move(offered.scripts));
+  restarts_.set(turn.now, alloc_id, std::move(offered.restarts));
+  const std::string why = fmt::format("{}", fmt::join(offered.errors, "; "));
+  if (why.empty())
+    errors_.erase(alloc_id);
+  else if (std::exchange(errors_[alloc_id], why) != why)
+    turn.log(world::LogLevel::error, "services cannot be registered with Consul",
+             {{"alloc_id", alloc_id}, {"error", why}});
 }
 
-void Client::Impl::wake_consul(Now now, Effects& effects) {
-  if (!consul_) return;
-  for (const std::string& id : std::exchange(consul_->changed, {})) tell_consul(now, id, effects);
-  consul_->consul.watch_results(!consul_->restarts.empty());
-  if (consul_->consul.deadline() <= now.instant) consul_->consul.wake(now, effects.world);
-  drivers::Out out = drivers_.out(effects.world);
-  for (world::RunProgram& program : consul_->scripts.take_due(now, consul_->consul.connection())) {
-    const auto found = allocs_.find(program.inside->alloc_id);
-    const model::Task* const task = found == allocs_.end() ? nullptr : found->second->task(program.inside->task);
-    if (drivers::Driver* const driver = task == nullptr ? nullptr : drivers_.find(task->driver))
-      driver->run(now, std::move(program), out);
-    else
-      consul_->scripts.ran(now, {.token = program.token, .error = fmt::format("no task \"{}\"", program.inside->task)},
-                           consul_->consul.connection(), effects.world);
-  }
+void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
+  const world::TaskKey key = *program.inside;
+  const world::WorkToken run = program.token;
+  const std::string driver = allocs_.driver_of(key);
+  if (!drivers_.has(driver)) return script_ran(turn, {.token = run, .error = fmt::format("no task \"{}\"", key.task)});
+  open_call<world::ProgramRan>(turn, calls_, program, "a script check in " + task_label(key),
+                               [this, run](Turn& next, world::ProgramRan ran) {
+                                 ran.token = run;
+                                 script_ran(next, ran);
+                               });
+  drivers_.use(turn, driver,
+               [&](drivers::Driver& one, drivers::Out& out) { one.run(turn.now, std::move(program), out); });
 }
 
-bool Client::Impl::ran_for_consul(Now now, const world::ProgramRan& answer, Effects& effects) {
-  return consul_ && consul_->scripts.ran(now, answer, consul_->consul.connection(), effects.world);
-}
-
-Instant Client::Impl::consul_deadline() const {
-  return consul_ ? std::min(consul_->consul.deadline(), consul_->scripts.deadline()) : Instant::never();
+void ConsulSync::script_ran(Turn& turn, const world::ProgramRan& ran) {
+  link_.request(turn,
+                [&](world::Effects& effects) { scripts_.ran(turn.now, ran, link_.get()->connection(), effects); });
 }
 
 }  // namespace core::client

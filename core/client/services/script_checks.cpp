@@ -35,12 +35,12 @@ void ScriptChecks::set(Now now, const std::string& alloc_id, std::vector<Script>
                 [&](const auto& entry) { return entry.second.alloc_id == alloc_id && !wanted.contains(entry.first); });
 }
 
-std::vector<world::RunProgram> ScriptChecks::take_due(Now now, consul::Connection& connection) {
+std::vector<world::RunProgram> ScriptChecks::take_due(Now now) {
   std::vector<world::RunProgram> out;
   for (auto& [id, one] : all_) {
     if (one.running || one.due > now.instant) continue;
     world::RunProgram program = one.script.program;
-    program.token = connection.next_token();
+    program.token = ++last_run_;
     program.output_limit = longest_output;
     one.running = program.token;
     out.push_back(std::move(program));
@@ -48,16 +48,15 @@ std::vector<world::RunProgram> ScriptChecks::take_due(Now now, consul::Connectio
   return out;
 }
 
-bool ScriptChecks::ran(Now now, const world::ProgramRan& answer, consul::Connection& connection,
+void ScriptChecks::ran(Now now, const world::ProgramRan& answer, consul::Connection& connection,
                        world::Effects& effects) {
   const auto found = std::ranges::find_if(all_, [&](const auto& one) { return one.second.running == answer.token; });
-  if (found == all_.end()) return connection.owns(answer.token);  // of a task that has ended meanwhile
+  if (found == all_.end()) return;  // of a task that has ended meanwhile
   One& one = found->second;
   one.running.reset();
   one.due = now.instant + one.script.interval;
   one.report = body_of(answer);
   report(found->first, one, connection, effects);
-  return true;
 }
 
 void ScriptChecks::report_again(const std::set<std::string>& services, consul::Connection& connection,

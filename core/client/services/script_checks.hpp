@@ -24,10 +24,10 @@ class ScriptChecks {
   };
   /// These are the scripts of an allocation from now on; what is known of them stays known.
   void set(Now now, const std::string& alloc_id, std::vector<Script> scripts);
-  /// Programs that are due, to be run by the drivers of their tasks.
-  std::vector<world::RunProgram> take_due(Now now, consul::Connection& connection);
-  /// Reports to Consul. False: it was none of these.
-  bool ran(Now now, const world::ProgramRan& answer, consul::Connection& connection, world::Effects& effects);
+  /// Programs that are due, to be run by the drivers of their tasks. Their tokens count from 1 here.
+  std::vector<world::RunProgram> take_due(Now now);
+  /// Reports to Consul, unless the check is gone by now.
+  void ran(Now now, const world::ProgramRan& answer, consul::Connection& connection, world::Effects& effects);
   /// Consul knows the checks of these services anew.
   void report_again(const std::set<std::string>& services, consul::Connection& connection, world::Effects& effects);
   Instant deadline() const;
@@ -44,6 +44,7 @@ class ScriptChecks {
                      world::Effects& effects);
 
   std::map<std::string, One> all_;  // by the check's id
+  world::WorkToken last_run_;
 };
 
 }  // namespace core::client

@@ -1,45 +1,37 @@
-// The Vaults of the configuration: whether each is there, as attributes of the node.
+#include "core/client/services/vault_presence.hpp"
+
 #include <algorithm>
 
-#include "core/client/impl.hpp"
 #include "core/client/node/node.hpp"
 
 namespace core::client {
 
-void Client::Impl::wake_vaults(Now now, Effects& effects) {
-  for (AskedVault& one : vaults_) {
-    auto call = one.presence.take_due(now, config_.vaults.at(one.presence.name()));
-    if (!call) continue;
-    call->token = work_.next({});
-    one.call = call->token;
-    effects.world.emplace_back(std::move(*call));
-  }
+void VaultPresence::on(Turn&, const ClientStarted&) {
+  for (const auto& [name, settings] : config_.vaults) clusters_.emplace_back(name);
 }
 
-bool Client::Impl::heard_of_vault(Now now, const world::HttpAnswered& answer, Effects& effects) {
-  const auto found = std::ranges::find(vaults_, std::optional(answer.token), &AskedVault::call);
-  if (found == vaults_.end()) return false;
-  work_.forget(answer.token);
-  found->call.reset();
-  const vault::Presence::News news = found->presence.answered(now, answer, rng_);
-  const std::vector<world::LogField> fields{{"cluster", found->presence.name()}};
-  if (!news.failure.empty()) {
-    std::vector<world::LogField> why = fields;
-    why.push_back({"error", news.failure});
-    log(effects, world::LogLevel::warn, "Vault does not answer: no job that needs it is placed here", std::move(why));
-  }
-  if (news.attributes.empty()) return true;
-  log(effects, world::LogLevel::info, "Vault is available", fields);
-  const model::Node before = node_;
-  add_attributes(node_, news.attributes);
-  tell_of_node(now, before);
-  return true;
+void VaultPresence::wake(Turn& turn) {
+  for (vault::Presence& cluster : clusters_)
+    if (auto request = cluster.take_due(turn.now, config_.vaults.at(cluster.name())))
+      send<world::HttpAnswered>(
+          turn, calls_, std::move(*request), "the seal status of the Vault cluster " + cluster.name(),
+          [this, &cluster](Turn& next, const world::HttpAnswered& answer) { answered(next, cluster, answer); });
 }
 
-Instant Client::Impl::vaults_deadline() const {
-  Instant out = Instant::never();
-  for (const AskedVault& one : vaults_) out = std::min(out, one.presence.deadline());
-  return out;
+void VaultPresence::answered(Turn& turn, vault::Presence& cluster, const world::HttpAnswered& answer) {
+  const vault::Presence::News news = cluster.answered(turn.now, answer, turn.rng);
+  if (!news.failure.empty())
+    turn.log(world::LogLevel::warn, "Vault does not answer: no job that needs it is placed here",
+             {{"cluster", cluster.name()}, {"error", news.failure}});
+  if (news.attributes.empty()) return;
+  turn.log(world::LogLevel::info, "Vault is available", {{"cluster", cluster.name()}});
+  node_.change(turn, [&](model::Node& node) { add_attributes(node, news.attributes); });
+}
+
+Instant VaultPresence::deadline() const {
+  Instant earliest = Instant::never();
+  for (const vault::Presence& cluster : clusters_) earliest = std::min(earliest, cluster.deadline());
+  return earliest;
 }
 
 }  // namespace core::client

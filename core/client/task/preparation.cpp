@@ -5,101 +5,94 @@
 #include <fmt/format.h>
 
 namespace core::client {
+namespace {
 
-void Preparation::make_steps(const StepTurn& turn) {
-  if (std::exchange(made_, true)) return;
+bool is_step_done(const StepNews& news) { return std::holds_alternative<StepDone>(news); }
+bool is_step_failure(const StepNews& news) { return std::holds_alternative<StepFailed>(news); }
+
+}  // namespace
+
+bool Preparation::make_steps(const StepTurn& turn) {
+  if (!steps_.empty()) return false;
   for (const StepRow& row : step_rows()) {
     if (!row.wanted(turn.place.group, turn.place.task)) continue;
-    parts_.push_back({row.name, row.make()});
-    const std::string own = fmt::format("{}:", row.name);
-    std::set<std::string> kept;
-    for (const std::string& one : kept_)
-      if (one.starts_with(own)) kept.insert(one.substr(own.size()));
-    parts_.back().step->restore(kept);
+    const std::string prefix = fmt::format("{}:", row.name);
+    StoredStep own;
+    for (const std::string& one : stored_)
+      if (one.starts_with(prefix)) own.insert(one.substr(prefix.size()));
+    steps_.push_back({&row, row.make(own)});
   }
-  kept_.clear();
+  check(!steps_.empty(), "every task has the step of its API socket");
+  stored_.clear();
+  return true;
 }
 
 void Preparation::begin(StepTurn& turn) {
   make_steps(turn);
-  if (parts_.empty()) {
-    turn.news.emplace_back(StepDone{});
-    return;
-  }
   at_ = 0;
   step_began_ = turn.now.instant;
-  const std::size_t from = turn.news.size();
-  parts_.front().step->begin(turn);
-  go_on(turn, from);
+  steps_.front().step->begin(turn);
+  go_on(turn);
 }
 
 void Preparation::count_step(const StepTurn& turn, bool failed) {
-  if (turn.counts == nullptr) return;
-  StepCount& count = (*turn.counts)[parts_[*at_].name];
+  StepCount& count = turn.counts[steps_[*at_].row->name];
   count.elapsed.add(turn.now.instant - std::exchange(step_began_, turn.now.instant));
   if (failed) ++count.failures;
 }
 
-void Preparation::go_on(StepTurn& turn, std::size_t from) {
+void Preparation::go_on(StepTurn& turn) {
   while (at_) {
-    const auto news = std::span(turn.news).subspan(from);
-    if (std::ranges::any_of(news, [](const StepNews& one) { return std::holds_alternative<StepFailed>(one); })) {
+    if (std::ranges::any_of(turn.news, is_step_failure)) {
       count_step(turn, true);
       at_.reset();
       return;
     }
-    const auto done =
-        std::ranges::find_if(news, [](const StepNews& one) { return std::holds_alternative<StepDone>(one); });
-    if (done == news.end()) return;
+    const auto done = std::ranges::find_if(turn.news, is_step_done);
+    if (done == turn.news.end()) return;
     count_step(turn, false);
-    if (++*at_ == parts_.size()) {
-      at_.reset();
-      return;
-    }
-    turn.news.erase(turn.news.begin() + static_cast<std::ptrdiff_t>(from) + (done - news.begin()));
-    from = turn.news.size();
-    parts_[*at_].step->begin(turn);
+    if (++*at_ == steps_.size()) return at_.reset();
+    turn.news.erase(done);
+    steps_[*at_].step->begin(turn);
   }
 }
 
-void Preparation::handle(StepTurn& turn, const WorkAnswer& answer) {
-  const std::size_t from = turn.news.size();
-  // Tokens are numbered for all: only the step that asked knows this one.
-  for (const Part& part : parts_) part.step->handle(turn, answer);
-  go_on(turn, from);
+void Preparation::input_changed(StepTurn& turn, StepInput input) {
+  for (const Entry& entry : steps_) entry.step->input_changed(turn, input);
+  go_on(turn);
 }
 
 void Preparation::wake(StepTurn& turn) {
-  const std::size_t from = turn.news.size();
-  for (const Part& part : parts_)
-    if (part.step->deadline() <= turn.now.instant) part.step->wake(turn);
-  go_on(turn, from);
+  for (const Entry& entry : steps_)
+    if (entry.step->deadline() <= turn.now.instant) entry.step->wake(turn);
+  go_on(turn);
 }
 
 void Preparation::started(StepTurn& turn) {
-  if (!made_) {
-    make_steps(turn);
-    for (const Part& part : parts_) part.step->resume(turn);
-    return;
+  if (make_steps(turn)) {
+    turn.task_runs = true;
+    for (const Entry& entry : steps_)
+      if (entry.row->span == StepSpan::whole_run) entry.step->begin(turn);
+    std::erase_if(turn.news, is_step_done);  // nobody waits for them
   }
-  for (const Part& part : parts_) part.step->started(turn);
+  for (const Entry& entry : steps_) entry.step->started(turn);
 }
 
 void Preparation::stop(StepTurn& turn) {
   at_.reset();
-  for (const Part& part : parts_) part.step->stop(turn);
+  for (const Entry& entry : steps_) entry.step->stop(turn);
 }
 
 Instant Preparation::deadline() const {
   Instant earliest = Instant::never();
-  for (const Part& part : parts_) earliest = std::min(earliest, part.step->deadline());
+  for (const Entry& entry : steps_) earliest = std::min(earliest, entry.step->deadline());
   return earliest;
 }
 
-std::set<std::string> Preparation::kept() const {
-  std::set<std::string> out = kept_;
-  for (const Part& part : parts_)
-    for (const std::string& one : part.step->kept()) out.insert(fmt::format("{}:{}", part.name, one));
+StoredStep Preparation::stored() const {
+  StoredStep out = stored_;
+  for (const Entry& entry : steps_)
+    for (const std::string& one : entry.step->stored()) out.insert(fmt::format("{}:{}", entry.row->name, one));
   return out;
 }
 

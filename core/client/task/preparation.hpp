@@ -6,8 +6,8 @@
 
 #include <memory>
 #include <optional>
-#include <set>
-#include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/client/task/steps/step.hpp"
@@ -16,34 +16,37 @@ namespace core::client {
 
 class Preparation {
  public:
+  /// `stored` is what stored() has said in an earlier life of the agent.
+  explicit Preparation(StoredStep stored) : stored_(std::move(stored)) {}
+
   /// From the first step on. `turn.prepared` is new.
   void begin(StepTurn& turn);
-  void handle(StepTurn& turn, const WorkAnswer& answer);
+  /// A step has heard an answer: the next one begins if that one is done.
+  void go_on(StepTurn& turn);
+  void input_changed(StepTurn& turn, StepInput input);
   void wake(StepTurn& turn);
+  /// The task runs. If an earlier life of the agent has started it, the steps that last begin now, all at once.
   void started(StepTurn& turn);
   void stop(StepTurn& turn);
   Instant deadline() const;
 
-  /// What is kept for a later life of the agent ("artifacts:0123..."), and what an earlier one has kept.
-  std::set<std::string> kept() const;
-  void restore(std::set<std::string> kept) { kept_ = std::move(kept); }
+  /// Of all steps, each entry with its step's name: "artifacts:0123...".
+  StoredStep stored() const;
 
  private:
-  struct Part {
-    std::string_view name;
+  struct Entry {
+    const StepRow* row;
     std::unique_ptr<Step> step;
   };
 
-  void make_steps(const StepTurn& turn);
-  /// Goes on after what a step has said; `from` is where its news begin.
-  void go_on(StepTurn& turn, std::size_t from);
+  /// False: they were there already.
+  bool make_steps(const StepTurn& turn);
   void count_step(const StepTurn& turn, bool failed);
 
-  std::vector<Part> parts_;
-  bool made_ = false;
+  std::vector<Entry> steps_;       // empty until they are first needed
+  StoredStep stored_;              // until then
   std::optional<std::size_t> at_;  // the step under way
   Instant step_began_;
-  std::set<std::string> kept_;  // of an earlier life, until the steps are made
 };
 
 }  // namespace core::client

@@ -1,12 +1,12 @@
-// What the tasks of an allocation want done: steps before a start, drivers, log lines.
+#include "core/client/task/task.hpp"
+
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "core/client/alloc/alloc_runner.hpp"
-#include "core/client/alloc/lifecycle.hpp"
+#include "core/client/node/drivers.hpp"
 #include "core/client/options.hpp"
-#include "core/client/task/task_env.hpp"
+#include "core/client/services/consul_link.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/text.hpp"
 
@@ -14,6 +14,23 @@ namespace core::client {
 namespace {
 
 constexpr drivers::Abilities no_abilities{};
+constexpr Duration default_kill_timeout = 5s;
+constexpr Duration slow_start = 5min;  // it may have to pull an image
+
+TaskRunner::Config runner_config(const Config& client, const Placement& placement, const model::Task& task) {
+  TaskRunner::Config config;
+  config.restart = restart_policy_of(*placement.group, task);
+  config.restart_on_success = restarts_on_success(placement.alloc.job->type, task);
+  config.kill_timeout = std::clamp(task.kill_timeout.value_or(default_kill_timeout), Duration{},
+                                   std::max(client.max_kill_timeout, Duration{}));
+  if (const drivers::Row* const driver = drivers::find_row(task.driver);
+      driver != nullptr && driver->abilities.own_stop_signal)
+    config.kill_signal.clear();
+  if (!task.kill_signal.empty())
+    config.kill_signal = task.kill_signal.starts_with("SIG") ? task.kill_signal : "SIG" + task.kill_signal;
+  config.shutdown_delay = task.shutdown_delay;
+  return config;
+}
 
 // Nothing where a job's words make no sense; validation has them refused, but older servers may not.
 std::optional<drivers::LogLimits> log_limits_of(const model::Task& task) {
@@ -40,246 +57,249 @@ world::TaskLimits limits_of(const model::Allocation& alloc, const model::Task& t
 
 }  // namespace
 
-void AllocRunner::feed(Turn& turn, const std::string& name, Task& task, const TaskRunner::Event& event) {
-  const bool was_dead = task.runner.dead();
+Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement, const GroupNetwork& network,
+           const model::Task& spec, const StoredTask& stored, bool waits_for_servers)
+    : facilities_(facilities),
+      placement_(placement),
+      network_(network),
+      spec_(&spec),
+      runner_(runner_config(facilities.config, placement, spec), turn.rng.fork(), stored, waits_for_servers),
+      preparation_(StoredStep(stored.steps.begin(), stored.steps.end())) {
+  carry_out(turn, runner_.first_effects());
+}
+
+void Task::update(const model::Task& spec) {
+  spec_ = &spec;
+  runner_.update(runner_config(facilities_.config, placement_, spec));
+}
+
+void Task::feed(Turn& turn, const TaskRunner::Event& event) {
+  const bool was_dead = is_dead();
   TaskRunner::Effects effects;
-  task.runner.handle(turn.now, event, effects);
-  carry_out(turn, name, task, effects);
-  // Nothing is followed for a task that has ended.
-  if (!was_dead && task.runner.dead())
-    with_steps(turn, name, task, [&](StepTurn& steps) { task.preparation.stop(steps); });
+  runner_.handle(turn.now, event, effects);
+  carry_out(turn, effects);
+  if (!was_dead && is_dead())
+    carry_out(turn, TaskRunner::StopPreparing{});  // nothing is watched for a task that has ended
+  else if (std::holds_alternative<TaskRunner::Started>(event) && !is_dead())
+    with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
 }
 
-void AllocRunner::carry_out(Turn& turn, const std::string& name, Task& task, const TaskRunner::Effects& effects) {
-  const world::TaskKey key{alloc_.id, name};
-  drivers::Driver* const driver = turn.drivers.find(task.spec->driver);
-  drivers::Out out = turn.drivers.out(turn.out);
-  for (const TaskRunner::Effect& effect : effects)
-    std::visit(
-        [&]<class T>(const T& what) {
-          if constexpr (std::same_as<T, TaskRunner::Persist>) {
-            task.unsaved = needs_write_ = true;
-          } else if constexpr (std::same_as<T, TaskRunner::Prepare>) {
-            // After the machine was started anew it has to be made again first.
-            task.waits_for_network = network_ && !network_->is_up();
-            if (!task.waits_for_network) prepare(turn, name, task);
-          } else if constexpr (std::same_as<T, TaskRunner::StopPreparing>) {
-            task.waits_for_network = false;
-            with_steps(turn, name, task, [&](StepTurn& steps) { task.preparation.stop(steps); });
-          } else if constexpr (std::same_as<T, TaskRunner::Start>) {
-            start(turn, name, task);
-          } else if constexpr (std::same_as<T, TaskRunner::Recover>) {
-            if (driver == nullptr)
-              out.news.emplace_back(world::TaskLost{key, fmt::format("no driver \"{}\"", task.spec->driver)});
-            else
-              driver->recover(turn.now, key, what.handle, log_limits_of(*task.spec).value_or(drivers::LogLimits{}),
-                              out);
-          } else if constexpr (std::same_as<T, TaskRunner::SendSignal>) {
-            if (driver != nullptr) driver->signal(turn.now, key, what.signal, out);
-          } else if constexpr (std::same_as<T, TaskRunner::KillNow>) {
-            if (driver != nullptr) driver->kill(turn.now, key, out);
-          } else {
-            tell(turn, name, task, effect);
-          }
-        },
-        effect);
+void Task::signal(Turn& turn, const std::string& signal, model::TaskEvent why) {
+  note(turn, std::move(why));
+  carry_out(turn, TaskRunner::SendSignal{signal});
 }
 
-void AllocRunner::tell(Turn& turn, const std::string& name, Task&, const TaskRunner::Effect& effect) {
-  using world::LogLevel;
-  if (const auto* emitted = std::get_if<TaskRunner::Emitted>(&effect))
-    return log(turn, name, LogLevel::info, "Task event",
-               {{"type", emitted->event.type},
-                {"msg", emitted->event.display_message},
-                {"failed", emitted->event.fails_task ? "true" : "false"}});
-  if (const auto* restarting = std::get_if<TaskRunner::Restarting>(&effect))
-    return log(turn, name, LogLevel::info, "restarting task",
-               {{"reason", restarting->reason}, {"delay", describe::duration_text(restarting->delay)}});
-  if (const auto* not_restarting = std::get_if<TaskRunner::NotRestarting>(&effect))
-    log(turn, name, LogLevel::info, "not restarting task", {{"reason", not_restarting->reason}});
+void Task::input_changed(Turn& turn, StepInput input) {
+  with_steps(turn, [&](StepTurn& steps) { preparation_.input_changed(steps, input); });
 }
 
-void AllocRunner::log(Turn& turn, const std::string& name, world::LogLevel level, std::string message,
-                      std::vector<world::LogField> fields) const {
-  fields.insert(fields.begin(), {{"alloc_id", alloc_.id}, {"task", name}});
-  turn.out.push_back(world::Logged{level, "client.alloc_runner.task_runner", std::move(message), std::move(fields)});
+bool Task::network_ready(Turn& turn) {
+  check(network_.is_ready(), "a task is told of a network that is whole");
+  if (!waits_for_network_) return false;
+  carry_out(turn, TaskRunner::Prepare{});
+  return true;
 }
 
-TaskPlace AllocRunner::place_of(const Turn& turn, const Task& task) const {
-  const drivers::Row* const row = drivers::find_row(task.spec->driver);
-  return {.alloc = alloc_,
-          .group = *group_,
-          .task = *task.spec,
-          .node = turn.node,
-          .region = turn.config.region,
-          .alloc_dir = turn.config.alloc_dir,
-          .files = row == nullptr ? drivers::Files::host : row->abilities.files,
-          .host_env = &turn.host_env,
-          .cgroup_parent = turn.config.cgroup_parent};
+void Task::release_driver(Turn& turn) {
+  check(is_dead(), "a driver forgets only a task that has ended");
+  facilities_.drivers.use(turn, spec_->driver,
+                          [&](drivers::Driver& driver, drivers::Out& out) { driver.forget(turn.now, key(), out); });
 }
 
-// Runs `what` with the steps' view of the task, and does what they want of it.
-template <class Do>
-void AllocRunner::with_steps(Turn& turn, const std::string& name, Task& task, Do what) {
-  const TaskPlace place = place_of(turn, task);
-  const drivers::Row* const row = drivers::find_row(task.spec->driver);
-  if (!task.prepared) task.prepared.emplace(Prepared{.env = TaskEnv(place), .mounts = {}});
+void Task::wake(Turn& turn) {
+  if (is_dead()) return;
+  if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
+  if (runner_.deadline() <= turn.now.instant) feed(turn, TaskRunner::Woken{});
+}
+
+Instant Task::deadline() const {
+  return is_dead() ? Instant::never() : std::min(runner_.deadline(), preparation_.deadline());
+}
+
+StoredTask Task::stored() const {
+  StoredTask out = runner_.stored();
+  const StoredStep steps = preparation_.stored();
+  out.steps.assign(steps.begin(), steps.end());
+  return out;
+}
+
+TaskPlace Task::service_place() const {
+  return {.alloc = placement_.alloc,
+          .group = *placement_.group,
+          .task = *spec_,
+          .node = facilities_.node.get(),
+          .region = facilities_.config.region,
+          .alloc_dir = facilities_.config.alloc_dir};
+}
+
+void Task::log(Turn& turn, std::string message, std::vector<world::LogField> fields) const {
+  fields.insert(fields.begin(), {{"alloc_id", placement_.alloc.id}, {"task", spec_->name}});
+  turn.log(world::LogLevel::info, std::move(message), std::move(fields), "client.alloc_runner.task_runner");
+}
+
+// ---- the steps
+
+void Task::enter(Turn& turn, Work work) {
+  with_steps(turn, [&](StepTurn& steps) {
+    work(steps);
+    preparation_.go_on(steps);
+  });
+  turn.tell(AllocProgressed{placement_.alloc.id});
+}
+
+void Task::with_steps(Turn& turn, Work work) {
+  const TaskPlace place = place_of(facilities_, placement_, *spec_);
+  const drivers::Row* const row = drivers::find_row(spec_->driver);
+  consul::Consul* const consul_agent = facilities_.consul.get();
+  if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(place), .mounts = {}});
   std::vector<StepNews> news;
-  StepTurn steps{.now = turn.now,
+  StepTurn steps{.client = turn,
+                 .host = *this,
+                 .calls = facilities_.calls,
                  .place = place,
-                 .config = turn.config,
+                 .config = facilities_.config,
                  .abilities = row == nullptr ? no_abilities : row->abilities,
-                 .prepared = *task.prepared,
-                 .work = turn.work,
-                 .catalogue = turn.catalogue,
-                 .consul = turn.consul,
-                 .rng = turn.rng,
-                 .out = turn.out,
+                 .prepared = *prepared_,
                  .news = news,
-                 .counts = &turn.step_counts,
-                 .volumes = turn.volumes};
-  what(steps);
-  for (StepNews& one : news)
-    std::visit(
-        [&]<class T>(T& said) {
-          if constexpr (std::same_as<T, StepDone>) {
-            feed(turn, name, task, TaskRunner::Prepared{});
-          } else if constexpr (std::same_as<T, StepFailed>) {
-            feed(turn, name, task, TaskRunner::PrepareFailed{std::move(said.event), said.recoverable});
-          } else if constexpr (std::same_as<T, StepNoted>) {
-            feed(turn, name, task, TaskRunner::Noted{std::move(said.event)});
-          } else if constexpr (std::same_as<T, RestartWanted>) {
-            feed(turn, name, task, TaskRunner::RestartRequested{std::move(said.event), said.by_policy});
-          } else if constexpr (std::same_as<T, FailWanted>) {
-            feed(turn, name, task, TaskRunner::FailRequested{std::move(said.event)});
-          } else if constexpr (std::same_as<T, RunWanted>) {
-            drivers::Out out = turn.drivers.out(turn.out);
-            if (drivers::Driver* const driver = turn.drivers.find(task.spec->driver))
-              driver->run(turn.now, std::move(said.program), out);
-          } else {
-            feed(turn, name, task, TaskRunner::Noted{std::move(said.event)});
-            drivers::Out out = turn.drivers.out(turn.out);
-            if (drivers::Driver* const driver = turn.drivers.find(task.spec->driver))
-              driver->signal(turn.now, {alloc_.id, name}, said.signal, out);
-          }
-        },
-        one);
+                 .catalogue = facilities_.catalogue,
+                 .consul = consul_agent == nullptr ? nullptr : &consul_agent->questions(),
+                 .volumes = facilities_.volumes,
+                 .counts = facilities_.step_counts};
+  const StoredStep before = preparation_.stored();
+  work(steps);
+  // A step may have something else to store without an event of the task's.
+  has_changes_ = has_changes_ || preparation_.stored() != before;
+  for (StepNews& one : news) act_on(turn, one);
 }
 
-void AllocRunner::told(Turn& turn, const std::string& wanted, const std::string& signal) {
-  for (auto& [name, task] : tasks_) {
-    if ((!wanted.empty() && name != wanted) || task.runner.state().state != model::TaskRunState::running) continue;
-    if (signal.empty()) {
-      feed(turn, name, task,
-           TaskRunner::RestartRequested{task_event::restart_signaled(
-               wanted.empty() ? "User requested running tasks to restart" : "User requested task to restart")});
-      continue;
-    }
-    feed(turn, name, task, TaskRunner::Noted{task_event::signaling(signal, "")});
-    drivers::Out out = turn.drivers.out(turn.out);
-    if (drivers::Driver* const driver = turn.drivers.find(task.spec->driver))
-      driver->signal(turn.now, {alloc_.id, name}, signal, out);
-  }
-  settle(turn);
+void Task::act_on(Turn& turn, StepNews& news) {
+  std::visit(
+      [&]<class T>(T& said) {
+        if constexpr (std::same_as<T, StepDone>)
+          feed(turn, TaskRunner::Prepared{});
+        else if constexpr (std::same_as<T, StepFailed>)
+          feed(turn, TaskRunner::PrepareFailed{std::move(said.event), said.recoverable});
+        else if constexpr (std::same_as<T, StepNoted>)
+          note(turn, std::move(said.event));
+        else if constexpr (std::same_as<T, RestartWanted>)
+          feed(turn, TaskRunner::RestartRequested{std::move(said.event), said.by_policy});
+        else if constexpr (std::same_as<T, FailWanted>)
+          feed(turn, TaskRunner::FailRequested{std::move(said.event)});
+        else if constexpr (std::same_as<T, SignalWanted>)
+          signal(turn, said.signal, std::move(said.event));
+        else if constexpr (std::same_as<T, CredentialsChanged>)
+          input_changed(turn, StepInput::credentials);
+        else
+          facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+            driver.run(turn.now, std::move(said.program), out);
+          });
+      },
+      news);
 }
 
-void AllocRunner::begin_again(Turn& turn) {
-  if (killing_ || tasks_ended()) return;
-  const model::TaskEvent why = task_event::restart_signaled("User requested all tasks to restart");
-  for (auto& [name, task] : tasks_)
-    if (!is_poststop(*task.spec)) feed(turn, name, task, TaskRunner::RestartRequested{.event = why, .in_turn = true});
-  settle(turn);
+// ---- what the runner asks for
+
+void Task::carry_out(Turn& turn, const TaskRunner::Effects& effects) {
+  for (const TaskRunner::Effect& effect : effects) std::visit([&](const auto& what) { carry_out(turn, what); }, effect);
+  follow_wait(turn);
 }
 
-void AllocRunner::prepare(Turn& turn, const std::string& name, Task& task) {
-  task.prepared.reset();
-  with_steps(turn, name, task, [&](StepTurn& steps) { task.preparation.begin(steps); });
+// None of these can be given up: a process may exist, and the task must not run twice.
+void Task::follow_wait(Turn& turn) {
+  using enum TaskRunner::Awaited;
+  if (std::exchange(awaited_, runner_.awaited()) == runner_.awaited()) return;
+  pending_.reset();
+  if (awaited_ == nothing) return;
+  const char* const verb = awaited_ == start ? "start" : awaited_ == recovery ? "find" : "kill";
+  pending_.emplace(turn, facilities_.calls,
+                   fmt::format("the driver {} to {} {}", spec_->driver, verb, task_label(key())),
+                   awaited_ == start ? slow_start : first_wait_warning);
 }
 
-void AllocRunner::go_on_preparing(Turn& turn, const std::string& name, Task& task, const WorkAnswer* answer) {
-  with_steps(turn, name, task, [&](StepTurn& steps) {
-    if (answer == nullptr)
-      task.preparation.wake(steps);
-    else
-      task.preparation.handle(steps, *answer);
-  });
+void Task::carry_out(Turn& turn, const TaskRunner::Prepare&) {
+  // After a reboot the network has to be made again first.
+  waits_for_network_ = !network_.is_ready();
+  if (waits_for_network_) return;
+  prepared_.reset();
+  with_steps(turn, [&](StepTurn& steps) { preparation_.begin(steps); });
 }
 
-void AllocRunner::steps_hear_of_start(Turn& turn, const std::string& name, Task& task) {
-  with_steps(turn, name, task, [&](StepTurn& steps) { task.preparation.started(steps); });
+void Task::carry_out(Turn& turn, const TaskRunner::StopPreparing&) {
+  waits_for_network_ = false;
+  with_steps(turn, [&](StepTurn& steps) { preparation_.stop(steps); });
 }
 
-void AllocRunner::work_done(Turn& turn, const std::string& name, const WorkAnswer& answer) {
-  if (name.empty()) {
-    const auto* const ran = std::get_if<world::ProgramRan>(&answer);
-    if (!(network_ && network_->handle(turn, answer)) && ran != nullptr) migrated(turn, *ran);
-    return settle(turn);
-  }
-  const auto found = tasks_.find(name);
-  if (found == tasks_.end()) return;
-  const std::set<std::string> kept = found->second.preparation.kept();
-  go_on_preparing(turn, name, found->second, &answer);
-  // A step may have something else to keep without an event of the task's.
-  needs_write_ = needs_write_ || found->second.preparation.kept() != kept;
-  settle(turn);
-}
-
-bool AllocRunner::knows_drivers(const DriverSet& drivers) const {
-  return std::ranges::all_of(tasks_, [&](const auto& entry) {
-    return entry.second.runner.dead() || drivers.has_judged(entry.second.spec->driver);
-  });
-}
-
-void AllocRunner::forget(Turn& turn) {
-  forgotten_ = true;
-  drivers::Out out = turn.drivers.out(turn.out);
-  for (const auto& [name, task] : tasks_)
-    if (drivers::Driver* const driver = turn.drivers.find(task.spec->driver))
-      driver->forget(turn.now, {alloc_.id, name}, out);
-}
-
-void AllocRunner::start(Turn& turn, const std::string& name, Task& task) {
+void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
+  check(prepared_.has_value(), "a task is prepared before it starts");
   const auto fail = [&](std::string error, bool recoverable, bool invalid) {
-    feed(turn, name, task, TaskRunner::StartFailed{std::move(error), recoverable, invalid});
+    feed(turn, TaskRunner::StartFailed{std::move(error), recoverable, invalid});
   };
-  drivers::Driver* const driver = turn.drivers.find(task.spec->driver);
-  const auto found = turn.node.drivers.find(task.spec->driver);
-  if (driver == nullptr || found == turn.node.drivers.end() || !found->second.detected)
-    return fail(fmt::format("driver \"{}\" not found on this node", task.spec->driver), false, false);
+  const model::Node& node = facilities_.node.get();
+  const auto found = node.drivers.find(spec_->driver);
+  if (!facilities_.drivers.has(spec_->driver) || found == node.drivers.end() || !found->second.detected)
+    return fail(fmt::format("driver \"{}\" not found on this node", spec_->driver), false, false);
   if (!found->second.healthy)
-    return fail(fmt::format("driver \"{}\" is not healthy: {}", task.spec->driver, found->second.health_description),
-                true, false);
-  const auto logs = log_limits_of(*task.spec);
+    return fail(fmt::format("driver \"{}\" is not healthy: {}", spec_->driver, found->second.health_description), true,
+                false);
+  const auto logs = log_limits_of(*spec_);
   if (!logs) return fail("log limits must be at least one file of 1 MB", false, true);
-  const TaskEnv& env = task.prepared->env;
-  boost::json::value config = env.interpolate(task.spec->config);
+  const TaskEnv& env = prepared_->env;
+  boost::json::value config = env.interpolate(spec_->config);
   if (env.has_overflowed())
     return fail(fmt::format("the values of the task's ${{...}} references are too large: the limit is {} bytes in all",
                             max_expansion_bytes),
                 false, true);
-  if (!may_run_as(turn.config.options, task.spec->driver, task.spec->user))
-    return fail(fmt::format("running as user \"{}\" is disallowed", task.spec->user), false, true);
-  drivers::Out out = turn.drivers.out(turn.out);
-  driver->start(turn.now,
-                {.key = {alloc_.id, name},
-                 .alloc = alloc_,
-                 .group = *group_,
-                 .task = *task.spec,
-                 .config = std::move(config),
-                 .env = env.variables(),
-                 .alloc_dir = fmt::format("{}/{}", turn.config.alloc_dir, alloc_.id),
-                 .mounts = task.prepared->mounts,
-                 .limits = limits_of(alloc_, *task.spec, env),
-                 .logs = *logs,
-                 .network_namespace = network_ ? network_->path() : "",
-                 .hostname = hostname(env)},
-                out);
+  if (!may_run_as(facilities_.config.options, spec_->driver, spec_->user))
+    return fail(fmt::format("running as user \"{}\" is disallowed", spec_->user), false, true);
+  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.start(turn.now,
+                 {.key = key(),
+                  .alloc = placement_.alloc,
+                  .group = *placement_.group,
+                  .task = *spec_,
+                  .config = std::move(config),
+                  .env = env.variables(),
+                  .alloc_dir = fmt::format("{}/{}", facilities_.config.alloc_dir, placement_.alloc.id),
+                  .mounts = prepared_->mounts,
+                  .limits = limits_of(placement_.alloc, *spec_, env),
+                  .logs = *logs,
+                  .network_namespace = network_.path(),
+                  .hostname = network_.hostname(env)},
+                 out);
+  });
 }
 
-AllocCounts AllocRunner::counts() const {
-  AllocCounts out{held_back_, migration_.has_value(), {}};
-  for (const auto& [name, task] : tasks_) out.tasks[name] = task.runner.counts();
-  return out;
+void Task::carry_out(Turn& turn, const TaskRunner::Recover& recover) {
+  const bool has_driver = facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.recover(turn.now, key(), recover.handle, log_limits_of(*spec_).value_or(drivers::LogLimits{}), out);
+  });
+  if (!has_driver) turn.tell(world::TaskLost{key(), fmt::format("no driver \"{}\"", spec_->driver)});
+}
+
+void Task::carry_out(Turn& turn, const TaskRunner::SendSignal& send_signal) {
+  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.signal(turn.now, key(), send_signal.signal, out);
+  });
+}
+
+void Task::carry_out(Turn& turn, const TaskRunner::KillNow&) {
+  facilities_.drivers.use(turn, spec_->driver,
+                          [&](drivers::Driver& driver, drivers::Out& out) { driver.kill(turn.now, key(), out); });
+}
+
+void Task::carry_out(Turn& turn, const TaskRunner::Emitted& emitted) {
+  log(turn, "Task event",
+      {{"type", emitted.event.type},
+       {"msg", emitted.event.display_message},
+       {"failed", emitted.event.fails_task ? "true" : "false"}});
+}
+
+void Task::carry_out(Turn& turn, const TaskRunner::Restarting& restarting) {
+  log(turn, "restarting task", {{"reason", restarting.reason}, {"delay", describe::duration_text(restarting.delay)}});
+}
+
+void Task::carry_out(Turn& turn, const TaskRunner::NotRestarting& not_restarting) {
+  log(turn, "not restarting task", {{"reason", not_restarting.reason}});
 }
 
 }  // namespace core::client

@@ -2,31 +2,32 @@
 
 #include <utility>
 
+#include "core/base/check.hpp"
+
 namespace core::client {
 
 using model::TaskRunState;
 
-TaskRunner::TaskRunner(Config config, Rng rng)
-    : config_(std::move(config)), rng_(rng), restarts_(config_.restart, config_.restart_on_success) {}
+TaskRunner::TaskRunner(Config config, Rng rng, const StoredTask& stored, bool waits_for_servers)
+    : config_(std::move(config)),
+      rng_(rng),
+      restarts_(config_.restart, config_.restart_on_success, {stored.restart_count, stored.restart_interval_start}),
+      state_(stored.state),
+      waits_for_servers_(waits_for_servers) {
+  if (state_.state == TaskRunState::dead)
+    life_ = Dead{};
+  else if (stored.run != StoredRun::none)
+    life_ = Recovering{stored.handle, stored.run == StoredRun::running, {}};
+  else
+    awaits_turn_ = state_.started_at.is_set();
+}
 
-void TaskRunner::restore(const StoredTask& stored, bool wait_for_servers, Effects& effects) {
-  state_ = stored.state;
-  restarts_ = RestartTracker(config_.restart, config_.restart_on_success,
-                             {stored.restart_count, stored.restart_interval_start});
-  wait_for_servers_ = wait_for_servers;
-  if (state_.state == TaskRunState::dead) {
-    phase_ = Phase::dead;
-  } else if (stored.run == StoredRun::none) {
-    phase_ = wait_for_servers ? Phase::waiting_for_servers : Phase::waiting;
-    begins_again_ = state_.started_at.is_set();
-  } else {
-    phase_ = Phase::recovering;
-    was_seen_running_ = stored.run == StoredRun::running;
-    handle_ = stored.handle;
-    // Without a handle the host takes up whatever its own record tells of: the agent may have died after the
-    // process was made and before it could write the handle down.
-    effects.push_back(Recover{handle_});
-  }
+// Without a handle the host takes up whatever its own record tells of: the agent may have died after the process was
+// made and before it could write the handle down.
+TaskRunner::Effects TaskRunner::first_effects() const {
+  Effects effects;
+  if (const auto* const recovering = std::get_if<Recovering>(&life_)) effects.push_back(Recover{recovering->handle});
+  return effects;
 }
 
 void TaskRunner::handle(Now now, const Event& event, Effects& effects) {
@@ -38,55 +39,83 @@ void TaskRunner::update(Config config) {
   restarts_.set_policy(config_.restart);
 }
 
+Instant TaskRunner::deadline() const {
+  if (const auto* const stopping = std::get_if<Stopping>(&life_)) return stopping->next_stage_at;
+  const auto* const resting = std::get_if<Resting>(&life_);
+  return resting == nullptr ? Instant::never() : resting->until;
+}
+
 StoredTask TaskRunner::stored() const {
   StoredTask out;
   out.state = state_;
-  if (phase_ == Phase::storing || phase_ == Phase::starting)
+  if (is<Storing>() || is<Starting>()) {
     out.run = StoredRun::starting;
-  else if (phase_ == Phase::recovering)
-    out.run = was_seen_running_ ? StoredRun::running : StoredRun::starting;
-  else if (phase_ == Phase::running)
+  } else if (const auto* const recovering = std::get_if<Recovering>(&life_)) {
+    out.run = recovering->was_running ? StoredRun::running : StoredRun::starting;
+    out.handle = recovering->handle;
+  } else if (is<Running>() || is<Stopping>()) {
     out.run = StoredRun::running;
-  if (out.run != StoredRun::none) out.handle = handle_;
+    out.handle = is<Running>() ? std::get<Running>(life_).handle : std::get<Stopping>(life_).handle;
+  }
   out.restart_count = restarts_.count().count;
   out.restart_interval_start = restarts_.count().interval_start;
   return out;
 }
 
+bool TaskRunner::being_killed() const {
+  if (const auto* const starting = std::get_if<Starting>(&life_)) return starting->deferred.kill.has_value();
+  if (const auto* const recovering = std::get_if<Recovering>(&life_)) return recovering->deferred.kill.has_value();
+  const auto* const stopping = std::get_if<Stopping>(&life_);
+  return stopping != nullptr && stopping->then == AfterExit::die;
+}
+
+TaskRunner::Awaited TaskRunner::awaited() const {
+  if (is<Starting>()) return Awaited::start;
+  if (is<Recovering>()) return Awaited::recovery;
+  const auto* const stopping = std::get_if<Stopping>(&life_);
+  return stopping != nullptr && stopping->stage == Stopping::Stage::forced ? Awaited::exit : Awaited::nothing;
+}
+
+TaskRunner::Deferred* TaskRunner::deferred() {
+  if (auto* const starting = std::get_if<Starting>(&life_)) return &starting->deferred;
+  auto* const recovering = std::get_if<Recovering>(&life_);
+  return recovering == nullptr ? nullptr : &recovering->deferred;
+}
+
 void TaskRunner::on(Now, const Begin&, Effects& effects) {
-  check(phase_ == Phase::waiting, "a task begins once, when it waits to");
+  check(waiting(), "a task begins once, when it waits to");
   launch(effects);
 }
 
 void TaskRunner::on(Now, const Prepared&, Effects& effects) {
-  if (phase_ != Phase::preparing) return;
-  phase_ = Phase::storing;
+  if (!is<Preparing>()) return;
+  life_ = Storing{};
   effects.push_back(Persist{});
 }
 
 void TaskRunner::on(Now now, const PrepareFailed& event, Effects& effects) {
-  if (phase_ != Phase::preparing) return;
+  if (!is<Preparing>()) return;
   emit(now, event.event, effects);
   decide(now, {.start_failed = true, .recoverable = event.recoverable}, effects);
 }
 
 void TaskRunner::on(Now, const Persisted&, Effects& effects) {
-  if (phase_ != Phase::storing) return;
-  phase_ = Phase::starting;
+  if (!is<Storing>()) return;
+  life_ = Starting{};
   effects.push_back(Start{});
 }
 
 void TaskRunner::on(Now now, const PersistFailed& event, Effects& effects) {
-  if (phase_ != Phase::storing) return;
+  if (!is<Storing>()) return;
   emit(now, task_event::setup_failure("failed to persist task state: " + event.error, false), effects);
   decide(now, {.start_failed = true, .recoverable = true}, effects);
 }
 
 void TaskRunner::on(Now now, const Started& event, Effects& effects) {
-  if (phase_ != Phase::starting && phase_ != Phase::recovering) return;
-  phase_ = Phase::running;
-  begins_again_ = false;
-  handle_ = event.handle;
+  if (deferred() == nullptr) return;
+  const Deferred wanted = std::move(*deferred());
+  life_ = Running{event.handle};
+  awaits_turn_ = false;
   // A task that was seen to run before the agent restarted goes on as if nothing had been.
   if (state_.state != TaskRunState::running) {
     state_.state = TaskRunState::running;
@@ -96,137 +125,120 @@ void TaskRunner::on(Now now, const Started& event, Effects& effects) {
   } else {
     effects.push_back(Persist{});
   }
-  const auto restart = std::exchange(restart_when_started_, std::nullopt);
-  if (kill_ != Kill::no)
-    begin_kill(now, effects);
-  else if (restart)
-    on(now, *restart, effects);
+  if (wanted.kill)
+    begin_kill(now, *wanted.kill, effects);
+  else if (wanted.restart)
+    on(now, *wanted.restart, effects);
 }
 
 void TaskRunner::on(Now now, const StartFailed& event, Effects& effects) {
-  if (phase_ != Phase::starting) return;
+  if (!is<Starting>()) return;
   emit(now, event.invalid ? task_event::failed_validation(event.error) : task_event::driver_failure(event.error),
        effects);
-  if (kill_ != Kill::no) {
-    emit(now, task_event::killed(), effects);
-    return die(now, effects);
-  }
+  if (being_killed()) return die_killed(now, effects);
   decide(now, {.start_failed = true, .recoverable = event.recoverable && !event.invalid}, effects);
 }
 
 void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
-  if (!has_process()) return;
+  if (!may_have_process()) return;
   if (event.oom_killed) ++counts_.oom_kills;
   ended(now, {event.exit_code, event.signal, event.oom_killed, event.oom_killed ? "OOM Killed" : ""},
         event.exit_code == 0 && event.signal == 0 && !event.oom_killed, effects);
 }
 
 void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
-  if (!has_process()) return;
-  if (phase_ != Phase::recovering || kill_ != Kill::no) return ended(now, {.message = event.error}, false, effects);
-  if (was_seen_running_) {
+  if (!may_have_process()) return;
+  if (!is<Recovering>() || being_killed()) return ended(now, {.message = event.error}, false, effects);
+  // What was about to start and left no trace never did.
+  if (std::get<Recovering>(life_).was_running) {
     state_.state = TaskRunState::pending;
-    phase_ = Phase::waiting;
     emit(now, task_event::restore_failed(), effects);
   }
-  // What was about to start and left no trace never did.
-  handle_ = {};
-  phase_ = wait_for_servers_ ? Phase::waiting_for_servers : Phase::waiting;
+  life_ = Waiting{};
   effects.push_back(Persist{});
 }
 
 void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
-  if (phase_ == Phase::dead || being_killed()) return;
-  // A restart that is under way becomes the end: what was signalled stays signalled.
-  if (std::exchange(restart_requested_, false)) return emit(now, task_event::killing(config_.kill_timeout), effects);
-  kill_ = Kill::wanted;
-  no_shutdown_delay_ = event.no_shutdown_delay;
+  if (dead() || being_killed()) return;
   emit(now, task_event::killing(config_.kill_timeout), effects);
-  if (phase_ == Phase::running) return begin_kill(now, effects);
-  // The host answers first, so that it is known whether there is something to kill.
-  if (phase_ == Phase::starting || phase_ == Phase::recovering) return;
-  if (phase_ == Phase::preparing) effects.push_back(StopPreparing{});
-  emit(now, task_event::killed(), effects);
-  die(now, effects);
+  if (auto* const stopping = std::get_if<Stopping>(&life_)) {
+    stopping->then = AfterExit::die;  // a restart that is under way becomes the end
+  } else if (is<Running>()) {
+    begin_kill(now, event, effects);
+  } else if (deferred() != nullptr) {
+    deferred()->kill = event;
+  } else {
+    if (is<Preparing>()) effects.push_back(StopPreparing{});
+    die_killed(now, effects);
+  }
 }
 
+// A task that is in none of these states will start with whatever has changed.
 void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
-  if (kill_ != Kill::no) return;
-  if (event.in_turn && phase_ == Phase::dead) {
+  if (const auto* const ended_as = std::get_if<Dead>(&life_)) {
+    if (!event.in_turn || ended_as->was_killed) return;
     emit(now, event.event, effects);
-    return wait_for_turn(now, effects);
+    wait_for_turn(now, effects);
+  } else if (deferred() != nullptr) {
+    deferred()->restart = event;  // the host may have been told already what it starts with
+  } else if (const auto* const running = std::get_if<Running>(&life_)) {
+    emit(now, event.event, effects);
+    awaits_turn_ = event.in_turn;
+    const AfterExit then = event.in_turn     ? AfterExit::wait_for_turn
+                           : event.by_policy ? AfterExit::ask_policy
+                                             : AfterExit::restart;
+    life_ = Stopping{running->handle, then};
+    signal(now, effects);
   }
-  // The host may have been told already what it starts with.
-  if (phase_ == Phase::starting || phase_ == Phase::recovering) restart_when_started_ = event;
-  // What is not that far will start with whatever has changed.
-  if (phase_ != Phase::running) return;
-  emit(now, event.event, effects);
-  restart_requested_ = true;
-  restart_by_policy_ = event.by_policy;
-  begins_again_ = event.in_turn;
-  kill_ = Kill::wanted;
-  signal(now, effects);
 }
 
 void TaskRunner::on(Now now, const FailRequested& event, Effects& effects) {
-  if (phase_ == Phase::dead) return;
+  if (dead()) return;
   state_.failed = true;
   emit(now, event.event, effects);
   on(now, KillRequested{}, effects);
 }
 
 void TaskRunner::on(Now now, const SetupFailed& event, Effects& effects) {
-  if (phase_ == Phase::dead) return;
-  check(!has_process(), "an allocation is set up before its tasks run");
+  if (dead()) return;
+  check(!may_have_process(), "an allocation is set up before its tasks run");
   state_.failed = true;
   emit(now, task_event::setup_failure(event.reason, true), effects);
-  die(now, effects);
+  die(now, {}, effects);
 }
 
 void TaskRunner::on(Now now, const Noted& event, Effects& effects) { emit(now, event.event, effects); }
 
-void TaskRunner::on(Now, const ServersContacted&, Effects&) {
-  wait_for_servers_ = false;
-  if (phase_ == Phase::waiting_for_servers) phase_ = Phase::waiting;
-}
+void TaskRunner::on(Now, const ServersContacted&, Effects&) { waits_for_servers_ = false; }
 
 void TaskRunner::on(Now now, const Woken&, Effects& effects) {
-  if (deadline_ > now.instant) return;
-  deadline_ = Instant::never();
-  if (phase_ == Phase::between) {
-    launch(effects);
-  } else if (kill_ == Kill::delayed) {
-    signal(now, effects);
-  } else if (kill_ == Kill::signalled) {
-    kill_ = Kill::forced;
-    effects.push_back(KillNow{});
-  }
+  if (deadline() > now.instant) return;
+  if (is<Resting>()) return launch(effects);
+  Stopping& stopping = std::get<Stopping>(life_);
+  if (stopping.stage == Stopping::Stage::delayed) return signal(now, effects);
+  check(stopping.stage == Stopping::Stage::signalled, "a task is killed by force once, after its signal");
+  stopping.stage = Stopping::Stage::forced;
+  stopping.next_stage_at = Instant::never();
+  effects.push_back(KillNow{});
 }
 
 void TaskRunner::launch(Effects& effects) {
-  phase_ = Phase::preparing;
-  restart_when_started_.reset();
-  handle_ = {};
+  check(is<Waiting>() || is<Resting>(), "a run begins only when there is no other");
+  life_ = Preparing{};
   effects.push_back(Prepare{});
 }
 
 void TaskRunner::ended(Now now, const task_event::Exit& exit, bool success, Effects& effects) {
+  check(may_have_process(), "only a task that was started ends");
   emit(now, task_event::terminated(exit), effects);
-  handle_ = {};
-  deadline_ = Instant::never();
-  // Between two runs as far as the host goes: nothing runs under the task's name.
-  phase_ = Phase::between;
-  if (std::exchange(restart_requested_, false)) {
-    kill_ = Kill::no;
-    if (begins_again_) return wait_for_turn(now, effects);
-    if (restart_by_policy_) return decide(now, {.success = success}, effects);
-    return start_again(now, "", {}, effects);
-  }
-  if (kill_ != Kill::no) {
-    emit(now, task_event::killed(), effects);
-    return die(now, effects);
-  }
-  decide(now, {.success = success}, effects);
+  if (being_killed()) return die_killed(now, effects);
+  const AfterExit then = is<Stopping>() ? std::get<Stopping>(life_).then : AfterExit::ask_policy;
+  if (then == AfterExit::wait_for_turn)
+    wait_for_turn(now, effects);
+  else if (then == AfterExit::restart)
+    start_again(now, "", {}, effects);
+  else
+    decide(now, {.success = success}, effects);
 }
 
 void TaskRunner::decide(Now now, const RunEnd& end, Effects& effects) {
@@ -238,13 +250,11 @@ void TaskRunner::decide(Now now, const RunEnd& end, Effects& effects) {
     state_.failed = true;
     emit(now, task_event::not_restarting(decision.reason), effects);
   }
-  die(now, effects);
+  die(now, {}, effects);
 }
 
 void TaskRunner::start_again(Now now, const std::string& reason, Duration delay, Effects& effects) {
-  phase_ = Phase::between;
-  handle_ = {};
-  deadline_ = now.instant + delay;
+  life_ = Resting{now.instant + delay};
   state_.state = TaskRunState::pending;
   ++state_.restarts;
   ++counts_.restarts;
@@ -253,36 +263,44 @@ void TaskRunner::start_again(Now now, const std::string& reason, Duration delay,
   emit(now, task_event::restarting(delay, reason), effects);
 }
 
+// An operator has asked for it, so it does not wait for the servers.
 void TaskRunner::wait_for_turn(Now now, Effects& effects) {
-  begins_again_ = true;
+  awaits_turn_ = true;
+  waits_for_servers_ = false;
   state_.failed = false;
   state_.finished_at = {};
   start_again(now, "", {}, effects);
-  phase_ = Phase::waiting;
-  deadline_ = Instant::never();
+  life_ = Waiting{};
 }
 
-void TaskRunner::begin_kill(Now now, Effects& effects) {
+void TaskRunner::begin_kill(Now now, const KillRequested& request, Effects& effects) {
+  check(is<Running>(), "only a task that runs is signalled");
+  life_ = Stopping{std::get<Running>(life_).handle, AfterExit::die};
   if (config_.shutdown_delay <= Duration{}) return signal(now, effects);
-  if (no_shutdown_delay_) {
+  if (request.no_shutdown_delay) {
     emit(now, task_event::skipping_shutdown_delay(config_.shutdown_delay), effects);
     return signal(now, effects);
   }
-  kill_ = Kill::delayed;
-  deadline_ = now.instant + config_.shutdown_delay;
+  std::get<Stopping>(life_).next_stage_at = now.instant + config_.shutdown_delay;
   emit(now, task_event::waiting_for_shutdown_delay(config_.shutdown_delay), effects);
 }
 
 void TaskRunner::signal(Now now, Effects& effects) {
-  kill_ = Kill::signalled;
-  deadline_ = now.instant + config_.kill_timeout;
+  auto* const stopping = std::get_if<Stopping>(&life_);
+  check(stopping != nullptr && stopping->stage == Stopping::Stage::delayed, "a run gets its kill signal once");
+  stopping->stage = Stopping::Stage::signalled;
+  stopping->next_stage_at = now.instant + config_.kill_timeout;
   effects.push_back(SendSignal{config_.kill_signal});
 }
 
-void TaskRunner::die(Now now, Effects& effects) {
-  phase_ = Phase::dead;
-  handle_ = {};
-  deadline_ = Instant::never();
+void TaskRunner::die_killed(Now now, Effects& effects) {
+  emit(now, task_event::killed(), effects);
+  die(now, {.was_killed = true}, effects);
+}
+
+void TaskRunner::die(Now now, Dead how, Effects& effects) {
+  check(!dead(), "a task dies once");
+  life_ = how;
   state_.state = TaskRunState::dead;
   state_.finished_at = now.wall;
   ++(state_.failed ? counts_.failures : counts_.completions);
@@ -294,10 +312,6 @@ void TaskRunner::emit(Now now, model::TaskEvent event, Effects& effects) {
   task_event::append(state_, event);
   effects.push_back(Emitted{std::move(event)});
   effects.push_back(Persist{});
-}
-
-bool TaskRunner::has_process() const {
-  return phase_ == Phase::starting || phase_ == Phase::recovering || phase_ == Phase::running;
 }
 
 }  // namespace core::client

@@ -1,11 +1,16 @@
-// One task's life, from its turn to start to its end: starts, restarts by policy, kills (client-internals.md §7).
+// One task's life, from its turn to start to its end: starts, restarts by policy, kills.
+//
+//   Waiting -> Preparing -> Storing -> Starting -> Running -> Stopping -> Dead
+//      ^           ^                               ^     |        |
+//      |           +------------ Resting <---------|-----+--------+
+//      +------------------------------------ Recovering (after a restart of the agent)
 //
 // It owns no process and no disk: its effects say what is to be prepared, started, signalled and kept, in order, and
 // what came of it is told as events. Invariants:
 // - Each run is prepared first: Start comes after Prepared, never before.
 // - Start is asked for only once a record that says so is on the disk (Persisted), and only while no process of the
 //   task can be running: none is ever run twice, whenever the agent dies.
-// - A task that is dead stays dead, and is dead only when its process has ended.
+// - A task is dead only when its process has ended. It stays dead unless its whole group is restarted.
 #pragma once
 
 #include <optional>
@@ -121,46 +126,81 @@ class TaskRunner {
   using Effect = base::Variant<EffectKinds, base::Copies::yes>;
   using Effects = std::vector<Effect>;
 
-  TaskRunner(Config config, Rng rng);
+  /// `stored` is what stored() has said in an earlier life of the agent, and empty for a new task. With
+  /// `waits_for_servers` it takes no Begin before ServersContacted.
+  TaskRunner(Config config, Rng rng, const StoredTask& stored, bool waits_for_servers);
 
-  /// Makes it what it was when `stored` was written, and asks for what may still run. Once, before any event.
-  void restore(const StoredTask& stored, bool wait_for_servers, Effects& effects);
+  /// To be carried out once, before any event: they ask for what may still run.
+  Effects first_effects() const;
   void handle(Now now, const Event& event, Effects& effects);
-  Instant deadline() const { return deadline_; }
+  Instant deadline() const;
   /// A newer version of the job that changes no process.
   void update(Config config);
 
   const model::TaskState& state() const { return state_; }
   const TaskCounts& counts() const { return counts_; }
   StoredTask stored() const;
-  bool dead() const { return phase_ == Phase::dead; }
-  /// Neither begun nor dead: it waits for Begin.
-  bool waiting() const { return phase_ == Phase::waiting; }
+  bool dead() const { return is<Dead>(); }
+  /// It is ready for Begin.
+  bool waiting() const { return is<Waiting>() && !waits_for_servers(); }
+  bool waits_for_servers() const { return waits_for_servers_; }
   /// Since its group began, or began again.
-  bool has_started() const { return state_.started_at.is_set() && !begins_again_; }
+  bool has_started() const { return state_.started_at.is_set() && !awaits_turn_; }
   /// The delay before a restart is not over.
-  bool rests() const { return phase_ == Phase::between; }
-  bool being_killed() const { return kill_ != Kill::no && !restart_requested_; }
+  bool rests() const { return is<Resting>(); }
+  /// It has not ended yet, and will not start again.
+  bool being_killed() const;
+  /// What only its driver can tell, and for which no timeout is safe.
+  enum class Awaited { nothing, start, recovery, exit };
+  Awaited awaited() const;
 
  private:
-  enum class Phase {
-    waiting,              // for Begin
-    waiting_for_servers,  // restored; what it was is gone
-    preparing,
-    storing,     // the record that it starts is on its way to the disk
-    starting,    // the host has been asked
-    recovering,  // the host has been asked whether it still runs
-    running,
-    between,  // the delay before a restart
-    dead,
+  /// What was requested while it was not known whether there is a process. It is done once the host has answered.
+  struct Deferred {
+    std::optional<KillRequested> kill;
+    std::optional<RestartRequested> restart;
   };
-  enum class Kill {
-    no,
-    wanted,     // there is nothing to signal yet
-    delayed,    // the shutdown delay runs
-    signalled,  // the kill timeout runs
-    forced,
+  enum class AfterExit { die, restart, ask_policy, wait_for_turn };
+
+  struct Waiting {};    // for Begin
+  struct Preparing {};  // the steps are under way
+  struct Storing {};    // the record that it starts is on its way to the disk
+  struct Starting {     // the host has been asked
+    Deferred deferred;
   };
+  struct Recovering {  // the host has been asked whether it still runs
+    world::TaskHandle handle;
+    bool was_running;  // an earlier life of the agent saw it run
+    Deferred deferred;
+  };
+  struct Running {
+    world::TaskHandle handle;
+  };
+  struct Stopping {
+    enum class Stage {
+      delayed,    // the shutdown delay runs
+      signalled,  // the kill timeout runs
+      forced,
+    };
+    world::TaskHandle handle;
+    AfterExit then;
+    Stage stage = Stage::delayed;
+    Instant next_stage_at = Instant::never();
+  };
+  struct Resting {  // before a restart
+    Instant until;
+  };
+  struct Dead {
+    bool was_killed;
+  };
+
+  template <class State>
+  bool is() const {
+    return std::holds_alternative<State>(life_);
+  }
+  bool may_have_process() const { return is<Starting>() || is<Recovering>() || is<Running>() || is<Stopping>(); }
+  /// Null unless it is Starting or Recovering.
+  Deferred* deferred();
 
   void on(Now now, const Begin&, Effects& effects);
   void on(Now now, const Persisted&, Effects& effects);
@@ -184,28 +224,21 @@ class TaskRunner {
   void wait_for_turn(Now now, Effects& effects);
   void ended(Now now, const task_event::Exit& exit, bool success, Effects& effects);
   void decide(Now now, const RunEnd& end, Effects& effects);
-  void begin_kill(Now now, Effects& effects);
+  void begin_kill(Now now, const KillRequested& request, Effects& effects);
   void signal(Now now, Effects& effects);
-  void die(Now now, Effects& effects);
+  void die_killed(Now now, Effects& effects);
+  void die(Now now, Dead how, Effects& effects);
   void emit(Now now, model::TaskEvent event, Effects& effects);
-  bool has_process() const;
 
   Config config_;
   Rng rng_;
   RestartTracker restarts_;
   model::TaskState state_;
   TaskCounts counts_;
-  Phase phase_ = Phase::waiting;
-  Kill kill_ = Kill::no;
-  bool no_shutdown_delay_ = false;
-  std::optional<RestartRequested> restart_when_started_;
-  bool restart_requested_ = false;  // what is being killed shall start again
-  bool restart_by_policy_ = false;  // ... if the policy allows it
-  bool begins_again_ = false;       // its group does, and its own turn has not come yet
-  bool wait_for_servers_ = false;
-  bool was_seen_running_ = false;  // of what is being recovered
-  world::TaskHandle handle_;
-  Instant deadline_ = Instant::never();
+  std::variant<Waiting, Preparing, Storing, Starting, Recovering, Running, Stopping, Resting, Dead> life_;
+  // These two last over several states.
+  bool waits_for_servers_;
+  bool awaits_turn_ = false;  // its group begins again, and it has not started since
 };
 
 }  // namespace core::client

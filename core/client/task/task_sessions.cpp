@@ -1,57 +1,36 @@
-// What operators want of running tasks: to talk to a command inside, to know what a task uses. Its driver does it.
-#include <algorithm>
-#include <variant>
-
-#include "core/client/impl.hpp"
+#include "core/client/task/task_sessions.hpp"
 
 namespace core::client {
 
-drivers::Driver* Client::Impl::driver_of(const world::TaskKey& key) const {
-  const auto runner = allocs_.find(key.alloc_id);
-  if (runner == allocs_.end() || runner->second->alloc().job == nullptr) return nullptr;
-  const model::Allocation& alloc = runner->second->alloc();
-  for (const model::TaskGroup& group : alloc.job->task_groups) {
-    if (group.name != alloc.task_group) continue;
-    const auto task = std::ranges::find(group.tasks, key.task, &model::Task::name);
-    if (task != group.tasks.end()) return drivers_.find(task->driver);
-  }
-  return nullptr;
-}
-
-void Client::Impl::on(Now now, const world::OpenSession& event, Effects& effects) {
-  drivers::Driver* const driver = driver_of(event.inside);
-  if (driver == nullptr) {
-    effects.of_tasks.emplace_back(world::SessionEnded{event.session, 0, "the task does not run"});
-    return;
-  }
-  sessions_[event.session] = driver;
-  drivers::Out out = drivers_.out(effects.world);
-  driver->open_session(now, event, out);
-}
-
-void Client::Impl::tell_session(Now now, const drivers::SessionWord& word, Effects& effects) {
-  const auto found = sessions_.find(std::visit([](const auto& what) { return what.session; }, word));
-  if (found == sessions_.end()) return;
-  drivers::Out out = drivers_.out(effects.world);
-  found->second->tell_session(now, word, out);
-}
-
-void Client::Impl::on(Now now, const world::CloseSession& event, Effects& effects) {
-  tell_session(now, event, effects);
-  sessions_.erase(event.session);
-}
-
-void Client::Impl::on(Now, const world::SessionEnded& event, Effects& effects) {
-  sessions_.erase(event.session);
-  effects.of_tasks.emplace_back(event);
-}
-
-void Client::Impl::on(Now now, const world::MeasureTask& event, Effects& effects) {
-  drivers::Out out = drivers_.out(effects.world);
-  if (drivers::Driver* const driver = driver_of(event.key))
-    driver->measure(now, event, out);
+void TaskSessions::on(Turn& turn, const world::OpenSession& session) {
+  const std::string name = allocs_.driver_of(session.inside);
+  if (drivers_.use(turn, name,
+                   [&](drivers::Driver& driver, drivers::Out& out) { driver.open_session(turn.now, session, out); }))
+    open_[session.session] = name;
   else
-    effects.of_tasks.emplace_back(world::TaskMeasured{.token = event.token, .error = "the task does not run"});
+    turn.effects.of_tasks.emplace_back(world::SessionEnded{session.session, 0, "the task does not run"});
+}
+
+void TaskSessions::pass_on(Turn& turn, world::SessionId session, const drivers::SessionWord& word) {
+  if (const auto found = open_.find(session); found != open_.end())
+    drivers_.use(turn, found->second,
+                 [&](drivers::Driver& driver, drivers::Out& out) { driver.tell_session(turn.now, word, out); });
+}
+
+void TaskSessions::on(Turn& turn, const world::CloseSession& close) {
+  pass_on(turn, close.session, close);
+  open_.erase(close.session);
+}
+
+void TaskSessions::on(Turn& turn, const world::SessionEnded& ended) {
+  open_.erase(ended.session);
+  turn.effects.of_tasks.emplace_back(ended);
+}
+
+void TaskSessions::on(Turn& turn, const world::MeasureTask& request) {
+  if (!drivers_.use(turn, allocs_.driver_of(request.key),
+                    [&](drivers::Driver& driver, drivers::Out& out) { driver.measure(turn.now, request, out); }))
+    turn.effects.of_tasks.emplace_back(world::TaskMeasured{.token = request.token, .error = "the task does not run"});
 }
 
 }  // namespace core::client

@@ -10,7 +10,7 @@ namespace {
 constexpr Duration first_mount_backoff = 50ms;
 constexpr Duration longest_claim_wait = 5s;
 constexpr Duration longest_unmount_wait = 1min;
-constexpr Duration claim_patience = 30s;
+constexpr Duration claim_timeout = 30s;
 constexpr std::int32_t quiet_failures = 5;  // about three seconds' worth; the next one is told, and fails a mount
 
 std::string staging_path(const std::string& root, const StoredMount& mount) {
@@ -47,8 +47,8 @@ void CsiMounts::restore(const std::vector<StoredMount>& stored) {
   for (const StoredMount& one : stored) mounts_[{one.alloc_id, one.volume_id}].stored = one;
 }
 
-CsiMounts::Status CsiMounts::want(const VolumeSettings& settings, const model::Allocation& alloc,
-                                  const std::string& volume_id, const model::VolumeRequest& request) {
+CsiMounts::Status CsiMounts::want(const model::Allocation& alloc, const std::string& volume_id,
+                                  const model::VolumeRequest& request) {
   Mount& mount = mounts_[{alloc.id, volume_id}];
   // A restored mount is made again, too: the machine may have been rebooted, and the claim given to another.
   if (mount.phase == Phase::restored) {
@@ -61,19 +61,19 @@ CsiMounts::Status CsiMounts::want(const VolumeSettings& settings, const model::A
     enter(mount, Phase::claim);
   }
   if (mount.phase != Phase::mounted) return {"", mount.problem, mount.phase > Phase::mounted};
-  return {target_path(csi_mount_root(settings.csi_dir, mount.stored.plugin_id), mount.stored), "", false};
+  return {target_path(csi_mount_root(settings_.csi_dir, mount.stored.plugin_id), mount.stored), "", false};
 }
 
 void CsiMounts::enter(Mount& mount, Phase phase) {
   mount.phase = phase;
   mount.failures = 0;
   mount.problem.clear();
-  mount.call.reset();
+  calls_.cancel(mount.claim);
   mount.retry_at.reset();
   changed_.insert(mount.stored.alloc_id);
 }
 
-void CsiMounts::note_failure(VolumeTurn& turn, Mount& mount, const std::string& why) {
+void CsiMounts::note_failure(Turn& turn, Mount& mount, const std::string& why) {
   mount.failures = std::min(mount.failures + 1, 20);
   mount.retry_at =
       turn.now.instant + std::min(first_mount_backoff * (1 << mount.failures),
@@ -81,30 +81,51 @@ void CsiMounts::note_failure(VolumeTurn& turn, Mount& mount, const std::string& 
   if (mount.failures <= quiet_failures || why == mount.problem) return;
   mount.problem = why;
   changed_.insert(mount.stored.alloc_id);
-  turn.warn(mount.phase < Phase::mounted ? "could not mount CSI volume" : "could not unmount CSI volume",
-            {{"alloc_id", mount.stored.alloc_id}, {"volume_id", mount.stored.volume_id}, {"error", why}});
+  warn_of_volume(turn, mount.phase < Phase::mounted ? "could not mount CSI volume" : "could not unmount CSI volume",
+                 {{"alloc_id", mount.stored.alloc_id}, {"volume_id", mount.stored.volume_id}, {"error", why}});
 }
 
-void CsiMounts::release(const std::function<bool(const std::string&)>& has_ended) {
+void CsiMounts::release(base::FunctionRef<bool(const std::string&)> has_ended) {
+  for (auto& [key, mount] : mounts_) {
+    if (mount.is_released || !has_ended(key.first)) continue;
+    mount.is_released = true;
+    changed_.insert(key.first);
+  }
+}
+
+void CsiMounts::advance(Turn& turn, const CsiPlugins& plugins) {
   for (auto& [key, mount] : mounts_)
-    if (mount.phase < Phase::unpublish && !mount.work && has_ended(key.first))
+    if (mount.is_released && mount.phase < Phase::unpublish && !mount.has_work)
       enter(mount, mount.stored.plugin_id.empty() ? Phase::gone : Phase::unpublish);
-}
-
-void CsiMounts::advance(VolumeTurn& turn, const CsiPlugins& plugins, const AskForClaim& ask) {
   if (std::erase_if(mounts_, [](const auto& entry) { return entry.second.phase == Phase::gone; }) > 0)
-    ++turn.records.changed;
+    ++records_.changed;
   for (auto& [key, mount] : mounts_) {
     if (mount.retry_at && *mount.retry_at <= turn.now.instant) mount.retry_at.reset();
     const bool rests = mount.phase == Phase::restored || mount.phase == Phase::mounted || mount.phase == Phase::failed;
-    if (rests || mount.work || mount.retry_at || mount.record > turn.records.saved) continue;
-    if (mount.phase == Phase::claim) {
-      mount.call = ask(mount.stored);
-      mount.retry_at = turn.now.instant + claim_patience;
-    } else if (!any_other(mount, [](const Mount& other) { return other.work.has_value(); })) {
+    if (rests || mount.has_work || calls_.is_open(mount.claim) || mount.retry_at || mount.record > records_.saved)
+      continue;
+    if (mount.phase == Phase::claim)
+      ask_for_claim(turn, mount);
+    else if (!any_other(mount, [](const Mount& other) { return other.has_work; }))
       start_work(turn, mount, plugins.find(mount.stored.plugin_id, CsiPlugins::Service::node));
-    }
   }
+}
+
+void CsiMounts::ask_for_claim(Turn& turn, Mount& mount) {
+  if (!link_.can_call()) return note_failure(turn, mount, "no servers are known");
+  mount.claim = link_.send(
+      turn, calls_,
+      wire::rpc::CsiClaimWanted{link_.node_id(), link_.credential(), mount.stored.alloc_id, mount.stored.volume_id},
+      {"a server to grant the claim on volume " + mount.stored.volume_id, claim_timeout},
+      [this, &mount](Turn& next, const wire::rpc::Body& body) { claim_answered(next, mount, body); });
+}
+
+void CsiMounts::run(Turn& turn, Mount& mount, world::RunProgram program) {
+  mount.has_work = true;
+  send<world::ProgramRan>(turn, calls_, std::move(program),
+                          fmt::format("the CSI plugin {} to {} volume {}", mount.stored.plugin_id,
+                                      mount.phase < Phase::mounted ? "mount" : "unmount", mount.stored.volume_id),
+                          [this, &mount](Turn& next, const world::ProgramRan& answer) { ran(next, mount, answer); });
 }
 
 bool CsiMounts::any_other(const Mount& mount, const std::function<bool(const Mount&)>& is) const {
@@ -116,7 +137,7 @@ bool CsiMounts::any_other(const Mount& mount, const std::function<bool(const Mou
   });
 }
 
-void CsiMounts::start_work(VolumeTurn& turn, Mount& mount, const RunningPlugin* plugin) {
+void CsiMounts::start_work(Turn& turn, Mount& mount, const RunningPlugin* plugin) {
   if (plugin == nullptr)
     return note_failure(turn, mount, fmt::format("CSI plugin {} is not running on this node", mount.stored.plugin_id));
   const bool stages = plugin->info.node_info->requires_node_stage_volume;
@@ -125,20 +146,18 @@ void CsiMounts::start_work(VolumeTurn& turn, Mount& mount, const RunningPlugin* 
   });
   if (mount.phase == Phase::stage && !stages) enter(mount, Phase::publish);
   if (mount.phase == Phase::unstage && (!stages || is_shared)) enter(mount, Phase::remove_folders);
-  if (mount.phase != Phase::make_folders && mount.phase != Phase::remove_folders) {
-    mount.work = turn.run(program_of(turn, mount, *plugin));
-    return;
-  }
-  const std::string root = csi_mount_root(turn.settings.csi_dir, mount.stored.plugin_id);
-  std::vector<std::string> arguments{"folders", turn.settings.csi_dir, target_folder(root, mount.stored)};
+  if (mount.phase != Phase::make_folders && mount.phase != Phase::remove_folders)
+    return run(turn, mount, program_of(mount, *plugin));
+  const std::string root = csi_mount_root(settings_.csi_dir, mount.stored.plugin_id);
+  std::vector<std::string> arguments{"folders", settings_.csi_dir, target_folder(root, mount.stored)};
   if (mount.phase == Phase::remove_folders) arguments = {"prune", root, target_path(root, mount.stored)};
   if (mount.phase == Phase::make_folders || !is_shared) arguments.push_back(staging_path(root, mount.stored));
-  mount.work = turn.run(volume_helper(turn.next_token(), std::move(arguments)));
+  run(turn, mount, volume_helper(std::move(arguments)));
 }
 
-world::RunProgram CsiMounts::program_of(VolumeTurn& turn, const Mount& mount, const RunningPlugin& plugin) {
+world::RunProgram CsiMounts::program_of(const Mount& mount, const RunningPlugin& plugin) {
   const auto call = [&](std::string_view method, const auto& request) {
-    return csi_call(turn.next_token(), plugin.socket, method, wire::protobuf::encode(request));
+    return csi_call(plugin.socket, method, wire::protobuf::encode(request));
   };
   const std::string& id = mount.stored.remote_id;
   const std::string staging = staged_at(plugin, mount.stored);
@@ -158,42 +177,32 @@ world::RunProgram CsiMounts::program_of(VolumeTurn& turn, const Mount& mount, co
                                             volume.secrets, volume.context});
 }
 
-bool CsiMounts::claim_answered(VolumeTurn& turn, const Replied& reply) {
-  const auto found = std::ranges::find_if(mounts_, [&](const auto& entry) { return entry.second.call == reply.call; });
-  if (found == mounts_.end()) return false;
-  Mount& mount = found->second;
-  const auto* const granted = std::get_if<wire::rpc::CsiClaimGranted>(&reply.body);
+void CsiMounts::claim_answered(Turn& turn, Mount& mount, const wire::rpc::Body& body) {
+  check(mount.phase == Phase::claim, "the call for a claim is cancelled when its phase is left");
+  const auto* const granted = std::get_if<wire::rpc::CsiClaimGranted>(&body);
   if (granted == nullptr || granted->volume == nullptr || !granted->volume->claims.contains(mount.stored.alloc_id)) {
-    const auto* const failure = std::get_if<wire::rpc::Failure>(&reply.body);
-    note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected answer");
-    return true;
+    const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+    return note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected answer");
   }
   mount.volume = granted->volume;
   mount.stored.remote_id = mount.volume->remote_id();
   mount.stored.plugin_id = mount.volume->plugin_id;
-  mount.record = ++turn.records.changed;
+  mount.record = ++records_.changed;
   enter(mount, Phase::make_folders);
-  return true;
 }
 
-bool CsiMounts::ran(VolumeTurn& turn, const world::ProgramRan& ran) {
-  const auto found = std::ranges::find_if(mounts_, [&](const auto& entry) { return entry.second.work == ran.token; });
-  if (found == mounts_.end()) return false;
-  Mount& mount = found->second;
-  mount.work.reset();
-  const wire::rpc::VolumeResult result = helper_result(ran);
+void CsiMounts::ran(Turn& turn, Mount& mount, const world::ProgramRan& answer) {
+  mount.has_work = false;
+  const wire::rpc::VolumeResult result = helper_result(answer);
   const bool is_mounting = mount.phase < Phase::mounted;
-  if (is_mounting ? result.has_value() : wire::csi::is_undone(result)) {
-    enter(mount, static_cast<Phase>(std::to_underlying(mount.phase) + 1));
-    return true;
-  }
+  if (is_mounting ? result.has_value() : wire::csi::is_undone(result))
+    return enter(mount, static_cast<Phase>(std::to_underlying(mount.phase) + 1));
   note_failure(turn, mount, result.error());
   if (is_mounting && mount.failures > quiet_failures) mount.phase = Phase::failed;
-  return true;
 }
 
 Instant CsiMounts::deadline() const {
-  Instant earliest = Instant::never();
+  Instant earliest = changed_.empty() ? Instant::never() : at_once;
   for (const auto& [key, mount] : mounts_) earliest = std::min(earliest, mount.retry_at.value_or(Instant::never()));
   return earliest;
 }

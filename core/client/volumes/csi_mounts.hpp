@@ -14,9 +14,12 @@
 #include <string>
 #include <utility>
 #include <vector>
+#include "core/base/function_ref.hpp"
+#include "core/client/servers/server_link.hpp"
 #include "core/client/stored.hpp"
 #include "core/client/volumes/csi_plugins.hpp"
-#include "core/client/volumes/turn.hpp"
+#include "core/client/volumes/programs.hpp"
+#include "core/client/volumes/records.hpp"
 
 namespace core::client {
 
@@ -28,22 +31,19 @@ class CsiMounts {
     std::string problem;  // what has held it up for a while
     bool failed = false;  // for good
   };
-  /// Sends the question for a claim to a server.
-  using AskForClaim = std::function<wire::rpc::CallId(const StoredMount&)>;
+
+  CsiMounts(const VolumeSettings& settings, Calls& calls, const ServerLink& link, VolumeRecords& records)
+      : settings_(settings), link_(link), records_(records), calls_(calls) {}
 
   void restore(const std::vector<StoredMount>& stored);
   /// A task needs the volume. Ask again when take_changed() names its allocation.
-  Status want(const VolumeSettings& settings, const model::Allocation& alloc, const std::string& volume_id,
-              const model::VolumeRequest& request);
+  Status want(const model::Allocation& alloc, const std::string& volume_id, const model::VolumeRequest& request);
   /// Undoes the mounts of the allocations of which no task runs any more.
-  void release(const std::function<bool(const std::string& alloc_id)>& has_ended);
-  void advance(VolumeTurn& turn, const CsiPlugins& plugins, const AskForClaim& ask);
-  /// Each is false when the answer was to none of our questions.
-  bool claim_answered(VolumeTurn& turn, const Replied& reply);
-  bool ran(VolumeTurn& turn, const world::ProgramRan& ran);
+  void release(base::FunctionRef<bool(const std::string& alloc_id)> has_ended);
+  /// Starts the work that is due.
+  void advance(Turn& turn, const CsiPlugins& plugins);
   Instant deadline() const;
 
-  bool empty() const { return mounts_.empty(); }
   /// Why the allocation's claims cannot be released yet; empty when they can.
   std::string still_mounted(const std::string& alloc_id) const;
   /// The allocations that will need the plugin to unmount, but for those for which it has failed already.
@@ -75,19 +75,29 @@ class CsiMounts {
     model::VolumeRequest request;
     std::shared_ptr<const model::CsiVolume> volume;  // as granted
     std::uint64_t record = 0;                        // the change that has to be saved first
-    std::optional<wire::rpc::CallId> call;
-    std::optional<world::WorkToken> work;
+    parts::Ticket claim;                             // the last call for it
+    bool has_work = false;                           // a program runs for it
+    bool is_released = false;                        // its allocation has ended
     std::optional<Instant> retry_at;
     std::int32_t failures = 0;  // in this phase
     std::string problem;
   };
   void enter(Mount& mount, Phase phase);
-  void note_failure(VolumeTurn& turn, Mount& mount, const std::string& why);
-  void start_work(VolumeTurn& turn, Mount& mount, const RunningPlugin* plugin);
-  static world::RunProgram program_of(VolumeTurn& turn, const Mount& mount, const RunningPlugin& plugin);
+  void note_failure(Turn& turn, Mount& mount, const std::string& why);
+  void start_work(Turn& turn, Mount& mount, const RunningPlugin* plugin);
+  void ask_for_claim(Turn& turn, Mount& mount);
+  void claim_answered(Turn& turn, Mount& mount, const wire::rpc::Body& body);
+  void run(Turn& turn, Mount& mount, world::RunProgram program);
+  void ran(Turn& turn, Mount& mount, const world::ProgramRan& answer);
+  static world::RunProgram program_of(const Mount& mount, const RunningPlugin& plugin);
   /// Whether another mount of the same volume is like that.
   bool any_other(const Mount& mount, const std::function<bool(const Mount&)>& is) const;
 
+  const VolumeSettings& settings_;
+  const ServerLink& link_;
+  VolumeRecords& records_;
+  Calls::Owner calls_;
+  /// One is erased only when no call is open for it.
   std::map<std::pair<std::string, std::string>, Mount> mounts_;  // by allocation ID and volume ID
   std::set<std::string> changed_;                                // allocation IDs
 };

@@ -1,4 +1,4 @@
-// The CSI plugins that run on this node, as their tasks (steps/csi_plugin.hpp) have found them.
+// The CSI plugins that run on this node, as their tasks (task/steps/csi_plugin.hpp) have found them.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,7 @@ class CsiPlugins {
   const RunningPlugin* find(const std::string& plugin_id, Service service) const;
   void describe(model::Node& node) const;
 
+  bool has_news() const { return has_news_; }
   bool take_news() { return std::exchange(has_news_, false); }
 
  private:

@@ -58,8 +58,8 @@ std::expected<world::RunProgram, std::string> mkdir_program(const std::string& p
       return std::unexpected(fmt::format("invalid value for \"{}\": \"{}\" is not {}", name, text,
                                          is_mode ? "an octal file mode" : "a numeric ID"));
   }
-  return volume_helper({}, {"mkdir", path, std::to_string(values["mode"]), std::to_string(values["uid"]),
-                            std::to_string(values["gid"])});
+  return volume_helper(
+      {"mkdir", path, std::to_string(values["mode"]), std::to_string(values["uid"]), std::to_string(values["gid"])});
 }
 
 }  // namespace
@@ -78,11 +78,11 @@ std::expected<std::string, std::string> read_fingerprint(const world::ProgramRan
 std::expected<world::RunProgram, std::string> host_volume_program(const VolumeSettings& settings,
                                                                   VolumeOperation operation,
                                                                   const model::DynamicHostVolume& volume) {
-  if (operation == VolumeOperation::register_host_volume) return volume_helper({}, {"stat", volume.host_path});
+  if (operation == VolumeOperation::register_host_volume) return volume_helper({"stat", volume.host_path});
   const bool creates = operation == VolumeOperation::create_host_volume;
   if (volume.plugin_id == mkdir_plugin && !settings.host_volumes_dir.empty())
     return creates ? mkdir_program(mkdir_path(settings, volume), volume.parameters)
-                   : volume_helper({}, {"remove", mkdir_path(settings, volume)});
+                   : volume_helper({"remove", mkdir_path(settings, volume)});
   if (settings.plugin_dir.empty() || volume.plugin_id.contains('/'))
     return std::unexpected(fmt::format("no such plugin: \"{}\"", volume.plugin_id));
 

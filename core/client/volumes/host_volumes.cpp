@@ -26,80 +26,80 @@ void HostVolumes::restore(const std::vector<model::DynamicHostVolume>& stored) {
   }
 }
 
-void HostVolumes::fingerprint(VolumeTurn& turn) {
-  if (!turn.settings.plugin_dir.empty())
-    listing_ = turn.run(volume_helper(turn.next_token(), {"plugins", turn.settings.plugin_dir}));
+void HostVolumes::fingerprint(Turn& turn) {
+  if (settings_.plugin_dir.empty()) return;
+  calls_.cancel(listing_);
+  listing_ = send<world::ProgramRan>(turn, calls_, volume_helper({"plugins", settings_.plugin_dir}),
+                                     "the list of host volume plugins",
+                                     [this](Turn& next, const world::ProgramRan& ran) { plugins_listed(next, ran); });
 }
 
-void HostVolumes::plugins_listed(VolumeTurn& turn, const world::ProgramRan& ran) {
+void HostVolumes::plugins_listed(Turn& turn, const world::ProgramRan& ran) {
   const auto listed = helper_result(ran);
-  if (!listed) return turn.warn("error finding host volume plugins", {{"error", listed.error()}});
+  if (!listed) return warn_of_volume(turn, "error finding host volume plugins", {{"error", listed.error()}});
   std::set<std::string> ids;
   for (const auto name : std::views::split(*listed, '\0'))
     if (!name.empty()) ids.emplace(name.begin(), name.end());
   has_news_ |= std::erase_if(versions_, [&](const auto& known) { return !ids.contains(known.first); }) > 0;
-  for (const std::string& id : ids) {
-    world::RunProgram program = fingerprint_program(turn.settings, id);
-    program.token = turn.next_token();
-    fingerprinting_.emplace(turn.run(std::move(program)), id);
-  }
+  for (const std::string& id : ids)
+    send<world::ProgramRan>(
+        turn, calls_, fingerprint_program(settings_, id), "the version of the host volume plugin " + id,
+        [this, id](Turn& next, const world::ProgramRan& result) { plugin_fingerprinted(next, id, result); });
+}
+
+void HostVolumes::plugin_fingerprinted(Turn& turn, const std::string& plugin_id, const world::ProgramRan& ran) {
+  versions_.erase(plugin_id);
+  if (const auto version = read_fingerprint(ran))
+    versions_[plugin_id] = *version;
+  else
+    warn_of_volume(turn, "error fingerprinting host volume plugin",
+                   {{"plugin_id", plugin_id}, {"error", version.error()}});
+  has_news_ = true;
 }
 
 void HostVolumes::call(world::HostToken token, VolumeOperation operation, const model::DynamicHostVolume& volume) {
   queues_[volume.id].push_back({token, operation, volume});
 }
 
-bool HostVolumes::ran(VolumeTurn& turn, const world::ProgramRan& ran) {
-  if (listing_ == ran.token) {
-    plugins_listed(turn, ran);
-  } else if (const auto plugin = fingerprinting_.extract(ran.token)) {
-    versions_.erase(plugin.mapped());
-    if (const auto version = read_fingerprint(ran))
-      versions_[plugin.mapped()] = *version;
-    else
-      turn.warn("error fingerprinting host volume plugin",
-                {{"plugin_id", plugin.mapped()}, {"error", version.error()}});
-    has_news_ = true;
-  } else if (const auto volume = running_.extract(ran.token)) {
-    Operation& operation = queues_.at(volume.mapped()).front();
-    finish(turn, operation, read_outcome(turn.settings, operation.kind, ran, operation.volume));
-    if (!operation.error.empty())
-      turn.warn(operation.call ? "error with host volume plugin" : "failed to restore host volume",
-                {{"volume_id", volume.mapped()}, {"error", operation.error}, {"stderr", ran.errors}});
-  } else {
-    return false;
-  }
-  return true;
+void HostVolumes::operation_ran(Turn& turn, const std::string& volume_id, const world::ProgramRan& ran) {
+  --running_;
+  Operation& operation = queues_.at(volume_id).front();
+  finish(operation, read_outcome(settings_, operation.kind, ran, operation.volume));
+  if (!operation.error.empty())
+    warn_of_volume(turn, operation.call ? "error with host volume plugin" : "failed to restore host volume",
+                   {{"volume_id", volume_id}, {"error", operation.error}, {"stderr", ran.errors}});
 }
 
-void HostVolumes::advance(VolumeTurn& turn) {
+void HostVolumes::advance(Turn& turn) {
   for (auto& [id, queue] : queues_)
     while (!queue.empty()) {
       Operation& first = queue.front();
-      if (!first.started && running_.size() < max_running_plugins) start(turn, first);
-      if (!first.record || *first.record > turn.records.saved) break;
-      if (first.call && first.error.empty())
-        turn.answer(*first.call, wire::protobuf::encode(first.volume));
-      else if (first.call)
-        turn.answer(*first.call, std::unexpected(first.error));
+      if (!first.started && running_ < max_running_plugins) start(turn, first);
+      if (!first.record || *first.record > records_.saved) break;
+      if (first.call)
+        turn.effects.volume_answers.push_back(
+            {*first.call, first.error.empty() ? wire::rpc::VolumeResult(wire::protobuf::encode(first.volume))
+                                              : std::unexpected(first.error)});
       queue.pop_front();
       has_news_ = true;
     }
   std::erase_if(queues_, [](const auto& entry) { return entry.second.empty(); });
 }
 
-void HostVolumes::start(VolumeTurn& turn, Operation& operation) {
+void HostVolumes::start(Turn& turn, Operation& operation) {
   operation.started = true;
   // A path that was only registered is forgotten, and left as it is.
   if (operation.kind == VolumeOperation::delete_host_volume && operation.volume.plugin_id.empty())
-    return finish(turn, operation, "");
-  auto program = host_volume_program(turn.settings, operation.kind, operation.volume);
-  if (!program) return finish(turn, operation, std::move(program.error()));
-  program->token = turn.next_token();
-  running_.emplace(turn.run(std::move(*program)), operation.volume.id);
+    return finish(operation, "");
+  auto program = host_volume_program(settings_, operation.kind, operation.volume);
+  if (!program) return finish(operation, std::move(program.error()));
+  ++running_;
+  send<world::ProgramRan>(
+      turn, calls_, std::move(*program), "the plugin of host volume " + operation.volume.id,
+      [this, id = operation.volume.id](Turn& next, const world::ProgramRan& ran) { operation_ran(next, id, ran); });
 }
 
-void HostVolumes::finish(VolumeTurn& turn, Operation& operation, std::string error) {
+void HostVolumes::finish(Operation& operation, std::string error) {
   const model::DynamicHostVolume& volume = operation.volume;
   operation.error = std::move(error);
   operation.record = 0;
@@ -108,7 +108,7 @@ void HostVolumes::finish(VolumeTurn& turn, Operation& operation, std::string err
     return;
   }
   if (!operation.error.empty()) return;
-  operation.record = ++turn.records.changed;
+  operation.record = ++records_.changed;
   volumes_.erase(volume.id);
   if (operation.kind == VolumeOperation::delete_host_volume) return;
   // The servers give a name to one volume of a node. Another of that name was deleted there while this node was away.
@@ -117,11 +117,11 @@ void HostVolumes::finish(VolumeTurn& turn, Operation& operation, std::string err
   if (operation.kind == VolumeOperation::register_host_volume) known.volume.plugin_id.clear();
 }
 
-void HostVolumes::describe(const VolumeSettings& settings, model::Node& node) const {
+void HostVolumes::describe(model::Node& node) const {
   for (const auto& [id, known] : volumes_)
     if (known.usable) node.host_volumes[known.volume.name] = {known.volume.name, known.volume.host_path, false, id};
   std::erase_if(node.attributes, [](const auto& attribute) { return attribute.first.starts_with(plugin_attributes); });
-  if (settings.host_volumes_dir.empty()) return;
+  if (settings_.host_volumes_dir.empty()) return;
   for (const auto& [id, version] : versions_)
     node.attributes[fmt::format("{}{}.version", plugin_attributes, id)] = version;
   node.attributes[fmt::format("{}{}.version", plugin_attributes, mkdir_plugin)] = "0.0.1";

@@ -10,28 +10,30 @@
 #include <string>
 #include <utility>
 #include <vector>
-#include "core/client/volumes/turn.hpp"
+#include "core/client/calls.hpp"
+#include "core/client/volumes/programs.hpp"
+#include "core/client/volumes/records.hpp"
 
 namespace core::client {
 
 class HostVolumes {
  public:
+  HostVolumes(const VolumeSettings& settings, Calls& calls, VolumeRecords& records)
+      : settings_(settings), records_(records), calls_(calls) {}
+
   /// Creates each stored volume again, which plugins must bear: a mount may be gone after a reboot. Meanwhile the node
   /// goes on offering it, or the servers would stop the system jobs that use it.
   void restore(const std::vector<model::DynamicHostVolume>& stored);
-  /// Looks for plugins, anew.
-  void fingerprint(VolumeTurn& turn);
+  /// Looks for plugins again.
+  void fingerprint(Turn& turn);
   void call(world::HostToken token, wire::rpc::VolumeOperation operation, const model::DynamicHostVolume& volume);
-  /// False: the program was none of ours.
-  bool ran(VolumeTurn& turn, const world::ProgramRan& ran);
   /// Starts and answers what can be.
-  void advance(VolumeTurn& turn);
+  void advance(Turn& turn);
 
-  bool is_idle() const { return queues_.empty(); }
   /// No task may mount the volume now.
   bool is_busy(const std::string& volume_id) const { return queues_.contains(volume_id); }
   /// Adds volumes and plugin attributes to the node.
-  void describe(const VolumeSettings& settings, model::Node& node) const;
+  void describe(model::Node& node) const;
   std::vector<model::DynamicHostVolume> stored() const;
   /// Whether describe() or is_busy() may say something else than at the last call.
   bool take_news() { return std::exchange(has_news_, false); }
@@ -49,16 +51,20 @@ class HostVolumes {
     model::DynamicHostVolume volume;
     bool usable = true;  // false: it could not be restored
   };
-  void start(VolumeTurn& turn, Operation& operation);
-  void finish(VolumeTurn& turn, Operation& operation, std::string error);
-  void plugins_listed(VolumeTurn& turn, const world::ProgramRan& ran);
+  void start(Turn& turn, Operation& operation);
+  void finish(Operation& operation, std::string error);
+  void plugins_listed(Turn& turn, const world::ProgramRan& ran);
+  void plugin_fingerprinted(Turn& turn, const std::string& plugin_id, const world::ProgramRan& ran);
+  void operation_ran(Turn& turn, const std::string& volume_id, const world::ProgramRan& ran);
 
+  const VolumeSettings& settings_;
+  VolumeRecords& records_;
+  Calls::Owner calls_;
   std::map<std::string, Known> volumes_;                 // by ID
   std::map<std::string, std::deque<Operation>> queues_;  // by volume ID
-  std::map<world::WorkToken, std::string> running_;      // volume IDs
-  std::optional<world::WorkToken> listing_;
-  std::map<world::WorkToken, std::string> fingerprinting_;  // plugin IDs
-  std::map<std::string, std::string> versions_;             // by plugin ID
+  std::size_t running_ = 0;                              // programs of operations
+  parts::Ticket listing_;                                // the last search for plugins
+  std::map<std::string, std::string> versions_;          // by plugin ID
   bool has_news_ = false;
 };
 

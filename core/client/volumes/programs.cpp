@@ -5,14 +5,13 @@
 
 namespace core::client {
 
-world::RunProgram volume_helper(world::WorkToken token, std::vector<std::string> arguments) {
+world::RunProgram volume_helper(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), {world::own_program, world::volume_argument});
-  return {.token = token, .argv = std::move(arguments), .timeout = 2min, .output_limit = 4 << 20};
+  return {.argv = std::move(arguments), .timeout = 2min, .output_limit = 4 << 20};
 }
 
-world::RunProgram csi_call(world::WorkToken token, const std::string& socket, std::string_view method,
-                           std::string request) {
-  world::RunProgram out = volume_helper(token, {"grpc", socket, fmt::format("csi.v1.{}", method)});
+world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request) {
+  world::RunProgram out = volume_helper({"grpc", socket, fmt::format("csi.v1.{}", method)});
   out.input = std::move(request);
   return out;
 }

@@ -1,4 +1,4 @@
-// The programs that the client runs for volumes, and the paths that it gives them.
+// The programs that the client runs for volumes, without their tokens, and the paths that it gives them.
 #pragma once
 
 #include <string>
@@ -10,10 +10,9 @@
 namespace core::client {
 
 /// The agent's own helper (core/world/volume_program.hpp).
-world::RunProgram volume_helper(world::WorkToken token, std::vector<std::string> arguments);
+world::RunProgram volume_helper(std::vector<std::string> arguments);
 /// A call of a CSI plugin; `method` is "Node/NodeStageVolume".
-world::RunProgram csi_call(world::WorkToken token, const std::string& socket, std::string_view method,
-                           std::string request = {});
+world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request = {});
 /// What the helper printed, or why it failed.
 wire::rpc::VolumeResult helper_result(const world::ProgramRan& ran);
 

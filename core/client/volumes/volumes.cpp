@@ -1,11 +1,9 @@
 #include "core/client/volumes/volumes.hpp"
 
-#include <fmt/format.h>
 #include <algorithm>
 #include <limits>
-#include <set>
-#include "core/client/impl.hpp"
-#include "core/client/node/node.hpp"
+
+#include <fmt/format.h>
 
 namespace core::client {
 namespace {
@@ -13,150 +11,130 @@ namespace {
 constexpr Duration volumes_write_retry = 5s;
 constexpr std::size_t max_relayed_calls = 64;
 
-void relay_call(Volumes& volumes, VolumeTurn& turn, world::HostToken token, const wire::rpc::VolumeCall& call) {
-  const bool expands = call.operation == wire::rpc::VolumeOperation::expand && call.csi_volume != nullptr;
-  const RunningPlugin* const plugin =
-      volumes.plugins.find(call.plugin_id, expands ? CsiPlugins::Service::node : CsiPlugins::Service::controller);
-  if (plugin == nullptr)
-    return turn.answer(
-        token, std::unexpected(fmt::format("CSI plugin {} is not running on node {}", call.plugin_id, turn.node.id)));
-  if (volumes.relayed.size() >= max_relayed_calls)
-    return turn.answer(token, std::unexpected("too many calls of CSI plugins are under way"));
-  auto request = expands ? volumes.mounts.expand_request(call.alloc_id, *call.csi_volume, *plugin) : call.request.data;
-  if (!request) return turn.answer(token, {});
-  volumes.relayed.emplace(turn.run(csi_call(turn.next_token(), plugin->socket,
-                                            expands ? "Node/NodeExpandVolume" : call.method, std::move(*request))),
-                          token);
+void answer_leader(Turn& turn, world::HostToken token, wire::rpc::VolumeResult result) {
+  turn.effects.volume_answers.push_back({token, std::move(result)});
 }
 
 }  // namespace
 
-bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc) const {
+Volumes::Volumes(const Config& config, Calls& calls, const Store& store, LocalNode& node, const ServerLink& link)
+    : config_(config),
+      store_(store),
+      node_(node),
+      calls_(calls),
+      write_call_(calls),
+      host_(config.volumes, calls, records_),
+      mounts_(config.volumes, calls, link, records_) {
+  if (!store.keeps()) records_.saved = std::numeric_limits<std::uint64_t>::max();
+}
+
+bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc,
+                              const std::function<bool(const std::string&)>& is_ending) const {
   // In a drain, the word that stops the plugin may come before the one that stops its users.
   const auto will_unmount = [&](const std::string& user) {
     return alloc.desired_transition.migrate.value_or(false) || is_ending(user);
   };
   for (const model::Task& task : group.tasks) {
     // Two plugins that use each other's volumes must not wait for each other.
-    if (!task.csi_plugin_config || !mounts.still_mounted(alloc.id).empty()) continue;
-    const RunningPlugin* const plugin = plugins.find(task.csi_plugin_config->id, CsiPlugins::Service::node);
+    if (!task.csi_plugin_config || !mounts_.still_mounted(alloc.id).empty()) continue;
+    const RunningPlugin* const plugin = plugins_.find(task.csi_plugin_config->id, CsiPlugins::Service::node);
     if (plugin != nullptr && plugin->info.alloc_id == alloc.id &&
-        std::ranges::any_of(mounts.users_of(plugin->info.plugin_id), will_unmount))
+        std::ranges::any_of(mounts_.users_of(plugin->info.plugin_id), will_unmount))
       return true;
   }
   return false;
 }
 
-void Client::Impl::restore_volumes(Now now, const StoredVolumes& stored, Effects& effects) {
-  volumes_.is_ending = [this](const std::string& id) {
-    const auto found = allocs_.find(id);
-    return leaving_ == Leaving::killing_tasks || found == allocs_.end() || found->second->alloc().terminal();
-  };
-  volumes_.host.restore(stored.host_volumes);
-  volumes_.mounts.restore(stored.mounts);
-  node_.gc_volumes_on_node_gc = config_.volumes.gc_on_node_gc;
-  describe_volumes();
-  on(now, VolumePluginsChanged{}, effects);
+void Volumes::on(Turn& turn, const ClientStarted& started) {
+  has_started_ = true;
+  host_.restore(started.stored->volumes.host_volumes);
+  mounts_.restore(started.stored->volumes.mounts);
+  describe(turn);
+  host_.fingerprint(turn);
 }
 
-void Client::Impl::describe_volumes() {
-  node_.host_volumes = config_.host_volumes;
-  volumes_.host.describe(config_.volumes, node_);
-  volumes_.plugins.describe(node_);
-  node_.computed_class = computed_class(node_);
+void Volumes::describe(Turn& turn) {
+  node_.change(turn, [&](model::Node& node) {
+    node.gc_volumes_on_node_gc = config_.volumes.gc_on_node_gc;
+    node.host_volumes = config_.host_volumes;
+    host_.describe(node);
+    plugins_.describe(node);
+  });
 }
 
-void Client::Impl::on(Now now, const VolumePluginsChanged&, Effects& effects) {
-  VolumeTurn turn = volume_turn(now, effects);
-  if (stage_ == Stage::up) volumes_.host.fingerprint(turn);
+void Volumes::on(Turn& turn, const VolumePluginsChanged&) {
+  if (has_started_) host_.fingerprint(turn);
 }
 
-void Client::Impl::on(Now now, const VolumeCalled& event, Effects& effects) {
+void Volumes::on(Turn& turn, const VolumeCalled& called) {
   using enum wire::rpc::VolumeOperation;
-  VolumeTurn turn = volume_turn(now, effects);
-  if (stage_ != Stage::up) return turn.answer(event.token, std::unexpected("the client is starting"));
-  const auto call = wire::rpc::unwrap(event.body, node_);
-  if (!call) return turn.answer(event.token, std::unexpected(call.error()));
-  if (call->operation == call_controller || call->operation == expand)
-    return relay_call(volumes_, turn, event.token, *call);
+  if (!has_started_) return answer_leader(turn, called.token, std::unexpected("the client is starting"));
+  const auto call = wire::rpc::unwrap(called.body, node_.get());
+  if (!call) return answer_leader(turn, called.token, std::unexpected(call.error()));
+  if (call->operation == call_controller || call->operation == expand) return relay(turn, called.token, *call);
   if (call->operation == unmount) {
-    const std::string why = volumes_.mounts.still_mounted(call->alloc_id);
-    return turn.answer(event.token, why.empty() ? wire::rpc::VolumeResult() : std::unexpected(why));
+    const std::string why = mounts_.still_mounted(call->alloc_id);
+    return answer_leader(turn, called.token, why.empty() ? wire::rpc::VolumeResult() : std::unexpected(why));
   }
   if (call->host_volume == nullptr || !is_file_safe(call->host_volume->id))
-    return turn.answer(event.token, std::unexpected("invalid volume ID"));
-  volumes_.host.call(event.token, call->operation, *call->host_volume);
+    return answer_leader(turn, called.token, std::unexpected("invalid volume ID"));
+  host_.call(called.token, call->operation, *call->host_volume);
 }
 
-bool Client::Impl::ran_for_volumes(Now now, const world::ProgramRan& ran, Effects& effects) {
-  VolumeTurn turn = volume_turn(now, effects);
-  const auto relayed = volumes_.relayed.extract(ran.token);
-  if (relayed) turn.answer(relayed.mapped(), helper_result(ran));
-  return relayed || volumes_.host.ran(turn, ran) || volumes_.mounts.ran(turn, ran);
+void Volumes::relay(Turn& turn, world::HostToken token, const wire::rpc::VolumeCall& call) {
+  const bool expands = call.operation == wire::rpc::VolumeOperation::expand && call.csi_volume != nullptr;
+  const RunningPlugin* const plugin =
+      plugins_.find(call.plugin_id, expands ? CsiPlugins::Service::node : CsiPlugins::Service::controller);
+  if (plugin == nullptr)
+    return answer_leader(
+        turn, token,
+        std::unexpected(fmt::format("CSI plugin {} is not running on node {}", call.plugin_id, node_.get().id)));
+  if (relayed_ >= max_relayed_calls)
+    return answer_leader(turn, token, std::unexpected("too many calls of CSI plugins are under way"));
+  auto request = expands ? mounts_.expand_request(call.alloc_id, *call.csi_volume, *plugin) : call.request.data;
+  if (!request) return answer_leader(turn, token, {});
+  const std::string method = expands ? "Node/NodeExpandVolume" : call.method;
+  ++relayed_;
+  send<world::ProgramRan>(turn, calls_, csi_call(plugin->socket, method, std::move(*request)),
+                          fmt::format("the CSI plugin {} to answer {}", call.plugin_id, method),
+                          [this, token](Turn& next, const world::ProgramRan& ran) {
+                            --relayed_;
+                            answer_leader(next, token, helper_result(ran));
+                          });
 }
 
-// Tasks that hear of a change may want more, so this goes on until nothing changes.
-void Client::Impl::settle_volumes(Now now, Effects& effects) {
-  for (;;) {
-    advance_volumes(now, effects);
-    const bool host_changed = volumes_.host.take_news();
-    const bool node_changed = volumes_.plugins.take_news() || host_changed;
-    const std::set<std::string> changed = volumes_.mounts.take_changed();
-    if (node_changed) {
-      const model::Node before = node_;
-      describe_volumes();
-      tell_of_node(now, before);
-    } else if (changed.empty()) {
-      return;
-    }
-    Turn turn = this->turn(now, effects);
-    for (auto& [id, runner] : allocs_)
-      if (runner->volumes_changed(turn, host_changed || changed.contains(id))) report_later(now, id);
-    hear_drivers(now, effects);
-  }
+void Volumes::remove_plugin_socket(Turn& turn, const std::string& socket) {
+  send<world::ProgramRan>(turn, calls_, volume_helper({"prune", config_.volumes.csi_dir + "/plugins", socket}),
+                          "the removal of " + socket, [](Turn&, const world::ProgramRan&) {});
 }
 
-void Client::Impl::advance_volumes(Now now, Effects& effects) {
-  VolumeRecords& records = volumes_.records;
-  if (!store_.keeps()) records.saved = std::numeric_limits<std::uint64_t>::max();
-  VolumeTurn turn = volume_turn(now, effects);
-  if (!volumes_.host.is_idle()) volumes_.host.advance(turn);
-  if (!volumes_.mounts.empty()) {
-    volumes_.mounts.release([this](const std::string& id) { return !allocs_.contains(id) || allocs_.at(id)->ended(); });
-    volumes_.mounts.advance(turn, volumes_.plugins, [&](const StoredMount& mount) {
-      ++last_call_;
-      if (can_call())
-        effects.calls.push_back({last_call_, servers_.empty() ? Address{} : servers_.first(),
-                                 wire::rpc::CsiClaimWanted{node_.id, credential(), mount.alloc_id, mount.volume_id}});
-      return last_call_;
-    });
-  }
-  if (volumes_.write_again_at <= now.instant) volumes_.write_again_at = Instant::never();
-  if (records.changed <= records.saved || volumes_.write || volumes_.write_again_at != Instant::never()) return;
-  volumes_.written = records.changed;
-  volumes_.write = store_.put_volumes({volumes_.host.stored(), volumes_.mounts.stored()}, effects.world);
+void Volumes::wake(Turn& turn) {
+  host_.advance(turn);
+  mounts_.advance(turn, plugins_);
+  write(turn);
+  VolumesChanged changed{host_.take_news(), mounts_.take_changed()};
+  const bool node_changed = plugins_.take_news() || changed.host_volumes;
+  if (node_changed) describe(turn);
+  if (node_changed || !changed.csi_mounts_of.empty()) turn.tell(std::move(changed));
 }
 
-void Client::Impl::volumes_saved(Now now, const std::string& error, Effects& effects) {
-  volumes_.write.reset();
-  if (error.empty()) {
-    volumes_.records.saved = volumes_.written;
-    return;
-  }
-  log(effects, world::LogLevel::error, "could not store the state of volumes, trying again", {{"error", error}});
-  volumes_.write_again_at = now.instant + volumes_write_retry;
+Instant Volumes::deadline() const {
+  return plugins_.has_news() ? at_once : std::min(mounts_.deadline(), write_again_at_);
 }
 
-bool AllocRunner::volumes_changed(Turn& turn, bool are_its_own) {
-  if (group_ == nullptr || tasks_ended()) return false;
-  const bool is_plugin =
-      std::ranges::any_of(group_->tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
-  if (!is_plugin && (!are_its_own || group_->volumes.empty())) return false;
-  const WorkAnswer news = VolumesChanged{};
-  for (auto& [name, task] : tasks_)
-    if (!task.runner.dead()) go_on_preparing(turn, name, task, &news);
-  settle(turn);
-  return true;
+void Volumes::write(Turn& turn) {
+  if (write_again_at_ <= turn.now.instant) write_again_at_ = Instant::never();
+  if (records_.changed <= records_.saved || write_call_.has_open() || write_again_at_ != Instant::never()) return;
+  store_.write(turn, write_call_, store_.put_volumes({host_.stored(), mounts_.stored()}),
+               [this, written = records_.changed](Turn& next, const std::string& error) {
+                 if (error.empty()) {
+                   records_.saved = written;
+                   return;
+                 }
+                 next.log(world::LogLevel::error, "could not store the state of volumes, trying again",
+                          {{"error", error}});
+                 write_again_at_ = next.now.instant + volumes_write_retry;
+               });
 }
 
 }  // namespace core::client

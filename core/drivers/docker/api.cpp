@@ -1,8 +1,8 @@
 #include "core/drivers/docker/api.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
+#include <utility>
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
@@ -59,14 +59,22 @@ world::EngineCallId Api::send(world::CallEngine call, Turn& turn) {
 bool succeeded(const Answer& answer) { return answer.error.empty() && answer.status / 100 == 2; }
 bool broke(const Answer& answer) { return !answer.error.empty(); }
 
+Cause cause_of(std::string_view message) {
+  static constexpr std::pair<std::string_view, Cause> words[] = {{"name is already in use", Cause::name_in_use},
+                                                                 {"port is already allocated", Cause::transient},
+                                                                 {"address already in use", Cause::transient},
+                                                                 {"device or resource busy", Cause::transient},
+                                                                 {"EOF", Cause::transient},
+                                                                 {"context deadline exceeded", Cause::transient},
+                                                                 {"uplicate mount point", Cause::duplicate_mount}};
+  if (message.contains("Error: image ") && message.contains(" not found")) return Cause::no_such_image;
+  for (const auto& [text, cause] : words)
+    if (message.contains(text)) return cause;
+  return Cause::other;
+}
+
 bool passes(const Answer& answer) {
-  if (broke(answer)) return true;
-  static constexpr std::array<std::string_view, 5> passing{"port is already allocated", "address already in use",
-                                                           "device or resource busy", "EOF",
-                                                           "context deadline exceeded"};
-  return answer.status >= 500 && std::ranges::any_of(passing, [&](std::string_view text) {
-           return answer.body.find(text) != std::string::npos;
-         });
+  return broke(answer) || (answer.status >= 500 && cause_of(answer.body) == Cause::transient);
 }
 
 std::string reason(const Answer& answer) {

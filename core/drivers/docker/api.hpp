@@ -44,6 +44,10 @@ class Api {
 bool succeeded(const Answer& answer);
 /// It said nothing, or not all: nobody knows whether it did.
 bool broke(const Answer& answer);
+/// Why the engine has refused, where its status does not tell.
+enum class Cause { other, transient, name_in_use, duplicate_mount, no_such_image };
+/// The engine says these in words alone. This is the only function that reads them.
+Cause cause_of(std::string_view message);
 /// Another try may go well: the connection broke, or what the engine ran into passes.
 bool passes(const Answer& answer);
 /// What went wrong, in the words of Docker's own client.

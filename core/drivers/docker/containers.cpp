@@ -124,7 +124,7 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
   if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   const std::string why = reason(answer);
   // Podman says it as an error of its own.
-  if (answer.status == 409 || why.find("name is already in use") != std::string::npos)
+  if (answer.status == 409 || cause_of(why) == Cause::name_in_use)
     return ask(turn, life, api_.request("GET", fmt::format("/containers/{}/json", container_name(life.plan.key))),
                &Containers::on_name_taken);
   if (answer.status == 404 && !life.image_again) {  // the image was removed in between
@@ -135,7 +135,7 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
   if (passes(answer) && life.attempts < max_attempts)
     return again(turn, life, backoff(++life.attempts), &Containers::create);
   // A volume may still be attached to the node that the task came from.
-  const bool recoverable = passes(answer) || why.find("uplicate mount point") != std::string::npos;
+  const bool recoverable = passes(answer) || cause_of(why) == Cause::duplicate_mount;
   refuse(turn, life, "failed to create container: " + why, recoverable);
 }
 

@@ -33,7 +33,6 @@ class Docker final : public Driver {
   explicit Docker(const Setup& setup)
       : read_(read_plugin(setup)),
         config_(read_.value_or(PluginConfig{})),
-        programs_(setup.first_work),
         images_(api_, config_, programs_),
         removals_(api_, config_, setup.alloc_dir),
         containers_(api_, config_, images_, removals_, programs_),

@@ -121,7 +121,7 @@ void EngineWatch::gone(Turn& turn, const Answer& answer) {
                                      .attributes = {}});
   state_ = State::down;
   // Nobody listens: the shell waits for that to change. Who listens and does not answer is asked again, ever later.
-  if (answer.error.starts_with("dial ")) return look(turn, true);
+  if (answer.code == world::ErrorCode::not_connected) return look(turn, true);
   look_at_ = turn.now.instant + std::min(backoff(++failures_ + 3), longest_pause);
 }
 

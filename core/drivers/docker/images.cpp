@@ -129,8 +129,7 @@ bool Images::on_pulling(Turn& turn, const Answer& answer) {
 
 void Images::end_pull(const std::string& name, const std::string& why) {
   const auto ended = pulls_.extract(name);
-  const bool recoverable =
-      why.find("Error: image ") == std::string::npos || why.find(" not found") == std::string::npos;
+  const bool recoverable = cause_of(why) != Cause::no_such_image;
   for (const world::TaskKey& key : ended.mapped().waiting) refuse(key, failed_pull(name, why), recoverable);
 }
 

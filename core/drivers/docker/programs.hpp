@@ -14,13 +14,10 @@ class Programs {
  public:
   using Then = std::function<void(Turn&, const world::ProgramRan&)>;
 
-  explicit Programs(world::WorkToken first) : next_(first) {}
-
   void run(Turn& turn, std::vector<std::string> argv, std::string input, Then then) {
     constexpr Duration patience = 1min;
     constexpr std::uint64_t output_limit = 4 * 1024 * 1024;
-    const world::WorkToken token = next_;
-    ++next_;
+    const world::WorkToken token = ++last_;
     under_way_.emplace(token, std::move(then));
     turn.out.world.emplace_back(world::RunProgram{.token = token,
                                                   .argv = std::move(argv),
@@ -35,7 +32,7 @@ class Programs {
   }
 
  private:
-  world::WorkToken next_;
+  world::WorkToken last_;
   std::map<world::WorkToken, Then> under_way_;
 };
 

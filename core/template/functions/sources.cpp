@@ -123,9 +123,10 @@ struct Named {
   std::string_view name;
   Dependency::Kind kind;
   const Type* value;  // of what is not there
+  std::string_view service{};
 };
 
-/// Consul's and Vault's functions. Their arguments go to the source as they are.
+/// The functions of Consul and of other outside services. Their arguments go to the source as they are.
 constexpr Named others[] = {{"caLeaf", Dependency::Kind::consul, &types::any},
                             {"caRoots", Dependency::Kind::consul, &types::list},
                             {"connect", Dependency::Kind::consul, &types::list},
@@ -140,11 +141,11 @@ constexpr Named others[] = {{"caLeaf", Dependency::Kind::consul, &types::any},
                             {"nodes", Dependency::Kind::consul, &types::list},
                             {"partitions", Dependency::Kind::consul, &types::list},
                             {"peerings", Dependency::Kind::consul, &types::list},
-                            {"pkiCert", Dependency::Kind::vault, &types::any},
+                            {"pkiCert", Dependency::Kind::outside, &types::any, "Vault"},
                             {"safeLs", Dependency::Kind::consul, &types::pairs},
                             {"safeTree", Dependency::Kind::consul, &types::pairs},
-                            {"secret", Dependency::Kind::vault, &types::any},
-                            {"secrets", Dependency::Kind::vault, &types::texts},
+                            {"secret", Dependency::Kind::outside, &types::any, "Vault"},
+                            {"secrets", Dependency::Kind::outside, &types::texts, "Vault"},
                             {"service", Dependency::Kind::consul, &types::list},
                             {"services", Dependency::Kind::consul, &types::list},
                             {"tree", Dependency::Kind::consul, &types::pairs}};
@@ -152,7 +153,7 @@ constexpr Named others[] = {{"caLeaf", Dependency::Kind::consul, &types::any},
 template <std::size_t index>
 Result other(Arguments arguments, Context& context) {
   constexpr auto row = others[index];
-  Dependency wanted{.kind = row.kind, .function = std::string(row.name)};
+  Dependency wanted{.kind = row.kind, .function = std::string(row.name), .service = row.service};
   for (const auto& one : arguments) {
     if (one.is_text()) wanted.arguments.push_back(one.text());
   }

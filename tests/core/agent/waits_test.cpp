@@ -104,6 +104,7 @@ TEST_F(WaitsInACluster, AClientShowsItsLongPollAndAnIdleServerNothing) {
   const NodeId client = start_client(0);
   run(20s);
   EXPECT_TRUE(answer(client, "GET", "/v1/agent/waits").body.contains("allocations from the server at 10.0.0.1:4647"));
+  EXPECT_TRUE(answer(client, "GET", "/v1/agent/waits").body.contains("a server to list this node's allocations"));
   EXPECT_EQ(boost::json::parse(answer(0, "GET", "/v1/agent/waits").body).at("Total"), 0);
 }
 

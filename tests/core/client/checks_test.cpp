@@ -30,14 +30,17 @@ Check tcp_check(const std::string& id, Duration interval = 10s, Duration timeout
 struct Bench {
   Now now{{1'000'000'000}, {1'700'000'000'000'000'000}};
   Rng rng{7};
-  client::WorkNumbers work;
   world::Effects out;
-  Checks checks;
+  std::vector<client::Call> to_servers;
+  client::Effects effects{out, to_servers};
+  client::Calls calls;
+  Checks checks{calls};
 
-  Checks::Turn turn() { return {now, rng, work, out}; }
+  client::Turn turn() { return {now, rng, effects}; }
   void set(std::vector<Check> all, const std::string& alloc = "a") {
     auto at = turn();
     checks.set(at, alloc, std::move(all));
+    calls.flush(at);
   }
   void pass(Duration time) {
     now.instant += time;
@@ -56,7 +59,7 @@ struct Bench {
   }
   void answer(const world::ConnectTcp& question, const std::string& error = "") {
     auto at = turn();
-    EXPECT_TRUE(checks.answered(at, world::TcpConnected{question.token, error}));
+    EXPECT_TRUE(client::deliver(at, calls, world::TcpConnected{question.token, error}));
   }
 };
 
@@ -144,7 +147,7 @@ TEST(Checks, OfAnAllocationThatIsToEndAreGivenUp) {
   EXPECT_FALSE(bench.checks.has("a"));
   EXPECT_EQ(bench.checks.deadline(), Instant::never());
   auto at = bench.turn();
-  EXPECT_FALSE(bench.checks.answered(at, world::TcpConnected{asked[0].token, ""}));
+  EXPECT_FALSE(client::deliver(at, bench.calls, world::TcpConnected{asked[0].token, ""}));
 }
 
 TEST(Checks, FailuresCountFromTheEndOfTheGraceOn) {
@@ -205,8 +208,10 @@ TEST(CheckAnswers, MeanWhatNomadTakesThemFor) {
   EXPECT_EQ(gone.output.size(), 3072U);
   EXPECT_EQ(client::judge(question, {.error = "dial tcp 127.0.0.1:80: connect: connection refused"}).output,
             "nomad: Get \"http://127.0.0.1:80/health\": dial tcp 127.0.0.1:80: connect: connection refused");
-  EXPECT_EQ(client::judge(question, {.error = "dial tcp 127.0.0.1:80: i/o timeout"}).output,
-            "nomad: Get \"http://127.0.0.1:80/health\": context deadline exceeded");
+  EXPECT_EQ(
+      client::judge(question, {.error = "dial tcp 127.0.0.1:80: i/o timeout", .code = world::ErrorCode::timed_out})
+          .output,
+      "nomad: Get \"http://127.0.0.1:80/health\": context deadline exceeded");
 }
 
 TEST(CheckAnswers, AreFollowedWhereTheySendOn) {

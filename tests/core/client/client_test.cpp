@@ -88,7 +88,7 @@ TEST(ClientRegistration, WhatADriverFindsMeanwhileIsToldNext) {
     rig.tell(world::EngineAnswered{.call = asked, .status = 200, .body = "{}"});
   }
   rig.server_silent_ = false;
-  rig.tell(client::Replied{{1}, rpc::NodeHeard{15s, {}, 5, true}});
+  rig.tell(client::Replied{rig.last_call(), rpc::NodeHeard{15s, {}, 5, true}});
   rig.run(1s);
   const auto told = rig.calls<rpc::NodeRegister>();
   ASSERT_EQ(told.size(), 2u);

@@ -58,12 +58,12 @@ TEST(ScriptChecks, RunOneAtATimeAndReport) {
   world::RunProgram program;
   program.argv = {"/bin/check"};
   scripts.set(clock.now, "alloc", {{"c", "s", program, 10s}});
-  const auto due = scripts.take_due(clock.now, connection);
+  const auto due = scripts.take_due(clock.now);
   ASSERT_EQ(due.size(), 1U);
   clock.pass(1min);
-  EXPECT_TRUE(scripts.take_due(clock.now, connection).empty());  // it runs still
+  EXPECT_TRUE(scripts.take_due(clock.now).empty());  // it runs still
   world::Effects effects;
-  EXPECT_TRUE(scripts.ran(clock.now, {.token = due[0].token, .exit_code = 1, .output = "so so"}, connection, effects));
+  scripts.ran(clock.now, {.token = due[0].token, .exit_code = 1, .output = "so so"}, connection, effects);
   ASSERT_EQ(effects.size(), 1U);
   const auto& report = std::get<world::CallHttp>(effects[0]);
   EXPECT_TRUE(report.url.ends_with("/v1/agent/check/update/c"));
@@ -76,7 +76,8 @@ TEST(ScriptChecks, RunOneAtATimeAndReport) {
   // The task has ended: what still comes of its script is nobody's.
   scripts.set(clock.now, "alloc", {});
   EXPECT_EQ(scripts.deadline(), Instant::never());
-  EXPECT_FALSE(scripts.ran(clock.now, {.token = {7}}, connection, effects));
+  scripts.ran(clock.now, {.token = due[0].token}, connection, effects);
+  EXPECT_EQ(effects.size(), 2U);
 }
 
 }  // namespace

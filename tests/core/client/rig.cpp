@@ -31,6 +31,7 @@ void Rig::crash() {
   client_.reset();
   todo_.clear();
   to_tell_.clear();
+  hanging_.clear();
   waiting_watch_.reset();
 }
 
@@ -59,6 +60,7 @@ void Rig::absorb(world::Effects& effects, std::vector<Call>& calls, bool left) {
 
 bool Rig::step() {
   if (!client_) return false;
+  for (; !disk_hangs_ && !hanging_.empty(); hanging_.pop_front()) to_tell_.push_back(std::move(hanging_.front()));
   if (!to_tell_.empty()) {
     const Event event = std::move(to_tell_.front());
     to_tell_.pop_front();
@@ -113,7 +115,7 @@ int Rig::running(const std::string& id, const std::string& task) const {
 
 world::HostFingerprinted Rig::fingerprint() const {
   world::HostFingerprinted host;
-  host.token = {1};
+  host.token = drivers_probe_;
   host.hostname = "worker";
   host.attributes = {{"cpu.arch", "amd64"}, {"kernel.name", "linux"}, {"unique.hostname", "worker"}};
   host.cpu_mhz = 4000;
@@ -157,9 +159,11 @@ void Rig::carry_out(const world::Effect& effect) {
   std::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, world::FingerprintHost>) {
+          const bool asks_plugins = what.probes.size() == 1 && what.probes[0].name == "cni";
+          if (!what.probes.empty() && !asks_plugins) drivers_probe_ = what.token;
           if (!what.probes.empty() && probes_silent_) return;
           world::HostFingerprinted host = fingerprint();
-          const bool asks_plugins = what.probes.size() == 1 && what.probes[0].name == "cni";
+          host.token = what.token;
           if (asks_plugins) host.probes["cni"];
           for (const char* const type : {"bridge", "firewall", "host-local", "loopback", "portmap"})
             if (has_plugins_ && asks_plugins)
@@ -172,7 +176,7 @@ void Rig::carry_out(const world::Effect& effect) {
             if (path.starts_with(what.path + '/')) read.files.push_back({path.substr(what.path.size() + 1), bytes});
           to_tell_.push_back(read);
         } else if constexpr (std::same_as<T, world::DiskBatch>) {
-          to_tell_.push_back(world::DiskBatchDone{what.token, carry_out_ops(what.ops)});
+          (disk_hangs_ ? hanging_ : to_tell_).push_back(world::DiskBatchDone{what.token, carry_out_ops(what.ops)});
         } else if constexpr (std::same_as<T, world::MakeAllocDir>) {
           if (!dir_error_) dirs_.insert(what.alloc_id);
           to_tell_.push_back(world::AllocDirMade{what.alloc_id, dir_error_ ? "no space left on device" : ""});
@@ -219,7 +223,7 @@ void Rig::carry_out(const world::Effect& effect) {
           to_tell_.push_back(file == files_.end() ? world::TaskFileRead{what.token, "", "no such file or directory"}
                                                   : world::TaskFileRead{what.token, file->second, ""});
         } else if constexpr (std::same_as<T, world::RunProgram>) {
-          to_tell_.push_back(run_program(what));
+          if (!programs_hang_) to_tell_.push_back(run_program(what));
         } else if constexpr (std::same_as<T, world::MakeNetworkNamespace>) {
           const bool is_new = namespaces_.insert(what.alloc_id).second;
           to_tell_.push_back(world::NetworkNamespaceMade{what.token, "/run/netns/" + what.alloc_id, !is_new, ""});

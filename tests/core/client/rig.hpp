@@ -31,6 +31,7 @@ class Rig {
   void crash();
   /// Carries out the next effect and tells its answer. False: there is none left.
   bool step();
+  /// As the answer to the drivers' probes.
   core::world::HostFingerprinted fingerprint() const;
   /// Lets time pass, with all that comes due in it.
   void run(core::Duration time);
@@ -53,6 +54,7 @@ class Rig {
   const core::model::Allocation& told(const std::string& id) const { return server_allocs_.at(id); }
   std::vector<std::string> events(const std::string& id, const std::string& task = "t") const;
   std::vector<std::string> log_lines(const std::string& message) const;
+  core::wire::rpc::CallId last_call() const { return said_.back().second.call; }
   template <class T>
   std::vector<std::pair<core::Instant, T>> calls() const {
     std::vector<std::pair<core::Instant, T>> out;
@@ -73,7 +75,9 @@ class Rig {
   std::string identity_;          // that servers sign for whoever asks for one
   std::string refused_identity_;  // that they take for none
   core::Duration ttl_ = std::chrono::seconds(15);
-  std::string disk_error_;  // of each write
+  std::string disk_error_;      // of each write
+  bool disk_hangs_ = false;     // writes are answered when this is false again
+  bool programs_hang_ = false;  // they are never answered
   std::string read_error_;
   bool dir_error_ = false;
   std::string start_error_;
@@ -109,6 +113,8 @@ class Rig {
   core::Rng rng_;
   std::deque<core::world::Effect> todo_;
   std::deque<core::client::Event> to_tell_;
+  std::deque<core::client::Event> hanging_;
+  core::world::HostToken drivers_probe_;
   std::vector<std::pair<core::Instant, core::client::Call>> said_;
   std::optional<core::client::Call> waiting_watch_;
   std::map<std::string, core::model::Allocation> server_allocs_;

@@ -56,13 +56,14 @@ class RunnerStage {
   std::string answer(const Command& command) {
     now_ = {now_.instant + time_passed(command), now_.wall + time_passed(command)};
     TaskRunner::Effects effects;
-    if (command.verb == "new" || command.verb == "restore") renew(command);
+    if (command.verb == "new") renew(command);
     if (command.verb == "restore") {
       StoredTask stored;
       stored.run = command.get("run") == "running" ? StoredRun::running : StoredRun::starting;
       if (stored.run == StoredRun::running) stored.state.state = model::TaskRunState::running;
       stored.handle.pid = static_cast<std::int64_t>(command.number("pid"));
-      runner_->restore(stored, true, effects);
+      renew(command, stored);
+      effects = runner_->first_effects();
     } else if (command.verb != "new") {
       runner_->handle(now_, to_event(command), effects);
     }
@@ -86,13 +87,13 @@ class RunnerStage {
   }
 
  private:
-  void renew(const Command& command) {
+  void renew(const Command& command, const StoredTask& stored = {}) {
     TaskRunner::Config config;
     config.restart = policy_of(command);
     config.kill_timeout = command.duration("kill-timeout", 5s);
     config.shutdown_delay = command.duration("shutdown-delay");
     steps_ = command.get("steps") == "yes";
-    runner_.emplace(config, Rng(1));
+    runner_.emplace(config, Rng(1), stored, command.verb == "restore");
   }
 
   static TaskRunner::Event to_event(const Command& c) {

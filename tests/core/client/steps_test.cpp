@@ -206,16 +206,18 @@ TEST(Allocations, LoseTheirFoldersOneAfterTheOtherWhileTheDiskIsTooFull) {
   rig.run(seconds(70));
   ASSERT_EQ(asked_for<world::MeasureHost>(rig).size(), 1U);
   const auto measured = [&](std::uint64_t used, std::uint64_t inodes_free) {
-    world::HostMeasured out{.token = client::own_measurement};
+    world::HostMeasured out{.token = asked_for<world::MeasureHost>(rig).back().token};
     out.alloc_dir = {.size = 100, .used = used, .available = 100 - used, .inodes = 100, .inodes_free = inodes_free};
     rig.tell(out);
     rig.run(seconds(10));
     return asked_for<world::RemoveAllocDir>(rig).size();
   };
   EXPECT_EQ(measured(80, 30), 0U);
+  EXPECT_EQ(asked_for<world::MeasureHost>(rig).size(), 1U) << "there is room";
+  rig.run(seconds(50));
   EXPECT_EQ(measured(81, 30), 1U);
   EXPECT_EQ(asked_for<world::RemoveAllocDir>(rig)[0].alloc_id, "a2");
-  EXPECT_EQ(asked_for<world::MeasureHost>(rig).size(), 2U) << "soon again";
+  EXPECT_EQ(asked_for<world::MeasureHost>(rig).size(), 3U) << "soon again";
   EXPECT_EQ(measured(10, 29), 2U);
   EXPECT_EQ(measured(99, 0), 2U) << "the last one runs";
   EXPECT_EQ(rig.running("a3"), 1);

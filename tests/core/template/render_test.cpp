@@ -18,7 +18,8 @@ class Known final : public Source {
  public:
   std::map<std::string, Value> values;
   std::expected<std::optional<Value>, std::string> find(const Dependency& wanted) const override {
-    if (wanted.kind == Dependency::Kind::consul || wanted.kind == Dependency::Kind::vault) return Source::find(wanted);
+    if (wanted.kind == Dependency::Kind::consul || wanted.kind == Dependency::Kind::outside)
+      return Source::find(wanted);
     const auto found = values.find(wanted.name());
     return found == values.end() ? std::nullopt : std::optional(found->second);
   }

@@ -7,6 +7,6 @@
 
 namespace core::client {
 
-std::unique_ptr<Step> make_api_socket_step();
+std::unique_ptr<Step> make_api_socket_step(const StoredStep& stored);
 
 }  // namespace core::client

@@ -25,8 +25,11 @@ std::string failure_text(const model::Artifact& failed, std::string_view why) {
 
 class Artifacts final : public Step {
  public:
+  explicit Artifacts(StoredStep stored) : fetched_(std::move(stored)) {}
+
   void begin(StepTurn& turn) override {
-    open_.clear();
+    calls_.cancel_all();
+    open_ = 0;
     failure_.reset();
     next_ = 0;
     const auto& all = turn.place.task.artifacts;
@@ -35,46 +38,36 @@ class Artifacts final : public Step {
     go_on(turn);
   }
 
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    const auto* fetched = std::get_if<world::ArtifactFetched>(&answer);
-    const auto found = fetched == nullptr ? open_.end() : open_.find(fetched->token);
-    if (found == open_.end()) return;
-    const model::Artifact& artifact = turn.place.task.artifacts[found->second];
-    if (fetched->error.empty()) {
-      fetched_.insert(name_of(artifact));
-      if (lies_in_memory(turn, artifact)) passing_.insert(name_of(artifact));
-    } else if (!failure_) {
-      failure_ = StepFailed{task_event::failed_artifact(failure_text(artifact, fetched->error)), fetched->recoverable};
-    }
-    open_.erase(found);
-    go_on(turn);
-  }
-
-  void stop(StepTurn& turn) override {
-    for (const auto& [token, index] : open_) {
-      turn.out.emplace_back(world::EndWork{token});
-      turn.work.forget(token);
-    }
-    open_.clear();
-  }
+  void stop(StepTurn&) override { calls_.cancel_all(); }
 
   // What lies in memory is gone when the machine was started anew.
-  std::set<std::string> kept() const override {
+  StoredStep stored() const override {
     std::set<std::string> out;
     std::ranges::set_difference(fetched_, passing_, std::inserter(out, out.end()));
     return out;
   }
-  void restore(const std::set<std::string>& kept) override { fetched_ = kept; }
 
  private:
+  void fetched(StepTurn& turn, std::size_t index, const world::ArtifactFetched& answer) {
+    const model::Artifact& artifact = turn.place.task.artifacts[index];
+    if (answer.error.empty()) {
+      fetched_.insert(name_of(artifact));
+      if (lies_in_memory(turn, artifact)) passing_.insert(name_of(artifact));
+    } else if (!failure_) {
+      failure_ = StepFailed{task_event::failed_artifact(failure_text(artifact, answer.error)), answer.recoverable};
+    }
+    --open_;
+    go_on(turn);
+  }
+
   // After a failure those under way are waited for: what they bring need not be fetched again.
   void go_on(StepTurn& turn) {
     const auto& all = turn.place.task.artifacts;
-    while (!failure_ && open_.size() < at_once && next_ < all.size()) {
+    while (!failure_ && open_ < at_once && next_ < all.size()) {
       const std::size_t index = next_++;
       if (!fetched_.contains(name_of(all[index]))) fetch(turn, index);
     }
-    if (!open_.empty()) return;
+    if (open_ > 0) return;
     if (failure_)
       turn.news.emplace_back(*std::exchange(failure_, std::nullopt));
     else
@@ -91,7 +84,6 @@ class Artifacts final : public Step {
       return;
     }
     world::FetchArtifact fetch;
-    fetch.token = turn.work.next(turn.key());
     fetch.key = turn.key();
     fetch.source = env.interpolate(artifact.getter_source);
     for (const auto& [name, value] : artifact.getter_options) fetch.options[name] = env.interpolate(value);
@@ -101,8 +93,10 @@ class Artifacts final : public Step {
     fetch.insecure = artifact.getter_insecure;
     if (artifact.chown) fetch.owner = turn.place.task.user;
     fetch.limits = turn.config.artifacts;
-    open_.emplace(fetch.token, index);
-    turn.out.emplace_back(std::move(fetch));
+    ++open_;
+    calls_.send<world::ArtifactFetched>(
+        turn, std::move(fetch), "an artifact",
+        [this, index](StepTurn& next, const world::ArtifactFetched& answer) { fetched(next, index, answer); });
   }
 
   static bool lies_in_memory(const StepTurn& turn, const model::Artifact& artifact) {
@@ -111,14 +105,15 @@ class Artifacts final : public Step {
   }
 
   std::set<std::string> fetched_;
-  std::set<std::string> passing_;                 // those of them that are fetched again by a later life of the agent
-  std::map<world::WorkToken, std::size_t> open_;  // to the artifact's place in the task
+  std::set<std::string> passing_;  // those of them that are fetched again by a later life of the agent
+  StepCalls calls_;
+  std::size_t open_ = 0;
   std::size_t next_ = 0;
   std::optional<StepFailed> failure_;
 };
 
 }  // namespace
 
-std::unique_ptr<Step> make_artifacts_step() { return std::make_unique<Artifacts>(); }
+std::unique_ptr<Step> make_artifacts_step(const StoredStep& stored) { return std::make_unique<Artifacts>(stored); }
 
 }  // namespace core::client

@@ -11,28 +11,7 @@ namespace {
 constexpr Duration default_timeout = 5s;
 constexpr std::uint64_t output_limit = 4096;  // nobody reads it
 
-}  // namespace
-
-void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
-  world::RunProgram program;
-  program.token = turn.work.next(turn.key());
-  // A copy, so that each run has the same room for its expansions.
-  const TaskEnv env = turn.prepared.env;
-  program.argv.push_back(env.interpolate(script.command));
-  for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));
-  program.env = turn.prepared.env.variables();
-  program.inside = turn.key();
-  program.timeout = script.timeout > Duration{} ? script.timeout : default_timeout;
-  program.output_limit = output_limit;
-  open_.emplace(program.token, script);
-  turn.news.emplace_back(RunWanted{std::move(program)});
-}
-
-void ChangeScripts::ran(StepTurn& turn, const world::ProgramRan& answer) {
-  const auto found = open_.find(answer.token);
-  if (found == open_.end()) return;
-  const model::ChangeScript script = std::move(found->second);
-  open_.erase(found);
+void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const world::ProgramRan& answer) {
   const std::string what = fmt::format("{} with arguments [{}]", script.command, fmt::join(script.args, " "));
   if (answer.error.empty() && answer.exit_code == 0) {
     turn.news.emplace_back(
@@ -46,6 +25,24 @@ void ChangeScripts::ran(StepTurn& turn, const world::ProgramRan& answer) {
                         answer.exit_code))});
   if (script.fail_on_error)
     turn.news.emplace_back(FailWanted{task_event::killing_failed("Template script failed, task is being killed")});
+}
+
+}  // namespace
+
+void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
+  world::RunProgram program;
+  // A copy, so that each run has the same room for its expansions.
+  const TaskEnv env = turn.prepared.env;
+  program.argv.push_back(env.interpolate(script.command));
+  for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));
+  program.env = turn.prepared.env.variables();
+  program.inside = turn.key();
+  program.timeout = script.timeout > Duration{} ? script.timeout : default_timeout;
+  program.output_limit = output_limit;
+  calls_.open<world::ProgramRan>(
+      turn, program, "the change script " + script.command,
+      [script](StepTurn& next, const world::ProgramRan& answer) { change_script_ran(next, script, answer); });
+  turn.news.emplace_back(RunWanted{std::move(program)});
 }
 
 }  // namespace core::client

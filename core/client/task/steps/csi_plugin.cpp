@@ -79,6 +79,7 @@ class CsiPluginStep final : public Step {
  public:
   void begin(StepTurn& turn) override {
     forget(turn);
+    if (turn.task_runs) return;  // it has its folders
     const model::CsiPluginConfig& config = *turn.place.task.csi_plugin_config;
     const std::string root = csi_mount_root(turn.config.volumes.csi_dir, config.id);
     if (turn.abilities.mounts) {
@@ -93,8 +94,15 @@ class CsiPluginStep final : public Step {
       turn.prepared.env.set(
           "CSI_ENDPOINT",
           fmt::format("unix://{}/csi.sock", turn.abilities.mounts ? config.mount_dir : socket_folder(turn)));
-    work_ = turn.work.next(turn.key());
-    turn.out.emplace_back(volume_helper(*work_, {"folders", turn.config.volumes.csi_dir, socket_folder(turn), root}));
+    calls_.send<world::ProgramRan>(
+        turn, volume_helper({"folders", turn.config.volumes.csi_dir, socket_folder(turn), root}),
+        "the folders of the CSI plugin", [](StepTurn& next, const world::ProgramRan& ran) {
+          if (const auto result = helper_result(ran))
+            next.news.emplace_back(StepDone{});
+          else
+            next.news.emplace_back(
+                StepFailed{task_event::setup_failure("failed to create mount point: " + result.error(), false), true});
+        });
   }
 
   void started(StepTurn& turn) override {
@@ -112,12 +120,9 @@ class CsiPluginStep final : public Step {
     probe_at_ = turn.now.instant + wait_;
   }
 
-  void resume(StepTurn& turn) override { started(turn); }
-
   void stop(StepTurn& turn) override {
     forget(turn);
-    turn.out.emplace_back(volume_helper(turn.work.next(turn.key()), {"prune", turn.config.volumes.csi_dir + "/plugins",
-                                                                     socket_folder(turn) + "/csi.sock"}));
+    turn.volumes.remove_plugin_socket(turn.client, socket_folder(turn) + "/csi.sock");
   }
 
   Instant deadline() const override { return probe_at_; }
@@ -125,20 +130,6 @@ class CsiPluginStep final : public Step {
   void wake(StepTurn& turn) override {
     probe_at_ = Instant::never();
     ask(turn, 0);
-  }
-
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    const auto* const ran = std::get_if<world::ProgramRan>(&answer);
-    if (ran == nullptr || work_ != ran->token) return;
-    work_.reset();
-    const wire::rpc::VolumeResult result = helper_result(*ran);
-    if (question_)
-      answered(turn, plugin_questions[*question_].read(result, plugin_.info));
-    else if (result)
-      turn.news.emplace_back(StepDone{});
-    else
-      turn.news.emplace_back(
-          StepFailed{task_event::setup_failure("failed to create mount point: " + result.error(), false), true});
   }
 
  private:
@@ -149,27 +140,25 @@ class CsiPluginStep final : public Step {
   }
 
   void forget(StepTurn& turn) {
-    if (work_) {
-      turn.out.emplace_back(world::EndWork{*work_});
-      turn.work.forget(*work_);
-    }
-    work_.reset();
-    question_.reset();
+    calls_.cancel_all();
     probe_at_ = Instant::never();
-    turn.volumes.plugins.remove(turn.key());
+    turn.volumes.plugins().remove(turn.key());
   }
 
   void ask(StepTurn& turn, std::size_t question) {
-    question_ = question;
-    work_ = turn.work.next(turn.key());
-    world::RunProgram call = csi_call(*work_, plugin_.socket, plugin_questions[question].method);
+    const std::string_view method = plugin_questions[question].method;
+    world::RunProgram call = csi_call(plugin_.socket, method);
     call.timeout = probe_timeout;
-    turn.out.emplace_back(std::move(call));
+    calls_.send<world::ProgramRan>(turn, std::move(call), fmt::format("the answer to {}", method),
+                                   [this, question](StepTurn& next, const world::ProgramRan& ran) {
+                                     answered(next, question,
+                                              plugin_questions[question].read(helper_result(ran), plugin_.info));
+                                   });
   }
 
-  void answered(StepTurn& turn, const std::string& error) {
+  void answered(StepTurn& turn, std::size_t question, const std::string& error) {
     if (error.empty() && !plugin_.info.healthy)
-      for (std::size_t next = *question_ + 1; next < plugin_questions.size(); ++next)
+      for (std::size_t next = question + 1; next < plugin_questions.size(); ++next)
         if (plugin_questions[next].is_for(plugin_.info)) return ask(turn, next);
     if (error.empty()) healthy_by_ = Instant::never();
     if (healthy_by_ <= turn.now.instant) return give_up(turn, error);
@@ -180,7 +169,7 @@ class CsiPluginStep final : public Step {
     plugin_.info.healthy = error.empty();
     plugin_.info.health_description = error.empty() ? "healthy" : error;
     plugin_.info.update_time = turn.now.wall;
-    turn.volumes.plugins.put(turn.key(), plugin_);
+    turn.volumes.plugins().put(turn.key(), plugin_);
     turn.news.emplace_back(StepNoted{health_event(error)});
   }
 
@@ -199,8 +188,7 @@ class CsiPluginStep final : public Step {
   }
 
   RunningPlugin plugin_;
-  std::optional<world::WorkToken> work_;
-  std::optional<std::size_t> question_;  // the last one asked; nothing before the task runs
+  StepCalls calls_;
   Instant probe_at_ = Instant::never();
   Instant healthy_by_ = Instant::never();  // or the task is restarted
   Duration wait_{};
@@ -208,6 +196,6 @@ class CsiPluginStep final : public Step {
 
 }  // namespace
 
-std::unique_ptr<Step> make_csi_plugin_step() { return std::make_unique<CsiPluginStep>(); }
+std::unique_ptr<Step> make_csi_plugin_step(const StoredStep&) { return std::make_unique<CsiPluginStep>(); }
 
 }  // namespace core::client

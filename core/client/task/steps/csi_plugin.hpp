@@ -7,6 +7,6 @@
 
 namespace core::client {
 
-std::unique_ptr<Step> make_csi_plugin_step();
+std::unique_ptr<Step> make_csi_plugin_step(const StoredStep& stored);
 
 }  // namespace core::client

@@ -27,25 +27,16 @@ std::string name_of(const model::WorkloadIdentity& identity) {
 class Identities final : public Step {
  public:
   void begin(StepTurn& turn) override {
-    waits_ = true;
+    // A task that runs has its files, which may be old: they are replaced, and it does not hear of that.
+    waits_ = !turn.task_runs;
     tokens_.clear();  // of the run before
     changed_.clear();
-    tell_at_ = turn.now.instant + missing_tokens_told_after;
+    if (waits_) tell_at_ = turn.now.instant + missing_tokens_told_after;
     look(turn);
   }
-  // Its files are there, and may be old: nobody has to hear of it.
-  void resume(StepTurn& turn) override { look(turn); }
 
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    if (std::holds_alternative<ServicesHeard>(answer)) return look(turn);
-    const auto* const written = std::get_if<world::TaskFileWritten>(&answer);
-    if (written == nullptr || writes_.erase(written->token) == 0) return;
-    if (!written->error.empty() && waits_) {
-      stop(turn);
-      turn.news.emplace_back(StepFailed{task_event::setup_failure(written->error, false), true});
-      return;
-    }
-    if (writes_.empty()) all_written(turn);
+  void input_changed(StepTurn& turn, StepInput input) override {
+    if (input == StepInput::queries) look(turn);
   }
 
   void wake(StepTurn& turn) override {
@@ -57,10 +48,7 @@ class Identities final : public Step {
 
   void stop(StepTurn& turn) override {
     turn.catalogue.forget(turn.key());
-    for (const world::WorkToken token : std::exchange(writes_, {})) {
-      turn.work.forget(token);
-      turn.out.emplace_back(world::EndWork{token});
-    }
+    writes_.cancel_all();
     tokens_.clear();
     changed_.clear();
     waits_ = false;
@@ -85,7 +73,7 @@ class Identities final : public Step {
       if (!before.empty()) changed_.insert(name);
       if (identity.file) write(turn, identity);
     });
-    if (writes_.empty()) all_written(turn);
+    if (!writes_.has_open()) all_written(turn);
   }
 
   void write(StepTurn& turn, const model::WorkloadIdentity& identity) {
@@ -93,16 +81,21 @@ class Identities final : public Step {
     const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
     const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
     if (!path) return;
-    const world::WorkToken token = turn.work.next(turn.key());
-    writes_.insert(token);
     // The folder `secrets` is open to the task's user alone, but `filepath` may name another.
-    turn.out.emplace_back(world::WriteTaskFile{.token = token,
-                                               .key = turn.key(),
-                                               .path = *path,
-                                               .bytes = tokens_[name],
-                                               .uid = {},
-                                               .gid = {},
-                                               .owner = turn.place.task.user});
+    writes_.send<world::TaskFileWritten>(
+        turn,
+        world::WriteTaskFile{.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},
+        "the disk to write " + *path,
+        [this](StepTurn& next, const world::TaskFileWritten& answer) { written(next, answer.error); });
+  }
+
+  void written(StepTurn& turn, const std::string& error) {
+    if (!error.empty() && waits_) {
+      stop(turn);
+      turn.news.emplace_back(StepFailed{task_event::setup_failure(error, false), true});
+    } else if (!writes_.has_open()) {
+      all_written(turn);
+    }
   }
 
   void all_written(StepTurn& turn) {
@@ -135,7 +128,7 @@ class Identities final : public Step {
   bool waits_ = false;  // the task does, for its start
   std::map<std::string, std::string> tokens_;
   std::set<std::string> changed_;  // identities whose token is another since the task's start
-  std::set<world::WorkToken> writes_;
+  StepCalls writes_;
   Instant tell_at_ = Instant::never();
 };
 
@@ -145,6 +138,6 @@ bool wants_identities(const model::TaskGroup&, const model::Task& task) {
   return (task.identity && (task.identity->env || task.identity->file)) || !task.identities.empty();
 }
 
-std::unique_ptr<Step> make_identities_step() { return std::make_unique<Identities>(); }
+std::unique_ptr<Step> make_identities_step(const StoredStep&) { return std::make_unique<Identities>(); }
 
 }  // namespace core::client

@@ -9,6 +9,6 @@
 namespace core::client {
 
 bool wants_identities(const model::TaskGroup& group, const model::Task& task);
-std::unique_ptr<Step> make_identities_step();
+std::unique_ptr<Step> make_identities_step(const StoredStep& stored);
 
 }  // namespace core::client

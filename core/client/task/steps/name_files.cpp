@@ -68,8 +68,7 @@ std::string hosts(const std::string& address, const std::string& name) {
 class NameFiles final : public Step {
  public:
   void begin(StepTurn& turn) override {
-    tokens_.clear();
-    asked_.reset();
+    calls_.cancel_all();
     const model::NetworkResource& network = turn.place.group.networks.front();
     const auto& status = turn.place.alloc.network_status;
     if (turn.place.files != drivers::Files::root) {
@@ -81,64 +80,42 @@ class NameFiles final : public Step {
       if (name.empty()) name = turn.prepared.env.interpolate(std::string_view("${attr.unique.hostname}"));
       write(turn, "hosts", hosts(status->address, one_line(name)));
     }
-    dns_ = network.dns ? network.dns : status ? status->dns : std::nullopt;
-    if (dns_) {
-      for (auto* const list : {&dns_->servers, &dns_->searches, &dns_->options})
+    if (std::optional<model::DnsConfig> dns = network.dns ? network.dns : status ? status->dns : std::nullopt) {
+      for (auto* const list : {&dns->servers, &dns->searches, &dns->options})
         for (std::string& word : *list) word = one_line(turn.prepared.env.interpolate(word));
-      asked_ = turn.work.next(turn.key());
-      turn.out.emplace_back(world::RunProgram{.token = *asked_,
-                                              .argv = {"cat", "/etc/resolv.conf"},
-                                              .env = {},
-                                              .input = {},
-                                              .inside = {},
-                                              .timeout = lookup_timeout,
-                                              .output_limit = longest_file});
+      calls_.send<world::ProgramRan>(
+          turn,
+          world::RunProgram{
+              .argv = {"cat", "/etc/resolv.conf"}, .timeout = lookup_timeout, .output_limit = longest_file},
+          "the host's resolv.conf", [this, dns](StepTurn& next, const world::ProgramRan& ran) {
+            write(next, "resolv.conf", resolv_conf(merged(*dns, ran.output)));
+          });
     }
     end_if_done(turn);
   }
 
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    if (const auto* ran = std::get_if<world::ProgramRan>(&answer); ran != nullptr && asked_ == ran->token) {
-      asked_.reset();
-      write(turn, "resolv.conf", resolv_conf(merged(*dns_, ran->output)));
-    } else if (const auto* written = std::get_if<world::TaskFileWritten>(&answer);
-               written != nullptr && tokens_.erase(written->token) > 0) {
-      if (!written->error.empty()) {
-        stop(turn);
-        turn.news.emplace_back(StepFailed{task_event::setup_failure(written->error, false), true});
-        return;
-      }
-      end_if_done(turn);
-    }
-  }
-
-  void stop(StepTurn& turn) override {
-    if (asked_) tokens_.insert(*std::exchange(asked_, std::nullopt));
-    for (const world::WorkToken token : std::exchange(tokens_, {})) {
-      turn.work.forget(token);
-      turn.out.emplace_back(world::EndWork{token});
-    }
-  }
+  void stop(StepTurn&) override { calls_.cancel_all(); }
 
  private:
   void write(StepTurn& turn, const std::string& name, std::string bytes) {
     const std::string path = fmt::format("{}/{}", turn.place.task.name, name);
-    const world::WorkToken token = turn.work.next(turn.key());
-    tokens_.insert(token);
-    turn.out.emplace_back(world::WriteTaskFile{
-        .token = token, .key = turn.key(), .path = path, .bytes = std::move(bytes), .uid = {}, .gid = {}});
+    calls_.send<world::TaskFileWritten>(
+        turn, world::WriteTaskFile{.key = turn.key(), .path = path, .bytes = std::move(bytes)},
+        "the disk to write " + path, [this](StepTurn& next, const world::TaskFileWritten& written) {
+          if (written.error.empty()) return end_if_done(next);
+          calls_.cancel_all();
+          next.news.emplace_back(StepFailed{task_event::setup_failure(written.error, false), true});
+        });
     turn.prepared.mounts.push_back({.source = fmt::format("{}/{}/{}", turn.place.alloc_dir, turn.place.alloc.id, path),
                                     .target = "/etc/" + name,
                                     .read_only = true,
                                     .propagation = "private"});
   }
   void end_if_done(StepTurn& turn) const {
-    if (!asked_ && tokens_.empty()) turn.news.emplace_back(StepDone{});
+    if (!calls_.has_open()) turn.news.emplace_back(StepDone{});
   }
 
-  std::optional<model::DnsConfig> dns_;
-  std::optional<world::WorkToken> asked_;  // for the host's own file
-  std::set<world::WorkToken> tokens_;      // of files that are being written
+  StepCalls calls_;
 };
 
 }  // namespace
@@ -148,6 +125,6 @@ bool wants_name_files(const model::TaskGroup& group, const model::Task&) {
                                      (!group.networks.front().mode.empty() && group.networks.front().mode != "host"));
 }
 
-std::unique_ptr<Step> make_name_files_step() { return std::make_unique<NameFiles>(); }
+std::unique_ptr<Step> make_name_files_step(const StoredStep&) { return std::make_unique<NameFiles>(); }
 
 }  // namespace core::client

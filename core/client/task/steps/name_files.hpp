@@ -7,6 +7,6 @@
 namespace core::client {
 
 bool wants_name_files(const model::TaskGroup& group, const model::Task& task);
-std::unique_ptr<Step> make_name_files_step();
+std::unique_ptr<Step> make_name_files_step(const StoredStep& stored);
 
 }  // namespace core::client

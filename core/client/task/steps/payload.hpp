@@ -6,6 +6,6 @@
 namespace core::client {
 
 bool wants_payload(const model::TaskGroup& group, const model::Task& task);
-std::unique_ptr<Step> make_payload_step();
+std::unique_ptr<Step> make_payload_step(const StoredStep& stored);
 
 }  // namespace core::client

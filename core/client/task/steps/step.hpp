@@ -1,12 +1,14 @@
 // What a task goes through before its driver starts it: an ordered list of steps, one file each, with a row in
-// steps.cpp.
+// client.cpp.
 //
-// A step asks the host for what it needs by effects with a WorkToken and hears of them by handle(). It ends its part
-// with StepDone or StepFailed, once for each begin(). After that it may go on watching (templates do) and ask for the
-// task's restart. A step that has been done may begin again, when the task is started anew.
+// A step asks the host for what it needs through its StepCalls. It ends its part with StepDone or StepFailed, once for
+// each begin(). After that it may go on watching (templates do) and ask for the task's restart. It begins again for
+// each run of the task.
+//
+// A restart of the agent has no path of its own. The step is made from what stored() last said. If the task still runs
+// and the step lasts for the whole run, it gets begin() with `task_runs` set, and then started().
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,55 +16,19 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
-#include "core/base/rng.hpp"
-#include "core/base/variant.hpp"
-#include "core/client/client.hpp"
+#include "core/base/function_ref.hpp"
+#include "core/client/calls.hpp"
 #include "core/client/counts.hpp"
 #include "core/client/servers/catalogue.hpp"
+#include "core/client/task/placement.hpp"
 #include "core/client/task/task_env.hpp"
 #include "core/consul/questions.hpp"
-#include "core/vault/config.hpp"
-#include "core/world/work.hpp"
 
 namespace core::client {
-
-/// The servers have said something new of the services that the task asked for.
-struct ServicesHeard {};
-/// A volume that the task waits for may be there now.
-struct VolumesChanged {};
-
-struct Volumes;
-/// An answer of the host to a piece of work, or of the servers.
-struct WorkAnswerKinds
-    : base::Alternatives<world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan,
-                         ServicesHeard, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
-                         world::HttpAnswered, VolumesChanged, world::Computed> {};
-using WorkAnswer = base::Variant<WorkAnswerKinds, base::Copies::yes>;
-
-/// Whose a piece of work is.
-class WorkNumbers {
- public:
-  world::WorkToken next(const world::TaskKey& owner) {
-    owners_.emplace(++last_, owner);
-    return last_;
-  }
-  /// The owner of what is answered now, or null. It is forgotten with that.
-  std::optional<world::TaskKey> take(world::WorkToken token) {
-    const auto found = owners_.find(token);
-    if (found == owners_.end()) return std::nullopt;
-    world::TaskKey owner = std::move(found->second);
-    owners_.erase(found);
-    return owner;
-  }
-  void forget(world::WorkToken token) { owners_.erase(token); }
-
- private:
-  std::map<world::WorkToken, world::TaskKey> owners_;
-  world::WorkToken last_;
-};
 
 struct StepDone {};
 struct StepFailed {
@@ -86,60 +52,123 @@ struct SignalWanted {
 struct FailWanted {
   model::TaskEvent event;
 };
-/// A program is to run in the task. Its answer comes back to the step that numbered it.
+/// A program is to run in the task. It has its token from StepCalls::open.
 struct RunWanted {
   world::RunProgram program;
 };
-using StepNews = std::variant<StepDone, StepFailed, StepNoted, RestartWanted, SignalWanted, FailWanted, RunWanted>;
+/// The step has put other credentials into Prepared. All steps hear of it as StepInput::credentials.
+struct CredentialsChanged {};
+using StepNews = std::variant<StepDone, StepFailed, StepNoted, RestartWanted, SignalWanted, FailWanted, RunWanted,
+                              CredentialsChanged>;
+
+/// Something that steps read without a call of their own.
+enum class StepInput {
+  queries,      // what the task has asked of the catalogue, or of Consul
+  volumes,      // of its group
+  credentials,  // in Prepared
+};
+
+/// What a task has been given by an outside service, for later steps to use there.
+struct Credential {
+  std::string token;
+  std::string scope;  // where it is valid: a namespace, an account
+};
 
 /// What the steps make of a task: its start is built from it.
 struct Prepared {
   TaskEnv env;
   std::vector<world::TaskMount> mounts;
-  std::optional<vault::Access> vault{};  // once the task has a token there
+  std::map<std::string, Credential> credentials{};  // by service: "vault"
+};
+
+struct StepTurn;
+
+/// The task, as far as the answers to its steps need it.
+class StepHost {
+ public:
+  using Work = base::FunctionRef<void(StepTurn&)>;
+  /// Runs `work`, and acts on its news.
+  virtual void enter(Turn& turn, Work work) = 0;
+
+ protected:
+  ~StepHost() = default;
 };
 
 struct StepTurn {
-  Now now;
+  Turn& client;
+  StepHost& host;
+  Calls& calls;
   const TaskPlace& place;
   const Config& config;
   const drivers::Abilities& abilities;
   Prepared& prepared;
-  WorkNumbers& work;
+  std::vector<StepNews>& news;
   Catalogue& catalogue;
   consul::Questions* consul;  // null: there is no Consul
-  Rng& rng;
-  world::Effects& out;
-  std::vector<StepNews>& news;
-  StepCounts* counts = nullptr;  // null: nobody counts
   Volumes& volumes;
+  StepCounts& counts;
+  /// In begin(): an earlier life of the agent has started the task. Nothing waits for the step.
+  bool task_runs = false;
+  Now now = client.now;
+  Rng& rng = client.rng;
+  world::Effects& out = client.out;
 
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }
 };
+
+/// The calls of a step, as in calls.hpp. `then(StepTurn&, const Answer&)` hears the answer; `what` need not name the
+/// task. Destroying it cancels them.
+class StepCalls {
+ public:
+  template <class Answer, class Effect, class Then>
+  parts::Ticket send(StepTurn& turn, Effect effect, const std::string& what, Then then) {
+    const parts::Ticket ticket = open<Answer>(turn, effect, what, std::move(then));
+    turn.out.emplace_back(std::move(effect));
+    return ticket;
+  }
+  /// Gives the effect its token, and leaves it to the caller to send it.
+  template <class Answer, class Effect, class Then>
+  parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then) {
+    if (!owner_) owner_.emplace(turn.calls);
+    return open_call<Answer>(turn.client, *owner_, effect, what + " for " + task_label(turn.key()),
+                             [host = &turn.host, then = std::move(then)](Turn& next, const Answer& answer) {
+                               host->enter(next, [&](StepTurn& steps) { then(steps, answer); });
+                             });
+  }
+  void cancel_all() { owner_.reset(); }
+  bool has_open() const { return owner_ && owner_->has_open(); }
+
+ private:
+  std::optional<Calls::Owner> owner_;
+};
+
+/// All that a step keeps over a restart of the agent.
+using StoredStep = std::set<std::string>;
 
 class Step {
  public:
   virtual ~Step() = default;
   virtual void begin(StepTurn& turn) = 0;
-  virtual void handle(StepTurn& /*turn*/, const WorkAnswer& /*answer*/) {}
+  virtual void input_changed(StepTurn& /*turn*/, StepInput /*input*/) {}
   virtual void wake(StepTurn& /*turn*/) {}
   virtual Instant deadline() const { return Instant::never(); }
-  /// The task runs since an earlier life of the agent, and this step has never begun in this one.
-  virtual void resume(StepTurn& /*turn*/) {}
   /// The task runs.
   virtual void started(StepTurn& /*turn*/) {}
   /// The task ends, or is not to start after all: open work is ended, and nothing is watched any more.
   virtual void stop(StepTurn& /*turn*/) {}
+  virtual StoredStep stored() const { return {}; }
+};
 
-  /// What need not be done again in a later life of the agent, and what an earlier one has kept of it.
-  virtual std::set<std::string> kept() const { return {}; }
-  virtual void restore(const std::set<std::string>& /*kept*/) {}
+enum class StepSpan {
+  before_start,  // its work is done when the task starts
+  whole_run,     // it serves or watches the task while that runs
 };
 
 struct StepRow {
-  std::string_view name;
+  std::string_view name;  // in metrics and on the disk
+  StepSpan span;
   bool (*wanted)(const model::TaskGroup& group, const model::Task& task);
-  std::unique_ptr<Step> (*make)();
+  std::unique_ptr<Step> (*make)(const StoredStep& stored);
 };
 /// In the order in which they are gone through.
 std::span<const StepRow> step_rows();

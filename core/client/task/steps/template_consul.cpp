@@ -320,10 +320,7 @@ const Function* function_of(std::string_view name) {
   return found == std::end(functions) ? nullptr : found;
 }
 
-}  // namespace
-
-bool reads_from_consul(std::string_view function) { return function_of(function) != nullptr; }
-
+// `node` is the task's.
 std::expected<std::optional<Value>, std::string> find_in_consul(consul::Questions& consul,
                                                                 const templates::Dependency& wanted,
                                                                 const world::TaskKey& who, const model::Node& node) {
@@ -343,6 +340,26 @@ std::expected<std::optional<Value>, std::string> find_in_consul(consul::Question
   const consul::Questions::Answer answer = consul.ask(asked.question(std::move(question)), who);
   if (answer == nullptr) return std::nullopt;
   return function.value(*answer, asked, wanted);
+}
+
+class ConsulSource final : public TemplateSource {
+ public:
+  bool serves(const StepTurn& turn, const templates::Dependency& wanted) const override {
+    return wanted.kind == templates::Dependency::Kind::consul && turn.consul != nullptr &&
+           function_of(wanted.function) != nullptr;
+  }
+  Found find(StepTurn& turn, const templates::Dependency& wanted) override {
+    return find_in_consul(*turn.consul, wanted, turn.key(), turn.place.node);
+  }
+  void stop(StepTurn& turn) override {
+    if (turn.consul != nullptr) turn.consul->forget(turn.key());
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<TemplateSource> make_consul_source(const TemplateSource::Changed&) {
+  return std::make_unique<ConsulSource>();
 }
 
 }  // namespace core::client

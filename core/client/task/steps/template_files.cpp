@@ -1,11 +1,5 @@
 #include "core/client/task/steps/template_files.hpp"
 
-#include <algorithm>
-
-#include "core/client/task/steps/template_consul.hpp"
-#include "core/client/task/steps/template_services.hpp"
-#include "core/client/task/steps/template_variables.hpp"
-
 namespace core::client {
 namespace {
 
@@ -23,35 +17,32 @@ std::optional<std::string> readable_path(const StepTurn& turn, const TaskPaths& 
 }
 
 void TemplateFiles::read(StepTurn& turn, const std::string& path, File& file) {
-  file.reading = turn.work.next(turn.key());
-  turn.out.emplace_back(world::ReadTaskFile{.token = *file.reading,
-                                            .key = turn.key(),
-                                            .path = path,
-                                            .limit = largest_file,
-                                            .on_host = path.starts_with('/')});
+  file.is_being_read = true;
+  calls_.send<world::TaskFileRead>(
+      turn,
+      world::ReadTaskFile{.key = turn.key(), .path = path, .limit = largest_file, .on_host = path.starts_with('/')},
+      "the disk to read " + path,
+      [this, &file](StepTurn& next, const world::TaskFileRead& answer) { take(next, file, answer); });
 }
 
 std::optional<std::optional<std::string>> TemplateFiles::find(StepTurn& turn, const std::string& path) {
   File& file = files_[path];
-  if (!file.text && !file.reading) read(turn, path, file);
+  if (!file.text && !file.is_being_read) read(turn, path, file);
   return file.text;
 }
 
-bool TemplateFiles::read(StepTurn& turn, const world::TaskFileRead& answer) {
-  const auto found = std::ranges::find_if(files_, [&](const auto& one) { return one.second.reading == answer.token; });
-  if (found == files_.end()) return false;
-  File& file = found->second;
-  file.reading.reset();
+void TemplateFiles::take(StepTurn& turn, File& file, const world::TaskFileRead& answer) {
+  file.is_being_read = false;
   std::optional<std::string> text;
   // One that does not fit beside the others counts as missing, like one that is too large by itself.
   if (file.text && *file.text) held_bytes_ -= (*file.text)->size();
   if (answer.error.empty() && held_bytes_ + answer.bytes.size() <= most_of_all_files) text = answer.bytes;
   if (text) held_bytes_ += text->size();
-  changed_ = changed_ || (file.text && *file.text != text);
+  const bool has_changed = file.text && *file.text != text;
   // One that is not there may come: a sidecar writes it, or an artifact's script.
   if (!text && look_at_ == Instant::never()) look_at_ = turn.now.instant + look_period;
   file.text = std::move(text);
-  return true;
+  on_read_(turn, has_changed);
 }
 
 void TemplateFiles::watch(const StepTurn& turn) {
@@ -61,35 +52,14 @@ void TemplateFiles::watch(const StepTurn& turn) {
 void TemplateFiles::look_again(StepTurn& turn) {
   look_at_ = turn.now.instant + look_period;
   for (auto& [path, file] : files_)
-    if (!file.reading) read(turn, path, file);
+    if (!file.is_being_read) read(turn, path, file);
 }
 
-void TemplateFiles::stop(StepTurn& turn) {
+void TemplateFiles::stop() {
+  calls_.cancel_all();
+  files_.clear();
+  held_bytes_ = 0;
   look_at_ = Instant::never();
-  for (auto& [path, file] : files_) {
-    if (!file.reading) continue;
-    turn.out.emplace_back(world::EndWork{*file.reading});
-    turn.work.forget(*file.reading);
-    file.reading.reset();
-  }
-}
-
-std::expected<std::optional<templates::Value>, std::string> TemplateSource::find(
-    const templates::Dependency& wanted) const {
-  using Kind = templates::Dependency::Kind;
-  if (wanted.kind == Kind::nomad_service || wanted.kind == Kind::nomad_services)
-    return find_services(turn_.catalogue, wanted, turn_.place.alloc.namespace_, turn_.key());
-  if (wanted.kind == Kind::nomad_variable || wanted.kind == Kind::nomad_variables)
-    return find_variables(turn_.catalogue, wanted, turn_.place.alloc.namespace_, turn_.key());
-  if (wanted.kind == Kind::consul && turn_.consul != nullptr && reads_from_consul(wanted.function))
-    return find_in_consul(*turn_.consul, wanted, turn_.key(), turn_.place.node);
-  if (wanted.kind == Kind::vault) return vault_.find(turn_, wanted);
-  if (wanted.kind != Kind::file) return Source::find(wanted);
-  const auto path = readable_path(turn_, paths_, wanted.subject, false);
-  if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
-  const auto text = files_.find(turn_, *path);
-  if (!text || !*text) return std::nullopt;
-  return templates::Value(**text);
 }
 
 }  // namespace core::client

@@ -91,7 +91,7 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, template
   if (!outcome) {
     out.error = failure_text(spec, outcome.error());
     // A function whose result would not fit fails before the last step is spent.
-    if (left.steps > 0 && !outcome.error().message.ends_with("takes too much time or memory")) return out;
+    if (left.steps > 0 && !outcome.error().is_over_budget) return out;
     out.error += fmt::format(" (the limit is {} steps for all templates of a task)", templates::Limits{}.steps);
     if (left.steps == 0) out.asked_for_more = false;
     return out;

@@ -66,8 +66,7 @@ templates::Value names(const json::array& list) {
   return templates::service_names(std::move(out));
 }
 
-}  // namespace
-
+// `name_space` is the task's.
 std::optional<templates::Value> find_services(Catalogue& catalogue, const templates::Dependency& wanted,
                                               const std::string& name_space, const world::TaskKey& who) {
   const bool of_one = wanted.kind == templates::Dependency::Kind::nomad_service;
@@ -78,6 +77,24 @@ std::optional<templates::Value> find_services(Catalogue& catalogue, const templa
   const Catalogue::Answer answer = catalogue.ask(question, who);
   if (answer == nullptr) return std::nullopt;
   return of_one ? instances(answer->as_array(), wanted.tag) : names(answer->as_array());
+}
+
+class ServicesSource final : public TemplateSource {
+ public:
+  bool serves(const StepTurn&, const templates::Dependency& wanted) const override {
+    using enum templates::Dependency::Kind;
+    return wanted.kind == nomad_service || wanted.kind == nomad_services;
+  }
+  Found find(StepTurn& turn, const templates::Dependency& wanted) override {
+    return find_services(turn.catalogue, wanted, turn.place.alloc.namespace_, turn.key());
+  }
+  void stop(StepTurn& turn) override { turn.catalogue.forget(turn.key()); }
+};
+
+}  // namespace
+
+std::unique_ptr<TemplateSource> make_services_source(const TemplateSource::Changed&) {
+  return std::make_unique<ServicesSource>();
 }
 
 }  // namespace core::client

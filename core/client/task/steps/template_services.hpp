@@ -1,16 +1,10 @@
 // Nomad's services as templates see them: `nomadService`, `nomadServices`.
 #pragma once
 
-#include <optional>
-#include <string>
-
-#include "core/client/servers/catalogue.hpp"
-#include "core/template/source.hpp"
+#include "core/client/task/steps/template_sources.hpp"
 
 namespace core::client {
 
-/// The value of a dependency on services; nothing while the servers have not said. `name_space` is the task's.
-std::optional<templates::Value> find_services(Catalogue& catalogue, const templates::Dependency& wanted,
-                                              const std::string& name_space, const world::TaskKey& who);
+std::unique_ptr<TemplateSource> make_services_source(const TemplateSource::Changed& changed);
 
 }  // namespace core::client

@@ -45,8 +45,7 @@ templates::VariableMetadata metadata_of(const json::value& variable) {
           .modify_time = {number_of(field_of(variable, "ModifyTime"))}};
 }
 
-}  // namespace
-
+// Nil where there is none. `name_space` is the task's.
 std::optional<templates::Value> find_variables(Catalogue& catalogue, const templates::Dependency& wanted,
                                                const std::string& name_space, const world::TaskKey& who) {
   const bool is_one = wanted.kind == templates::Dependency::Kind::nomad_variable;
@@ -67,6 +66,24 @@ std::optional<templates::Value> find_variables(Catalogue& catalogue, const templ
   if (const json::object* const all = field_of(*answer, "Items").if_object())
     for (const auto& [name, value] : *all) items.emplace(name, text_of(value));
   return templates::variable_items(metadata_of(*answer), items);
+}
+
+class VariablesSource final : public TemplateSource {
+ public:
+  bool serves(const StepTurn&, const templates::Dependency& wanted) const override {
+    using enum templates::Dependency::Kind;
+    return wanted.kind == nomad_variable || wanted.kind == nomad_variables;
+  }
+  Found find(StepTurn& turn, const templates::Dependency& wanted) override {
+    return find_variables(turn.catalogue, wanted, turn.place.alloc.namespace_, turn.key());
+  }
+  void stop(StepTurn& turn) override { turn.catalogue.forget(turn.key()); }
+};
+
+}  // namespace
+
+std::unique_ptr<TemplateSource> make_variables_source(const TemplateSource::Changed&) {
+  return std::make_unique<VariablesSource>();
 }
 
 }  // namespace core::client

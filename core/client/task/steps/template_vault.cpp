@@ -9,6 +9,7 @@
 
 #include "core/client/task/task_event.hpp"
 #include "core/template/value.hpp"
+#include "core/vault/secrets.hpp"
 
 namespace core::client {
 namespace {
@@ -139,10 +140,30 @@ std::string name_of(const Question& question) {
   return fmt::format("vault.{}({})", kinds[static_cast<std::size_t>(question.kind)], question.path);
 }
 
-}  // namespace
+class VaultSource final : public TemplateSource {
+ public:
+  explicit VaultSource(Changed changed) : changed_(std::move(changed)) {}
 
-std::expected<std::optional<Value>, std::string> TemplateVault::find(const StepTurn& turn,
-                                                                     const templates::Dependency& wanted) {
+  bool serves(const StepTurn&, const templates::Dependency& wanted) const override { return wanted.service == "Vault"; }
+  Found find(StepTurn& turn, const templates::Dependency& wanted) override;
+  void ask(StepTurn& turn) override;
+  Instant deadline() const override { return has_token_ ? secrets_.deadline() : Instant::never(); }
+  void stop(StepTurn&) override {
+    secrets_.stop();
+    calls_.cancel_all();
+  }
+
+ private:
+  void answered(StepTurn& turn, const world::HttpAnswered& answer);
+
+  Changed changed_;
+  StepCalls calls_;
+  vault::Secrets secrets_;
+  world::WorkToken last_request_;  // the numbers by which `secrets_` knows its requests
+  bool has_token_ = false;
+};
+
+TemplateSource::Found VaultSource::find(StepTurn& turn, const templates::Dependency& wanted) {
   if (!turn.place.task.vault)
     return std::unexpected(fmt::format("the function \"{}\" needs a vault block in the job file", wanted.function));
   if (wanted.arguments.empty()) return Value();
@@ -155,29 +176,35 @@ std::expected<std::optional<Value>, std::string> TemplateVault::find(const StepT
   return wanted.function == "pkiCert" ? certificate_of(*answer) : secret_of(*answer);
 }
 
-void TemplateVault::ask(StepTurn& turn) {
+void VaultSource::ask(StepTurn& turn) {
   const auto config =
       turn.place.task.vault ? turn.config.vaults.find(turn.place.task.vault->cluster) : turn.config.vaults.end();
-  may_ask_ = turn.prepared.vault.has_value() && config != turn.config.vaults.end();
-  if (!may_ask_) return;
-  const auto next = [&] { return turn.work.next(turn.key()); };
-  for (world::CallHttp& call : secrets_.take_due(turn.now, config->second, *turn.prepared.vault, next))
-    turn.out.emplace_back(std::move(call));
+  const auto credential = turn.prepared.credentials.find("vault");
+  has_token_ = credential != turn.prepared.credentials.end() && config != turn.config.vaults.end();
+  if (!has_token_) return;
+  const vault::Access access{credential->second.token, credential->second.scope};
+  const auto number = [&] { return ++last_request_; };
+  for (const world::CallHttp& call : secrets_.take_due(turn.now, config->second, access, number))
+    calls_.send<world::HttpAnswered>(turn, call, "a secret from Vault",
+                                     [this, own = call.token](StepTurn& next, world::HttpAnswered answer) {
+                                       answer.token = own;
+                                       answered(next, answer);
+                                     });
 }
 
-bool TemplateVault::answered(StepTurn& turn, const world::HttpAnswered& answer) {
+void VaultSource::answered(StepTurn& turn, const world::HttpAnswered& answer) {
   const auto heard = secrets_.answered(turn.now, answer, turn.rng);
   if (heard && heard->failure)
     turn.news.emplace_back(StepNoted{
         task_event::of_source("Template", fmt::format("{}: {}", name_of(heard->question), heard->failure->text))});
-  return heard && heard->is_new;
+  ask(turn);
+  if (heard && heard->is_new) changed_(turn);
 }
 
-void TemplateVault::stop(StepTurn& turn) {
-  for (const world::WorkToken token : secrets_.stop()) {
-    turn.work.forget(token);
-    turn.out.emplace_back(world::EndWork{token});
-  }
+}  // namespace
+
+std::unique_ptr<TemplateSource> make_vault_source(const TemplateSource::Changed& changed) {
+  return std::make_unique<VaultSource>(changed);
 }
 
 }  // namespace core::client

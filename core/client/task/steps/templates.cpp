@@ -12,6 +12,7 @@
 #include "core/client/task/steps/change_script.hpp"
 #include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_rendering.hpp"
+#include "core/client/task/steps/template_sources.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/template/template.hpp"
 
@@ -44,40 +45,13 @@ class Templates final : public Step {
       turn.news.emplace_back(StepDone{});
       return;
     }
-    begin_all(turn, State::first);
+    begin_all(turn, turn.task_runs ? State::comparing : State::first);
   }
 
-  void resume(StepTurn& turn) override { begin_all(turn, State::resumed); }
-
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    if (const auto* ran = std::get_if<world::ProgramRan>(&answer)) return scripts_.ran(turn, *ran);
-    if (const auto* computed = std::get_if<world::Computed>(&answer)) {
-      if (pass_ && pass_->token.value == computed->token.value) take_pass(turn);
-      return;
-    }
-    if (std::holds_alternative<ServicesHeard>(answer)) {
-      if (state_ == State::stopped) return;  // it was for a step before this one
-      if (state_ == State::watching) return render_later(turn);
-    } else if (const auto* read = std::get_if<world::TaskFileRead>(&answer)) {
-      if (!files_.read(turn, *read)) return;
-      if (state_ == State::watching && files_.changed()) return render_later(turn);
-    } else if (const auto* http = std::get_if<world::HttpAnswered>(&answer)) {
-      if (state_ == State::stopped) return;
-      const bool is_new = vault_.answered(turn, *http);
-      vault_.ask(turn);
-      if (!is_new) return;
-      if (state_ == State::watching) return render_later(turn);
-    } else if (const auto* written = std::get_if<world::TaskFileWritten>(&answer)) {
-      const auto found = std::ranges::find(all_, std::optional(written->token), &One::write);
-      if (found == all_.end()) return;
-      found->write.reset();
-      if (!written->error.empty())
-        return fail(turn, fmt::format("failed to write \"{}\": {}", found->spec(turn).dest_path, written->error));
-    } else {
-      return;  // another step's
-    }
-    if (pass_ && !std::holds_alternative<world::TaskFileWritten>(answer)) pass_->is_outdated = true;
-    if (state_ != State::watching || rendering_) go_on(turn);
+  void input_changed(StepTurn& turn, StepInput input) override {
+    if (state_ == State::stopped) return;  // it was for a step before this one
+    if (input == StepInput::queries) data_came(turn, true);
+    if (input == StepInput::credentials) sources_.ask(turn);
   }
 
   void wake(StepTurn& turn) override {
@@ -90,12 +64,12 @@ class Templates final : public Step {
       go_on(turn);
     }
     if (act_at_ <= turn.now.instant) act(turn);
-    if (vault_.deadline() <= turn.now.instant) vault_.ask(turn);
+    if (sources_.deadline() <= turn.now.instant) sources_.ask(turn);
   }
 
   Instant deadline() const override {
     return std::min(
-        {tell_missing_at_, files_.deadline(), vault_.deadline(), pass_ ? Instant::never() : render_at_, act_at_});
+        {tell_missing_at_, files_.deadline(), sources_.deadline(), pass_ ? Instant::never() : render_at_, act_at_});
   }
 
   void started(StepTurn& turn) override {
@@ -106,24 +80,27 @@ class Templates final : public Step {
   }
 
   void stop(StepTurn& turn) override {
-    end_pass(turn);
-    files_.stop(turn);
-    vault_.stop(turn);
-    turn.catalogue.forget(turn.key());
-    if (turn.consul != nullptr) turn.consul->forget(turn.key());
+    end_pass();
+    files_.stop();
+    sources_.stop(turn);
     tell_missing_at_ = render_at_ = last_render_at_ = act_at_ = Instant::never();
     state_ = State::stopped;
   }
 
  private:
-  enum class State { stopped, first, resumed, watching };
+  enum class State {
+    stopped,
+    first,      // the task waits for the templates
+    comparing,  // the task runs already: they are rendered, and compared with its files
+    watching,
+  };
 
   struct One {
     std::size_t index = 0;
     std::string destination;  // within the allocation's folder
     std::uint32_t mode = default_mode;
     std::optional<std::string> text;  // as last written, or found
-    std::optional<world::WorkToken> write;
+    bool is_being_written = false;
     bool settled = false;  // rendered from what is known now
     bool once = false;
     bool changed = false;                          // since what the task was started with
@@ -136,18 +113,19 @@ class Templates final : public Step {
   };
 
   struct Pass {
-    world::WorkToken token;
     std::shared_ptr<TemplateRendering> work;
     bool is_outdated = false;    // something that templates read has come or changed since it began
     bool is_incomplete = false;  // a template that was not part of it may be ready by now
   };
 
   void begin_all(StepTurn& turn, State state) {
-    end_pass(turn);
+    end_pass();
+    ++generation_;
+    has_changed_files_ = false;
     all_.clear();
     environment_ = std::make_shared<const std::map<std::string, std::string>>(turn.prepared.env.all());
     paths_.emplace(turn.place);
-    files_.forget();
+    files_.stop();
     render_at_ = last_render_at_ = act_at_ = tell_missing_at_ = Instant::never();
     state_ = state;
     fresh_ = state == State::first;
@@ -179,20 +157,44 @@ class Templates final : public Step {
         TemplateRendering::Setting{environment_, denied.value_or(std::vector(usual.begin(), usual.end())),
                                    turn.place.alloc.namespace_, turn.now.wall});
     for (One& one : all_) {
-      if (one.settled || one.write) continue;
+      if (one.settled || one.is_being_written) continue;
       if (auto added = add_to(*work, turn, one); !added) return fail(turn, added.error());
     }
-    vault_.ask(turn);
+    sources_.ask(turn);
     if (work->empty()) return wait_or_finish(turn);
-    pass_ = Pass{turn.work.next(turn.key()), work};
-    turn.out.emplace_back(world::Compute{{pass_->token.value}, "templates", std::move(work), world::Pool::templates});
+    pass_ = Pass{work};
+    pass_call_.send<world::Computed>(turn, world::Compute{{}, "templates", std::move(work), world::Pool::templates},
+                                     "the rendering of templates",
+                                     [this](StepTurn& next, const world::Computed&) { take_pass(next); });
+  }
+
+  // Something that templates read has come. `has_changed`: it is not what was known of it.
+  void data_came(StepTurn& turn, bool has_changed) {
+    if (state_ == State::watching && has_changed) return render_later(turn);
+    if (pass_) pass_->is_outdated = true;
+    if (state_ != State::watching || rendering_) go_on(turn);
+  }
+
+  // A file that changes before the task starts may have been rendered already. That is made good at the next look.
+  void file_read(StepTurn& turn, bool has_changed) {
+    has_changed_files_ = has_changed_files_ || has_changed;
+    data_came(turn, state_ == State::watching && std::exchange(has_changed_files_, false));
+  }
+
+  TemplateSource::Found find(StepTurn& turn, const templates::Dependency& wanted) {
+    if (wanted.kind != templates::Dependency::Kind::file) return sources_.find(turn, wanted);
+    const auto path = readable_path(turn, *paths_, wanted.subject, false);
+    if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
+    const auto text = files_.find(turn, *path);
+    if (!text || !*text) return std::nullopt;
+    return templates::Value(**text);
   }
 
   // With what is known of all that it asked for the last time. Looking for these is what has them fetched.
   std::expected<void, std::string> add_to(TemplateRendering& work, StepTurn& turn, One& one) {
     model::Template spec = one.spec(turn);
     // What an earlier life of the agent has written tells whether anything has changed since.
-    if (state_ == State::resumed && !one.text) {
+    if (state_ == State::comparing && !one.text) {
       const auto found = files_.find(turn, one.destination);
       if (!found) return {};
       one.text = found->value_or("");
@@ -205,9 +207,8 @@ class Templates final : public Step {
       if (!read || !*read) return {};
       spec.embedded_tmpl = **read;
     }
-    const TemplateSource source(files_, vault_, *paths_, turn);
     for (const templates::Dependency& dependency : one.asked)
-      if (!work.knows(dependency)) work.give(dependency, source.find(dependency));
+      if (!work.knows(dependency)) work.give(dependency, find(turn, dependency));
     work.add({one.index, std::move(spec)});
     return {};
   }
@@ -234,10 +235,10 @@ class Templates final : public Step {
     again ? go_on(turn) : wait_or_finish(turn);
   }
 
-  void end_pass(StepTurn& turn) {
+  void end_pass() {
     if (!pass_) return;
     pass_->work->cancel();
-    turn.work.forget(pass_->token);
+    pass_call_.cancel_all();
     pass_.reset();
   }
 
@@ -245,7 +246,7 @@ class Templates final : public Step {
     const bool misses = std::ranges::any_of(all_, [](const One& one) { return !one.missing.empty(); });
     if (misses && tell_missing_at_ == Instant::never() && state_ != State::watching)
       tell_missing_at_ = turn.now.instant + missing_told_after;
-    if (std::ranges::all_of(all_, [](const One& one) { return one.settled && !one.write; })) finish(turn);
+    if (std::ranges::all_of(all_, [](const One& one) { return one.settled && !one.is_being_written; })) finish(turn);
   }
 
   void take(StepTurn& turn, One& one, std::string text) {
@@ -254,14 +255,25 @@ class Templates final : public Step {
     if (one.text == text && state_ != State::first) return;
     one.changed = state_ != State::first;
     one.text = text;
-    one.write = turn.work.next(turn.key());
-    turn.out.emplace_back(world::WriteTaskFile{.token = *one.write,
-                                               .key = turn.key(),
-                                               .path = one.destination,
-                                               .bytes = std::move(text),
-                                               .mode = one.mode,
-                                               .uid = spec.uid,
-                                               .gid = spec.gid});
+    one.is_being_written = true;
+    writes_.send<world::TaskFileWritten>(
+        turn,
+        world::WriteTaskFile{.key = turn.key(),
+                             .path = one.destination,
+                             .bytes = std::move(text),
+                             .mode = one.mode,
+                             .uid = spec.uid,
+                             .gid = spec.gid},
+        "the disk to write " + one.destination,
+        [this, index = one.index, generation = generation_](StepTurn& next, const world::TaskFileWritten& answer) {
+          if (generation == generation_ && state_ != State::stopped) written(next, all_[index], answer.error);
+        });
+  }
+
+  void written(StepTurn& turn, One& one, const std::string& error) {
+    one.is_being_written = false;
+    if (!error.empty()) return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error));
+    if (state_ != State::watching || rendering_) go_on(turn);
   }
 
   void add_variables(StepTurn& turn) const {
@@ -362,12 +374,16 @@ class Templates final : public Step {
   std::vector<One> all_;
   // The task's, without what templates add: they do not see each other.
   std::shared_ptr<const std::map<std::string, std::string>> environment_;
-  TemplateFiles files_;
-  TemplateVault vault_;
+  TemplateFiles files_{[this](StepTurn& turn, bool has_changed) { file_read(turn, has_changed); }};
+  TemplateSources sources_{[this](StepTurn& turn) { data_came(turn, true); }};
+  StepCalls pass_call_;
+  StepCalls writes_;              // are never cancelled: a poststop task may read the files
+  std::uint32_t generation_ = 0;  // of `all_`
   ChangeScripts scripts_;
   std::optional<TaskPaths> paths_;
   std::optional<Pass> pass_;
   int dropped_passes_ = 0;
+  bool has_changed_files_ = false;
   bool rendering_ = false;  // again, while the task runs
   bool fresh_ = false;      // the run that is about to start is the first
   Instant tell_missing_at_ = Instant::never();
@@ -378,6 +394,6 @@ class Templates final : public Step {
 
 }  // namespace
 
-std::unique_ptr<Step> make_templates_step() { return std::make_unique<Templates>(); }
+std::unique_ptr<Step> make_templates_step(const StoredStep&) { return std::make_unique<Templates>(); }
 
 }  // namespace core::client

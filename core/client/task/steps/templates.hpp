@@ -10,6 +10,6 @@
 
 namespace core::client {
 
-std::unique_ptr<Step> make_templates_step();
+std::unique_ptr<Step> make_templates_step(const StoredStep& stored);
 
 }  // namespace core::client

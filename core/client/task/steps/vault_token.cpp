@@ -18,35 +18,28 @@ constexpr std::uint32_t for_any_user = 0644;  // of an image: nobody here knows 
 
 class VaultToken final : public Step {
  public:
+  // What is stored is the token that the task has.
+  explicit VaultToken(const StoredStep& stored) : stored_token_(stored.empty() ? "" : *stored.begin()) {}
+
   void begin(StepTurn& turn) override {
+    if (turn.task_runs && (config_of(turn) == nullptr || stored_token_.empty())) return;  // there is nothing to renew
     if (config_of(turn) == nullptr)
       return fail(turn, fmt::format("no client configuration found for Vault cluster \"{}\"", wish_of(turn).cluster));
-    waits_ = true;
+    waits_ = !turn.task_runs;
     open(turn);
-    session_->need(turn.now);
-    // What the task was given before is still there, and renewed from now on.
-    if (session_->is_valid(turn.now)) return token_is_there(turn);
-    tell_at_ = turn.now.instant + missing_identity_told_after;
+    if (turn.task_runs) {
+      share_token(turn);
+    } else {
+      session_->need(turn.now);
+      // What the task was given before is still there, and renewed from now on.
+      if (session_->is_valid(turn.now)) return token_is_there(turn);
+      tell_at_ = turn.now.instant + missing_identity_told_after;
+    }
     go_on(turn);
   }
 
-  void resume(StepTurn& turn) override {
-    if (config_of(turn) == nullptr || kept_.empty()) return;
-    open(turn);
-    turn.prepared.vault = session_->access(*config_of(turn));
-    go_on(turn);
-  }
-
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    if (!is_open_) return;
-    if (std::holds_alternative<ServicesHeard>(answer)) return go_on(turn);
-    if (const auto* const http = std::get_if<world::HttpAnswered>(&answer); http != nullptr && http->token == call_)
-      return answered(turn, *http);
-    const auto* const written = std::get_if<world::TaskFileWritten>(&answer);
-    if (written == nullptr || written->token != write_) return;
-    write_.reset();
-    if (!written->error.empty()) return fail(turn, "failed to write Vault token to disk: " + written->error);
-    file_is_there(turn);
+  void input_changed(StepTurn& turn, StepInput input) override {
+    if (is_open_ && input == StepInput::queries) go_on(turn);
   }
 
   void wake(StepTurn& turn) override {
@@ -63,24 +56,17 @@ class VaultToken final : public Step {
 
   void stop(StepTurn& turn) override {
     turn.catalogue.forget(turn.key());
-    for (auto* const open : {&call_, &write_}) {
-      if (!*open) continue;
-      turn.work.forget(**open);
-      turn.out.emplace_back(world::EndWork{**open});
-      open->reset();
-    }
+    calls_.cancel_all();
     if (session_) session_->forget_call();
     is_open_ = waits_ = false;
     is_replacement_ = false;
     tell_at_ = Instant::never();
   }
 
-  // So that a later life of the agent goes on with the token that the task has.
-  std::set<std::string> kept() const override {
-    if (session_ && !session_->token().empty()) return {session_->token()};
-    return kept_;
+  StoredStep stored() const override {
+    const std::string& token = session_ ? session_->token() : stored_token_;
+    return token.empty() ? StoredStep{} : StoredStep{token};
   }
-  void restore(const std::set<std::string>& kept) override { kept_ = kept; }
 
  private:
   static const model::Vault& wish_of(const StepTurn& turn) { return *turn.place.task.vault; }
@@ -95,8 +81,7 @@ class VaultToken final : public Step {
     if (session_) return;
     const model::Vault& wish = wish_of(turn);
     session_.emplace(vault::Session::Wish{wish.role, wish.namespace_, wish.allow_token_expiration});
-    if (!kept_.empty()) session_->take_up(*kept_.begin());
-    kept_.clear();
+    if (!stored_token_.empty()) session_->take_up(std::exchange(stored_token_, {}));
   }
 
   // The newest token that the servers have signed, and what is due by now.
@@ -113,15 +98,13 @@ class VaultToken final : public Step {
       return fail(turn, fmt::format("the task has no identity named {}, and the servers have no default_identity for "
                                     "the Vault cluster \"{}\"",
                                     name, wish_of(turn).cluster));
-    auto call = session_->take_due(turn.now, *config_of(turn));
-    if (!call) return;
-    call->token = turn.work.next(turn.key());
-    call_ = call->token;
-    turn.out.emplace_back(std::move(*call));
+    if (auto call = session_->take_due(turn.now, *config_of(turn)))
+      calls_.send<world::HttpAnswered>(
+          turn, std::move(*call), "a Vault token",
+          [this](StepTurn& next, const world::HttpAnswered& http) { answered(next, http); });
   }
 
   void answered(StepTurn& turn, const world::HttpAnswered& answer) {
-    call_.reset();
     const vault::Session::News news = session_->answered(turn.now, answer, turn.rng);
     if (news.failure) {
       if (news.is_hopeless) return fail(turn, "failed to derive vault token: " + news.failure->text);
@@ -138,19 +121,27 @@ class VaultToken final : public Step {
     if (is_open_) go_on(turn);
   }
 
+  void share_token(StepTurn& turn) const {
+    const vault::Access access = session_->access(*config_of(turn));
+    turn.prepared.credentials["vault"] = {access.token, access.name_space};
+    turn.news.emplace_back(CredentialsChanged{});
+  }
+
   void token_is_there(StepTurn& turn) {
-    turn.prepared.vault = session_->access(*config_of(turn));
+    share_token(turn);
     if (wish_of(turn).disable_file) return file_is_there(turn);
     const bool is_of_image = turn.abilities.files == drivers::Files::image;
-    if (write_) turn.work.forget(*write_);
-    write_ = turn.work.next(turn.key());
-    turn.out.emplace_back(world::WriteTaskFile{.token = *write_,
-                                               .key = turn.key(),
-                                               .path = path_in_alloc(turn.place, "secrets/vault_token", false).value(),
-                                               .bytes = session_->token(),
-                                               .mode = is_of_image ? for_any_user : for_its_user,
-                                               .uid = {},
-                                               .gid = {}});
+    last_write_ = calls_.send<world::TaskFileWritten>(
+        turn,
+        world::WriteTaskFile{.key = turn.key(),
+                             .path = path_in_alloc(turn.place, "secrets/vault_token", false).value(),
+                             .bytes = session_->token(),
+                             .mode = is_of_image ? for_any_user : for_its_user},
+        "the disk to write the Vault token", [this](StepTurn& next, const world::TaskFileWritten& written) {
+          if (written.token.value != last_write_.value) return;  // a newer token is on its way
+          if (!written.error.empty()) return fail(next, "failed to write Vault token to disk: " + written.error);
+          file_is_there(next);
+        });
   }
 
   void file_is_there(StepTurn& turn) {
@@ -178,8 +169,9 @@ class VaultToken final : public Step {
     const auto set = [&](const char* name, const std::string& value) {
       if (!value.empty() && !turn.place.task.env.contains(name)) turn.prepared.env.set(name, value);
     };
-    set("VAULT_TOKEN", turn.prepared.vault->token);
-    set("VAULT_NAMESPACE", turn.prepared.vault->name_space);
+    const Credential& credential = turn.prepared.credentials.at("vault");
+    set("VAULT_TOKEN", credential.token);
+    set("VAULT_NAMESPACE", credential.scope);
   }
 
   static void note(StepTurn& turn, const std::string& what) {
@@ -201,9 +193,9 @@ class VaultToken final : public Step {
   bool has_identity_ = false;
   bool is_replacement_ = false;  // the task is to hear of the token that is being written
   std::optional<vault::Session> session_;
-  std::set<std::string> kept_;  // the token of an earlier life
-  std::optional<world::WorkToken> call_;
-  std::optional<world::WorkToken> write_;
+  std::string stored_token_;  // of an earlier life of the agent, until there is a session
+  StepCalls calls_;
+  parts::Ticket last_write_;
   std::string told_;  // the last failure that was told
   Instant tell_at_ = Instant::never();
 };
@@ -212,6 +204,6 @@ class VaultToken final : public Step {
 
 bool wants_vault_token(const model::TaskGroup&, const model::Task& task) { return task.vault.has_value(); }
 
-std::unique_ptr<Step> make_vault_token_step() { return std::make_unique<VaultToken>(); }
+std::unique_ptr<Step> make_vault_token_step(const StoredStep& stored) { return std::make_unique<VaultToken>(stored); }
 
 }  // namespace core::client

@@ -9,6 +9,6 @@
 namespace core::client {
 
 bool wants_vault_token(const model::TaskGroup& group, const model::Task& task);
-std::unique_ptr<Step> make_vault_token_step();
+std::unique_ptr<Step> make_vault_token_step(const StoredStep& stored);
 
 }  // namespace core::client

@@ -25,8 +25,8 @@ class VolumesStep final : public Step {
       turn.news.emplace_back(StepFailed{task_event::setup_failure(done.error(), false), false});
   }
 
-  void handle(StepTurn& turn, const WorkAnswer& answer) override {
-    if (waits_ && std::holds_alternative<VolumesChanged>(answer)) begin(turn);
+  void input_changed(StepTurn& turn, StepInput input) override {
+    if (waits_ && input == StepInput::volumes) begin(turn);
   }
 
   void stop(StepTurn&) override { waits_ = false; }
@@ -39,11 +39,11 @@ class VolumesStep final : public Step {
       const auto volume = place.node.host_volumes.find(name);
       if (volume == place.node.host_volumes.end())
         return std::unexpected(fmt::format("host volume validation error: missing {}", name));
-      waits_ = waits_ || turn.volumes.host.is_busy(volume->second.id);
+      waits_ = waits_ || turn.volumes.host().is_busy(volume->second.id);
     }
     // One after the other, by ID: two allocations that want the same volumes must not each hold one of them.
     for (const auto& [id, request] : model::volume_uses(place.group, place.alloc.name, "csi")) {
-      const CsiMounts::Status status = turn.volumes.mounts.want(turn.config.volumes, place.alloc, id, *request);
+      const CsiMounts::Status status = turn.volumes.mounts().want(place.alloc, id, *request);
       if (status.failed) return std::unexpected(fmt::format("could not mount CSI volume {}: {}", id, status.problem));
       csi_paths_[id] = status.path;
       if (!status.path.empty()) continue;
@@ -85,6 +85,6 @@ class VolumesStep final : public Step {
 
 }  // namespace
 
-std::unique_ptr<Step> make_volumes_step() { return std::make_unique<VolumesStep>(); }
+std::unique_ptr<Step> make_volumes_step(const StoredStep&) { return std::make_unique<VolumesStep>(); }
 
 }  // namespace core::client

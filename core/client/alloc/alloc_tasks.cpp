@@ -1,0 +1,165 @@
+#include "core/client/alloc/alloc_tasks.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/client/alloc/lifecycle.hpp"
+#include "core/client/node/drivers.hpp"
+#include "core/client/services/check_address.hpp"
+
+namespace core::client {
+
+AllocTasks::AllocTasks(Turn& turn, const Facilities& facilities, const Placement& placement,
+                       const GroupNetwork& network, const StoredTasks* stored)
+    : facilities_(facilities), placement_(placement) {
+  if (placement.group == nullptr) return;
+  // Until the servers say what this node is to run, nothing starts that may have been replaced meanwhile. System jobs
+  // have no replacement.
+  const bool wait_for_servers = stored != nullptr && placement.alloc.job->type != "system";
+  const StoredTask nothing;
+  for (const model::Task& spec : placement.group->tasks) {
+    const bool is_stored = stored != nullptr && stored->tasks.contains(spec.name);
+    tasks_.try_emplace(spec.name, turn, facilities, placement, network, spec,
+                       is_stored ? stored->tasks.at(spec.name) : nothing, wait_for_servers);
+  }
+  if (stored == nullptr) note(turn, task_event::received());
+}
+
+Task* AllocTasks::find(const std::string& name) {
+  const auto found = tasks_.find(name);
+  return found == tasks_.end() ? nullptr : &found->second;
+}
+
+void AllocTasks::note(Turn& turn, const model::TaskEvent& event) {
+  for (auto& [name, task] : tasks_)
+    if (!task.is_dead()) task.note(turn, event);
+}
+
+void AllocTasks::fail_setup(Turn& turn, const std::string& why) {
+  for (auto& [name, task] : tasks_) task.feed(turn, TaskRunner::SetupFailed{"failed to setup alloc: " + why});
+}
+
+bool AllocTasks::start_next(Turn& turn, bool is_stopping) {
+  bool moved = false;
+  for (auto& [name, task] : tasks_) {
+    // Programs take their time to say their version, and an engine to answer.
+    if (!may_start(task, is_stopping) || !facilities_.drivers.is_detected(task.spec().driver)) continue;
+    if (const auto mistake = service_without_address()) {
+      fail_setup(turn, "pre-run hook \"group_services\" failed: " + *mistake);
+      return true;
+    }
+    task.feed(turn, TaskRunner::Begin{});
+    moved = true;
+  }
+  return moved;
+}
+
+bool AllocTasks::may_start(const Task& task, bool is_stopping) const {
+  if (!task.runner().waiting()) return false;
+  const auto each = [&](auto holds) {
+    return std::ranges::all_of(tasks_, [&](const auto& entry) { return holds(entry.second); });
+  };
+  if (is_poststop(task.spec()))
+    return each([](const Task& other) { return is_poststop(other.spec()) || other.is_dead(); });
+  if (is_stopping) return false;
+  if (has_hook(task.spec(), "prestart")) return true;
+  if (has_hook(task.spec(), "poststart"))
+    return each([](const Task& other) { return other.spec().lifecycle || other.runner().has_started(); });
+  return each([](const Task& other) {
+    if (!has_hook(other.spec(), "prestart")) return true;
+    return is_sidecar(other.spec()) ? other.runner().has_started() : other.is_dead() && !other.runner().state().failed;
+  });
+}
+
+std::optional<std::string> AllocTasks::service_without_address() const {
+  if (placement_.group->services.empty() || has_any_started()) return std::nullopt;
+  const TaskPlace place = place_of(facilities_, placement_, tasks_.begin()->second.spec());
+  const TaskEnv env(place);
+  for (const model::Service& service : placement_.group->services) {
+    const auto reached = service_address(place, env.interpolate(service.address), service.address_mode,
+                                         env.interpolate(service.port_label));
+    if (!reached)
+      return fmt::format("unable to get address for service \"{}\": {}", env.interpolate(service.name),
+                         reached.error());
+  }
+  return std::nullopt;
+}
+
+bool AllocTasks::note_reason_to_stop(Turn& turn) {
+  std::optional<model::TaskEvent> why;
+  bool any_lives = false;
+  bool only_sidecars = true;
+  for (const auto& [name, task] : tasks_) {
+    if (is_poststop(task.spec())) continue;
+    if (!task.is_dead()) {
+      any_lives = true;
+      only_sidecars = only_sidecars && is_sidecar(task.spec());
+    } else if (task.runner().state().failed) {
+      // A dead leader is the better reason of the two.
+      if (!why) why = task_event::sibling_failed(name);
+    } else if (task.spec().leader) {
+      why = task_event::leader_dead();
+    }
+  }
+  if (!any_lives) return false;
+  if (!why && only_sidecars) why = task_event::main_tasks_dead();
+  if (!why) return false;
+  for (auto& [name, task] : tasks_)
+    if (!task.is_dead() && !is_poststop(task.spec())) task.note(turn, *why);
+  return true;
+}
+
+bool AllocTasks::kill_next(Turn& turn, bool poststop_too, bool skip_delay) {
+  std::optional<int> rank;
+  for (const auto& [name, task] : tasks_)
+    if (!task.is_dead() && (poststop_too || !is_poststop(task.spec())))
+      rank = std::min(rank.value_or(kill_order(task.spec())), kill_order(task.spec()));
+  bool moved = false;
+  for (auto& [name, task] : tasks_) {
+    if (task.is_dead() || task.runner().being_killed() || kill_order(task.spec()) != rank) continue;
+    task.feed(turn, TaskRunner::KillRequested{skip_delay});
+    moved = true;
+  }
+  return moved;
+}
+
+bool AllocTasks::have_ended() const {
+  return std::ranges::all_of(tasks_, [](const auto& entry) { return entry.second.is_dead(); });
+}
+
+bool AllocTasks::has_any_started() const {
+  return std::ranges::any_of(tasks_,
+                             [](const auto& entry) { return entry.second.runner().state().started_at.is_set(); });
+}
+
+bool AllocTasks::are_idle() const {
+  return std::ranges::all_of(tasks_, [](const auto& entry) { return entry.second.is_idle(); });
+}
+
+bool AllocTasks::have_changes() const {
+  return std::ranges::any_of(tasks_, [](const auto& entry) { return entry.second.has_changes(); });
+}
+
+void AllocTasks::sum_up(model::Allocation& alloc) const {
+  bool failed = false;
+  bool running = false;
+  bool pending = false;
+  for (const auto& [name, task] : tasks_) {
+    const model::TaskState& state = task.runner().state();
+    failed = failed || (state.state == model::TaskRunState::dead && state.failed);
+    running = running || state.state == model::TaskRunState::running;
+    pending = pending || state.state == model::TaskRunState::pending;
+    alloc.task_states[name] = state;
+  }
+  alloc.client_status = failed    ? model::ClientStatus::failed
+                        : running ? model::ClientStatus::running
+                        : pending ? model::ClientStatus::pending
+                                  : model::ClientStatus::complete;
+  alloc.client_description = failed    ? "Failed tasks"
+                             : running ? "Tasks are running"
+                             : pending ? "No tasks have started"
+                                       : "All tasks have completed";
+}
+
+}  // namespace core::client

@@ -1,0 +1,35 @@
+// Allocations that have ended keep their folders, with their logs, for as long as there is room. The oldest go first,
+// and none before the servers know of its end, unless an operator asks.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/client/alloc/allocations.hpp"
+#include "core/client/servers/alloc_reports.hpp"
+
+namespace core::client {
+
+class FolderGc {
+ public:
+  FolderGc(const Config& config, Calls& calls, Allocations& allocs, const AllocReports& reports)
+      : config_(config), calls_(calls), allocs_(allocs), reports_(reports) {}
+
+  void on(Turn& turn, const AllocsPulled&);
+  void on(Turn& turn, const CollectionRequested& request);
+  void wake(Turn& turn);
+  Instant deadline() const { return measure_at_; }
+
+ private:
+  /// The oldest first.
+  std::vector<AllocRunner*> candidates() const;
+  void disk_measured(Turn& turn, const world::DiskUse& disk);
+
+  const Config& config_;
+  Calls::Owner calls_;
+  Allocations& allocs_;
+  const AllocReports& reports_;
+  Instant measure_at_ = Instant::never();
+};
+
+}  // namespace core::client

@@ -1,0 +1,38 @@
+// Keeps the node's metadata (metadata.hpp). An operator's change counts, and is answered, once it is on the disk.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/client/node/local_node.hpp"
+#include "core/client/node/metadata.hpp"
+#include "core/client/store.hpp"
+
+namespace core::client {
+
+class NodeMetadata {
+ public:
+  NodeMetadata(const Config& config, Calls& calls, const Store& store, LocalNode& node)
+      : config_(config), store_(store), node_(node), calls_(calls) {}
+
+  void on(Turn& turn, const ClientStarted& started);
+  void on(Turn& turn, const MetadataChanged& change);
+  /// The configuration has other metadata now.
+  void reload(Turn& turn);
+  const Metadata& get() const { return metadata_; }
+
+ private:
+  void write_next(Turn& turn);
+  void written(Turn& turn, const std::string& error);
+  void publish(Turn& turn);
+
+  const Config& config_;
+  const Store& store_;
+  LocalNode& node_;
+  Calls::Owner calls_;
+  Metadata metadata_;
+  bool has_started_ = false;
+  std::vector<MetadataChanged> changes_;  // the first is being written
+};
+
+}  // namespace core::client

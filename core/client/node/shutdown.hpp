@@ -1,0 +1,68 @@
+// How the client ends. Each way finishes with Effects::left.
+//
+//   LeaveRequested:     Asking -> Draining -> SayingDown -> TellingConsul
+//   ShutdownRequested:  KillingTasks (in dev mode only)  -> TellingConsul
+//
+// Every state has a limit, so the client leaves even if no server answers and no task ends.
+#pragma once
+
+#include <variant>
+
+#include "core/client/alloc/allocations.hpp"
+#include "core/client/servers/alloc_reports.hpp"
+#include "core/client/servers/heartbeat.hpp"
+#include "core/client/services/consul_link.hpp"
+
+namespace core::client {
+
+class Shutdown {
+ public:
+  Shutdown(const Config& config, Calls& calls, ServerLink& link, const Registration& registration, Heartbeat& heartbeat,
+           Allocations& allocs, const AllocReports& reports, const ConsulLink& consul)
+      : config_(config),
+        link_(link),
+        registration_(registration),
+        heartbeat_(heartbeat),
+        allocs_(allocs),
+        reports_(reports),
+        consul_(consul),
+        call_(calls, link) {}
+
+  void on(Turn& turn, const LeaveRequested&);
+  void on(Turn& turn, const ShutdownRequested&);
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  struct Staying {};
+  struct Asking {  // the servers, to move the allocations away
+    Instant limit;
+    Instant retry_at = Instant::never();
+  };
+  struct Draining {  // until all allocations have ended and the servers know that
+    Instant limit;
+  };
+  struct SayingDown {};
+  struct KillingTasks {
+    Instant limit;
+  };
+  struct TellingConsul {  // of the services that have just ended
+    Instant limit;
+  };
+
+  void ask(Turn& turn, Instant limit);
+  void say_down(Turn& turn, bool is_late);
+  void finish(Turn& turn);
+
+  const Config& config_;
+  const ServerLink& link_;
+  const Registration& registration_;
+  Heartbeat& heartbeat_;
+  Allocations& allocs_;
+  const AllocReports& reports_;
+  const ConsulLink& consul_;
+  ServerCall call_;
+  std::variant<Staying, Asking, Draining, SayingDown, KillingTasks, TellingConsul> state_;
+};
+
+}  // namespace core::client

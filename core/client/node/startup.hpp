@@ -1,0 +1,59 @@
+// From nothing to a node: reads the state folder, fingerprints the host, and puts the node's IDs on the disk. It tells
+// HostKnown, and then ClientStarted.
+//
+// Invariants: the IDs are on the disk before any server hears of them. A state folder that cannot be read ends the
+// start (Effects::broken).
+#pragma once
+
+#include <memory>
+#include <variant>
+
+#include "core/client/network/cni_host.hpp"
+#include "core/client/node/local_node.hpp"
+#include "core/client/store.hpp"
+
+namespace core::client {
+
+class Startup {
+ public:
+  Startup(const Config& config, Calls& calls, const Store& store, LocalNode& node, const CniHost& cni)
+      : config_(config), store_(store), node_(node), cni_(cni), calls_(calls) {}
+
+  /// Once, before the first event.
+  void begin(Turn& turn);
+  /// For a part that has to prepare the host first. It calls hold() when it hears HostKnown, and release() when it is
+  /// done. Until then ClientStarted is not told: no allocation is taken up, and the node does not register.
+  void hold() { ++holds_; }
+  void release();
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  struct Reading {  // until both are there
+    std::shared_ptr<const StoredState> stored;
+    std::shared_ptr<const world::HostFingerprinted> host;
+  };
+  struct StoringIds {
+    ClientStarted then;
+    Instant retry_at = Instant::never();
+  };
+  struct Ready {
+    ClientStarted then;
+  };
+  struct Done {};
+
+  void state_read(Turn& turn, const world::DirectoryRead& read);
+  void make_node_when_ready(Turn& turn);
+  void store_ids(Turn& turn, StoreChange change);
+  void ids_stored(Turn& turn, const std::string& error);
+
+  const Config& config_;
+  const Store& store_;
+  LocalNode& node_;
+  const CniHost& cni_;
+  Calls::Owner calls_;
+  std::variant<Reading, StoringIds, Ready, Done> state_;
+  int holds_ = 0;
+};
+
+}  // namespace core::client

@@ -1,0 +1,53 @@
+// Tells the servers what has become of the allocations, in batches.
+//
+// Invariant: only what is on the disk is told, because what the servers have heard must still be true after a power
+// loss. Reports are numbered, so that the servers take nothing from one that arrives after a later one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "core/client/alloc/allocations.hpp"
+#include "core/client/servers/alloc_watch.hpp"
+
+namespace core::client {
+
+class AllocReports {
+ public:
+  AllocReports(Calls& calls, ServerLink& link, const Registration& registration, const AllocWatch& watch,
+               const Allocations& allocs)
+      : link_(link), registration_(registration), watch_(watch), allocs_(allocs), call_(calls, link) {}
+
+  void on(Turn& turn, const AllocChanged& changed);
+  void on(Turn&, const AllocReportLost& lost) { acknowledged_.erase(lost.alloc_id); }
+  void on(Turn& turn, const AllocRemoved& removed);
+  void on(Turn& turn, const Registered& registered);
+  void on(Turn& turn, const HeartbeatAnswered&);
+  void on(Turn& turn, const NodeIdsInUse&);
+  void wake(Turn& turn);
+  Instant deadline() const { return report_at_; }
+
+  bool is_unreported(const std::string& alloc_id) const { return unreported_.contains(alloc_id); }
+  /// The servers know all that there is to tell.
+  bool is_idle() const { return unreported_.empty() && !call_.is_open(); }
+
+ private:
+  using Hashes = std::map<std::string, std::uint64_t>;  // of reports, by allocation ID
+
+  void send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent);
+
+  ServerLink& link_;
+  const Registration& registration_;
+  const AllocWatch& watch_;
+  const Allocations& allocs_;
+  ServerCall call_;
+  std::set<std::string> unreported_;
+  Hashes acknowledged_;
+  Instant report_at_ = Instant::never();
+  std::uint64_t registration_index_ = 0;  // that the registration was answered with
+  std::uint64_t last_number_ = 0;         // of the reports since then
+};
+
+}  // namespace core::client

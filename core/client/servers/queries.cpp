@@ -1,0 +1,22 @@
+#include "core/client/servers/queries.hpp"
+
+namespace core::client {
+
+void Queries::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  while (auto due = catalogue_.take_due(turn.now, link_.credential())) {
+    catalogue_.put(due->first, ++last_call_);
+    parts::Wait wait{"a server to answer " + due->second.method + ' ' + due->second.target, Catalogue::timeout};
+    link_.send(turn, calls_, std::move(due->second), std::move(wait),
+               [this, call = last_call_](Turn& next, const wire::rpc::Body& body) {
+                 const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+                 if (failure != nullptr && failure->code == wire::rpc::FailureCode::timed_out)
+                   next.log(world::LogLevel::warn, "error querying the servers for a task",
+                            {{"error", failure->message}});
+                 for (world::TaskKey& task : catalogue_.answered(next.now, call, body, next.rng))
+                   next.tell(TaskDataChanged{std::move(task)});
+               });
+  }
+}
+
+}  // namespace core::client

@@ -1,0 +1,25 @@
+// Puts the questions of the catalogue (catalogue.hpp) to the servers, and tells TaskDataChanged for each task that has
+// a new answer.
+#pragma once
+
+#include "core/client/servers/catalogue.hpp"
+#include "core/client/servers/server_link.hpp"
+
+namespace core::client {
+
+class Queries {
+ public:
+  Queries(Calls& calls, const ServerLink& link) : link_(link), calls_(calls) {}
+
+  Catalogue& catalogue() { return catalogue_; }
+  void wake(Turn& turn);
+  Instant deadline() const { return link_.can_call() ? catalogue_.deadline() : Instant::never(); }
+
+ private:
+  const ServerLink& link_;
+  Calls::Owner calls_;
+  Catalogue catalogue_;
+  wire::rpc::CallId last_call_;  // the catalogue's own numbers
+};
+
+}  // namespace core::client

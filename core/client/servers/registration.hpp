@@ -1,0 +1,58 @@
+// Registers the node with the servers: at the start, whenever it changes, and when they have forgotten it. Each success
+// is told as Registered.
+#pragma once
+
+#include <cstdint>
+
+#include "core/client/alloc/allocations.hpp"
+#include "core/client/servers/server_link.hpp"
+
+namespace core::client {
+
+class Registration {
+ public:
+  Registration(const Config& config, Calls& calls, LocalNode& node, NodeIdentity& identity, ServerLink& link,
+               const Allocations& allocs)
+      : config_(config), node_(node), identity_(identity), link_(link), allocs_(allocs), call_(calls, link) {}
+
+  /// The backoff while no server takes this node.
+  static constexpr Duration retry = 15s;
+
+  void on(Turn& turn, const ClientStarted&);
+  void on(Turn& turn, const ServersKnown&);
+  void on(Turn& turn, const NodeChanged&);
+  void on(Turn& turn, const DriverDetected&);
+  void on(Turn& turn, const NodeIdsInUse&);
+  void on(Turn& turn, const NodeIdsReplaced&);
+  void wake(Turn& turn);
+  Instant deadline() const { return register_at_; }
+
+  /// The servers do not know the node, or not by this secret. It registers again at `when`, or earlier.
+  void lost(Instant when);
+  bool is_registered() const { return state_ == State::registered; }
+  bool has_ever_registered() const { return has_ever_registered_; }
+  /// Tells this life of the agent from others, and from a copy of it.
+  std::uint64_t life() const { return life_; }
+
+ private:
+  enum class State { without_stored_ids, unregistered, registered };
+
+  bool waits_for_drivers(Now now) const;
+  void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
+  void failed(Turn& turn, const CallFailure& failure);
+
+  const Config& config_;
+  LocalNode& node_;
+  NodeIdentity& identity_;
+  ServerLink& link_;
+  const Allocations& allocs_;
+  ServerCall call_;
+  State state_ = State::without_stored_ids;
+  bool has_ever_registered_ = false;
+  bool is_outdated_ = false;  // the node has changed since the open call was sent
+  Instant drivers_due_at_;    // the first registration waits no longer for them
+  Instant register_at_ = Instant::never();
+  std::uint64_t life_ = 0;
+};
+
+}  // namespace core::client

@@ -1,0 +1,91 @@
+// The way to the servers: which one is asked, as whom, and which one is next when it fails.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/client/calls.hpp"
+#include "core/client/node/node_identity.hpp"
+#include "core/client/servers/server_list.hpp"
+
+namespace core::client {
+
+struct CallFailure {
+  std::string message;  // for people
+  wire::rpc::FailureCode code{};
+  /// Another server or another credential may succeed: try again after this. Nothing: the caller's usual backoff.
+  std::optional<Duration> retry_soon{};
+};
+
+class ServerLink {
+ public:
+  ServerLink(const Config& config, const LocalNode& node, NodeIdentity& identity)
+      : config_(config), node_(node), identity_(identity) {}
+
+  void on(Turn& turn, const ServersSet& set);
+  /// The servers have named themselves in an answer.
+  void learn(Turn& turn, const std::vector<std::string>& servers) { servers_.set(servers, turn.rng); }
+
+  bool can_call() const { return config_.in_process_server || config_.dev || !servers_.empty(); }
+  /// Asks the current server. `then` hears its reply; a timeout is an rpc::Failure. A failure does not change the
+  /// server: ServerCall does that.
+  using Then = std::function<void(Turn&, const wire::rpc::Body&)>;
+  parts::Ticket send(Turn& turn, Calls::Owner& owner, wire::rpc::Body body, parts::Wait wait, Then then) const;
+
+  /// `base` and up to as much again; 1 s in dev mode.
+  Duration backoff(Turn& turn, Duration base) const;
+  const std::string& node_id() const { return node_.get().id; }
+  const std::string& credential() const { return identity_.credential(); }
+  const std::vector<Address>& servers() const { return servers_.all(); }
+
+  /// How many servers in a row have failed one kind of call.
+  struct Tries {
+    std::size_t count = 0;
+    std::uint32_t list_version = 0;
+  };
+  Address current() const { return servers_.empty() ? Address{} : servers_.first(); }
+  /// Goes on to the next server if `asked` is to blame.
+  CallFailure failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries);
+
+ private:
+  const Config& config_;
+  const LocalNode& node_;
+  NodeIdentity& identity_;
+  ServerList servers_;
+  std::uint32_t list_version_ = 0;  // counts ServersSet
+};
+
+/// One kind of call to the servers, of which at most one is open. When it fails, the next one goes to the next server.
+class ServerCall {
+ public:
+  ServerCall(Calls& calls, ServerLink& link) : link_(link), calls_(calls) {}
+
+  using OnFailure = std::function<void(Turn&, const CallFailure&)>;
+  /// Exactly one of `on_reply(Turn&, const Reply&)` and `on_failure` runs, unless the call is cancelled.
+  template <class Reply, class OnReply>
+  void send(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnReply on_reply, OnFailure on_failure) {
+    open(turn, std::move(body), std::move(wait), std::move(on_failure),
+         [on_reply](Turn& next, const wire::rpc::Body& answer) {
+           const auto* const reply = std::get_if<Reply>(&answer);
+           if (reply != nullptr) on_reply(next, *reply);
+           return reply != nullptr;
+         });
+  }
+  bool is_open() const { return calls_.has_open(); }
+  void cancel() { calls_.cancel_all(); }
+
+ private:
+  /// `take` is false for an answer of another type than was asked for.
+  void open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFailure on_failure,
+            std::function<bool(Turn&, const wire::rpc::Body&)> take);
+
+  ServerLink& link_;
+  Calls::Owner calls_;
+  ServerLink::Tries tries_;
+};
+
+}  // namespace core::client

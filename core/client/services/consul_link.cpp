@@ -1,0 +1,53 @@
+#include "core/client/services/consul_link.hpp"
+
+#include <algorithm>
+
+#include "core/client/node/node.hpp"
+
+namespace core::client {
+namespace {
+
+// Without the address, which may hold a password, and without parameters.
+std::string path_in_url(const std::string& url) {
+  const std::size_t path = std::min(url.find("/v1/"), url.size());
+  return url.substr(path, url.find('?', path) - path);
+}
+
+}  // namespace
+
+void ConsulLink::on(Turn& turn, const ClientStarted&) {
+  if (!config_.consul) return;
+  consul_ = std::make_unique<consul::Consul>(*config_.consul, consul::Asker::client, turn.rng.fork());
+  consul_->registry().set_mark(node_.get().id, config_.http_address);
+}
+
+void ConsulLink::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  request(turn, [&](world::Effects& effects) { consul_->wake(turn.now, effects); });
+}
+
+void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> make) {
+  check(consul_ != nullptr, "only a configured Consul is asked");
+  world::Effects effects;
+  make(effects);
+  for (world::Effect& effect : effects) {
+    if (auto* const call = std::get_if<world::CallHttp>(&effect))
+      open_call<world::HttpAnswered>(turn, calls_, *call,
+                                     "Consul to answer " + call->method + ' ' + path_in_url(call->url),
+                                     [this, own = call->token](Turn& next, world::HttpAnswered answer) {
+                                       answer.token = own;
+                                       answered(next, answer);
+                                     });
+    turn.out.push_back(std::move(effect));
+  }
+}
+
+void ConsulLink::answered(Turn& turn, const world::HttpAnswered& answer) {
+  consul::Consul::News news;
+  request(turn, [&](world::Effects& effects) { news = consul_->handle(turn.now, answer, effects); });
+  if (news.attributes) node_.change(turn, [&](model::Node& node) { set_consul(node, *news.attributes); });
+  for (world::TaskKey& task : news.heard) turn.tell(TaskDataChanged{std::move(task)});
+  if (news.results) turn.tell(ConsulChecksRead{});
+}
+
+}  // namespace core::client

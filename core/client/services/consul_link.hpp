@@ -1,0 +1,40 @@
+// This client's connection to its Consul agent (core/consul). It sets the node's Consul attributes, and tells
+// TaskDataChanged for templates and ConsulChecksRead for check restarts.
+//
+// core/consul numbers its requests itself; here each gets a ticket, and the answer goes back under its own number.
+#pragma once
+
+#include <memory>
+
+#include "core/base/function_ref.hpp"
+#include "core/client/calls.hpp"
+#include "core/client/node/local_node.hpp"
+#include "core/consul/consul.hpp"
+
+namespace core::client {
+
+class ConsulLink {
+ public:
+  ConsulLink(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
+
+  void on(Turn& turn, const ClientStarted&);
+  void wake(Turn& turn);
+  Instant deadline() const { return consul_ ? consul_->deadline() : Instant::never(); }
+
+  /// Null: no Consul is configured, or the client has not started.
+  consul::Consul* get() const { return consul_.get(); }
+  /// Sends the requests that `make` appends to its argument. Only where get() is not null.
+  void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);
+  /// Consul is there, and has yet to be told of a change.
+  bool is_behind() const { return consul_ && consul_->is_behind(); }
+
+ private:
+  void answered(Turn& turn, const world::HttpAnswered& answer);
+
+  const Config& config_;
+  LocalNode& node_;
+  Calls::Owner calls_;
+  std::unique_ptr<consul::Consul> consul_;
+};
+
+}  // namespace core::client

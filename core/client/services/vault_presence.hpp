@@ -1,0 +1,29 @@
+// Asks each Vault cluster of the configuration whether it is there, and sets the node's attributes when it is.
+#pragma once
+
+#include <vector>
+
+#include "core/client/calls.hpp"
+#include "core/client/node/local_node.hpp"
+#include "core/vault/presence.hpp"
+
+namespace core::client {
+
+class VaultPresence {
+ public:
+  VaultPresence(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
+
+  void on(Turn& turn, const ClientStarted&);
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  void answered(Turn& turn, vault::Presence& cluster, const world::HttpAnswered& answer);
+
+  const Config& config_;
+  LocalNode& node_;
+  Calls::Owner calls_;
+  std::vector<vault::Presence> clusters_;  // does not change after the start
+};
+
+}  // namespace core::client

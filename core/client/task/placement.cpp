@@ -1,0 +1,22 @@
+#include "core/client/task/placement.hpp"
+
+#include "core/client/node/local_node.hpp"
+
+namespace core::client {
+
+TaskPlace place_of(const Facilities& facilities, const Placement& placement, const model::Task& task) {
+  const drivers::Row* const row = drivers::find_row(task.driver);
+  return {.alloc = placement.alloc,
+          .group = *placement.group,
+          .task = task,
+          .node = facilities.node.get(),
+          .region = facilities.config.region,
+          .alloc_dir = facilities.config.alloc_dir,
+          .files = row == nullptr ? drivers::Files::host : row->abilities.files,
+          .host_env = &facilities.host_env,
+          .cgroup_parent = facilities.config.cgroup_parent};
+}
+
+std::string task_label(const world::TaskKey& key) { return "task \"" + key.task + "\" of allocation " + key.alloc_id; }
+
+}  // namespace core::client
