@@ -9,7 +9,6 @@
 #include "io-real/engine/collect.hpp"
 #include "io-real/fetch/fetch.hpp"
 #include "io-real/host/supervise.hpp"
-#include "io-real/migrate/migrate.hpp"
 #include "io-real/volumes/volumes.hpp"
 
 int main(int argc, char** argv) {
@@ -20,8 +19,6 @@ int main(int argc, char** argv) {
     return io_real::fetch::fetch_main(argc, argv);
   if (argc > 1 && std::strcmp(argv[1], io_real::engine::collect_argument) == 0)
     return io_real::engine::collect_main(argc, argv);
-  if (argc > 1 && std::strcmp(argv[1], core::world::migrate_argument) == 0)
-    return io_real::migrate::migrate_main(argc, argv);
   if (argc > 1 && std::strcmp(argv[1], core::world::volume_argument) == 0)
     return io_real::volumes::volumes_main(argc, argv);
   const std::vector<std::string> arguments(argv + 1, argv + argc);

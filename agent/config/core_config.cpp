@@ -188,6 +188,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.volumes = volume_settings(config, alloc_dir);
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
+  out.artifact_git_timeout = config.client.artifact.git_timeout;
   out.templates = template_settings(config.client.template_);
   out.placement.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.placement.reservable_cores);
   out.placement.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.placement.reserved_cores);

@@ -1,4 +1,4 @@
-// What carries requests out for an agent that runs no tasks, and so has no host thread: on a thread of its own.
+// Makes calls, runs programs and reads files for an agent that runs no tasks, on a thread of its own.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,9 @@ class CallsThread final : public io_real::loop::HostCarrier {
   /// `deliver` is called on this thread.
   explicit CallsThread(std::function<void(core::world::Event)> deliver);
   ~CallsThread() override;
-  void carry_out(const core::world::Effect& effect) override;
+  void carry_out(io_real::loop::WorkEffect effect) override;
+  /// Without a client there is nothing that these could concern.
+  void carry_out(io_real::loop::ClientEffect /*effect*/) override {}
 
  private:
   struct Impl;

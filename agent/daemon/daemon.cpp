@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -34,13 +35,14 @@
 #include "agent/daemon/host_thread.hpp"
 #include "agent/daemon/recorder.hpp"
 #include "core/agent/agent.hpp"
+#include "core/agent/discovery/clouds/provider.hpp"
 #include "core/api/limits.hpp"
 #include "core/api/operator/archive_route.hpp"
 #include "core/base/check.hpp"
+#include "core/base/discovery_query.hpp"
 #include "core/client/options.hpp"
 #include "io-real/host/mounts.hpp"
 #include "io-real/host/secrets_folder.hpp"
-#include "io-real/host/supervisors.hpp"
 #include "io-real/host/task_record.hpp"
 #include "io-real/loop/loop.hpp"
 
@@ -226,7 +228,6 @@ std::expected<Host::Config, std::string> prepare_host(const AgentConfig& config,
 
 io_real::fetch::Fetcher::Config fetcher_config(const config::ArtifactConfig& config, const Host::Config& host) {
   return {.alloc_dir = host.alloc_dir,
-          .git_timeout = config.git_timeout,
           .decompression_size_limit = config::parse_byte_size(config.decompression_size_limit).value_or(0),
           .set_environment_variables = config.set_environment_variables,
           .disable_filesystem_isolation = config.disable_filesystem_isolation,
@@ -262,28 +263,21 @@ void take_real_ports(config::Addresses& addresses, const Loop& loop) {
   take_port(addresses.bind_serf, loop.serf_address());
 }
 
-// An older copy of the folder was put back: the servers are about to give this node the allocations that are not in it.
-// An empty folder is another node's, which gets none of them; their tasks end by themselves, while others take their
-// place. The error, if it cannot be told which it is.
-std::string end_doubles(const std::filesystem::path& state_dir, Loop& loop) {
-  std::error_code error;
-  const bool knows_its_node = std::filesystem::exists(state_dir / "client-id", error);
-  if (error) return "stat client/client-id: " + error.message();
-  if (!knows_its_node) return "";
-  if (const std::size_t ended = io_real::host::end_unrecorded(state_dir); ended > 0)
-    loop.log({core::world::LogLevel::warn,
-              "client",
-              "ended tasks that run here and that the data folder does not know: an older copy of it was put back",
-              {{"tasks", std::to_string(ended)}}});
-  return "";
-}
-
 // The token that introduces this client to the servers, where the configuration has none.
 std::string introduction_of(const fs::path& state_dir) {
   if (const char* const token = std::getenv("NOMAD_CLIENT_INTRO_TOKEN"); token != nullptr) return token;
   std::ifstream file(state_dir / "intro_token.jwt");
   std::string out;
   file >> out;
+  return out;
+}
+
+// Nothing unless a query may need them, because they are secrets and the configuration is recorded.
+core::agent::clouds::Environment discovery_environment(const std::vector<std::string>& retry_join) {
+  core::agent::clouds::Environment out;
+  if (std::ranges::none_of(retry_join, core::base::is_discovery_query)) return out;
+  for (const char* const name : core::agent::clouds::environment_names)
+    if (const char* const value = std::getenv(name); value != nullptr) out.emplace(name, value);
   return out;
 }
 
@@ -297,6 +291,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
     core_config.server->keyring.secret = {std::string(plan.chance.secret.data(), plan.chance.secret.size())};
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);
+  core_config.discovery_environment = discovery_environment(core_config.retry_join);
   core_config.telemetry.process = true;
   if (!config.telemetry.use_node_name) core_config.telemetry.host = host_name();
   core_config.shown = config::shown_config(config, plan.addresses);
@@ -332,9 +327,6 @@ int run(std::span<const std::string> arguments) {
   if (!host_config) return fail(host_config.error());
   const auto loop = open_loop(*plan, folders);
   if (!loop) return fail("Error starting agent: " + loop.error());
-  if (plan->setup.config.client.enabled)
-    if (const std::string error = end_doubles(host_config->state_dir, **loop); !error.empty())
-      return fail("Error starting agent: " + error);
   take_real_ports(plan->addresses, **loop);
   return drive(*plan, *host_config, **loop);
 }

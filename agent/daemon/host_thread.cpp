@@ -15,6 +15,12 @@
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace agent::daemon {
+namespace {
+
+template <class Effect, class Carrier>
+concept CarriedBy = requires(Carrier& carrier, const Effect& effect) { carrier.carry_out(effect); };
+
+}  // namespace
 
 struct HostThread::Impl {
   boost::asio::io_context context{1};
@@ -40,6 +46,29 @@ struct HostThread::Impl {
     context.stop();
     thread.join();
   }
+
+  template <class OneOf>
+  void post(OneOf effect) {
+    boost::asio::post(context, [this, effect = std::move(effect)] {
+      std::visit([this](const auto& each) { this->on(each); }, effect);
+    });
+  }
+
+  // An effect that no carrier takes does not compile. Nor does one that several take, until it has its own overload.
+  void on(const CarriedBy<io_real::fetch::Fetcher> auto& effect) { fetcher.carry_out(effect); }
+  void on(const CarriedBy<io_real::host::Host> auto& effect) { host.carry_out(effect); }
+  void on(const CarriedBy<io_real::engine::Engine> auto& effect) { engine.carry_out(effect); }
+  void on(const CarriedBy<io_real::net::http::Calls> auto& effect) { calls.carry_out(effect); }
+  void on(const CarriedBy<io_real::host::Sessions> auto& effect) { sessions.carry_out(effect); }
+  void on(const core::world::EndWork& effect) {
+    host.carry_out(effect);
+    fetcher.carry_out(effect);
+    calls.carry_out(effect);
+  }
+  void on(const core::world::RemoveAllocDir& effect) {
+    fetcher.carry_out(effect);
+    host.carry_out(effect);
+  }
 };
 
 HostThread::HostThread(io_real::host::Host::Config config, io_real::fetch::Fetcher::Config fetches,
@@ -60,21 +89,7 @@ void HostThread::remove(const core::world::CloseTaskSocket& gone) {
   io_real::host::remove_task_socket(alloc_dir_, gone);
 }
 
-void HostThread::carry_out(const core::world::Effect& effect) {
-  std::visit(
-      [&]<class T>(const T& what) {
-        if constexpr (requires { impl_->host.carry_out(what); })
-          boost::asio::post(impl_->context, [this, what] { impl_->host.carry_out(what); });
-        if constexpr (requires { impl_->fetcher.carry_out(what); })
-          boost::asio::post(impl_->context, [this, what] { impl_->fetcher.carry_out(what); });
-        if constexpr (requires { impl_->engine.carry_out(what); })
-          boost::asio::post(impl_->context, [this, what] { impl_->engine.carry_out(what); });
-        if constexpr (requires { impl_->sessions.carry_out(what); })
-          boost::asio::post(impl_->context, [this, what] { impl_->sessions.carry_out(what); });
-        if constexpr (requires { impl_->calls.carry_out(what); })
-          boost::asio::post(impl_->context, [this, what] { impl_->calls.carry_out(what); });
-      },
-      effect);
-}
+void HostThread::carry_out(io_real::loop::WorkEffect effect) { impl_->post(std::move(effect)); }
+void HostThread::carry_out(io_real::loop::ClientEffect effect) { impl_->post(std::move(effect)); }
 
 }  // namespace agent::daemon

@@ -19,7 +19,8 @@ class HostThread final : public io_real::loop::HostCarrier {
   HostThread(io_real::host::Host::Config config, io_real::fetch::Fetcher::Config fetches,
              std::function<void(core::world::Event)> deliver);
   ~HostThread() override;
-  void carry_out(const core::world::Effect& effect) override;
+  void carry_out(io_real::loop::WorkEffect effect) override;
+  void carry_out(io_real::loop::ClientEffect effect) override;
   std::expected<int, std::string> open(const core::world::OpenTaskSocket& wanted) override;
   void remove(const core::world::CloseTaskSocket& gone) override;
 

@@ -1,9 +1,10 @@
 # The pure agent: joins server, client and API; one machine, events in, effects out.
+add_subdirectory(discovery/clouds)
 add_library(core_agent STATIC)
 target_sources(core_agent
   PRIVATE
     agent.cpp clock.cpp lifecycle.cpp settings.cpp world_calls.cpp
-    discovery/consul_presence.cpp discovery/consul_search.cpp discovery/joiner.cpp discovery/names.cpp
+    discovery/cloud_queries.cpp discovery/consul_presence.cpp discovery/consul_search.cpp discovery/joiner.cpp discovery/names.cpp
     halves/client_calls.cpp halves/client_half.cpp halves/server_half.cpp halves/server_outputs.cpp halves/token_map.cpp
     recording/moment.cpp recording/recording.cpp recording/replay.cpp
     requests/blocking.cpp requests/client_requests.cpp requests/computations.cpp requests/forwarder.cpp
@@ -18,7 +19,7 @@ target_sources(core_agent
       telemetry/usage.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     agent.hpp clock.hpp lifecycle.hpp settings.hpp turn.hpp world_calls.hpp
-    discovery/consul_presence.hpp discovery/consul_search.hpp discovery/joiner.hpp discovery/names.hpp
+    discovery/cloud_queries.hpp discovery/consul_presence.hpp discovery/consul_search.hpp discovery/joiner.hpp discovery/names.hpp
     halves/client_calls.hpp halves/client_half.hpp halves/server_half.hpp halves/server_outputs.hpp halves/token_map.hpp
     recording/moment.hpp recording/recording.hpp
     requests/blocking.hpp requests/client_requests.hpp requests/computations.hpp requests/forwarder.hpp
@@ -32,4 +33,4 @@ target_sources(core_agent
     telemetry/client_metrics.hpp telemetry/incidents.hpp telemetry/log_rate_limit.hpp telemetry/publishing.hpp
       telemetry/request_rates.hpp telemetry/usage.hpp)
 target_link_libraries(core_agent
-  PUBLIC core_api core_client core_consul core_parts core_server core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)
+  PUBLIC core_agent_clouds core_api core_client core_consul core_parts core_server core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)

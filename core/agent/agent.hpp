@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -53,6 +54,8 @@ struct Config {
   std::vector<std::string> retry_join;
   Duration retry_interval = 30s;
   std::uint32_t retry_max = 0;
+  /// The environment variables that cloud providers read. Empty unless `retry_join` has a discovery query.
+  std::map<std::string, std::string> discovery_environment;
   /// How long whoever connects to the RPC port has to say who it is; zero: as long as it likes.
   Duration rpc_handshake_timeout = 5s;
   /// How RPC connections are protected; without it they are plain.
@@ -81,7 +84,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        leave_on_terminate, log_level, start_join, retry_join, retry_interval, retry_max,
                        rpc_handshake_timeout, rpc_tls, certificate_ends, allowed_origin, client_servers,
                        publish_node_metrics, publish_allocation_metrics, telemetry, enable_debug, consul, vaults, acl,
-                       shown))
+                       shown, discovery_environment))
 
 class Agent final : public world::Machine {
  public:

@@ -18,6 +18,7 @@
 #include "core/client/node/node_metadata.hpp"
 #include "core/client/node/shutdown.hpp"
 #include "core/client/node/startup.hpp"
+#include "core/client/node/unrecorded_tasks.hpp"
 #include "core/client/servers/alloc_reports.hpp"
 #include "core/client/servers/alloc_watch.hpp"
 #include "core/client/servers/disconnect.hpp"
@@ -88,6 +89,7 @@ using ClientParts = parts::Parts<
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
     Wired<CopiedNode, Calls, Store, LocalNode>,
     Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
+    Wired<UnrecordedTasks, Calls, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
 // clang-format on
 

@@ -120,6 +120,7 @@ struct Config {
   std::map<std::string, vault::Config> vaults;     // by the name that jobs call their cluster
   std::string introduction;                        // the token that servers may ask of a node they do not know
   world::FetchLimits artifacts{.time = 30min, .bytes = 100'000'000'000, .files = 4096, .retries = 3};
+  Duration artifact_git_timeout = 30min;  // in place of `artifacts.time`, for a repository
   TemplateSettings templates;
   PlacementSettings placement;
 
@@ -133,7 +134,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        network_speed, disk_free_mb, min_dynamic_port, max_dynamic_port, reserved_ports, host_networks,
                        in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, volumes, cni_path,
                        cni_config_dir, bridge, bind_wildcard_default_host_network, remote_exec, service_discovery,
-                       consul, vaults, introduction, artifacts, templates, placement))
+                       consul, vaults, introduction, artifacts, templates, placement, artifact_git_timeout))
 
 struct CheckResult;
 
@@ -191,14 +192,15 @@ struct VolumePluginsChanged {};
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 struct EventKinds
-    : base::Alternatives<
-          Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
-          ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
-          world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
-          world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
-          world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
-          world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
-          world::HostMeasured, world::TaskSocketFailed, VolumeCalled, VolumePluginsChanged, world::Computed> {};
+    : base::Alternatives<Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged,
+                         LeaveRequested, ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead,
+                         world::HostFingerprinted, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed,
+                         world::TaskExited, world::TaskLost, world::ArtifactFetched, world::TaskFileWritten,
+                         world::TaskFileRead, world::ProgramRan, world::EngineAnswered, world::HttpAnswered,
+                         world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
+                         world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession,
+                         world::MeasureTask, world::HostMeasured, world::TaskSocketFailed, VolumeCalled,
+                         VolumePluginsChanged, world::Computed, world::TasksFound> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.

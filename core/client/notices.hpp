@@ -19,6 +19,7 @@ struct StoredState;
 /// The first fingerprint has come, and the node has been made of it. Its IDs may not be on the disk yet.
 struct HostKnown {
   std::shared_ptr<const world::HostFingerprinted> host;
+  bool had_ids = false;  // the state folder was this node's already
 };
 /// The node's IDs are on the disk. Each part takes up what it stored in an earlier life of the agent, and begins.
 struct ClientStarted {

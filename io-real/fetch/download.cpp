@@ -5,10 +5,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <cstdlib>
 #include <string_view>
-#include <thread>
+#include <utility>
 
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
@@ -21,16 +20,8 @@ using host::Fd;
 
 constexpr long max_redirects = 10;  // as Go's client
 constexpr long connect_timeout_s = 30;
-constexpr std::chrono::milliseconds first_pause{500};
-constexpr std::chrono::milliseconds longest_pause{10'000};
 
-// What servers and their proxies answer for a while.
-bool passes(long status) {
-  return status == 408 || status == 425 || status == 429 || status == 500 || status == 502 || status == 503 ||
-         status == 504;
-}
-
-bool may_pass(CURLcode code) {
+bool is_interruption(CURLcode code) {
   switch (code) {
     case CURLE_COULDNT_RESOLVE_PROXY:
     case CURLE_COULDNT_RESOLVE_HOST:
@@ -49,16 +40,15 @@ bool may_pass(CURLcode code) {
   }
 }
 
-// A file while it comes in, through as many transfers as it takes.
+// One request for the file, or for the rest of it.
 class Transfer {
  public:
-  Transfer(const Curl& curl, const Download& what, Fd file) : curl_(curl), what_(what), file_(std::move(file)) {}
-  std::string run();
+  Transfer(const Curl& curl, const Download& what, Fd file, Progress& progress)
+      : curl_(curl), what_(what), file_(std::move(file)), written_(progress.bytes), validator_(progress.validator) {}
+  Report run();
 
  private:
-  enum class Outcome { done, failed, broken };  // a broken one is worth another try
-  Outcome once();
-  Outcome judge(CURLcode code, long status);
+  Report report_of(CURLcode code, long status);
   void set_up(CURL* easy, curl_slist*& headers);
   std::size_t take_header(std::string_view line);
   std::size_t take_body(const char* bytes, std::size_t count);
@@ -68,26 +58,13 @@ class Transfer {
   const Download& what_;
   Fd file_;
   CURL* easy_ = nullptr;
-  std::uint64_t written_ = 0;
-  std::string error_;      // ours, which libcurl knows nothing of
-  std::string validator_;  // names this very state of the file: a part of another one must not follow
+  std::uint64_t& written_;
+  std::string& validator_;
+  std::string error_;  // ours, which libcurl knows nothing of
   std::string next_validator_;
   bool body_began_ = false;
   bool is_part_ = false;  // the answer begins where we asked it to
 };
-
-std::string Transfer::run() {
-  auto pause = first_pause;
-  for (std::uint32_t tried = 0;; ++tried) {
-    error_.clear();
-    const Outcome outcome = once();
-    if (outcome == Outcome::done) return "";
-    if (outcome == Outcome::failed || tried >= what_.retries)
-      return tried == 0 ? error_ : error_ + " (tried " + std::to_string(tried + 1) + " times)";
-    std::this_thread::sleep_for(pause);
-    pause = std::min(pause * 2, longest_pause);
-  }
-}
 
 void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   const auto set = [&](CURLoption option, auto value) { curl_.easy_setopt(easy, option, value); };
@@ -132,11 +109,8 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   set(CURLOPT_WRITEDATA, static_cast<void*>(this));
 }
 
-Transfer::Outcome Transfer::once() {
+Report Transfer::run() {
   if (validator_.empty()) written_ = 0;  // nothing tells whether what follows would fit
-  body_began_ = false;
-  is_part_ = false;
-  next_validator_.clear();
   easy_ = curl_.easy_init();
   curl_slist* headers = nullptr;
   set_up(easy_, headers);
@@ -144,27 +118,25 @@ Transfer::Outcome Transfer::once() {
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
   if (code == CURLE_OK && !body_began_) begin_body();  // an empty file
-  const Outcome outcome = judge(code, status);
   curl_.slist_free_all(headers);
   curl_.easy_cleanup(easy_);
-  validator_ = next_validator_;
-  return outcome;
+  return report_of(code, status);
 }
 
-Transfer::Outcome Transfer::judge(CURLcode code, long status) {
+Report Transfer::report_of(CURLcode code, long status) {
   if (status != 0 && status != 200 && status != 206 && code != CURLE_TOO_MANY_REDIRECTS) {
-    error_ = "bad response code: " + std::to_string(status);
-    // A range that the file does not have any more: from its beginning, then.
-    const bool changed = status == 416 && written_ > 0;
-    next_validator_.clear();
-    return passes(status) || changed ? Outcome::broken : Outcome::failed;
+    std::string error = "bad response code: " + std::to_string(status);
+    if (status != 416 || written_ == 0)
+      return {.error = std::move(error), .status = static_cast<std::uint16_t>(status)};
+    // The file does not have our range any more. The next attempt asks for all of it.
+    validator_.clear();
+    return {.error = std::move(error), .interrupted = true};
   }
-  if (!error_.empty()) return Outcome::failed;
-  if (code == CURLE_OK) return Outcome::done;
-  error_ = code == CURLE_TOO_MANY_REDIRECTS ? "stopped after " + std::to_string(max_redirects) + " redirects"
-                                            : curl_.easy_strerror(code);
-  if (code == CURLE_PARTIAL_FILE) error_ = "the server closed the connection before the file was whole";
-  return may_pass(code) ? Outcome::broken : Outcome::failed;
+  if (!error_.empty() || code == CURLE_OK) return {error_};
+  if (code == CURLE_TOO_MANY_REDIRECTS) return {"stopped after " + std::to_string(max_redirects) + " redirects"};
+  return {.error = code == CURLE_PARTIAL_FILE ? "the server closed the connection before the file was whole"
+                                              : curl_.easy_strerror(code),
+          .interrupted = is_interruption(code)};
 }
 
 std::size_t Transfer::take_header(std::string_view line) {
@@ -197,6 +169,7 @@ bool Transfer::begin_body() {
   if (status != 200 && status != 206) return false;
   if (status == 206 && written_ > 0 && !is_part_) return error_ = "the server sent another part than asked for", false;
   if (status == 200) written_ = 0;
+  validator_ = next_validator_;
   if (::ftruncate(file_.get(), static_cast<off_t>(written_)) != 0 ||
       ::lseek(file_.get(), static_cast<off_t>(written_), SEEK_SET) < 0)
     return error_ = errno_text("write", errno), false;
@@ -215,13 +188,16 @@ std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
 
 }  // namespace
 
-std::string download(const Curl& curl, const Download& what, const std::string& path) {
+Report download(const Curl& curl, const Download& what, const std::string& path, Progress& progress) {
+  if (progress.complete) return {};
   for (const auto& [name, value] : what.headers)
     if (name.empty() || (name + value).find_first_of(std::string_view("\r\n\0", 3)) != std::string::npos)
-      return "invalid header field \"" + name + '"';
-  Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
-  if (!file) return errno_text("open " + path, errno);
-  return Transfer(curl, what, std::move(file)).run();
+      return {"invalid header field \"" + name + '"'};
+  Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
+  if (!file) return {errno_text("open " + path, errno)};
+  Report report = Transfer(curl, what, std::move(file), progress).run();
+  progress.complete = report.error.empty();
+  return report;
 }
 
 }  // namespace io_real::fetch

@@ -1,4 +1,4 @@
-// One file over HTTP, by libcurl: with redirects, a password file, other tries of what broke, and a limit.
+// One file over HTTP, by libcurl: with redirects, a password file, and a limit.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 
 #include "core/artifact/url.hpp"
 #include "io-real/fetch/libraries.hpp"
+#include "io-real/fetch/order.hpp"
 
 namespace io_real::fetch {
 
@@ -16,10 +17,16 @@ struct Download {
   bool insecure = false;
   std::string netrc;            // a file; need not be there
   std::uint64_t max_bytes = 0;  // 0: no limit
-  std::uint32_t retries = 0;
 };
 
-/// Writes it to `path`. "" or the error.
-std::string download(const Curl& curl, const Download& what, const std::string& path);
+/// What has arrived of a file. One attempt leaves it for the next.
+struct Progress {
+  std::uint64_t bytes = 0;
+  std::string validator;  // names this very state of the file: a part of another one must not follow
+  bool complete = false;
+};
+
+/// Makes one attempt to complete the file at `path`.
+Report download(const Curl& curl, const Download& what, const std::string& path, Progress& progress);
 
 }  // namespace io_real::fetch

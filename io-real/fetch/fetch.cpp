@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <pwd.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -61,38 +62,80 @@ class Fetcher::Impl : public std::enable_shared_from_this<Fetcher::Impl> {
   Impl(asio::io_context& loop, Config config, Deliver deliver)
       : loop_(loop), config_(std::move(config)), deliver_(std::move(deliver)) {}
 
-  void fetch(const world::FetchArtifact& artifact) {
-    waiting_.push_back(artifact);
-    start_next();
-  }
+  void fetch(const world::FetchArtifact& artifact);
+  void install(const world::InstallArtifact& wanted);
   void end(world::WorkToken token);
+  void end_all_of(const std::string& alloc_id);
 
  private:
+  enum class Stage {
+    fetching,    // ArtifactFetched is owed
+    resumable,   // the attempt failed, and the keeper waits for a command
+    staged,      // the attempt succeeded, and the keeper waits for a command
+    installing,  // TaskFileWritten is owed
+    over,        // only the keeper's end is awaited
+  };
   struct Fetch {
-    std::optional<host::Watched> report;  // closed, it tells the process to end
+    world::WorkToken token;  // of the last effect
+    std::string alloc_id;
+    Stage stage = Stage::fetching;
+    std::optional<host::Watched> socket;  // closing it tells the keeper to remove the staging area and end
     std::optional<host::Watched> process;
-    bool ended = false;  // nobody waits for it any more
-    std::optional<std::string> error;
+
+    void close() {
+      stage = Stage::over;
+      socket.reset();
+    }
   };
 
   void start_next();
   std::string start(const world::FetchArtifact& artifact);
+  bool take_over(world::WorkToken earlier, Stage expected, world::WorkToken token, const Command& command);
   void watch_report(std::uint64_t life);
   void watch_process(std::uint64_t life);
   void on_report(Fetch& fetch);
   void on_process_ended(std::uint64_t life, Fetch& fetch);
-  void tell(world::ArtifactFetched event);
+  void tell(world::Event event);
 
   asio::io_context& loop_;
   Config config_;
   Deliver deliver_;
   std::deque<world::FetchArtifact> waiting_;
   // By a number of our own, so that a token that comes again does not meet what is left of its first use.
-  std::map<std::uint64_t, std::pair<world::WorkToken, Fetch>> running_;
+  std::map<std::uint64_t, Fetch> running_;
   std::uint64_t lives_ = 0;
 };
 
-void Fetcher::Impl::tell(world::ArtifactFetched event) {
+void Fetcher::Impl::fetch(const world::FetchArtifact& artifact) {
+  if (artifact.resumes != world::WorkToken{}) {
+    if (take_over(artifact.resumes, Stage::resumable, artifact.token, {Command::Kind::attempt, artifact.limits.time}))
+      return;
+    end(artifact.resumes);
+  }
+  waiting_.push_back(artifact);
+  start_next();
+}
+
+void Fetcher::Impl::install(const world::InstallArtifact& wanted) {
+  if (take_over(wanted.staged, Stage::staged, wanted.token, {Command::Kind::install})) return;
+  end(wanted.staged);
+  tell(world::TaskFileWritten{wanted.token, "the downloaded files are gone"});
+}
+
+// False when no keeper waits under the earlier token.
+bool Fetcher::Impl::take_over(world::WorkToken earlier, Stage expected, world::WorkToken token,
+                              const Command& command) {
+  for (auto& [life, fetch] : running_) {
+    if (fetch.token != earlier || fetch.stage != expected || !send_command(fetch.socket->get(), command)) continue;
+    fetch.token = token;
+    fetch.stage = command.kind == Command::Kind::install ? Stage::installing : Stage::fetching;
+    watch_report(life);
+    return true;
+  }
+  return false;
+}
+
+void Fetcher::Impl::tell(world::Event event) {
   asio::post(loop_, [weak = weak_from_this(), event = std::move(event)]() mutable {
     if (const auto self = weak.lock()) self->deliver_(std::move(event));
   });
@@ -102,7 +145,8 @@ void Fetcher::Impl::start_next() {
   while (!waiting_.empty() && running_.size() < max_fetches) {
     const world::FetchArtifact artifact = std::move(waiting_.front());
     waiting_.pop_front();
-    if (auto error = start(artifact); !error.empty()) tell({artifact.token, std::move(error), true});
+    if (auto error = start(artifact); !error.empty())
+      tell(world::ArtifactFetched{artifact.token, std::move(error), true});
   }
 }
 
@@ -114,13 +158,12 @@ std::string Fetcher::Impl::start(const world::FetchArtifact& artifact) {
                     .isolate = !config_.disable_filesystem_isolation,
                     .extra_paths = config_.filesystem_isolation_extra_paths,
                     .artifact = artifact,
-                    .git_time = config_.git_timeout.value_or(artifact.limits.time),
                     .unpacked_bytes = config_.decompression_size_limit.value_or(artifact.limits.bytes)});
   if (bytes.size() > max_order_bytes) return "its options and headers are too long";
   // By a file of memory: headers and keys are in it, and a command line is for all to read.
   const Fd memory = host::memory_file(bytes);
   int ends[2];
-  if (!memory || ::pipe2(ends, O_CLOEXEC) != 0) return errno_text("start", errno);
+  if (!memory || ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("start", errno);
   Fd report(ends[0]);
   const Fd report_end = host::lifted(Fd(ends[1]));
   pid_t pid = 0;
@@ -137,9 +180,10 @@ std::string Fetcher::Impl::start(const world::FetchArtifact& artifact) {
     return errno_text("start", error);
   }
   const auto life = ++lives_;
-  Fetch& fetch = running_[life].second;
-  running_[life].first = artifact.token;
-  fetch.report.emplace(loop_, std::move(report));
+  Fetch& fetch = running_[life];
+  fetch.token = artifact.token;
+  fetch.alloc_id = artifact.key.alloc_id;
+  fetch.socket.emplace(loop_, std::move(report));
   fetch.process.emplace(loop_, std::move(process));
   watch_report(life);
   watch_process(life);
@@ -147,50 +191,55 @@ std::string Fetcher::Impl::start(const world::FetchArtifact& artifact) {
 }
 
 void Fetcher::Impl::watch_report(std::uint64_t life) {
-  running_.at(life).second.report->when_readable([weak = weak_from_this(), life] {
+  running_.at(life).socket->when_readable([weak = weak_from_this(), life] {
     const auto self = weak.lock();
     if (!self) return;
-    if (const auto found = self->running_.find(life); found != self->running_.end())
-      self->on_report(found->second.second);
+    if (const auto found = self->running_.find(life); found != self->running_.end()) self->on_report(found->second);
   });
 }
 
 void Fetcher::Impl::watch_process(std::uint64_t life) {
-  running_.at(life).second.process->when_readable([weak = weak_from_this(), life] {
+  running_.at(life).process->when_readable([weak = weak_from_this(), life] {
     const auto self = weak.lock();
     if (!self) return;
     if (const auto found = self->running_.find(life); found != self->running_.end())
-      self->on_process_ended(life, found->second.second);
+      self->on_process_ended(life, found->second);
   });
 }
 
 void Fetcher::Impl::on_report(Fetch& fetch) {
-  if (!fetch.report) return;
+  if (fetch.stage != Stage::fetching && fetch.stage != Stage::installing) return;
   char bytes[max_report_bytes];
-  const auto count = ::read(fetch.report->get(), bytes, sizeof bytes);  // one write, whole
-  fetch.error = decode_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
-  fetch.report.reset();
+  const auto count = ::recv(fetch.socket->get(), bytes, sizeof bytes, MSG_DONTWAIT);
+  const Report report = decode_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0})
+                            .value_or(Report{"the process that fetched it was killed"});
+  const bool failed = !report.error.empty();
+  if (fetch.stage == Stage::installing) {
+    fetch.close();
+    return tell(world::TaskFileWritten{fetch.token, report.error});
+  }
+  fetch.stage = failed ? Stage::resumable : Stage::staged;
+  if (failed && !report.can_resume()) fetch.close();
+  tell(world::ArtifactFetched{fetch.token, report.error, failed, report.status, report.interrupted});
 }
 
 void Fetcher::Impl::on_process_ended(std::uint64_t life, Fetch& fetch) {
-  on_report(fetch);  // if the pipe's turn has not come yet
+  on_report(fetch);  // if the socket's turn has not come yet
   const Fd process = fetch.process->release();
   host::reap(process);
-  const world::WorkToken token = running_.at(life).first;
-  const bool ended = fetch.ended;
-  std::string error = fetch.error ? std::move(*fetch.error) : "the process that fetched it was killed";
   running_.erase(life);
   start_next();
-  if (!ended) deliver_(world::ArtifactFetched{token, error, !error.empty()});
 }
 
 void Fetcher::Impl::end(world::WorkToken token) {
   std::erase_if(waiting_, [&](const world::FetchArtifact& artifact) { return artifact.token == token; });
-  for (auto& [life, entry] : running_) {
-    if (entry.first != token) continue;
-    entry.second.ended = true;
-    entry.second.report.reset();
-  }
+  for (auto& [life, fetch] : running_)
+    if (fetch.token == token) fetch.close();
+}
+
+void Fetcher::Impl::end_all_of(const std::string& alloc_id) {
+  for (auto& [life, fetch] : running_)
+    if (fetch.alloc_id == alloc_id && (fetch.stage == Stage::staged || fetch.stage == Stage::resumable)) fetch.close();
 }
 
 Fetcher::Fetcher(asio::io_context& loop, Config config, Deliver deliver)
@@ -198,6 +247,8 @@ Fetcher::Fetcher(asio::io_context& loop, Config config, Deliver deliver)
 Fetcher::~Fetcher() = default;
 
 void Fetcher::carry_out(const world::FetchArtifact& effect) { impl_->fetch(effect); }
+void Fetcher::carry_out(const world::InstallArtifact& effect) { impl_->install(effect); }
+void Fetcher::carry_out(const world::RemoveAllocDir& effect) { impl_->end_all_of(effect.alloc_id); }
 void Fetcher::carry_out(const world::EndWork& effect) { impl_->end(effect.token); }
 
 }  // namespace io_real::fetch

@@ -24,16 +24,14 @@ namespace io_real::fetch {
 inline constexpr const char* fetch_argument = "__fetch";
 int fetch_main(int argc, char** argv);
 
-inline constexpr std::size_t max_fetches = 32;  // at a time; what is more waits
+inline constexpr std::size_t max_fetches = 32;  // staging areas at a time; further fetches wait
 
 class Fetcher {
  public:
   /// What the client's `artifact` block says for all fetches; other limits come with each.
   struct Config {
     std::filesystem::path alloc_dir;  // holds a folder for each allocation, and `.fetch`, where fetches work
-    /// In place of the effect's limits, of repositories and of what archives unpack to. 0: no limit; absent: the
-    /// effect's.
-    std::optional<core::Duration> git_timeout;
+    /// In place of the effect's limit of what archives unpack to. 0: no limit; absent: the effect's.
     std::optional<std::uint64_t> decompression_size_limit;
     std::string set_environment_variables;  // names of the agent's variables that fetches see, with commas or spaces
     bool disable_filesystem_isolation = false;
@@ -51,6 +49,10 @@ class Fetcher {
 
   /// Answered by one ArtifactFetched, unless EndWork comes first.
   void carry_out(const core::world::FetchArtifact& effect);
+  /// Answered by one TaskFileWritten, unless EndWork comes first.
+  void carry_out(const core::world::InstallArtifact& effect);
+  /// Discards what is still staged for that allocation.
+  void carry_out(const core::world::RemoveAllocDir& effect);
   /// Tokens of other work are ignored.
   void carry_out(const core::world::EndWork& effect);
 

@@ -1,5 +1,5 @@
-// The other half of a fetch: makes a folder to work in, watches over the confined process, and puts what it brought
-// into place. The agent listens at the end of a pipe; when it does not any more, all of it is undone.
+// The other half of a fetch: holds the staging area, watches over the confined process, and installs what it brought.
+// Each step after the first attempt waits for the agent's command. When the agent closes its socket, all is removed.
 #include <fcntl.h>
 #include <poll.h>
 #include <pwd.h>
@@ -7,6 +7,7 @@
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,9 +39,12 @@ using host::Fd;
 constexpr int order_fd = 0;
 constexpr int agent_fd = 1;
 
-bool agent_listens() {
-  pollfd agent{.fd = agent_fd, .events = 0, .revents = 0};
-  return ::poll(&agent, 1, 0) == 0;  // POLLERR: nobody reads any more
+constexpr const char* abandoned = "nobody waits for it any more";
+
+// Sends a report that is not the last, and waits for what the agent makes of it.
+std::optional<Command> report_and_wait(const Report& report) {
+  host::write_all(agent_fd, encode_report(report));
+  return receive_command(agent_fd);
 }
 
 // A confined process and all that it starts, which end together.
@@ -50,8 +54,12 @@ class Child {
   ~Child() { end(); }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
-  /// "" when it did its work, else the error.
-  std::string wait(core::Duration time);
+  /// For the end of the attempt that is under way.
+  Report wait(core::Duration time);
+  Report resume(const Command& command) {
+    send_command(result_.get(), command);
+    return wait(command.time);
+  }
   void end();
 
  private:
@@ -62,8 +70,8 @@ class Child {
 
 Child::Child(const Order& order, const Source& source, const std::string& folder) {
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) {
-    error_ = errno_text("pipe", errno);
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
+    error_ = errno_text("socketpair", errno);
     return;
   }
   result_.reset(ends[0]);
@@ -77,7 +85,7 @@ Child::Child(const Order& order, const Source& source, const std::string& folder
   ::setpgid(0, 0);
   ::close(agent_fd);  // or the agent would not see the end
   ::open("/dev/null", O_WRONLY);
-  host::write_all(input.get(), encode_report(fetch_confined(order, source, folder)));
+  host::write_all(input.get(), encode_report(fetch_confined(order, source, folder, input.get())));
   ::_exit(0);
 }
 
@@ -89,42 +97,52 @@ void Child::end() {
   pid_ = 0;
 }
 
-std::string Child::wait(core::Duration time) {
+Report Child::wait(core::Duration time) {
   using Clock = std::chrono::steady_clock;
-  if (!error_.empty()) return error_;
+  if (!error_.empty()) return {error_};
   const auto begin = Clock::now();
   while (true) {
     int patience_ms = -1;
     if (time.count() > 0) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(time - (Clock::now() - begin)).count();
-      if (left <= 0) return "timed out after " + std::to_string(time / std::chrono::seconds(1)) + "s";
+      if (left <= 0) return {"timed out after " + std::to_string(time / std::chrono::seconds(1)) + "s"};
       patience_ms = static_cast<int>(std::min<std::int64_t>(left, std::numeric_limits<int>::max()));
     }
     pollfd waiting[2] = {{result_.get(), POLLIN, 0}, {agent_fd, 0, 0}};
     if (::poll(waiting, 2, patience_ms) <= 0) continue;
-    if (waiting[1].revents != 0) return "nobody waits for it any more";
+    if (waiting[1].revents != 0) return {abandoned};
     char bytes[max_report_bytes];
     const auto count = ::read(result_.get(), bytes, sizeof bytes);
     const auto report = decode_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
-    return report ? *report : "the process that fetched it was killed, perhaps for want of memory";
+    return report.value_or(Report{"the process that fetched it was killed, perhaps for want of memory"});
   }
 }
 
-std::string fetch(const Order& order) {
+// Returns once the artifact is staged, or no further attempt is possible or wanted. The confined process is gone then.
+Report stage(const Order& order, const Source& source, const std::string& folder) {
+  Child child(order, source, folder);
+  Report report = child.wait(order.artifact.limits.time);
+  while (report.can_resume()) {
+    const auto command = report_and_wait(report);
+    if (!command || command->kind != Command::Kind::attempt) return {abandoned};
+    report = child.resume(*command);
+  }
+  return report;
+}
+
+// The last report. The staging area is gone when it is sent.
+Report fetch(const Order& order) {
   const auto& artifact = order.artifact;
   const auto source = core::artifact::parse_source(artifact.source, artifact.options, artifact.mode);
-  if (!source) return source.error();
+  if (!source) return {source.error()};
   const auto destination = Destination::open(order);
-  if (!destination) return destination.error();
+  if (!destination) return {destination.error()};
   const auto workplace = Workplace::make(order, *source);
-  if (!workplace) return workplace.error();
-  {
-    Child child(order, *source, workplace->path());
-    const bool by_git = source->kind == Source::Kind::git;
-    if (auto error = child.wait(by_git ? order.git_time : artifact.limits.time); !error.empty()) return error;
-  }
-  if (!agent_listens()) return "nobody waits for it any more";
-  return install(*destination, workplace->path(), source->result);
+  if (!workplace) return {workplace.error()};
+  if (Report report = stage(order, *source, workplace->path()); !report.error.empty()) return report;
+  const auto command = report_and_wait({});
+  if (!command || command->kind != Command::Kind::install) return {abandoned};
+  return {install(*destination, workplace->path(), source->result)};
 }
 
 std::string read_order() {

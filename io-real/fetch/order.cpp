@@ -1,6 +1,11 @@
 #include "io-real/fetch/order.hpp"
 
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <charconv>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -9,9 +14,6 @@
 
 namespace io_real::fetch {
 namespace {
-
-constexpr std::string_view fine = "fetched\n";
-constexpr std::string_view failed = "failed\n";
 
 // How many bytes the character at the start of `text` has in UTF-8; 0: it is none, or one that no line can hold.
 std::size_t character_size(std::string_view text) {
@@ -55,15 +57,32 @@ std::optional<Order> decode_order(std::string_view bytes) {
   return std::move(*order);
 }
 
-std::string encode_report(std::string_view error) {
-  if (error.empty()) return std::string(fine);
-  return std::string(failed) + readable(error, max_report_bytes - failed.size());
+// "503 0\nbad response code: 503"
+std::string encode_report(const Report& report) {
+  const std::string head = std::to_string(report.status) + (report.interrupted ? " 1\n" : " 0\n");
+  return head + readable(report.error, max_report_bytes - head.size());
 }
 
-std::optional<std::string> decode_report(std::string_view bytes) {
-  if (bytes == fine) return "";
-  if (!bytes.starts_with(failed)) return std::nullopt;
-  return std::string(bytes.substr(failed.size()));
+std::optional<Report> decode_report(std::string_view bytes) {
+  Report report;
+  const auto [end, error] = std::from_chars(bytes.data(), bytes.data() + bytes.size(), report.status);
+  bytes.remove_prefix(static_cast<std::size_t>(end - bytes.data()));
+  report.interrupted = bytes.starts_with(" 1\n");
+  if (error != std::errc{} || (!report.interrupted && !bytes.starts_with(" 0\n"))) return std::nullopt;
+  report.error = bytes.substr(3);
+  return report;
+}
+
+bool send_command(int socket, const Command& command) {
+  return ::send(socket, &command, sizeof command, MSG_NOSIGNAL) == sizeof command;
+}
+
+std::optional<Command> receive_command(int socket) {
+  Command command;
+  ssize_t count = 0;
+  do count = ::read(socket, &command, sizeof command);
+  while (count < 0 && errno == EINTR);
+  return count == sizeof command ? std::optional(command) : std::nullopt;
 }
 
 }  // namespace io_real::fetch

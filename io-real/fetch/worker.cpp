@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <expected>
 #include <filesystem>
+#include <optional>
 
 #include "core/artifact/checksum.hpp"
 #include "io-real/fetch/beneath.hpp"
@@ -48,12 +49,17 @@ class Worker {
  public:
   Worker(const Order& order, const Source& source, std::string folder, Curl curl, Archive archive)
       : order_(order), source_(source), folder_(std::move(folder)), curl_(curl), archive_(archive) {}
-  std::string run();
+  /// Leaves out the downloads that an earlier attempt has completed.
+  Report attempt();
 
  private:
   std::string path(const char* name) const { return folder_ + '/' + name; }
-  std::string fetch_file(const std::string& to);
-  std::string fetch_url(const Url& url, const std::string& to, std::uint64_t limit) const;
+  Report fetch_file(const std::string& to);
+  Report fetch_checksum_list();
+  Report fetch_url(const Url& url, const std::string& to, std::uint64_t limit, Progress& progress) const;
+  std::optional<Url> checksum_list() const;
+  std::string make_result(const std::string& file) const;
+  std::string whole_folder() const { return path(source_.subdir.empty() ? result_name : "whole"); }
   std::string fetch_of_repository(const std::string& to);
   std::string clone_to(const Source& source, const std::string& to) const;
   std::string verify(const std::string& file) const;
@@ -66,17 +72,23 @@ class Worker {
   std::string folder_;
   Curl curl_;
   Archive archive_;
+  Progress of_file_;
+  Progress of_checksums_;
 };
 
-std::string Worker::run() {
-  const std::string result = path(result_name);
-  const std::string whole = source_.subdir.empty() ? result : path("whole");
+Report Worker::attempt() {
   if (!source_.is_file) {
-    if (auto error = clone_to(source_, whole); !error.empty()) return error;
-    return source_.subdir.empty() ? "" : take_subdir();
+    if (auto error = clone_to(source_, whole_folder()); !error.empty()) return {error};
+    return {source_.subdir.empty() ? "" : take_subdir()};
   }
   const std::string file = path("download");
-  if (auto error = fetch_file(file); !error.empty()) return error;
+  if (Report report = fetch_file(file); !report.error.empty()) return report;
+  if (Report report = fetch_checksum_list(); !report.error.empty()) return report;
+  return {make_result(file)};
+}
+
+std::string Worker::make_result(const std::string& file) const {
+  const std::string whole = whole_folder();
   if (auto error = verify(file); !error.empty()) return error;
   if (source_.archive.empty()) return place_file(file);
   const bool single = source_.result == Source::Result::file;
@@ -94,21 +106,38 @@ std::string Worker::run() {
   return source_.subdir.empty() ? "" : take_subdir();
 }
 
-std::string Worker::fetch_file(const std::string& to) {
-  return source_.kind == Source::Kind::git ? fetch_of_repository(to)
-                                           : fetch_url(source_.url, to, order_.artifact.limits.bytes);
+Report Worker::fetch_file(const std::string& to) {
+  if (source_.kind != Source::Kind::git) return fetch_url(source_.url, to, order_.artifact.limits.bytes, of_file_);
+  Report report{of_file_.complete ? "" : fetch_of_repository(to)};
+  of_file_.complete = report.error.empty();
+  return report;
 }
 
-std::string Worker::fetch_url(const Url& url, const std::string& to, std::uint64_t limit) const {
+std::optional<Url> Worker::checksum_list() const {
+  constexpr std::string_view list = "file:";
+  if (!source_.checksum.starts_with(list)) return std::nullopt;
+  return core::artifact::parse_url(std::string_view(source_.checksum).substr(list.size()));
+}
+
+Report Worker::fetch_checksum_list() {
+  const auto url = checksum_list();
+  if (!url) return {};
+  if (url->scheme != "http" && url->scheme != "https")
+    return {"invalid checksum: the list of checksums is fetched by http or https only"};
+  Report report = fetch_url(*url, path("checksums"), max_checksum_list, of_checksums_);
+  if (!report.error.empty()) report.error.insert(0, "invalid checksum: Error downloading checksum file: ");
+  return report;
+}
+
+Report Worker::fetch_url(const Url& url, const std::string& to, std::uint64_t limit, Progress& progress) const {
   const auto& artifact = order_.artifact;
   return download(curl_,
                   {.url = url,
                    .headers = artifact.headers,
                    .insecure = artifact.insecure,
                    .netrc = path(home_name) + "/.netrc",
-                   .max_bytes = limit,
-                   .retries = artifact.limits.retries},
-                  to);
+                   .max_bytes = limit},
+                  to, progress);
 }
 
 std::string Worker::clone_to(const Source& source, const std::string& to) const {
@@ -140,15 +169,10 @@ std::string Worker::fetch_of_repository(const std::string& to) {
 }
 
 std::expected<Checksum, std::string> Worker::wanted_checksum() const {
-  constexpr std::string_view list = "file:";
-  if (!source_.checksum.starts_with(list)) return core::artifact::parse_checksum(source_.checksum);
-  const Url url = core::artifact::parse_url(std::string_view(source_.checksum).substr(list.size()));
-  if (url.scheme != "http" && url.scheme != "https")
-    return std::unexpected("invalid checksum: the list of checksums is fetched by http or https only");
-  const std::string file = path("checksums");
-  if (auto error = fetch_url(url, file, max_checksum_list); !error.empty())
-    return std::unexpected("invalid checksum: Error downloading checksum file: " + error);
-  const std::string text = host::read_small_file(file).value_or("");
+  const auto list = checksum_list();
+  if (!list) return core::artifact::parse_checksum(source_.checksum);
+  const Url& url = *list;
+  const std::string text = host::read_small_file(path("checksums")).value_or("");
   auto found = core::artifact::find_checksum(text, core::artifact::unescaped(url.path),
                                              core::artifact::unescaped(source_.url.path));
   if (!found)
@@ -197,19 +221,24 @@ std::string Worker::take_subdir() const {
 
 }  // namespace
 
-std::string fetch_confined(const Order& order, const Source& source, const std::string& folder) {
+Report fetch_confined(const Order& order, const Source& source, const std::string& folder, int keeper) {
   const auto curl = load_curl();
-  if (!curl) return curl.error();
+  if (!curl) return {curl.error()};
   const auto archive = load_archive();
-  if (!archive) return archive.error();
+  if (!archive) return {archive.error()};
   const std::uint64_t bytes = order.artifact.limits.bytes;
   const std::uint64_t most = bytes == 0 || order.unpacked_bytes == 0 ? 0 : std::max(bytes, order.unpacked_bytes);
   const Confined confined =
       confine({.folder = folder, .isolate = order.isolate, .extra_paths = order.extra_paths, .max_file_bytes = most});
-  if (!confined.error.empty()) return confined.error;
+  if (!confined.error.empty()) return {confined.error};
   set_environment(order, confined.folder);
   curl->global_init(CURL_GLOBAL_DEFAULT);
-  return Worker(order, source, confined.folder, *curl, *archive).run();
+  Worker worker(order, source, confined.folder, *curl, *archive);
+  while (true) {
+    Report report = worker.attempt();
+    if (!report.can_resume()) return report;
+    if (!host::write_all(keeper, encode_report(report)) || !receive_command(keeper)) return report;
+  }
 }
 
 }  // namespace io_real::fetch

@@ -12,7 +12,8 @@ namespace io_real::fetch {
 inline constexpr const char* result_name = "result";
 inline constexpr const char* home_name = "home";
 
-/// Confines the calling process to `folder` for ever, and fetches into it. "" or the error.
-std::string fetch_confined(const Order& order, const core::artifact::Source& source, const std::string& folder);
+/// Confines the calling process to `folder` for ever, and makes one attempt to fetch into it. If that can be resumed,
+/// its report goes to the socket `keeper`, and a command from there starts the next attempt. Returns the last report.
+Report fetch_confined(const Order& order, const core::artifact::Source& source, const std::string& folder, int keeper);
 
 }  // namespace io_real::fetch

@@ -18,6 +18,7 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "io-real/host/alloc_changes.hpp"
 #include "io-real/host/alloc_dir.hpp"
 #include "io-real/host/alloc_files.hpp"
 #include "io-real/host/files.hpp"
@@ -29,6 +30,7 @@
 #include "io-real/host/recover.hpp"
 #include "io-real/host/secrets_folder.hpp"
 #include "io-real/host/signals.hpp"
+#include "io-real/host/supervisors.hpp"
 #include "io-real/host/task_files.hpp"
 #include "io-real/host/usage.hpp"
 #include "io-real/host/watched.hpp"
@@ -385,6 +387,22 @@ void Host::carry_out(const world::ListAllocDir& effect) {
                         [alloc_dir = impl_->config().alloc_dir, effect] { return list_alloc_dir(alloc_dir, effect); });
 }
 
+void Host::carry_out(const world::FindTasks& effect) {
+  impl_->aside_and_tell(
+      "", [state_dir = impl_->config().state_dir, effect] { return find_tasks(state_dir, effect.token); });
+}
+void Host::carry_out(const world::KillFoundTasks& effect) {
+  impl_->aside_and_tell("", [state_dir = impl_->config().state_dir, effect] {
+    kill_found_tasks(effect.tasks);
+    return find_tasks(state_dir, effect.token);
+  });
+}
+
+void Host::carry_out(const world::ChangeAllocFiles& effect) {
+  impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect] {
+    return change_alloc_files(alloc_dir, effect);
+  });
+}
 void Host::carry_out(const world::WriteTaskFile& effect) {
   impl_->aside_and_tell(effect.key.alloc_id,
                         [alloc_dir = impl_->config().alloc_dir, effect] { return write_task_file(alloc_dir, effect); });

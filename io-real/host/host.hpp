@@ -73,6 +73,9 @@ class Host {
   void carry_out(const core::world::KillTask& effect);
   void carry_out(const core::world::ReadAllocFile& effect);
   void carry_out(const core::world::ListAllocDir& effect);
+  void carry_out(const core::world::FindTasks& effect);
+  void carry_out(const core::world::KillFoundTasks& effect);
+  void carry_out(const core::world::ChangeAllocFiles& effect);
   void carry_out(const core::world::WriteTaskFile& effect);
   void carry_out(const core::world::ReadTaskFile& effect);
   void carry_out(const core::world::RunProgram& effect);

@@ -37,22 +37,35 @@ std::filesystem::path record_kept_by(std::int64_t pid) {
   return {};
 }
 
-std::size_t end_unrecorded(const std::filesystem::path& state_dir) {
-  std::vector<Fd> ended;
-  for (const auto& folder : paths_in("/proc")) {
+core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core::world::WorkToken token) {
+  core::world::TasksFound found{.token = token};
+  const auto processes = paths_in("/proc");
+  if (processes.empty()) found.error = "/proc cannot be listed";
+  for (const auto& folder : processes) {
     const std::string name = folder.filename();
     pid_t pid = 0;
     if (std::from_chars(name.data(), name.data() + name.size(), pid).ptr != name.data() + name.size()) continue;
-    // The descriptor first: what is read after it is of this very process, or of none.
-    Fd supervisor = open_child(pid);
+    // The start time first: if the number is given to another process after this, the handle names none.
+    const auto ticks = start_ticks(pid);
     const std::filesystem::path path = record_kept_by(pid);
-    if (!supervisor || path.empty() || !is_below(path, state_dir)) continue;
+    if (!ticks || path.empty() || !is_below(path, state_dir)) continue;
     const auto record = read_record(path);
-    if (!record || (*record && (*record)->supervisor.pid == pid)) continue;
-    if (queue_order(supervisor.get(), SIGKILL)) ended.push_back(std::move(supervisor));
+    const std::filesystem::path task = path.parent_path();
+    found.tasks.push_back({.key = {task.parent_path().filename(), task.filename()},
+                           .supervisor = {pid, *ticks, boot_id()},
+                           .recorded = !record || (*record && (*record)->supervisor.pid == pid)});
   }
-  for (const Fd& supervisor : ended) wait_for_end(supervisor, supervisor_patience_ms);
-  return ended.size();
+  std::ranges::stable_sort(found.tasks, {}, &core::world::FoundTask::key);
+  return found;
+}
+
+void kill_found_tasks(const std::vector<core::world::FoundTask>& tasks) {
+  std::vector<Fd> killed;
+  for (const auto& task : tasks) {
+    Fd supervisor = open_process(static_cast<pid_t>(task.supervisor.pid), task.supervisor.start_ticks);
+    if (supervisor && queue_order(supervisor.get(), SIGKILL)) killed.push_back(std::move(supervisor));
+  }
+  for (const Fd& supervisor : killed) wait_for_end(supervisor, supervisor_patience_ms);
 }
 
 }  // namespace io_real::host

@@ -1,9 +1,11 @@
 // The supervisors that run on this machine, whoever's they are: told by the list of processes, not by records.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <vector>
+
+#include "core/world/work.hpp"
 
 namespace io_real::host {
 
@@ -11,9 +13,10 @@ namespace io_real::host {
 /// does not say.
 std::filesystem::path record_kept_by(std::int64_t pid);
 
-/// Ends the tasks that an earlier agent with this folder started and no record in it tells of any more, because an
-/// older copy of the folder was put back: their allocations are about to be started again. For an agent that has just
-/// begun and is the only one with this folder. How many there were.
-std::size_t end_unrecorded(const std::filesystem::path& state_dir);
+/// The tasks whose supervisors keep their records below this folder, in the order of their keys.
+core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core::world::WorkToken token);
+
+/// Has their supervisors kill them, and waits for that.
+void kill_found_tasks(const std::vector<core::world::FoundTask>& tasks);
 
 }  // namespace io_real::host

@@ -17,7 +17,6 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "io-real/clock/clock.hpp"
-#include "io-real/discover/discover.hpp"
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/loop/log_line.hpp"
@@ -77,7 +76,7 @@ struct Loop::Impl {
   void on(world::CloseStream& effect) { streams->carry_out(effect); }
   void on(world::ResolveName& effect) { resolver->carry_out(std::move(effect)); }
   void on(world::DiscoverServers& effect) {
-    resolver->look_up_with(effect.token, [query = std::move(effect.query)] { return discover::servers(query); });
+    post(world::NameResolved{effect.token, {}, "discovery is not an effect: core/agent/discovery/clouds does it"});
   }
   void on(world::ReloadConfig& effect) { post(world::ReloadEnded{effect.token, reload()}); }
   void on(world::DiskBatch& effect) { disk->carry_out(std::move(effect)); }
@@ -106,10 +105,13 @@ struct Loop::Impl {
   void on(world::InspectProcess& effect) { inspector->carry_out(effect); }
   void on(world::ContinueInspection& effect) { inspector->carry_out(effect); }
   void on(world::EndInspection& effect) { inspector->carry_out(effect); }
-  // Everything else is the host's.
-  template <class HostEffect>
-  void on(HostEffect& effect) {
-    if (host) host->carry_out(world::Effect(std::move(effect)));
+  template <core::base::AlternativeOf<WorkEffectKinds> Work>
+  void on(Work& effect) {
+    if (host) host->carry_out(WorkEffect(std::move(effect)));
+  }
+  template <core::base::AlternativeOf<ClientEffectKinds> OfClient>
+  void on(OfClient& effect) {
+    if (host) host->carry_out(ClientEffect(std::move(effect)));
   }
 
   LoopConfig config;

@@ -16,7 +16,7 @@ namespace world = core::world;
 /// Shared with the lookup threads, which may outlive the Resolver.
 struct Resolver::State {
   std::mutex mutex;
-  std::deque<std::pair<world::ResolveToken, std::function<Addresses()>>> waiting;
+  std::deque<world::ResolveName> waiting;
   std::size_t threads = 0;
   bool closed = false;
   Report report;
@@ -31,14 +31,10 @@ Resolver::~Resolver() {
 }
 
 void Resolver::carry_out(world::ResolveName name) {
-  look_up_with(name.token, [host = std::move(name.name)] { return look_up(host); });
-}
-
-void Resolver::look_up_with(world::ResolveToken token, std::function<Addresses()> lookup) {
   std::unique_lock lock(state_->mutex);
   if (state_->waiting.size() == max_waiting_lookups)
-    return state_->report(world::NameResolved{token, {}, "too many lookups at once"});
-  state_->waiting.emplace_back(token, std::move(lookup));
+    return state_->report(world::NameResolved{name.token, {}, "too many lookups at once"});
+  state_->waiting.push_back(std::move(name));
   if (state_->threads == max_lookup_threads) return;
   ++state_->threads;
   lock.unlock();
@@ -49,9 +45,9 @@ void Resolver::look_up_with(world::ResolveToken token, std::function<Addresses()
       const auto asked = std::move(state->waiting.front());
       state->waiting.pop_front();
       held.unlock();
-      const Addresses found = asked.second();
+      const Addresses found = look_up(asked.name);
       auto answer =
-          found ? world::NameResolved{asked.first, *found, ""} : world::NameResolved{asked.first, {}, found.error()};
+          found ? world::NameResolved{asked.token, *found, ""} : world::NameResolved{asked.token, {}, found.error()};
       held.lock();
       if (!state->closed) state->report(std::move(answer));
     }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <functional>
 #include <memory>
 
 #include "io-real/net/lookup.hpp"
@@ -23,8 +22,6 @@ class Resolver {
 
   /// Answered by NameResolved, from another thread. The error is Go's: "lookup db.local: no such host".
   void carry_out(core::world::ResolveName name);
-  /// The same for any other way to find addresses. `lookup` may block, and may outlive the Resolver.
-  void look_up_with(core::world::ResolveToken token, std::function<Addresses()> lookup);
 
  private:
   struct State;

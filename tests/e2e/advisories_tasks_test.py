@@ -5,7 +5,6 @@ from __future__ import annotations
 import subprocess
 import threading
 import unittest
-import urllib.parse
 from pathlib import Path
 from typing import Any
 
@@ -168,34 +167,6 @@ class TasksTest(advisories.TestCase):
         support.Process(child).kill()
         self.task_reports("crash", DOWNLOAD_FAILED)
         self.assertTrue(client.runs())
-
-    def migrate(self, name: str, files: list[dict[str, str]]) -> subprocess.CompletedProcess[str]:
-        """Runs the client's migration helper against a peer that lists `files` in `alloc/data`."""
-        def listing(request: advisories.Handler) -> None:
-            top = urllib.parse.unquote(request.path).endswith("path=alloc/data")
-            request.answer(files if top else [{"Name": "secret", "FileMode": "-rw-r--r--"}])
-        self.routes["/v1/allocation/old"] = lambda request: request.answer({"ClientStatus": "complete"})
-        self.routes["/v1/client/fs/ls/old"] = listing
-        self.routes["/v1/client/fs/readat/old"] = lambda request: request.answer(b"new" if "offset=0" in request.path else b"")
-        (self.folder / name / "alloc/data").mkdir(parents=True)
-        return subprocess.run([support.NOMAD, "__migrate", self.url.removeprefix("http://"), self.folder, "old", name],
-                              capture_output=True, text=True, timeout=support.PATIENCE, check=False)
-
-    def test_migration_refuses_names_that_lead_out(self) -> None:
-        outside = self.outside("of-names")
-        for number, name in enumerate((f"../../../{outside.name}/secret", f"{outside}/secret", "..")):
-            done = self.migrate(f"names-{number}", [{"Name": name, "FileMode": "-rw-r--r--"}])
-            self.assertEqual(done.returncode, 1, done.stderr)
-            self.assert_untouched(outside)
-
-    def test_migration_writes_through_no_link(self) -> None:
-        outside = self.outside("of-links")
-        for kind, target in (("-", outside / "secret"), ("d", outside)):
-            done = self.migrate(f"links{kind}", [{"Name": "twice", "FileMode": "Lrwxrwxrwx", "LinkTarget": str(target)},
-                                                 {"Name": "twice", "FileMode": kind + "rwxr-xr-x"}])
-            self.assertEqual(done.returncode, 1, done.stderr)
-            self.assertIn("alloc/data/twice", done.stderr)
-            self.assert_untouched(outside)
 
 
 if __name__ == "__main__":

@@ -112,6 +112,27 @@ job "{name}" {{
         self.run_job(agent, f"after-{name}", script="true", kind="batch")
         agent.in_state(f"after-{name}", "complete")
 
+    def test_a_download_that_breaks_goes_on_where_it_broke_off(self) -> None:
+        ranges: list[str | None] = []
+        answers = [b'HTTP/1.1 200 OK\r\nETag: "1"\r\nContent-Length: 6\r\n\r\none',
+                   b"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n",
+                   b"HTTP/1.1 206 Part\r\nContent-Range: bytes 3-5/6\r\nContent-Length: 3\r\n\r\ntwo"]
+
+        class Breaks(http.server.BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                ranges.append(self.headers["Range"])
+                self.wfile.write(answers[len(ranges) - 1])
+
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Breaks))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        agent = self.started()
+        self.run_job(agent, "resumed", script="cat local/file; exec sleep 3600",
+                     task=f'artifact {{\nsource = "http://127.0.0.1:{server.server_port}/file"\n}}')
+        alloc = agent.running("resumed")[0]
+        self.assertEqual(wait_until(lambda: agent.logs(alloc), "the task has printed"), "onetwo")
+        self.assertEqual(ranges, [None, "bytes=3-", "bytes=3-"])
+
     def test_full_disk(self) -> None:
         small = os.path.join(self.folder, "small")
         os.mkdir(small)

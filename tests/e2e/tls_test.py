@@ -89,6 +89,19 @@ class TlsTest(TestCase):
                 stranger.crash()
         self.assertEqual(list(servers[0].nodes()), ["c1"])
 
+    def test_data_migrates_between_clients(self):
+        servers = self.servers(1)
+        made = self.ours.make("client")
+        script = "cat local/note; echo kept >local/note; echo end; exec sleep 3600"
+        for name, expected in (("c1", "end\n"), ("c2", "kept\nend\n")):
+            self.client(name, servers, made)
+            servers[0].node_is(name, "ready")
+            text = job("keeper", script, group='constraint {\nattribute = "${node.unique.name}"\nvalue = "%s"\n}' % name)
+            self.run_job(servers[0], "keeper", text.replace("size = 10", "size = 10\nsticky = true\nmigrate = true"))
+            alloc, = wait_until(lambda: [one for one in servers[0].running("keeper") if one["NodeName"] == name], "it runs")
+            wait_until(lambda: "end\n" in servers[0].logs(alloc), "the task has printed")
+            self.assertEqual(servers[0].logs(alloc), expected)
+
     def test_a_client_cannot_be_a_server(self):
         servers = self.servers(1)
         impostor = self.agent("impostor")

@@ -10,9 +10,8 @@
 namespace core::agent {
 namespace {
 
-// The system's resolver gives up earlier, unless it hangs. A query may take several requests, each with its own limit.
+// The system's resolver gives up earlier, unless it hangs.
 constexpr Duration name_timeout = 2min;
-constexpr Duration query_timeout = 5min;
 
 }  // namespace
 
@@ -42,14 +41,14 @@ void Names::resolve(Turn& turn, const std::vector<std::string>& entries, std::ui
 
 void Names::look_up(Turn& turn, std::uint64_t id, const std::string& entry, std::uint16_t default_port) {
   const auto then = [this, id](std::uint16_t port) {
-    return [this, id, port](Turn& later, const world::NameResolved& resolved) {
+    return [this, id, port](Turn& later, const auto& resolved) {
       looked_up(later, id, resolved.addresses, port, resolved.error);
     };
   };
   // A query runs a program or uses this machine's credentials. So it has to be one of the configuration's, and not what
   // a request or Consul has made up.
   if (base::is_discovery_query(entry) && std::ranges::count(config_.retry_join, entry) > 0)
-    ask(turn, calls_, world::DiscoverServers{{}, entry}, query_timeout, then(default_port));
+    queries_.run(turn, entry, then(default_port));
   else if (const auto name = host_port(entry, default_port))
     ask(turn, calls_, world::ResolveName{{}, name->host}, name_timeout, then(name->port));
   else

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/agent/agent.hpp"
+#include "core/agent/discovery/cloud_queries.hpp"
 #include "core/agent/turn.hpp"
 
 namespace core::agent {
@@ -29,7 +30,8 @@ class Names {
   };
   using Then = std::function<void(Turn&, Found&)>;
 
-  Names(const Config& config, Calls& calls) : config_(config), calls_(calls) {}
+  Names(const Config& config, Calls& calls)
+      : config_(config), calls_(calls), queries_(config.discovery_environment, calls) {}
 
   /// Looks all entries up side by side. `then` runs once, when the last has ended; at once if all are addresses.
   void resolve(Turn& turn, const std::vector<std::string>& entries, std::uint16_t default_port, Then then);
@@ -49,6 +51,7 @@ class Names {
 
   const Config& config_;
   Calls::Owner calls_;
+  CloudQueries queries_;
   std::map<std::uint64_t, Search> searches_;
   std::uint64_t last_id_ = 0;
 };

@@ -51,7 +51,7 @@ void put_path(json::object& out, const std::string& key, const std::string& path
   if (!base::is_utf8(path)) out[key + "Bytes"] = base::to_base64(path);
 }
 
-// Owner and link are not Nomad's: with them a folder can be copied as it is (io-real/migrate).
+// Owner and link are not Nomad's: with them a folder can be copied as it is (core/client/alloc/migration.hpp).
 json::object file_json(const world::AllocFile& file) {
   json::object out{{"Name", ""},
                    {"IsDir", file.is_dir},

@@ -48,14 +48,22 @@ void AllocFolder::made(Turn& turn, const std::string& error) {
 // Without the data the tasks start all the same, as in Nomad: the node that had it may be gone for good.
 void AllocFolder::migrate(Turn& turn, const std::string& from) {
   tasks_.note(turn, task_event::of_source("Migrating Data", "Waiting for the data of " + from));
-  state_ = Migrating{{turn, facilities_, placement_, from, [this](Turn& next, const std::optional<std::string>& error) {
-                        check(is_migrating(), "a migration ends with its state");
-                        if (error)
-                          tasks_.note(
-                              next, task_event::of_source("Migrating Data", "The data has not come whole: " + *error));
-                        become_present(next);
-                        next.tell(AllocProgressed{placement_.alloc.id});
-                      }}};
+  const auto ended = [this](Turn& next, const std::optional<std::string>& error) {
+    check(is_migrating(), "a migration ends with its state");
+    if (error) tasks_.note(next, task_event::of_source("Migrating Data", "The data has not come whole: " + *error));
+    become_present(next);
+    next.tell(AllocProgressed{placement_.alloc.id});
+  };
+  state_.emplace<DataMigration>(turn, facilities_, placement_, from, ended);
+}
+
+void AllocFolder::wake(Turn& turn) {
+  if (auto* const migration = std::get_if<DataMigration>(&state_)) migration->wake(turn);
+}
+
+Instant AllocFolder::deadline() const {
+  const auto* const migration = std::get_if<DataMigration>(&state_);
+  return migration == nullptr ? Instant::never() : migration->deadline();
 }
 
 void AllocFolder::become_present(Turn& turn) {

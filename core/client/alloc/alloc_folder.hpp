@@ -1,6 +1,6 @@
 // An allocation's folder on the host, with the data that it takes over from its predecessor.
 //
-//   Absent -> Making -> [Migrating ->] Present -> Removed
+//   Absent -> Making -> [migrating ->] Present -> Removed
 //               +--> Failed <--+
 //
 // It tells the tasks what happens, by their events.
@@ -33,9 +33,11 @@ class AllocFolder {
   void stop_migration();
   /// To make room. Only if it is_present().
   void remove(Turn& turn);
+  void wake(Turn& turn);
+  Instant deadline() const;
 
   bool is_absent() const { return std::holds_alternative<Absent>(state_); }
-  bool is_migrating() const { return std::holds_alternative<Migrating>(state_); }
+  bool is_migrating() const { return std::holds_alternative<DataMigration>(state_); }
   bool is_present() const { return std::holds_alternative<Present>(state_); }
   bool was_made() const { return is_present() || std::holds_alternative<Removed>(state_); }
   /// A successor takes its data over: the group's disk is sticky, or migrates.
@@ -47,9 +49,6 @@ class AllocFolder {
     PendingEvent answer;
     std::string migrate_from;  // an allocation on another node; empty: none
   };
-  struct Migrating {
-    DataMigration migration;
-  };
   struct Present {};
   struct Failed {};  // or given up
   struct Removed {};
@@ -60,7 +59,7 @@ class AllocFolder {
   const Facilities& facilities_;
   const Placement& placement_;
   AllocTasks& tasks_;
-  std::variant<Absent, Making, Migrating, Present, Failed, Removed> state_;
+  std::variant<Absent, Making, DataMigration, Present, Failed, Removed> state_;
 };
 
 }  // namespace core::client

@@ -176,13 +176,14 @@ void AllocRunner::remove_folder(Turn& turn) {
 
 void AllocRunner::wake(Turn& turn) {
   record_.wake(turn);
+  folder_.wake(turn);
   network_.wake(turn);
   for (auto& [name, task] : tasks_.all()) task.wake(turn);
   advance(turn);
 }
 
 Instant AllocRunner::deadline() const {
-  Instant earliest = std::min(record_.deadline(), network_.deadline());
+  Instant earliest = std::min({record_.deadline(), folder_.deadline(), network_.deadline()});
   if (!is<Stopping>() && !ended()) earliest = std::min(earliest, run_limit_at_);
   if (const auto* const running = std::get_if<Running>(&life_);
       running && running->delay_ends && !running->is_delay_over)

@@ -21,6 +21,7 @@
 #include "io-real/net/http/dialer.hpp"
 #include "io-real/net/http/response_reader.hpp"
 #include "io-real/net/http/tls.hpp"
+#include "io-real/net/tls_context.hpp"
 
 namespace io_real::net::http {
 
@@ -207,12 +208,12 @@ void OpenHttp::connected(const std::string& error) {
   if (!error.empty()) return finish(error, world::ErrorCode::not_connected);
   connected_ = true;
   if (!context_) return send();
-  const std::string name = what_.tls.server_name.empty() ? host_ : what_.tls.server_name;
+  const std::string name = verified_name(what_.tls, host_);  // empty: any name will do
   tls_.emplace(dialer_->socket(), *context_);
   ErrorCode is_name;
   asio::ip::make_address(name, is_name);
-  if (is_name) ::SSL_set_tlsext_host_name(tls_->native_handle(), name.c_str());
-  if (!what_.tls.skip_verify) tls_->set_verify_callback(asio::ssl::host_name_verification(name));
+  if (is_name && !name.empty()) ::SSL_set_tlsext_host_name(tls_->native_handle(), name.c_str());
+  if (!what_.tls.skip_verify && !name.empty()) tls_->set_verify_callback(asio::ssl::host_name_verification(name));
   tls_->async_handshake(asio::ssl::stream_base::client, [self = shared_from_this(), name](const ErrorCode& failed) {
     if (!self->tell_) return;
     if (!failed) return self->send();

@@ -207,9 +207,35 @@ void Rig::carry_out(const world::Effect& effect) {
         } else if constexpr (std::same_as<T, world::FetchArtifact>) {
           if (host_holds_work_) return;
           const auto error = fetch_errors_.find(what.source);
-          if (error == fetch_errors_.end()) files_[{what.key.alloc_id, what.destination}] = what.source;
-          to_tell_.push_back(
-              world::ArtifactFetched{what.token, error == fetch_errors_.end() ? "" : error->second, true});
+          world::ArtifactFetched fetched{{}, error == fetch_errors_.end() ? "" : error->second, true};
+          if (!failed_attempts_.empty()) {
+            fetched = failed_attempts_.front();
+            failed_attempts_.pop_front();
+          }
+          fetched.token = what.token;
+          staged_.erase(what.resumes);
+          staged_[what.token] = what;
+          to_tell_.push_back(fetched);
+        } else if constexpr (std::same_as<T, world::InstallArtifact>) {
+          const world::FetchArtifact& staged = staged_.at(what.staged);
+          if (install_error_.empty()) files_[{what.key.alloc_id, staged.destination}] = staged.source;
+          staged_.erase(what.staged);
+          to_tell_.push_back(world::TaskFileWritten{what.token, install_error_});
+        } else if constexpr (std::same_as<T, world::EndWork>) {
+          staged_.erase(what.token);
+        } else if constexpr (std::same_as<T, world::FindTasks>) {
+          to_tell_.push_back(world::TasksFound{what.token, found_tasks_});
+        } else if constexpr (std::same_as<T, world::KillFoundTasks>) {
+          if (host_holds_work_) return;
+          for (const world::FoundTask& killed : what.tasks)
+            std::erase_if(found_tasks_,
+                          [&](const auto& one) { return one.key == killed.key && !found_tasks_survive_; });
+          to_tell_.push_back(world::TasksFound{what.token, found_tasks_});
+        } else if constexpr (std::same_as<T, world::ChangeAllocFiles>) {
+          for (const world::AllocFileChange& change : what.changes)
+            if (change.kind == world::AllocFileChange::Kind::write)
+              files_[{what.alloc_id, change.path}] += change.bytes;
+          to_tell_.push_back(world::TaskFileWritten{what.token, ""});
         } else if constexpr (std::same_as<T, world::WriteTaskFile>) {
           if (host_holds_work_) return;
           files_[{what.key.alloc_id, what.path}] = what.bytes;
@@ -231,9 +257,12 @@ void Rig::carry_out(const world::Effect& effect) {
           namespaces_.erase(what.alloc_id);
           to_tell_.push_back(world::NetworkNamespaceRemoved{what.token, ""});
         } else if constexpr (std::same_as<T, world::CallHttp>) {
-          const auto status = http_answers_.find(what.url.substr(what.url.find('/', what.url.find("://") + 3)));
-          to_tell_.push_back(world::HttpAnswered{
-              .token = what.token, .status = status == http_answers_.end() ? std::uint16_t{200} : status->second});
+          const std::string path = what.url.substr(what.url.find('/', what.url.find("://") + 3));
+          const auto status = http_answers_.find(path);
+          to_tell_.push_back(
+              world::HttpAnswered{.token = what.token,
+                                  .status = status == http_answers_.end() ? std::uint16_t{200} : status->second,
+                                  .body = http_bodies_[path]});
         } else if constexpr (std::same_as<T, world::CallEngine>) {
           // There is none: who waits until its socket appears waits for ever.
           if (!what.when_there && !engine_silent_)

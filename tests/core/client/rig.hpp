@@ -81,7 +81,13 @@ class Rig {
   std::string read_error_;
   bool dir_error_ = false;
   std::string start_error_;
-  std::map<std::string, std::string> fetch_errors_;                   // by source; those that are not there come in
+  std::map<std::string, std::string> fetch_errors_;           // by source; those that are not there come in
+  std::deque<core::world::ArtifactFetched> failed_attempts_;  // the answers to the next fetches
+  std::string install_error_;
+  std::map<core::world::WorkToken, core::world::FetchArtifact> staged_;  // also of attempts that failed
+  std::vector<core::world::FoundTask> found_tasks_;
+  bool found_tasks_survive_ = false;
+  std::map<std::string, std::string> http_bodies_;                    // by path and query
   bool host_holds_work_ = false;                                      // what steps ask for is not answered
   std::map<std::pair<std::string, std::string>, std::string> files_;  // by allocation and path
   int program_exit_code_ = 0;

@@ -82,6 +82,82 @@ TEST(Artifacts, AreGivenUpWhenTheTaskIsToStop) {
   EXPECT_TRUE(asked_for<world::StartTask>(rig).empty());
 }
 
+class ArtifactAttempts : public testing::Test {
+ protected:
+  void place(const std::string& source, const client::Config& config = Rig::default_config()) {
+    rig.emplace(config);
+    rig->failed_attempts_ = answers;
+    rig->install_error_ = install_error;
+    model::Task task = Rig::task("t");
+    task.artifacts = {artifact(source)};
+    rig->run(seconds(2));
+    rig->place("a1", Rig::job_of({task}));
+  }
+  std::vector<world::FetchArtifact> attempts() const { return asked_for<world::FetchArtifact>(*rig); }
+
+  const world::ArtifactFetched broke{.error = "broke", .recoverable = true, .interrupted = true};
+  std::deque<world::ArtifactFetched> answers;
+  std::string install_error;
+  std::optional<Rig> rig;
+};
+
+TEST_F(ArtifactAttempts, ResumeAfterGrowingPausesWithinOneTimeLimit) {
+  answers = {broke, {.error = "busy", .status = 503}, broke};
+  place("http://x/y");
+  rig->run(seconds(10));
+  const auto all = attempts();
+  ASSERT_EQ(all.size(), 4u);
+  for (std::size_t i = 1; i < all.size(); ++i) {
+    EXPECT_EQ(all[i].resumes, all[i - 1].token);
+    EXPECT_EQ(all[i - 1].limits.time - all[i].limits.time, std::chrono::milliseconds(250 << i));
+  }
+  EXPECT_EQ(rig->running("a1"), 1);
+  EXPECT_EQ(rig->events("a1").size(), 4u) << "retries are no events of the task";
+}
+
+TEST_F(ArtifactAttempts, EndAndAreDiscardedWhenRetriesOrTimeRunOutOrTheErrorStays) {
+  client::Config hurried = Rig::default_config();
+  hurried.artifacts.time = seconds(1);
+  const auto fails_with = [&](const std::string& text, std::size_t count, const client::Config& config) {
+    place("http://x/y", config);
+    rig->run(seconds(10));
+    EXPECT_EQ(attempts().size(), count);
+    EXPECT_EQ(rig->events("a1").at(3), "Failed Artifact Download: failed to download artifact \"http://x/y\": " + text);
+    EXPECT_TRUE(rig->staged_.empty());
+    EXPECT_FALSE(rig->files_.contains({"a1", "t/local"}));
+  };
+  answers.assign(4, broke);
+  fails_with("broke (tried 4 times)", 4, Rig::default_config());
+  fails_with("broke (tried 2 times)", 2, hurried);
+  answers = {{.error = "gone", .recoverable = true, .status = 404}};
+  fails_with("gone", 1, Rig::default_config());
+  answers.clear();
+  install_error = "no space";
+  fails_with("no space", 1, Rig::default_config());
+}
+
+TEST_F(ArtifactAttempts, AreDiscardedWhenTheTaskStopsBetweenTwo) {
+  client::Config config = Rig::default_config();
+  config.artifacts.retries = 100;
+  answers.assign(100, broke);
+  place("http://x/y", config);
+  rig->run(seconds(20));
+  EXPECT_EQ(rig->staged_.size(), 1u);
+  const std::size_t before = attempts().size();
+  rig->stop("a1");
+  rig->run(seconds(60));
+  EXPECT_EQ(attempts().size(), before);
+  EXPECT_TRUE(rig->staged_.empty());
+}
+
+TEST_F(ArtifactAttempts, AtARepositoryHaveTheirOwnTimeLimit) {
+  client::Config config = Rig::default_config();
+  config.artifact_git_timeout = seconds(77);
+  place("git::https://x/y.git", config);
+  rig->run(seconds(2));
+  EXPECT_EQ(attempts().at(0).limits.time, seconds(77));
+}
+
 TEST(Volumes, MustBeOnTheNode) {
   client::Config config = Rig::default_config();
   config.host_volumes["ledger"] = {"ledger", "/srv/ledger", false};
@@ -263,25 +339,30 @@ TEST(Steps, DataIsThatOfTheLastOneThatRan) {
   EXPECT_EQ(from, "a");
 }
 
-// The host copies it before any task starts; without it the tasks start all the same.
+// It is copied before any task starts; without it the tasks start all the same.
 TEST(Steps, DataComesFromTheNodeOfTheOneBefore) {
-  for (const int exit_code : {0, 1}) {
+  for (const std::string end : {"complete", "lost"}) {
     Rig rig;
-    rig.program_exit_code_ = exit_code;
+    // Large enough to be parsed off the loop.
+    rig.http_bodies_ = {
+        {"/v1/allocation/old", R"({"ClientStatus":"running","NodeID":"n"})" + std::string(100'000, ' ')},
+        {"/v1/node/n", R"({"Status":"ready"})"},
+        {"/v1/client/fs/ls/old?path=alloc%2Fdata", "[]"},
+        {"/v1/client/fs/ls/old?path=t%2Flocal", R"([{"Name":"db","FileMode":"-rw-------","Size":4}])"},
+        {"/v1/client/fs/readat/old?path=t%2Flocal%2Fdb&offset=0&limit=1048576", "rows"}};
     model::Job job = Rig::job_of({Rig::task("t")});
     job.task_groups[0].ephemeral_disk = model::EphemeralDisk{.sticky = true, .size_mb = 300, .migrate = true};
     rig.run(seconds(2));
-    rig.place_after("on-another-node", "a1", job);
+    rig.place_after("old", "a1", job);
+    rig.run(seconds(10));
+    EXPECT_EQ(rig.running("a1"), 0);
+    EXPECT_FALSE(asked_for<world::Compute>(rig).empty());
+    EXPECT_TRUE(asked_for<world::CallHttp>(rig).at(0).headers.contains("X-Nomad-Token"));
+    rig.http_bodies_["/v1/allocation/old"] = R"({"ClientStatus":")" + end + "\"}";
     rig.run(seconds(10));
     EXPECT_EQ(rig.running("a1"), 1);
-    std::string order;
-    for (const world::Effect& effect : rig.effects_seen_) {
-      const auto* copy = std::get_if<world::RunProgram>(&effect);
-      if (copy != nullptr && copy->argv.at(1) == world::migrate_argument) order += "copy " + copy->argv.at(4) + ' ';
-      if (std::holds_alternative<world::StartTask>(effect)) order += "start";
-    }
-    EXPECT_EQ(order, "copy on-another-node start");
-    EXPECT_EQ(rig.events("a1").size(), exit_code == 0 ? 4u : 5u);
+    EXPECT_EQ((rig.files_[{"a1", "t/local/db"}]), end == "lost" ? "" : "rows");
+    EXPECT_EQ(rig.events("a1").size(), end == "lost" ? 5u : 4u);
   }
 }
 

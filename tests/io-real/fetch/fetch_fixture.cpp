@@ -80,26 +80,50 @@ world::FetchArtifact FetchTest::order(const std::string& path) const {
   artifact.source = path.starts_with('/') ? server->url(path) : path;
   artifact.mode = "any";
   artifact.destination = "web/local/";
-  artifact.limits = {.time = std::chrono::minutes(5), .bytes = 4 * 1024 * 1024, .files = 100, .retries = 2};
+  artifact.limits = {.time = std::chrono::minutes(5), .bytes = 4 * 1024 * 1024, .files = 100};
   return artifact;
 }
 
-world::ArtifactFetched FetchTest::next_answer() {
+world::Event FetchTest::next_event() {
   const auto give_up = std::chrono::steady_clock::now() + patience;
   while (events.empty())
     if (loop.run_one_until(give_up) == 0) {
       ADD_FAILURE() << "no answer came";
       return {};
     }
-  const auto answer = std::get<world::ArtifactFetched>(events.front());
+  world::Event event = std::move(events.front());
   events.erase(events.begin());
-  return answer;
+  return event;
 }
 
-world::ArtifactFetched FetchTest::fetch(const world::FetchArtifact& artifact) {
+world::ArtifactFetched FetchTest::attempt(const world::FetchArtifact& artifact) {
   fetcher->carry_out(artifact);
   auto answer = next_answer();
   EXPECT_EQ(answer.token, artifact.token);
+  return answer;
+}
+
+std::string FetchTest::install(world::WorkToken staged) {
+  const world::WorkToken token = order("").token;
+  fetcher->carry_out(world::InstallArtifact{token, {alloc_id, "web"}, staged});
+  const auto written = std::get<world::TaskFileWritten>(next_event());
+  EXPECT_EQ(written.token, token);
+  return written.error;
+}
+
+void FetchTest::expect_no_leftovers() {
+  const auto give_up = std::chrono::steady_clock::now() + patience;
+  while (leftovers() > 0 && std::chrono::steady_clock::now() < give_up) loop.run_one_for(std::chrono::milliseconds(10));
+  EXPECT_EQ(leftovers(), 0U);
+}
+
+world::ArtifactFetched FetchTest::fetch(const world::FetchArtifact& artifact) {
+  auto answer = attempt(artifact);
+  if (answer.error.empty()) answer.error = install(artifact.token);
+  if (answer.status != 0 || answer.interrupted) {
+    fetcher->carry_out(world::EndWork{artifact.token});
+    expect_no_leftovers();
+  }
   EXPECT_EQ(leftovers(), 0U) << artifact.source;
   return answer;
 }

@@ -44,11 +44,18 @@ class FetchTest : public testing::Test {
   ~FetchTest() override;
 
   core::world::FetchArtifact order(const std::string& path) const;
-  /// Carries it out and gives the answer.
+  /// One attempt.
+  core::world::ArtifactFetched attempt(const core::world::FetchArtifact& artifact);
+  /// The error, "" when there is none.
+  std::string install(core::world::WorkToken staged);
+  /// Waits until no staging area is left.
+  void expect_no_leftovers();
+  /// One attempt; then what is staged is installed, and what failed is discarded. The error is of either step.
   core::world::ArtifactFetched fetch(const core::world::FetchArtifact& artifact);
   /// Of the path on the server, into web/local; the error, "" when there is none.
   std::string fetch(const std::string& path) { return fetch(order(path)).error; }
-  core::world::ArtifactFetched next_answer();
+  core::world::Event next_event();
+  core::world::ArtifactFetched next_answer() { return std::get<core::world::ArtifactFetched>(next_event()); }
 
   std::filesystem::path task() const { return config.alloc_dir / alloc_id / "web"; }
   std::string text(const std::string& path) const;

@@ -50,22 +50,65 @@ TEST_F(FetchTest, ErrorsSayWhatTheServerSaidAndLeaveNothing) {
   EXPECT_EQ(files(), "");
 }
 
-TEST_F(FetchTest, WhatBrokeIsTriedAgain) {
-  EXPECT_EQ(fetch("/flaky"), "");
+class ResumeTest : public FetchTest {
+ protected:
+  core::world::ArtifactFetched resume(const std::string& path, const core::world::ArtifactFetched& failed) {
+    auto artifact = order(path);
+    artifact.resumes = failed.token;
+    return attempt(artifact);
+  }
+};
+
+TEST_F(ResumeTest, ARefusalTellsItsStatusAndIsNotRepeated) {
+  const auto first = attempt(order("/flaky"));
+  EXPECT_EQ(first.status, 500);
+  EXPECT_FALSE(first.interrupted);
+  EXPECT_EQ(install(resume("/flaky", first).token), "");
   EXPECT_EQ(text("local/flaky"), hello);
+}
+
+TEST_F(ResumeTest, AFileGoesOnWhereItBrokeOff) {
+  const auto first = attempt(order("/broken"));
+  EXPECT_EQ(first.error, "the server closed the connection before the file was whole");
+  EXPECT_TRUE(first.interrupted);
   // The server gives the second half only to who asks for it rightly.
-  EXPECT_EQ(fetch("/broken"), "");
+  EXPECT_EQ(install(resume("/broken", first).token), "");
   const std::string whole = text("local/broken");
   EXPECT_EQ(whole.size(), 1024U * 1024U);
   bool same = true;
   for (std::size_t i = 0; i < whole.size(); ++i) same = same && static_cast<unsigned char>(whole[i]) == i % 256;
   EXPECT_TRUE(same);
-  // Another file has taken its place in between.
-  EXPECT_EQ(fetch("/changed"), "");
+}
+
+TEST_F(ResumeTest, AFileThatHasChangedStartsAgain) {
+  EXPECT_EQ(install(resume("/changed", attempt(order("/changed"))).token), "");
   EXPECT_EQ(text("local/changed"), hello);
-  const auto error = fetch("/always-broken");
-  EXPECT_EQ(error, "the server closed the connection before the file was whole (tried 3 times)") << error;
-  EXPECT_EQ(text("local/always-broken"), "(no such file)");
+}
+
+TEST_F(ResumeTest, AFailedAttemptCannotBeInstalled) {
+  const auto second = resume("/always-broken", attempt(order("/always-broken")));
+  EXPECT_TRUE(second.interrupted);
+  EXPECT_EQ(install(second.token), "the downloaded files are gone");
+  expect_no_leftovers();
+  EXPECT_EQ(files(), "");
+}
+
+TEST_F(ResumeTest, WithoutAStagingAreaItStartsFromNothing) {
+  EXPECT_EQ(install(resume("/text", fetch(order("/missing"))).token), "");
+  EXPECT_EQ(text("local/text"), hello);
+}
+
+TEST_F(FetchTest, WhatIsStagedChangesNothingUntilItIsInstalled) {
+  const auto staged = attempt(order("/text"));
+  EXPECT_EQ(staged.error, "");
+  EXPECT_EQ(leftovers(), 1U);
+  fetcher->carry_out(core::world::EndWork{staged.token});
+  expect_no_leftovers();
+  EXPECT_NE(install(staged.token), "");
+  EXPECT_EQ(attempt(order("/text")).error, "");
+  fetcher->carry_out(core::world::RemoveAllocDir{alloc_id});
+  expect_no_leftovers();
+  EXPECT_EQ(files(), "");
 }
 
 TEST_F(FetchTest, ChecksumsAreVerified) {
@@ -129,7 +172,15 @@ TEST_F(FetchTest, MoreThanTheLimitWaitForTheirTurn) {
     artifact.options["filename"] = "file-" + std::to_string(i);
     fetcher->carry_out(artifact);
   }
-  for (std::size_t i = 0; i < max_fetches + 8; ++i) EXPECT_EQ(next_answer().error, "");
+  for (std::size_t installed = 0; installed < max_fetches + 8;) {
+    const core::world::Event event = next_event();
+    if (const auto* staged = std::get_if<core::world::ArtifactFetched>(&event)) {
+      fetcher->carry_out(core::world::InstallArtifact{order("").token, {alloc_id, "web"}, staged->token});
+    } else {
+      EXPECT_EQ(std::get<core::world::TaskFileWritten>(event).error, "");
+      ++installed;
+    }
+  }
   const std::string all = files();
   EXPECT_EQ(static_cast<std::size_t>(std::ranges::count(all, ' ')) + 1, max_fetches + 8);
 }

@@ -24,13 +24,18 @@ TEST(FetchOrder, ComesBackWhole) {
 }
 
 TEST(FetchOrder, ReportsAreTextThatJsonCanHold) {
-  EXPECT_EQ(decode_report(encode_report("")), "");
-  EXPECT_EQ(decode_report(encode_report("gr\u00fcn \xff\xc3\n\xed\xa0\x80.")),
+  const auto fine = decode_report(encode_report({}));
+  ASSERT_TRUE(fine);
+  EXPECT_EQ(fine->error, "");
+  EXPECT_FALSE(fine->can_resume());
+  EXPECT_EQ(decode_report(encode_report({"x", 503}))->status, 503);
+  EXPECT_TRUE(decode_report(encode_report({"x", 0, true}))->interrupted);
+  EXPECT_EQ(decode_report(encode_report({"gr\u00fcn \xff\xc3\n\xed\xa0\x80."}))->error,
             "gr\u00fcn ????"
             "??.");
-  EXPECT_EQ(encode_report(std::string(10'000, 'x')).size(), max_report_bytes);
-  EXPECT_EQ(decode_report(""), std::nullopt);
-  EXPECT_EQ(decode_report("fetch"), std::nullopt);
+  EXPECT_EQ(encode_report({std::string(10'000, 'x')}).size(), max_report_bytes);
+  EXPECT_FALSE(decode_report(""));
+  EXPECT_FALSE(decode_report("503"));
 }
 
 }  // namespace

@@ -177,16 +177,30 @@ TEST_F(SurvivalTest, IsNotForACopyOfTheAgentsFolders) {
   std::filesystem::rename(moved, original);
 }
 
-TEST_F(SurvivalTest, EndsWhatAnOlderCopyOfTheFoldersDoesNotKnow) {
+TEST_F(SurvivalTest, FindsAndKillsWhatAnOlderCopyOfTheFoldersDoesNotKnow) {
   const auto handle = start_and_kill_agent("exec sleep 1000");
   const Fd old = open_process(static_cast<pid_t>(handle.pid), handle.start_ticks);
   const auto path = record_path(config.state_dir, key);
   EXPECT_EQ(record_kept_by(record().supervisor.pid), path);
-  EXPECT_EQ(end_unrecorded(config.state_dir), 0u);
-  EXPECT_EQ(end_unrecorded(sandbox.root / "another"), 0u);
-  EXPECT_FALSE(wait_for_end(old, 0));
+  EXPECT_TRUE(find_tasks(sandbox.root / "another", {}).tasks.empty());
+  Agent second(config);
+  second.carry_out(FindTasks{});
+  auto found = second.wait_for<TasksFound>().tasks;
+  ASSERT_EQ(found.size(), 1u);
+  EXPECT_EQ(found[0].key, key);
+  EXPECT_TRUE(found[0].recorded);
+
   std::filesystem::rename(path, sandbox.root / "later");
-  EXPECT_EQ(end_unrecorded(config.state_dir), 1u);
+  auto later_process = found;
+  ++later_process[0].supervisor.start_ticks;
+  second.carry_out(KillFoundTasks{{}, later_process});
+  found = second.wait_for<TasksFound>().tasks;
+  ASSERT_EQ(found.size(), 1u) << "a process with the same number and another start is left alone";
+  EXPECT_FALSE(found[0].recorded);
+  EXPECT_FALSE(wait_for_end(old, 0));
+
+  second.carry_out(KillFoundTasks{{}, found});
+  EXPECT_TRUE(second.wait_for<TasksFound>().tasks.empty());
   EXPECT_TRUE(wait_for_end(old, 0));
 }
 

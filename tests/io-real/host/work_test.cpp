@@ -156,6 +156,71 @@ TEST_F(WorkTest, IsNotLedOutOfTheAllocationByLinks) {
   EXPECT_EQ(read_small_file((outside / "file").string()), "untouched");
 }
 
+TEST_F(WorkTest, GivesAProgramTheAgentsEnvironmentOnlyWhenAsked) {
+  ::setenv("OF_THE_AGENT", "agent", 1);
+  ::setenv("OF_BOTH", "agent", 1);
+  auto program = shell("echo $OF_THE_AGENT $OF_BOTH");
+  program.env["OF_BOTH"] = "own";
+  EXPECT_EQ(run(program).output, "own\n");
+  program.inherits_env = true;
+  EXPECT_EQ(run(program).output, "agent own\n");
+}
+
+class ChangesTest : public WorkTest {
+ protected:
+  using Kind = AllocFileChange::Kind;
+  std::string change(std::vector<AllocFileChange> changes) {
+    agent.carry_out(ChangeAllocFiles{WorkToken{4}, alloc_id, std::move(changes)});
+    return agent.wait_for<TaskFileWritten>().error;
+  }
+  fs::path data = sandbox.config().alloc_dir / alloc_id / "alloc/data";
+};
+
+TEST_F(ChangesTest, BuildATreeInPiecesAndEmptyIt) {
+  EXPECT_EQ(change({{Kind::make_folder, "alloc/data/a"},
+                    {Kind::make_folder, "alloc/data/a"},
+                    {Kind::write, "alloc/data/a/file", "an earlier, longer text"},
+                    {Kind::write, "alloc/data/a/file", "one"},
+                    {Kind::write, "alloc/data/a/file", "two", 3},
+                    {.kind = Kind::set_owner, .path = "alloc/data/a/file", .uid = 7, .gid = 8},
+                    {.kind = Kind::set_mode, .path = "alloc/data/a/file", .mode = 0640},
+                    {Kind::make_link, "alloc/data/link", "a/file"},
+                    {Kind::sync, "alloc/data"}}),
+            "");
+  EXPECT_EQ(read("alloc/data/link").bytes, "onetwo");
+  struct stat status{};
+  ASSERT_EQ(::stat((data / "a/file").c_str(), &status), 0);
+  EXPECT_EQ(status.st_mode & 07777, 0640U);
+  EXPECT_EQ(status.st_uid, ::geteuid() == 0 ? 7 : ::geteuid());
+  EXPECT_EQ(change({{Kind::write, "alloc/data/none/\xff"}, {Kind::empty_folder, "alloc/data"}}),
+            "alloc%2Fdata%2Fnone%2F%FF: no such file or directory");
+  EXPECT_FALSE(fs::is_empty(data)) << "it stops at the first error";
+  EXPECT_EQ(change({{Kind::empty_folder, "none/local"}, {Kind::empty_folder, "alloc/data"}}), "");
+  EXPECT_TRUE(fs::is_empty(data));
+}
+
+TEST_F(ChangesTest, FollowNoLinkAndDoNotLeaveTheAllocation) {
+  const fs::path outside = sandbox.root / "outside";
+  fs::create_directory(outside);
+  std::ofstream(outside / "secret") << "kept";
+  const fs::perms before = fs::status(outside / "secret").permissions();
+  ASSERT_EQ(change({{Kind::make_link, "alloc/data/file", outside / "secret"},
+                    {Kind::make_link, "alloc/data/folder", outside}}),
+            "");
+  const std::string up = fs::relative(outside, data);
+  for (const AllocFileChange& one : std::vector<AllocFileChange>{{Kind::write, "alloc/data/file", "new"},
+                                                                 {Kind::set_mode, "alloc/data/file"},
+                                                                 {Kind::make_folder, "alloc/data/folder"},
+                                                                 {Kind::write, "alloc/data/folder/secret", "new"},
+                                                                 {Kind::empty_folder, "alloc/data/folder"},
+                                                                 {Kind::write, "alloc/data/" + up + "/secret", "new"},
+                                                                 {Kind::write, outside / "secret", "new"},
+                                                                 {Kind::empty_folder, ".."}})
+    EXPECT_TRUE(change({one}).starts_with(one.path + ": ")) << one.path;
+  EXPECT_EQ(read_line(outside / "secret"), "kept");
+  EXPECT_EQ(fs::status(outside / "secret").permissions(), before);
+}
+
 TEST_F(WorkTest, MovesTheDataOfAnEndedAllocation) {
   ASSERT_EQ(write("alloc/data/kept", "data"), "");
   ASSERT_EQ(write("web/local/kept", "local"), "");

@@ -331,7 +331,8 @@ TEST(Loop, HandsTheHostWhatIsTheHosts) {
   const auto loop = open(quiet());
   struct Host : io_real::loop::HostCarrier {
     explicit Host(Loop& l) : loop(l) {}
-    void carry_out(const world::Effect& effect) override {
+    void carry_out(io_real::loop::WorkEffect) override { seen += "work "; }
+    void carry_out(io_real::loop::ClientEffect effect) override {
       seen += std::to_string(effect.index()) + " ";
       if (const auto* make = std::get_if<world::MakeAllocDir>(&effect))
         loop.post(world::AllocDirMade{make->alloc_id, ""});
@@ -342,15 +343,17 @@ TEST(Loop, HandsTheHostWhatIsTheHosts) {
   std::string made;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
     if (std::holds_alternative<world::Woken>(event))
-      effects = {world::FingerprintHost{{1}}, world::KillTask{{"a", "t"}}, world::MakeAllocDir{"alloc", {"task"}}};
+      effects = {world::FingerprintHost{{1}}, world::KillTask{{"a", "t"}}, world::EndWork{},
+                 world::MakeAllocDir{"alloc", {"task"}}};
     if (const auto* done = std::get_if<world::AllocDirMade>(&event)) {
       made = done->alloc_id;
       effects.push_back(world::Exited{0, ""});
     }
   });
   EXPECT_EQ(loop->run(toy, &host, nullptr), 0);
-  const auto index = [](world::Effect effect) { return std::to_string(effect.index()) + " "; };
-  EXPECT_EQ(host.seen, index(world::FingerprintHost{}) + index(world::KillTask{}) + index(world::MakeAllocDir{}));
+  const auto index = [](io_real::loop::ClientEffect effect) { return std::to_string(effect.index()) + " "; };
+  EXPECT_EQ(host.seen,
+            index(world::FingerprintHost{}) + index(world::KillTask{}) + "work " + index(world::MakeAllocDir{}));
   EXPECT_EQ(made, "alloc");
 }
 

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <optional>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "core/artifact/source.hpp"
 #include "core/artifact/url.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/hash.hpp"
@@ -13,7 +16,9 @@
 namespace core::client {
 namespace {
 
-constexpr std::size_t at_once = 3;
+constexpr std::size_t artifacts_at_once = 3;
+constexpr Duration first_download_pause = 500ms;
+constexpr Duration longest_download_pause = 10s;
 
 // Names an artifact by all that its block says.
 std::string name_of(const model::Artifact& artifact) { return fmt::format("{:016x}", describe::hash_of(artifact)); }
@@ -23,13 +28,36 @@ std::string failure_text(const model::Artifact& failed, std::string_view why) {
   return fmt::format("failed to download artifact \"{}\": {}", artifact::redacted(failed.getter_source), why);
 }
 
+// The statuses are those that servers and their proxies answer for a while.
+bool is_worth_a_retry(const world::ArtifactFetched& failed) {
+  constexpr std::uint16_t passing[] = {408, 425, 429, 500, 502, 503, 504};
+  return failed.interrupted || std::ranges::count(passing, failed.status) > 0;
+}
+
+world::FetchArtifact first_attempt(const StepTurn& turn, const model::Artifact& artifact,
+                                   const std::string& destination) {
+  const TaskEnv& env = turn.prepared.env;
+  world::FetchArtifact fetch;
+  fetch.key = turn.key();
+  fetch.source = env.interpolate(artifact.getter_source);
+  for (const auto& [name, value] : artifact.getter_options) fetch.options[name] = env.interpolate(value);
+  for (const auto& [name, value] : artifact.getter_headers) fetch.headers[name] = env.interpolate(value);
+  fetch.mode = artifact.getter_mode.empty() ? "any" : artifact.getter_mode;
+  fetch.destination = destination;
+  fetch.insecure = artifact.getter_insecure;
+  if (artifact.chown) fetch.owner = turn.place.task.user;
+  fetch.limits = turn.config.artifacts;
+  const auto source = artifact::parse_source(fetch.source, fetch.options, fetch.mode);
+  if (source && source->kind == artifact::Source::Kind::git) fetch.limits.time = turn.config.artifact_git_timeout;
+  return fetch;
+}
+
 class Artifacts final : public Step {
  public:
-  explicit Artifacts(StoredStep stored) : fetched_(std::move(stored)) {}
+  explicit Artifacts(StoredStep fetched) : fetched_(std::move(fetched)) {}
 
   void begin(StepTurn& turn) override {
-    calls_.cancel_all();
-    open_ = 0;
+    stop(turn);
     failure_.reset();
     next_ = 0;
     const auto& all = turn.place.task.artifacts;
@@ -38,76 +66,122 @@ class Artifacts final : public Step {
     go_on(turn);
   }
 
-  void stop(StepTurn&) override { calls_.cancel_all(); }
+  void wake(StepTurn& turn) override {
+    for (auto& [index, download] : open_)
+      if (download.retry_at <= turn.now.instant) attempt(turn, index);
+  }
 
-  // What lies in memory is gone when the machine was started anew.
+  Instant deadline() const override {
+    Instant earliest = Instant::never();
+    for (const auto& [index, download] : open_) earliest = std::min(earliest, download.retry_at);
+    return earliest;
+  }
+
+  // Cancelling a call discards its staging area. A download that waits for its retry has no call.
+  void stop(StepTurn& turn) override {
+    calls_.cancel_all();
+    for (const auto& [index, download] : open_)
+      if (download.retry_at != Instant::never()) turn.out.emplace_back(world::EndWork{download.fetch.resumes});
+    open_.clear();
+  }
+
+  // What lies in memory is gone after a reboot.
   StoredStep stored() const override {
-    std::set<std::string> out;
-    std::ranges::set_difference(fetched_, passing_, std::inserter(out, out.end()));
+    StoredStep out;
+    std::ranges::set_difference(fetched_, in_memory_, std::inserter(out, out.end()));
     return out;
   }
 
  private:
-  void fetched(StepTurn& turn, std::size_t index, const world::ArtifactFetched& answer) {
-    const model::Artifact& artifact = turn.place.task.artifacts[index];
-    if (answer.error.empty()) {
-      fetched_.insert(name_of(artifact));
-      if (lies_in_memory(turn, artifact)) passing_.insert(name_of(artifact));
-    } else if (!failure_) {
-      failure_ = StepFailed{task_event::failed_artifact(failure_text(artifact, answer.error)), answer.recoverable};
-    }
-    --open_;
-    go_on(turn);
-  }
+  struct Download {
+    model::Artifact artifact;
+    world::FetchArtifact fetch;  // the next attempt
+    Instant ends;                // of all attempts
+    std::uint32_t attempts = 0;
+    Duration pause = first_download_pause;
+    Instant retry_at = Instant::never();  // never while a call is open
+  };
 
   // After a failure those under way are waited for: what they bring need not be fetched again.
   void go_on(StepTurn& turn) {
     const auto& all = turn.place.task.artifacts;
-    while (!failure_ && open_ < at_once && next_ < all.size()) {
+    while (!failure_ && open_.size() < artifacts_at_once && next_ < all.size()) {
       const std::size_t index = next_++;
-      if (!fetched_.contains(name_of(all[index]))) fetch(turn, index);
+      if (!fetched_.contains(name_of(all[index]))) start(turn, index);
     }
-    if (open_ > 0) return;
+    if (!open_.empty()) return;
     if (failure_)
       turn.news.emplace_back(*std::exchange(failure_, std::nullopt));
     else
       turn.news.emplace_back(StepDone{});
   }
 
-  void fetch(StepTurn& turn, std::size_t index) {
+  void start(StepTurn& turn, std::size_t index) {
     const model::Artifact& artifact = turn.place.task.artifacts[index];
-    const TaskEnv& env = turn.prepared.env;
     const auto destination = path_in_alloc(turn.place, artifact.relative_dest, false);
     if (!destination) {
       const std::string why = fmt::format("destination \"{}\" lies outside the allocation", artifact.relative_dest);
       failure_ = StepFailed{task_event::failed_artifact(failure_text(artifact, why)), false};
       return;
     }
-    world::FetchArtifact fetch;
-    fetch.key = turn.key();
-    fetch.source = env.interpolate(artifact.getter_source);
-    for (const auto& [name, value] : artifact.getter_options) fetch.options[name] = env.interpolate(value);
-    for (const auto& [name, value] : artifact.getter_headers) fetch.headers[name] = env.interpolate(value);
-    fetch.mode = artifact.getter_mode.empty() ? "any" : artifact.getter_mode;
-    fetch.destination = *destination;
-    fetch.insecure = artifact.getter_insecure;
-    if (artifact.chown) fetch.owner = turn.place.task.user;
-    fetch.limits = turn.config.artifacts;
-    ++open_;
+    world::FetchArtifact fetch = first_attempt(turn, artifact, *destination);
+    const Instant ends = fetch.limits.time > Duration{} ? turn.now.instant + fetch.limits.time : Instant::never();
+    open_.emplace(index, Download{artifact, std::move(fetch), ends});
+    attempt(turn, index);
+  }
+
+  void attempt(StepTurn& turn, std::size_t index) {
+    Download& download = open_.at(index);
+    download.retry_at = Instant::never();
+    ++download.attempts;
+    // Never zero, which would mean no limit.
+    if (download.ends != Instant::never())
+      download.fetch.limits.time = std::max(download.ends - turn.now.instant, Duration{1});
     calls_.send<world::ArtifactFetched>(
-        turn, std::move(fetch), "an artifact",
-        [this, index](StepTurn& next, const world::ArtifactFetched& answer) { fetched(next, index, answer); });
+        turn, download.fetch, "the download of an artifact",
+        [this, index](StepTurn& next, const world::ArtifactFetched& fetched) { attempt_ended(next, index, fetched); });
   }
 
-  static bool lies_in_memory(const StepTurn& turn, const model::Artifact& artifact) {
-    const auto path = path_in_alloc(turn.place, artifact.relative_dest, false);
-    return path && (*path + '/').starts_with(turn.place.task.name + "/secrets/");
+  void attempt_ended(StepTurn& turn, std::size_t index, const world::ArtifactFetched& fetched) {
+    if (fetched.error.empty()) return install(turn, index, fetched.token);
+    Download& download = open_.at(index);
+    const Instant retry_at = turn.now.instant + download.pause;
+    if (is_worth_a_retry(fetched) && download.attempts <= download.fetch.limits.retries && retry_at < download.ends) {
+      download.fetch.resumes = fetched.token;
+      download.retry_at = retry_at;
+      download.pause = std::min(download.pause * 2, longest_download_pause);
+      return;
+    }
+    turn.out.emplace_back(world::EndWork{fetched.token});
+    const std::string tries = download.attempts > 1 ? fmt::format(" (tried {} times)", download.attempts) : "";
+    // If the host has not answered at all, the table of calls has made the answer.
+    finish(turn, index, fetched.error + tries, fetched.recoverable || turn.now.instant >= download.ends);
   }
 
-  std::set<std::string> fetched_;
-  std::set<std::string> passing_;  // those of them that are fetched again by a later life of the agent
+  void install(StepTurn& turn, std::size_t index, world::WorkToken staged) {
+    calls_.send<world::TaskFileWritten>(turn, world::InstallArtifact{{}, turn.key(), staged},
+                                        "the installation of an artifact",
+                                        [this, index](StepTurn& next, const world::TaskFileWritten& written) {
+                                          finish(next, index, written.error, true);
+                                        });
+  }
+
+  void finish(StepTurn& turn, std::size_t index, const std::string& error, bool recoverable) {
+    const Download download = std::move(open_.extract(index).mapped());
+    if (error.empty()) {
+      fetched_.insert(name_of(download.artifact));
+      if ((download.fetch.destination + '/').starts_with(turn.place.task.name + "/secrets/"))
+        in_memory_.insert(name_of(download.artifact));
+    } else if (!failure_) {
+      failure_ = StepFailed{task_event::failed_artifact(failure_text(download.artifact, error)), recoverable};
+    }
+    go_on(turn);
+  }
+
   StepCalls calls_;
-  std::size_t open_ = 0;
+  StoredStep fetched_;
+  StoredStep in_memory_;                  // those of them that a later life of the agent fetches again
+  std::map<std::size_t, Download> open_;  // by the artifact's place in the task
   std::size_t next_ = 0;
   std::optional<StepFailed> failure_;
 };

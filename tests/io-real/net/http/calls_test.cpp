@@ -137,7 +137,7 @@ TEST(HttpCalls, AreSilentOnceTheirWorkIsEnded) {
   EXPECT_EQ(rig.http({.token = {2}, .url = "http://" + silent.address(), .timeout = 150ms}).token.value, 2u);
 }
 
-/// Answers one request over TLS, with a certificate that `openssl` made.
+/// Takes six connections over TLS, with a certificate that `openssl` made.
 class TlsServer {
  public:
   explicit TlsServer(const tests::ScratchFolder& folder) {
@@ -150,7 +150,7 @@ class TlsServer {
     tls_.use_certificate_chain_file((folder.path() / "cert.pem").string());
     tls_.use_private_key_file((folder.path() / "key.pem").string(), asio::ssl::context::pem);
     thread_ = std::thread([this] {
-      for (int count = 0; count < 3; ++count) serve();
+      for (int count = 0; count < 6; ++count) serve();
     });
   }
   ~TlsServer() {
@@ -186,6 +186,12 @@ TEST(HttpCalls, TrustTheCertificatesTheyAreToldTo) {
   call.tls.ca_file = (folder.path() / "cert.pem").string();
   call.tls.server_name = "localhost";
   EXPECT_EQ(rig.http(call).body, "ok");
+  call.tls.server_name = "another";
+  EXPECT_NE(rig.http(call).error, "");
+  call.tls.server_name = "*";
+  EXPECT_EQ(rig.http(call).body, "ok") << "any name of that authority";
+  call.tls.ca_file.clear();
+  EXPECT_NE(rig.http(call).error, "") << "but not of any authority";
   call.tls = {.skip_verify = true};
   EXPECT_EQ(rig.http(call).body, "ok");
   call.tls.ca_file = "/nowhere/ca.pem";

@@ -1,12 +1,12 @@
 // AWS Signature Version 4.
 #pragma once
 
-#include <ctime>
 #include <string>
 
-#include "io-real/net/http/http_client.hpp"
+#include "core/base/time.hpp"
+#include "core/world/calls.hpp"
 
-namespace io_real::discover {
+namespace core::agent::clouds {
 
 struct AwsCredentials {
   std::string key_id;
@@ -15,7 +15,6 @@ struct AwsCredentials {
 };
 
 /// Adds the headers that sign a request to EC2. Its URL is "scheme://host/": all that it says is in the body.
-void sign_for_ec2(net::http::HttpCall& call, const AwsCredentials& credentials, const std::string& region,
-                  std::time_t now);
+void sign_for_ec2(world::CallHttp& call, const AwsCredentials& credentials, const std::string& region, WallTime now);
 
-}  // namespace io_real::discover
+}  // namespace core::agent::clouds

@@ -1,0 +1,38 @@
+// Runs discovery queries: clouds/search.hpp decides each request, and this makes the calls. Answers are parsed, and
+// requests signed, off the event loop.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "core/agent/discovery/clouds/search.hpp"
+#include "core/agent/turn.hpp"
+
+namespace core::agent {
+
+class CloudQueries {
+ public:
+  using Then = std::function<void(Turn&, const clouds::Search::Found&)>;
+
+  CloudQueries(const clouds::Environment& environment, Calls& calls) : environment_(environment), calls_(calls) {}
+
+  /// `then` runs once; at once if the query is incomplete.
+  void run(Turn& turn, const std::string& query, Then then);
+
+ private:
+  // Its one open call holds it.
+  struct Query {
+    std::shared_ptr<clouds::Search> search;  // while a computation runs, only that touches it
+    Then then;
+  };
+
+  void act(Turn& turn, const Query& query, clouds::Search::Action action);
+  template <class Effect>
+  void request(Turn& turn, const Query& query, Effect effect, Duration limit);
+
+  const clouds::Environment& environment_;
+  Calls::Owner calls_;
+};
+
+}  // namespace core::agent

@@ -1,0 +1,133 @@
+// provider=aws: running EC2 instances with a tag.
+#include <optional>
+#include <utility>
+
+#include "core/agent/discovery/clouds/aws_signature.hpp"
+#include "core/agent/discovery/clouds/provider.hpp"
+#include "core/agent/discovery/clouds/requests.hpp"
+#include "core/agent/discovery/clouds/xml.hpp"
+#include "core/template/text.hpp"
+
+namespace core::agent::clouds {
+namespace {
+
+std::string without_last_slash(const std::string& url) {
+  return std::string(templates::trim_any(url, "/", false, true));
+}
+
+std::optional<AwsCredentials> given_credentials(const Settings& settings) {
+  const base::DiscoveryQuery& query = settings.query;
+  const AwsCredentials given[] = {
+      {query.get("access_key_id"), query.get("secret_access_key"), query.get("session_token")},
+      {settings.variable("AWS_ACCESS_KEY_ID"), settings.variable("AWS_SECRET_ACCESS_KEY"),
+       settings.variable("AWS_SESSION_TOKEN")}};
+  for (const AwsCredentials& one : given)
+    if (!one.key_id.empty() && !one.secret.empty()) return one;
+  return std::nullopt;
+}
+
+class Aws final : public Provider {
+ public:
+  explicit Aws(Settings settings)
+      : settings_(std::move(settings)),
+        region_(settings_.query.get("region")),
+        credentials_(given_credentials(settings_)) {}
+
+  Next begin(WallTime now) override {
+    if (settings_.query.get("service") == "ecs") return Failed{"service=ecs is not supported"};
+    if (settings_.query.get("tag_key").empty()) return Failed{"tag_key and tag_value are required"};
+    if (!region_.empty() && credentials_) return ask_for_page(now, "");
+    asked_ = Asked::metadata_token;
+    world::CallHttp call = metadata_get(metadata_url("api/token"), {{"X-aws-ec2-metadata-token-ttl-seconds", {"300"}}});
+    call.method = "PUT";
+    return call;
+  }
+
+  Next on(WallTime now, const Text& answer) override {
+    switch (asked_) {
+      case Asked::metadata_token:
+        // Version 2 of the metadata service wants a token. Where none is given out, version 1 is tried.
+        metadata_token_ = answer.value_or("");
+        break;
+      case Asked::region:
+        if (!answer || answer->empty())
+          return Failed{"no region is given, and the instance does not tell it: " +
+                        (answer ? "the answer is empty" : answer.error())};
+        region_ = *answer;
+        break;
+      case Asked::role:
+        if (!answer) return Failed{"no credentials are given, and the instance has no role: " + answer.error()};
+        return ask_metadata(Asked::credentials, roles + answer->substr(0, answer->find('\n')));
+      case Asked::credentials: {
+        const auto found = json_of(answer);
+        if (!found) return Failed{found.error()};
+        credentials_ = AwsCredentials{text_at(*found, "/AccessKeyId"), text_at(*found, "/SecretAccessKey"),
+                                      text_at(*found, "/Token")};
+        break;
+      }
+      case Asked::page:
+        return answer ? on_page(now, *answer) : Failed{answer.error()};
+    }
+    if (region_.empty()) return ask_metadata(Asked::region, "placement/region");
+    return credentials_ ? ask_for_page(now, "") : ask_metadata(Asked::role, roles);
+  }
+
+ private:
+  enum class Asked { metadata_token, region, role, credentials, page };
+  static constexpr const char* roles = "iam/security-credentials/";
+
+  std::string metadata_url(const std::string& path) const {
+    return without_last_slash(settings_.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT", link_local_metadata)) +
+           "/latest/" + path;
+  }
+
+  Next ask_metadata(Asked what, const std::string& path) {
+    asked_ = what;
+    world::CallHttp call = metadata_get(metadata_url("meta-data/" + path), {});
+    if (!metadata_token_.empty()) call.headers["X-aws-ec2-metadata-token"] = {metadata_token_};
+    return call;
+  }
+
+  Next ask_for_page(WallTime now, const std::string& page_token) {
+    const base::DiscoveryQuery& query = settings_.query;
+    const std::string endpoint =
+        query.get("endpoint", "https://ec2." + region_ + ".amazonaws.com" + (region_.starts_with("cn-") ? ".cn" : ""));
+    if (!endpoint.contains("://")) return Failed{"endpoint is not a URL"};
+    std::map<std::string, std::string> fields{{"Action", "DescribeInstances"},
+                                              {"Version", "2016-11-15"},
+                                              {"Filter.1.Name", "tag:" + query.get("tag_key")},
+                                              {"Filter.1.Value.1", query.get("tag_value")},
+                                              {"Filter.2.Name", "instance-state-name"},
+                                              {"Filter.2.Value.1", "running"}};
+    if (!page_token.empty()) fields["NextToken"] = page_token;
+    asked_ = Asked::page;
+    world::CallHttp call = form_post(without_last_slash(endpoint) + '/', fields);
+    sign_for_ec2(call, *credentials_, region_, now);
+    return call;
+  }
+
+  Next on_page(WallTime now, const std::string& page) {
+    const std::string type = settings_.query.get("addr_type");
+    const std::string address = type == "public_v6"   ? "networkInterfaceSet/item/ipv6AddressesSet/item/ipv6Address"
+                                : type == "public_v4" ? "ipAddress"
+                                                      : "privateIpAddress";
+    const auto hosts = xml_texts(page, "DescribeInstancesResponse/reservationSet/item/instancesSet/item/" + address);
+    const auto next = xml_texts(page, "DescribeInstancesResponse/nextToken");
+    if (!hosts || !next) return Failed{"the answer is not XML"};
+    listed_.hosts.insert(listed_.hosts.end(), hosts->begin(), hosts->end());
+    return next->empty() || next->front().empty() ? listed_ : ask_for_page(now, next->front());
+  }
+
+  Settings settings_;
+  std::string region_;
+  std::optional<AwsCredentials> credentials_;
+  std::string metadata_token_;
+  Asked asked_ = Asked::page;
+  Listed listed_;
+};
+
+}  // namespace
+
+std::unique_ptr<Provider> make_aws(Settings settings) { return std::make_unique<Aws>(std::move(settings)); }
+
+}  // namespace core::agent::clouds

@@ -1,0 +1,75 @@
+// A source of servers' addresses: a series of requests, each chosen from the answers so far. One provider to a file.
+#pragma once
+
+#include <expected>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "core/base/discovery_query.hpp"
+#include "core/base/time.hpp"
+#include "core/world/calls.hpp"
+#include "core/world/work.hpp"
+
+namespace core::agent::clouds {
+
+/// Those of `environment_names` that the agent's environment has.
+using Environment = std::map<std::string, std::string>;
+/// The variables that providers read.
+inline constexpr const char* environment_names[] = {"ARM_CLIENT_ID",
+                                                    "ARM_CLIENT_SECRET",
+                                                    "ARM_SUBSCRIPTION_ID",
+                                                    "ARM_TENANT_ID",
+                                                    "AWS_ACCESS_KEY_ID",
+                                                    "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                                                    "AWS_SECRET_ACCESS_KEY",
+                                                    "AWS_SESSION_TOKEN",
+                                                    "AZURE_CLIENT_ID",
+                                                    "AZURE_CLIENT_SECRET",
+                                                    "AZURE_TENANT_ID",
+                                                    "GCE_METADATA_HOST",
+                                                    "GOOGLE_APPLICATION_CREDENTIALS"};
+
+/// What the operator has set.
+struct Settings {
+  base::DiscoveryQuery query;
+  Environment environment;
+
+  std::string variable(const std::string& name, std::string_view otherwise = "") const {
+    const auto found = environment.find(name);
+    return found == environment.end() || found->second.empty() ? std::string(otherwise) : found->second;
+  }
+};
+
+/// The body of an answer with status 200, the output of a program that succeeded, or a file; or the error.
+using Text = std::expected<std::string, std::string>;
+
+/// IP addresses or host names, with or without a port. Empty strings are skipped: machines without such an address.
+struct Listed {
+  std::vector<std::string> hosts;
+};
+struct Failed {
+  std::string error;
+};
+/// The next request, without its token, or the end.
+using Next = std::variant<Failed, Listed, world::CallHttp, world::RunProgram, world::ReadTaskFile>;
+
+class Provider {
+ public:
+  virtual ~Provider() = default;
+  virtual Next begin(WallTime now) = 0;
+  /// The answer to the last request.
+  virtual Next on(WallTime now, const Text& answer) = 0;
+};
+
+std::unique_ptr<Provider> make_aws(Settings settings);
+std::unique_ptr<Provider> make_azure(Settings settings);
+std::unique_ptr<Provider> make_digitalocean(Settings settings);
+std::unique_ptr<Provider> make_gce(Settings settings);
+std::unique_ptr<Provider> make_program(Settings settings);
+std::unique_ptr<Provider> make_srv(Settings settings);
+
+}  // namespace core::agent::clouds

@@ -1,0 +1,71 @@
+#include "core/agent/discovery/clouds/requests.hpp"
+
+#include <utility>
+
+#include <boost/json/parse.hpp>
+
+#include "core/base/url.hpp"
+
+namespace core::agent::clouds {
+namespace {
+
+constexpr Duration api_timeout = 30s;
+constexpr Duration metadata_timeout = 10s;
+
+const boost::json::value* value_at(const boost::json::value& value, std::string_view pointer) {
+  boost::system::error_code absent;
+  return value.find_pointer(pointer, absent);
+}
+
+}  // namespace
+
+world::CallHttp api_get(std::string url, const std::string& bearer_token) {
+  return {.url = std::move(url), .headers = {{"Authorization", {"Bearer " + bearer_token}}}, .timeout = api_timeout};
+}
+
+world::CallHttp form_post(std::string url, const std::map<std::string, std::string>& fields) {
+  world::CallHttp call{.method = "POST", .url = std::move(url), .timeout = api_timeout};
+  call.headers["Content-Type"] = {"application/x-www-form-urlencoded"};
+  for (const auto& [name, value] : fields)
+    call.body += (call.body.empty() ? "" : "&") + name + '=' + base::url_escaped(value);
+  return call;
+}
+
+world::CallHttp metadata_get(std::string url, Headers headers) {
+  return {.url = std::move(url), .headers = std::move(headers), .timeout = metadata_timeout};
+}
+
+std::expected<boost::json::value, std::string> json_of(const Text& answer) {
+  if (!answer) return std::unexpected(answer.error());
+  boost::system::error_code error;
+  boost::json::value value = boost::json::parse(*answer, error);
+  if (error) return std::unexpected("the answer is not JSON");
+  return value;
+}
+
+Text access_token_of(const Text& answer) {
+  const auto value = json_of(answer);
+  if (!value) return std::unexpected("no access token: " + value.error());
+  std::string token = text_at(*value, "/access_token");
+  if (token.empty()) return std::unexpected("the answer has no access token");
+  return token;
+}
+
+std::string text_at(const boost::json::value& value, std::string_view pointer) {
+  const boost::json::value* const found = value_at(value, pointer);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+}
+
+std::span<const boost::json::value> list_at(const boost::json::value& value, std::string_view pointer) {
+  const boost::json::value* const found = value_at(value, pointer);
+  if (found == nullptr || !found->is_array()) return {};
+  return {found->get_array().data(), found->get_array().size()};
+}
+
+const boost::json::object& object_at(const boost::json::value& value, std::string_view pointer) {
+  static const boost::json::object empty;
+  const boost::json::value* const found = value_at(value, pointer);
+  return found != nullptr && found->is_object() ? found->get_object() : empty;
+}
+
+}  // namespace core::agent::clouds

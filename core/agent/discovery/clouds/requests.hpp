@@ -1,0 +1,34 @@
+// What the providers of clouds share: requests, and reading JSON answers that may lack anything.
+#pragma once
+
+#include <expected>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+#include "core/agent/discovery/clouds/provider.hpp"
+
+namespace core::agent::clouds {
+
+inline constexpr const char* link_local_metadata = "http://169.254.169.254";
+
+using Headers = std::map<std::string, std::vector<std::string>>;
+
+world::CallHttp api_get(std::string url, const std::string& bearer_token);
+world::CallHttp form_post(std::string url, const std::map<std::string, std::string>& fields);
+/// With a short timeout: outside of a cloud nothing answers there.
+world::CallHttp metadata_get(std::string url, Headers headers);
+
+std::expected<boost::json::value, std::string> json_of(const Text& answer);
+/// The `access_token` of an OAuth 2 answer.
+Text access_token_of(const Text& answer);
+
+/// By a JSON pointer: "/properties/name". Empty where there is nothing of that kind.
+std::string text_at(const boost::json::value& value, std::string_view pointer);
+std::span<const boost::json::value> list_at(const boost::json::value& value, std::string_view pointer);
+const boost::json::object& object_at(const boost::json::value& value, std::string_view pointer);
+
+}  // namespace core::agent::clouds

@@ -1,0 +1,53 @@
+#include "core/agent/discovery/clouds/xml.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace core::agent::clouds {
+namespace {
+
+std::string without_entities(std::string_view text) {
+  static constexpr std::pair<std::string_view, char> entities[] = {
+      {"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&apos;", '\''}};
+  std::string out;
+  while (!text.empty()) {
+    const auto* entity = std::ranges::find_if(entities, [&](const auto& one) { return text.starts_with(one.first); });
+    const bool is_entity = entity != std::end(entities);
+    out += is_entity ? entity->second : text.front();
+    text.remove_prefix(is_entity ? entity->first.size() : 1);
+  }
+  return out;
+}
+
+}  // namespace
+
+std::optional<std::vector<std::string>> xml_texts(std::string_view document, std::string_view path) {
+  const std::string wanted = '/' + std::string(path);
+  std::vector<std::string> texts;
+  std::string open;  // "/list/item"
+  bool has_root = false;
+  for (std::size_t start = 0; (start = document.find('<')) != std::string_view::npos;) {
+    if (open == wanted) texts.back() += without_entities(document.substr(0, start));
+    document.remove_prefix(start + 1);
+    const std::string_view closer = document.starts_with("!--") ? "-->" : ">";
+    const std::size_t end = document.find(closer);
+    if (end == std::string_view::npos) return std::nullopt;
+    const std::string_view tag = document.substr(0, end);
+    document.remove_prefix(end + closer.size());
+    if (tag.starts_with('?') || tag.starts_with('!')) continue;
+    const std::string_view name = tag.substr(0, tag.find_first_of(" \t\r\n/", 1));
+    if (name.empty()) return std::nullopt;
+    if (name.starts_with('/')) {
+      if (!open.ends_with(name)) return std::nullopt;
+      open.resize(open.size() - name.size());
+    } else if (!tag.ends_with('/')) {
+      has_root = true;
+      (open += '/') += name;
+      if (open == wanted) texts.emplace_back();
+    }
+  }
+  if (!has_root || !open.empty()) return std::nullopt;
+  return texts;
+}
+
+}  // namespace core::agent::clouds
