@@ -30,8 +30,10 @@ struct TaskSockets {
   std::set<core::world::TaskKey> open;
 };
 
+template <class Part, class Effect>
+concept PlaysEffect = requires(Part& part, const Effect& effect) { part.on(effect); };
 template <class Effect, class... Parts>
-inline constexpr bool host_takes = (requires(Parts& part, const Effect& effect) { part.on(effect); } || ...);
+inline constexpr bool host_takes = (PlaysEffect<Parts, Effect> || ...);
 
 class Host {
  public:

@@ -14,6 +14,9 @@
 
 namespace core::parts {
 
+template <class Part, class Turn, class Event>
+concept Takes = requires(Part& part, Turn& turn, const Event& event) { part.on(turn, event); };
+
 template <class Part>
 struct Slot {
   template <class Context>
@@ -68,7 +71,7 @@ class Parts : Slot<Each>... {
 
   /// Whether any part has an `on` for it.
   template <class Turn, class Event>
-  static constexpr bool takes = (requires(Each& part, Turn& turn, const Event& event) { part.on(turn, event); } || ...);
+  static constexpr bool takes = (Takes<Each, Turn, Event> || ...);
 
   /// Tells every part that has an `on` for the event. An event that no part takes does not compile.
   template <class Turn, class Event>
@@ -91,7 +94,7 @@ class Parts : Slot<Each>... {
   }
   template <class Part, class Turn, class Event>
   static void tell_one(Part& part, Turn& turn, const Event& event) {
-    if constexpr (requires { part.on(turn, event); }) part.on(turn, event);
+    if constexpr (Takes<Part, Turn, Event>) part.on(turn, event);
   }
   template <class Part, class Turn>
   static void wake_one(Part& part, Turn& turn) {

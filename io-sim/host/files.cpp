@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* no_such_file = ": No such file or directory";
 
-std::string io_error(const std::string& what) { return what + ": Input/output error"; }
+std::string input_output_error(const std::string& what) { return what + ": Input/output error"; }
 
 // Without slashes at its ends, "." and "..".
 std::string clean_path(std::string_view path) {
@@ -61,7 +61,7 @@ void AllocFiles::on(const world::MakeAllocDir& wanted) {
               .takes = link_.file_time(),
               .serve = [this, wanted] { return world::AllocDirMade{wanted.alloc_id, make(wanted)}; },
               .fail = [id = wanted.alloc_id](
-                          const CallFailure&) { return world::AllocDirMade{id, io_error("mkdir " + id)}; }});
+                          const CallFailure&) { return world::AllocDirMade{id, input_output_error("mkdir " + id)}; }});
 }
 
 std::string AllocFiles::make(const world::MakeAllocDir& make) {
@@ -116,7 +116,7 @@ void AllocFiles::on(const world::WriteTaskFile& write) {
               .takes = usual + (script ? script(link_.node(), write) : core::Duration{}),
               .serve = serve,
               .fail = [token = write.token, path = write.path](const CallFailure&) {
-                return world::TaskFileWritten{token, io_error("write " + path)};
+                return world::TaskFileWritten{token, input_output_error("write " + path)};
               }});
 }
 
@@ -132,7 +132,7 @@ void AllocFiles::on(const world::ChangeAllocFiles& change) {
               .takes = link_.file_time(),
               .serve = serve,
               .fail = [token = change.token](const CallFailure&) {
-                return world::TaskFileWritten{token, io_error("write")};
+                return world::TaskFileWritten{token, input_output_error("write")};
               }});
 }
 
@@ -174,7 +174,7 @@ void AllocFiles::on(const world::ReadTaskFile& read) const {
               .takes = link_.file_time(),
               .serve = serve,
               .fail = [token = read.token, path = read.path](const CallFailure&) {
-                return world::TaskFileRead{token, "", io_error("read " + path)};
+                return world::TaskFileRead{token, "", input_output_error("read " + path)};
               }});
 }
 
@@ -188,7 +188,7 @@ void AllocFiles::on(const world::ReadAllocFile& read) const {
                                 ""};
   };
   link_.call({.service = Service("files"), .serve = serve, .fail = [read](const CallFailure&) {
-                return world::AllocFileRead{read.token, "", 0, io_error("read " + read.path)};
+                return world::AllocFileRead{read.token, "", 0, input_output_error("read " + read.path)};
               }});
 }
 
@@ -231,7 +231,7 @@ void AllocFiles::on(const world::ListAllocDir& list) const {
     return out;
   };
   link_.call({.service = Service("files"), .serve = serve, .fail = [list](const CallFailure&) {
-                return world::AllocDirListed{list.token, {}, io_error("open " + list.path)};
+                return world::AllocDirListed{list.token, {}, input_output_error("open " + list.path)};
               }});
 }
 

@@ -143,7 +143,7 @@ class Hunt {
     std::uint64_t& not_failed = result.unproven() ? tally.unproven : tally.held;
     ++(!difference.empty() ? tally.not_deterministic : fell ? tally.fell : not_failed);
     tally.coverage_until.add(result.coverage_until);
-    tally.placements.add(result.placements, round.number, text_of(round.lineage));
+    tally.placements.add(result.placements, round.number, simulator::text_of(round.lineage));
     const double seconds = static_cast<double>(result.virtual_time.count()) / 1e9;
     tally.run_seconds += result.wall_seconds;
     tally.virtual_seconds += seconds;

@@ -13,6 +13,8 @@ using clouds::Search;
 constexpr Duration query_timeout_margin = 30s;
 constexpr Duration query_name_timeout = 2min;
 
+}  // namespace
+
 template <class Answer>
 struct SearchStep final : world::Work {
   std::shared_ptr<Search> search;
@@ -22,8 +24,6 @@ struct SearchStep final : world::Work {
 
   void run() override { next = search->on(now, answer); }
 };
-
-}  // namespace
 
 void CloudQueries::run(Turn& turn, const std::string& query, Then then) {
   const auto search = std::make_shared<Search>(query, environment_);
