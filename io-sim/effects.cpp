@@ -34,9 +34,6 @@ class World::Carrier {
                    resolve.token, {}, "lookup " + resolve.name + (is_late ? ": i/o timeout" : ": server misbehaving")};
              }});
   }
-  void operator()(world::DiscoverServers& discover) const {
-    link().tell(world::NameResolved{discover.token, {}, "simulated machines are in no cloud"});
-  }
   void operator()(world::CallHttp& call) const { call_http(link(), call); }
   void operator()(world::ConnectTcp& call) const { connect_tcp(link(), call); }
 

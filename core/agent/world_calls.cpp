@@ -24,7 +24,6 @@ Awaits<world::DirectoryRead> awaits(const world::ReadDirectory& effect) {
 }
 Awaits<world::Computed> awaits(const world::Compute& effect) { return {"the computation \"" + effect.label + "\""}; }
 Awaits<world::NameResolved> awaits(const world::ResolveName& effect) { return {"the addresses of " + effect.name}; }
-Awaits<world::NameResolved> awaits(const world::DiscoverServers&) { return {"the discovery of servers"}; }
 Awaits<world::HttpAnswered> awaits(const world::CallHttp& effect) {
   return {"an HTTP response from " + host_in_url(effect.url)};
 }

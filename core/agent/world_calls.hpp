@@ -31,7 +31,6 @@ Awaits<world::DiskBatchDone> awaits(const world::DiskBatch& effect);
 Awaits<world::DirectoryRead> awaits(const world::ReadDirectory& effect);
 Awaits<world::Computed> awaits(const world::Compute& effect);
 Awaits<world::NameResolved> awaits(const world::ResolveName& effect);
-Awaits<world::NameResolved> awaits(const world::DiscoverServers& effect);
 Awaits<world::HttpAnswered> awaits(const world::CallHttp& effect);
 Awaits<world::TcpConnected> awaits(const world::ConnectTcp& effect);
 Awaits<world::HostFingerprinted> awaits(const world::FingerprintHost& effect);

@@ -9,7 +9,7 @@
 
 namespace core::base {
 
-/// Those that io-real/discover can ask.
+/// Those that core/agent/discovery/clouds can ask.
 inline constexpr std::string_view discovery_providers[] = {"aws", "azure", "digitalocean", "exec", "gce", "srv"};
 
 bool is_discovery_query(std::string_view text);

@@ -24,7 +24,7 @@ struct ClientTls {
   std::string ca_path;
   std::string cert_file;
   std::string key_file;
-  std::string server_name;  // empty: the host of the URL
+  std::string server_name;  // empty: the host of the URL; "*": any name that the authority has signed
   bool skip_verify = false;
   std::string ca_pem;  // authorities themselves, beside those of the files
 };

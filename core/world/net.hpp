@@ -95,11 +95,6 @@ struct ResolveName {
   ResolveToken token;
   std::string name;
 };
-/// Effect: ask a program or a cloud where the servers are: "exec=...", "provider=aws ...". Answered by NameResolved.
-struct DiscoverServers {
-  ResolveToken token;
-  std::string query;
-};
 /// Event: the addresses (port 0 where the source names none), or why there are none.
 struct NameResolved {
   ResolveToken token;
@@ -120,7 +115,6 @@ BOOST_DESCRIBE_STRUCT(StreamClosed, (), (stream, reason))
 BOOST_DESCRIBE_STRUCT(SendStream, (), (stream, bytes))
 BOOST_DESCRIBE_STRUCT(CloseStream, (), (stream))
 BOOST_DESCRIBE_STRUCT(ResolveName, (), (token, name))
-BOOST_DESCRIBE_STRUCT(DiscoverServers, (), (token, query))
 BOOST_DESCRIBE_STRUCT(NameResolved, (), (token, addresses, error))
 
 }  // namespace core::world

@@ -140,10 +140,8 @@ struct RunProgram {
   std::uint64_t output_limit = 0;  // of each of its outputs; what is more is dropped
   bool inherits_env = false;       // it also gets the agent's whole environment
 };
-/// The agent's own program, for RunProgram. `own_program migrate_argument ADDRESS ALLOC_DIR FROM TO TASK...` copies the
-/// data of allocation FROM, which is on another node, into that of TO (io-real/migrate).
+/// The agent's own program, for RunProgram (volume_program.hpp).
 inline constexpr const char* own_program = "/proc/self/exe";
-inline constexpr const char* migrate_argument = "__migrate";
 
 struct ProgramRan {
   WorkToken token;

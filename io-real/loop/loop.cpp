@@ -75,9 +75,6 @@ struct Loop::Impl {
   void on(world::SendStream& effect) { streams->carry_out(std::move(effect)); }
   void on(world::CloseStream& effect) { streams->carry_out(effect); }
   void on(world::ResolveName& effect) { resolver->carry_out(std::move(effect)); }
-  void on(world::DiscoverServers& effect) {
-    post(world::NameResolved{effect.token, {}, "discovery is not an effect: core/agent/discovery/clouds does it"});
-  }
   void on(world::ReloadConfig& effect) { post(world::ReloadEnded{effect.token, reload()}); }
   void on(world::DiskBatch& effect) { disk->carry_out(std::move(effect)); }
   void on(world::ReadDirectory& effect) { disk->carry_out(std::move(effect)); }
