@@ -33,6 +33,8 @@ class RawExec final : public ProcessDriver {
     if (!config->command) return std::unexpected(Refused{.error = missing_argument("command"), .invalid = true});
     if (config->command->empty())
       return std::unexpected(Refused{.error = "command is a required parameter", .invalid = true});
+    if (!config->work_dir.empty() && !config->work_dir.starts_with('/'))
+      return std::unexpected(Refused{.error = "failed driver config validation: work_dir must be an absolute path"});
     start.command = std::move(*config->command);
     start.args = std::move(config->args);
     start.work_dir = std::move(config->work_dir);
