@@ -40,6 +40,13 @@ void AllocTasks::fail_setup(Turn& turn, const std::string& why) {
   for (auto& [name, task] : tasks_) task.feed(turn, TaskRunner::SetupFailed{"failed to setup alloc: " + why});
 }
 
+void AllocTasks::leave_lost_network(Turn& turn) {
+  if (std::ranges::none_of(tasks_, [](const auto& entry) { return entry.second.waits_for_network(); })) return;
+  for (auto& [name, task] : tasks_)
+    if (task.is_running())
+      task.feed(turn, TaskRunner::RestartRequested{task_event::restart_signaled("The network of the group is gone")});
+}
+
 bool AllocTasks::start_next(Turn& turn, bool is_stopping) {
   bool moved = false;
   for (auto& [name, task] : tasks_) {

@@ -196,6 +196,7 @@ void AllocNetwork::failed(Turn& turn, std::string why) {
 
 void AllocNetwork::unmade(Turn& turn, const std::string& error) {
   check(phase_ == Phase::unmaking, "a network stays in its phase while the host works for it");
+  if (!error.empty() && pause_removal(turn)) return;
   if (!error.empty()) log(turn, world::LogLevel::error, "failed to remove the network namespace", error);
   changed_ = release_ = true;
   cni_.made(alloc_id_, false);

@@ -77,7 +77,7 @@ class AllocNetwork {
     listing,   // rules of the packet filter, after something has gone wrong
     purging,   // those that are left
     deleting,  // what the plugins have made
-    pausing,   // before another try to remove what plugins could not
+    pausing,   // before another try to remove what is still there
     unmaking,  // the namespace
     resting,   // before another try
   };
@@ -93,6 +93,8 @@ class AllocNetwork {
   void listed(Turn& turn, const world::ProgramRan& ran);
   void delete_next(Turn& turn);
   void removal_failed(std::string why);
+  /// The removal has failed and begins again later. False: it has been tried often enough.
+  bool pause_removal(const Turn& turn);
   void unmake(Turn& turn);
   void unmade(Turn& turn, const std::string& error);
   void run(Turn& turn, world::RunProgram program, Phase phase);

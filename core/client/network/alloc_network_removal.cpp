@@ -72,12 +72,15 @@ void AllocNetwork::removal_failed(std::string why) {
   if (removal_error_.empty()) removal_error_ = std::move(why);
 }
 
+bool AllocNetwork::pause_removal(const Turn& turn) {
+  if (removals_ >= most_removals) return false;
+  phase_ = Phase::pausing;
+  retry_at_ = turn.now.instant + first_pause * (1 << removals_);
+  return true;
+}
+
 void AllocNetwork::unmake(Turn& turn) {
-  if (!removal_error_.empty() && removals_ < most_removals) {
-    phase_ = Phase::pausing;
-    retry_at_ = turn.now.instant + first_pause * (1 << removals_);
-    return;
-  }
+  if (!removal_error_.empty() && pause_removal(turn)) return;
   if (!removal_error_.empty())
     log(turn, world::LogLevel::error, "failed to cleanup network for allocation, resources may have leaked",
         removal_error_);

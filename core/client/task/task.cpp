@@ -15,6 +15,7 @@ namespace {
 
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
+constexpr Duration slow_recovery = 2s;
 constexpr Duration slow_start = 5min;  // it may have to pull an image
 
 TaskRunner::Config runner_config(const Config& client, const Placement& placement, const model::Task& task) {
@@ -108,12 +109,17 @@ void Task::release_driver(Turn& turn) {
 
 void Task::wake(Turn& turn) {
   if (is_dead()) return;
+  // A container may run on while its engine does not answer. It needs its socket, tokens and templates meanwhile.
+  if (serve_unfound_at_ <= turn.now.instant) {
+    serve_unfound_at_ = Instant::never();
+    with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
+  }
   if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
   if (runner_.deadline() <= turn.now.instant) feed(turn, TaskRunner::Woken{});
 }
 
 Instant Task::deadline() const {
-  return is_dead() ? Instant::never() : std::min(runner_.deadline(), preparation_.deadline());
+  return is_dead() ? Instant::never() : std::min({runner_.deadline(), preparation_.deadline(), serve_unfound_at_});
 }
 
 StoredTask Task::stored() const {
@@ -209,6 +215,8 @@ void Task::follow_wait(Turn& turn) {
   using enum TaskRunner::Awaited;
   if (std::exchange(awaited_, runner_.awaited()) == runner_.awaited()) return;
   pending_.reset();
+  const bool may_run = awaited_ == recovery && runner_.stored().run == StoredRun::running;
+  serve_unfound_at_ = may_run ? turn.now.instant + slow_recovery : Instant::never();
   if (awaited_ == nothing) return;
   const char* const verb = awaited_ == start ? "start" : awaited_ == recovery ? "find" : "kill";
   pending_.emplace(turn, facilities_.calls,

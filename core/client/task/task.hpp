@@ -45,6 +45,7 @@ class Task final : StepHost {
   bool is_running() const { return runner_.state().state == model::TaskRunState::running; }
   /// It has no process, and is not about to get one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_for_network_; }
+  bool waits_for_network() const { return waits_for_network_; }
   /// For its services: the paths are the host's, and the agent's environment is left out.
   TaskPlace service_place() const;
 
@@ -75,6 +76,7 @@ class Task final : StepHost {
   TaskRunner runner_;
   Preparation preparation_;
   std::optional<Prepared> prepared_;  // what the steps have made of this run
+  Instant serve_unfound_at_ = Instant::never();  // from then on it is taken to run, until its driver knows
   bool waits_for_network_ = false;    // before its steps begin
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
