@@ -27,8 +27,11 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
   const auto* const plan = commit.command == nullptr ? nullptr : std::get_if<state::ApplyPlanResult>(commit.command);
   if (plan == nullptr || !plan->job || commit.before == nullptr) return std::nullopt;
   std::set<std::string_view> updated;
-  for (const model::AllocStop& stop : plan->stops)
+  std::set<std::string_view> surplus;
+  for (const model::AllocStop& stop : plan->stops) {
     if (stop.desired_description == core::scheduler::being_updated) updated.insert(stop.alloc_id);
+    if (stop.desired_description == core::scheduler::not_needed) surplus.insert(stop.alloc_id);
+  }
   if (updated.empty()) return std::nullopt;
 
   std::map<std::string, Group> groups;
@@ -37,6 +40,7 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
     const bool canary = alloc->deployment_status && alloc->deployment_status->canary;
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
     if (alloc->modify_time > known) return true;  // the plan may rest on what it was before
+    if (surplus.contains(alloc->id)) return true;  // the count has gone down: it is not missing
     Group& group = groups[alloc->task_group];
     if (!core::scheduler::is_well(*alloc))
       ++group.unhealthy;

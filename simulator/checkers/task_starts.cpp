@@ -59,7 +59,8 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
     if (error.empty()) node.there[found->second.first].insert(found->second.second);
     node.asked.erase(found);
   };
-  if (const auto* fetched = std::get_if<world::ArtifactFetched>(&event)) done(fetched->token, fetched->error);
+  if (const auto* fetched = std::get_if<world::ArtifactFetched>(&event); fetched != nullptr && !fetched->error.empty())
+    done(fetched->token, fetched->error);
   if (const auto* written = std::get_if<world::TaskFileWritten>(&event)) done(written->token, written->error);
   if (const auto* started = std::get_if<world::TaskStarted>(&event)) node.started.insert(started->key);
   const auto* exited = std::get_if<world::TaskExited>(&event);
@@ -69,6 +70,10 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
 void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effect) {
   if (const auto* fetch = std::get_if<world::FetchArtifact>(&effect))
     node.asked[{life, fetch->token}] = {fetch->key, "artifact " + fetch->source + " " + fetch->destination};
+  // A download is only staged: the artifact is there once it is installed.
+  if (const auto* install = std::get_if<world::InstallArtifact>(&effect))
+    if (auto staged = node.asked.extract({life, install->staged}))
+      node.asked[{life, install->token}] = std::move(staged.mapped());
   if (const auto* write = std::get_if<world::WriteTaskFile>(&effect))
     node.asked[{life, write->token}] = {write->key, std::string(file_prefix) + write->path};
   if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) {
