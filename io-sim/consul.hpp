@@ -2,6 +2,7 @@
 // on its own, with what it knew or without.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include <boost/json/object.hpp>
@@ -29,6 +30,11 @@ class Consul {
   std::uint64_t life() const { return life_; }
   /// By id, as `/v1/agent/services` tells of them.
   const boost::json::object& services() const { return services_; }
+  const boost::json::object& checks() const { return checks_; }
+  /// How often its services or their health have changed.
+  std::uint64_t changes() const { return changes_; }
+  /// Runs the HTTP and TCP checks. `passes` gets "10.1.0.1:8080".
+  void run_checks(const std::function<bool(const std::string&)>& passes);
 
  private:
   void register_service(const boost::json::object& asked);
@@ -37,6 +43,7 @@ class Consul {
   std::string name_;
   bool up_ = true;
   std::uint64_t life_ = 0;
+  std::uint64_t changes_ = 0;
   boost::json::object services_;
   boost::json::object checks_;
 };

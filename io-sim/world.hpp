@@ -167,6 +167,8 @@ class World {
   Consul& give_consul(NodeId node);
   Consul* consul(NodeId node) { return nodes_[node]->consul.get(); }
   const Consul* consul(NodeId node) const { return nodes_[node]->consul.get(); }
+  /// The keys that all of them share.
+  std::map<std::string, std::string> consul_keys;
   /// There is no Vault before it is opened.
   Vault& open_vault();
   Vault* vault() { return vault_.get(); }

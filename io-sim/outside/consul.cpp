@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "io-sim/outside/consul_catalog.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -35,6 +36,7 @@ void Consul::start(bool has_forgotten) {
 }
 
 void Consul::forget() {
+  ++changes_;
   services_.clear();
   checks_.clear();
 }
@@ -45,6 +47,7 @@ world::HttpAnswered Consul::answer(const world::CallHttp& call) {
   const std::string path = whole.substr(0, whole.find('?'));
   json::error_code error;
   const json::value body = call.body.empty() ? json::value(json::object{}) : json::parse(call.body, error);
+  if (call.method != "GET") ++changes_;
   if (path == "/v1/agent/self") {
     out.body = json::serialize(
         json::value{{"Config", {{"Datacenter", "dc1"}, {"NodeName", name_}, {"Server", false}, {"Version", "1.7.3"}}}});
@@ -88,7 +91,19 @@ void Consul::register_service(const json::object& asked) {
     checks_[one.at("CheckID").as_string()] = json::object{{"CheckID", one.at("CheckID")},
                                                           {"ServiceID", id},
                                                           {"Status", member(one, "Status", "critical")},
-                                                          {"Output", ""}};
+                                                          {"Output", ""},
+{"Target", member(one, "HTTP", member(one, "TCP", ""))}};
+  }
+}
+
+void Consul::run_checks(const std::function<bool(const std::string&)>& passes) {
+  for (auto& each : checks_) {
+    json::object& check = each.value().as_object();
+    const std::string target(check.at("Target").as_string());
+    if (target.empty()) continue;
+    const char* const status = passes(host_and_target(target).first) ? "passing" : "critical";
+    if (check.at("Status").as_string() != status) ++changes_;
+    check["Status"] = status;
   }
 }
 
@@ -105,22 +120,51 @@ Consul& World::give_consul(NodeId id) {
   return *node.consul;
 }
 
-bool call_consul(AgentLink& link, const world::CallHttp& call) {
-  if (!call.url.starts_with(Consul::url)) return false;
-  Consul* const consul = link.world().consul(link.node());
+namespace {
+
+// A simulated Consul runs its checks whenever somebody looks at them.
+void run_all_checks(World& all) {
+  for (NodeId node = 0; node < all.node_count(); ++node)
+    if (Consul* const consul = all.consul(node); consul != nullptr && consul->is_up())
+      consul->run_checks([&](const std::string& address) { return is_healthy_at(all.host(node).link(), address); });
+}
+
+world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
+  if (call.method == "GET") run_all_checks(all);
+  world::HttpAnswered answer = read_catalog(all, host_and_target(call.url).second).value_or(world::HttpAnswered{});
+  if (answer.status == 0) return consul.answer(call);
+  answer.token = call.token;
+  return answer;
+}
+
+void ask_consul(AgentLink& link, const world::CallHttp& call, core::Duration may_block) {
+  constexpr core::Duration look_interval{2'000'000'000};
+  World& all = link.world();
+  Consul* const consul = all.consul(link.node());
   const world::HttpAnswered refused{.token = call.token,
                                     .error = "dial tcp 127.0.0.1:8500: connect: connection refused",
                                     .code = world::ErrorCode::not_connected};
-  if (consul == nullptr || !consul->is_up()) {
-    link.tell(refused);
-    return true;
-  }
-  OutsideCall outside = http_call(link, Service("consul"), call, [consul, call, refused, life = consul->life()] {
-    return consul->life() == life ? consul->answer(call) : refused;
+  if (consul == nullptr || !consul->is_up()) return link.tell(refused);
+  if (may_block > core::Duration{}) run_all_checks(all);
+  if (may_block > core::Duration{} && (call.url + '&').contains("index=" + std::to_string(catalog_index(all)) + '&'))
+    return link.after(look_interval, [&link, call, left = may_block - look_interval, life = link.life()] {
+      if (life == link.life()) ask_consul(link, call, left);
+    });
+  const auto has_ended = [consul, life = consul->life()] { return consul->life() != life; };
+  OutsideCall outside = http_call(link, Service("consul"), call, [&all, consul, call, refused, has_ended] {
+    return has_ended() ? refused : serve_consul(all, *consul, call);
   });
   // What it has done is done, though its process may end before it has said so.
-  outside.is_cut_off = [consul, life = consul->life()] { return consul->life() != life; };
+  outside.is_cut_off = has_ended;
   link.call(std::move(outside));
+}
+
+}  // namespace
+
+bool call_consul(AgentLink& link, const world::CallHttp& call) {
+  constexpr core::Duration longest_block{50'000'000'000};
+  if (!call.url.starts_with(Consul::url)) return false;
+  ask_consul(link, call, call.url.contains("index=") ? longest_block : core::Duration{});
   return true;
 }
 

@@ -22,6 +22,32 @@ constexpr core::Duration longest_delay{20'000'000'000};  // while it is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
+
+// The mount "kv" has version 2, "database" gives leases, and "pki" certificates. Any other path has a password.
+void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
+  const std::string serial = std::to_string(now.ns);
+  if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))
+    out.body = R"({"data":{"type":"kv","path":"kv/","options":{"version":"2"}}})";
+  else if (path.starts_with("/v1/sys/internal/"))
+    out.status = denied;
+  else if (path.ends_with("?list=true"))
+    out.body = R"({"data":{"keys":["db"]}})";
+  else if (path.ends_with("/missing"))
+    out.status = 404;
+  else if (path.starts_with("/v1/kv/data/"))
+    out.body = R"({"data":{"data":{"password":"simulated"},"metadata":{"version":1,"destroyed":false,"tags":["a"]}}})";
+  else if (path == "/v1/sys/leases/renew")
+    out.body = R"({"renewable":true,"lease_duration":60})";
+  else if (path.starts_with("/v1/database/"))
+    out.body = R"({"lease_id":"database/)" + serial + R"(","renewable":true,"lease_duration":60,"data":{"password":")" +
+               serial + R"("}})";
+  else if (path.starts_with("/v1/pki"))
+    out.body = R"({"lease_duration":120,"data":{"certificate":")" + serial +
+               R"(","private_key":"key","issuing_ca":"authority","ca_chain":["authority"]}})";
+  else
+    out.body = R"({"lease_duration":0,"data":{"password":"simulated"}})";
+}
+
 }  // namespace
 
 bool Vault::is_valid(const std::string& token, TrueTime now) const {
@@ -55,7 +81,7 @@ world::HttpAnswered Vault::answer(const world::CallHttp& call, TrueTime now) {
   }
   const auto shown = call.headers.find("X-Vault-Token");
   const std::string name = shown == call.headers.end() || shown->second.empty() ? "" : shown->second.front();
-  if (!is_valid(name, now) || path.starts_with("/v1/sys/internal")) {
+  if (!is_valid(name, now)) {
     out.status = denied;
     out.body = R"({"errors":["permission denied"]})";
   } else if (path == "/v1/auth/token/renew-self") {
@@ -65,7 +91,7 @@ world::HttpAnswered Vault::answer(const world::CallHttp& call, TrueTime now) {
     out.body = json::serialize(json::value{
         {"data", {{"ttl", left}, {"creation_ttl", lease_of_tokens.count() / 1'000'000'000}, {"renewable", true}}}});
   } else {
-    out.body = R"({"lease_duration":0,"data":{"password":"simulated"}})";
+    answer_secret(path, now, out);
   }
   return out;
 }

@@ -13,14 +13,6 @@ namespace world = core::world;
 
 namespace {
 
-// "http://10.0.0.5:8080/health": "10.0.0.5:8080" and "/health"
-std::pair<std::string, std::string> host_and_target(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  const std::size_t begin = scheme == std::string::npos ? 0 : scheme + 3;
-  const std::size_t end = std::min(url.find('/', begin), url.size());
-  return {url.substr(begin, end - begin), end == url.size() ? "/" : url.substr(end)};
-}
-
 std::string refused_at(const std::string& address) { return "dial tcp " + address + ": connect: connection refused"; }
 
 world::HttpAnswered unanswered(world::WorkToken token, const std::string& host, const CallFailure& failure) {
@@ -100,6 +92,17 @@ constexpr std::array http_services{call_consul, call_vault, call_site, call_agen
 
 }  // namespace
 
+std::pair<std::string, std::string> host_and_target(const std::string& url) {
+  const std::size_t scheme = url.find("://");
+  const std::size_t begin = scheme == std::string::npos ? 0 : scheme + 3;
+  const std::size_t end = std::min(url.find('/', begin), url.size());
+  return {url.substr(begin, end - begin), end == url.size() ? "/" : url.substr(end)};
+}
+
+bool is_healthy_at(const AgentLink& link, const std::string& address) {
+  return listening_at(link, address) == Listening::healthy;
+}
+
 OutsideCall http_call(const AgentLink& link, std::optional<Service> service, const world::CallHttp& call,
                       std::function<world::HttpAnswered()> serve) {
   return {.service = service,
@@ -119,7 +122,7 @@ void call_http(AgentLink& link, const world::CallHttp& call) {
 
 // A task that is unhealthy accepts no connection.
 void connect_tcp(AgentLink& link, const world::ConnectTcp& call) {
-  const bool healthy = listening_at(link, call.address) == Listening::healthy;
+  const bool healthy = is_healthy_at(link, call.address);
   link.call(
       {.token = call.token,
        .takes = link.program_time(),

@@ -49,6 +49,7 @@ void CommandPoints::on(const state::ChangeVariable& command, const state::State&
 void CommandPoints::on(const state::PutRows& command, const state::State& now) {
   for (const state::SnapshotEntry& entry : command.rows) {
     const auto* const put = std::get_if<state::AclTokenRecord>(&entry.record);
+    if (put != nullptr && put->token->name.starts_with("JWT-")) coverage_.reached("a user logged in");
     const auto token = put == nullptr ? nullptr : now.row<state::AclTokens>(put->token->accessor_id);
     // It is new here, and was made before.
     if (token != nullptr && token->create_index == token->modify_index &&

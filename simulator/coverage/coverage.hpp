@@ -129,6 +129,7 @@ inline constexpr std::string_view points[] = {
     "a program of the host failed",
     "an HTTP call timed out",
     "a command ran inside a task",
+    "a user logged in",
     // clients of the API
     "a request was refused for want of a leader",
     "a register was read",

@@ -105,7 +105,7 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
       coverage_.reached("a template was written");
     else
       coverage_.reached("a folder or file of a task could not be written");
-  } else if (!is_server) {
+  } else {
     note_outside(event, coverage_);
   }
   bool recovers = false;

@@ -61,6 +61,7 @@ Scripts::Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& ch
     : cluster_(cluster), scenario_(scenario) {
   for (NodeId node = 0; node < cluster.size(); ++node) chances_.push_back(choices.stream("tasks", cluster.name(node)));
   io_sim::World& world = cluster.world();
+  world.consul_keys = scenario.consul_keys;
   world.script_task = [this](NodeId node, const io_sim::Launch& launch) { return life_of(node, launch); };
   world.script_fetch = [this](NodeId node, const core::world::FetchArtifact& fetch) { return life_of(node, fetch); };
   world.script_image = [this](NodeId node, const std::string& name) { return image(node, name); };

@@ -312,6 +312,7 @@ void describe(Keys<Scenario>& keys) {
       .key("images", &Scenario::images, "what the registry has, by name or pattern; it has all others too")
       .key("artifacts", &Scenario::artifacts, "what downloads bring, by source or pattern; all others bring one file")
       .key("sites", &Scenario::sites, "what identity providers and clouds answer, by URL or pattern")
+      .key("consul_keys", &Scenario::consul_keys, "what the key-value store of Consul holds")
       .key("outside", &Scenario::outside, "how calls to each service go, from the start until all faults end")
       .key("timeline", &Scenario::timeline, "what happens when")
       .key("nemeses", &Scenario::nemeses, "faults that come by chance")

@@ -316,6 +316,7 @@ struct Scenario {
   std::map<std::string, ImagePlan> images;
   std::map<std::string, ArtifactPlan> artifacts;
   std::map<std::string, SitePlan> sites;
+  std::map<std::string, std::string> consul_keys;
   std::vector<Entry> timeline;
   std::vector<Nemesis> nemeses;
   std::optional<RegisterPlan> registers;

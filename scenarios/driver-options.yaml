@@ -1,0 +1,51 @@
+# Tasks use most options of their drivers, registries want logins, and jobs with mistakes fail without a start.
+name: driver-options
+about: >
+  The options are turned into containers and processes before and after a restart of the agent, and after a reboot. A mistake
+  that only the driver can find fails its task, and leaves nothing behind.
+cluster:
+  servers: 1
+  clients:
+    - count: 1
+      meta: {rack: r1}
+      machine:
+        cores: 8
+        cpu_mhz: 16000
+        files:
+          /etc/seccomp.json: '{"defaultAction": "SCMP_ACT_ALLOW"}'
+          /etc/logins.json: '{"auths": {"https://registry.test": {"auth": "c2hvcDpzd29yZGZpc2g="}}, "credHelpers": {"helped.test": "shop"}}'
+          /opt/cni/config/shop.conflist: '{"cniVersion": "0.4.0", "name": "shop", "plugins": [{"type": "bridge"}, {"type": "portmap", "capabilities": {"portMappings": true}}]}'
+      config:
+        client:
+          host_network: {inner: {cidr: 10.1.0.0/16, reserved_ports: "22"}}
+          reserved: {cpu: 500, memory: 256, reserved_ports: "22,80-90"}
+          options: {env.denylist: SECRET, user.denylist: guest, docker.cleanup.image.delay: 1m}
+        plugin:
+          docker:
+            config:
+              allow_privileged: true
+              allow_caps: [all]
+              pids_limit: 100
+              extra_labels: [job_name, "task_*", node_id]
+              volumes: {enabled: true, selinuxlabel: z}
+              auth: {config: /etc/logins.json}
+          exec: {config: {denied_host_uids: "1-99,200", allow_caps: [chown, net_bind_service]}}
+          qemu: {config: {args_allowlist: [-nodefaults]}}
+    - {count: 1, datacenter: dc2}
+images:
+  shop/slow:1: {pulls_in: 150s}
+timeline:
+  - {at: 35s, run: jobs/driver-options.nomad}
+  - {at: 35s, run: jobs/wrong-options.nomad}
+  - {at: 200s, restart: clients}
+  - {at: 220s, reboot: client-1}
+  - {at: 300s, stop: options}
+until: 10m
+converges: false
+expect:
+  - {always: job options running = 5, from: 195s, to: 219s}
+  - {always: tasks running = 11, from: 195s, to: 219s}
+  - {always: tasks running = 11, from: 290s, to: 299s}
+  - {at_the_end: tasks running = 0}
+  - {at_the_end: job wrong failed = 23}
+require: [a container started, a task started in a network of its own]

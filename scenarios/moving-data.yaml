@@ -1,0 +1,23 @@
+# A node is drained again and again, and the data of its allocation follows, while the agents restart in the middle of it.
+name: moving-data
+about: >
+  Only the first version writes the files, so whoever has them later has got them from another node. They arrive whole or,
+  when their node is gone, not at all.
+cluster: {servers: 3, clients: 3}
+tasks:
+  moving@0: {writes: {alloc/data/db/rows: "1,2,3", cache/local/index: warm}, stops_in: 10ms..3s}
+outside:
+  files: {takes: 0s..200ms}
+timeline:
+  - {at: 35s, run: jobs/moving.nomad}
+  - {at: 45s, run: jobs/moving.nomad, memory_mb: 128}
+  - {at: 60s, drain: client-1, for: 30s}
+  - {at: 100s, drain: client-2, for: 30s}
+  - {at: 140s, drain: client-3, for: 30s}
+  - {after: allocation placed, from: 60s, delay: 0s..4s, times: 3, restart: it}
+  - {at: 200s, operator: alloc fs -job moving alloc/data/db/rows, says: "1,2,3"}
+  - {at: 200s, operator: alloc fs -job moving cache/local/index, says: warm}
+until: 201s
+expect:
+  - {job: moving, running: 1}
+require: [an allocation was stopped, a restarted client looked for its tasks]

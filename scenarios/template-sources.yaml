@@ -1,0 +1,26 @@
+# Templates read Consul, Vault, variables, services and an artifact, and follow them across a restart and failing checks.
+name: template-sources
+about: >
+  Each source has its own way to wait and to change. The files must say what the sources say, also after the agent has
+  restarted, and a backend that fails Consul's check is started again.
+cluster: {servers: 3, clients: 2, consul: true, vault: true, rsa: true}
+consul_keys: {shop/colour: red, shop/sizes/small: "1"}
+artifacts:
+  "*/page.tpl": {files: {page.tpl: 'page of {{ env "NOMAD_JOB_NAME" }}'}}
+tasks:
+  sources@0/backend: {turns_unhealthy: 40%, unhealthy_after: 20s..30s}
+timeline:
+  - {at: 35s, run: jobs/sources.nomad}
+  - {at: 45s, operator: var put nomad/jobs/sources LEVEL=debug, exit: 0}
+  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/consul, says: colour=red size=9 false}
+  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/vault, says: kv=simulated}
+  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/page, says: page of sources}
+  - {at: 70s, restart: clients}
+  - {at: 80s, operator: var put -force nomad/jobs/sources LEVEL=info, exit: 0}
+  - {at: 100s, run: jobs/sources.nomad, memory_mb: 128}
+  - {at: 200s, operator: alloc fs -job -group reader sources reader/local/consul, says: backends=2 of 2}
+  - {at: 200s, operator: alloc fs -job -group reader sources reader/local/nomad, says: exists=true}
+until: 7m
+expect:
+  - {job: sources, running: 3}
+require: [a template was written, a task was started again because of its checks]
