@@ -17,21 +17,6 @@ using Allocs = std::vector<const Allocation*>;
 
 constexpr int most_heirs = 100;
 
-/// A drain ended it before it had: what it was to do is still to be done.
-bool was_cut_short(const Allocation& alloc) {
-  const auto is_killed = [](const model::TaskEvent& event) { return event.type == "Killing"; };
-  return alloc.desired_transition.migrate.value_or(false) &&
-         std::ranges::any_of(alloc.task_states,
-                             [&](const auto& task) { return std::ranges::any_of(task.second.events, is_killed); });
-}
-
-bool ran_successfully(const Allocation& alloc) {
-  if (alloc.client_status == ClientStatus::complete) return true;
-  return !alloc.task_states.empty() && std::ranges::all_of(alloc.task_states, [](const auto& task) {
-    return task.second.state == model::TaskRunState::dead && !task.second.failed;
-  });
-}
-
 class Reconciler {
  public:
   Reconciler(const state::State& snapshot, const model::Job* job, const model::Evaluation& eval, WallTime now,
@@ -51,6 +36,9 @@ class Reconciler {
     if (!stopped)
       for (const model::TaskGroup& group : job_->task_groups) reconcile_group(group, by_group[group.name]);
     out_.rollout = rollout_.finish();
+    if (std::ranges::any_of(out_.rollout.changes,
+                            [](const auto& change) { return change.status == model::DeploymentStatus::successful; }))
+      release_held();
     forget_returned_that_go();
     return std::move(out_);
   }
@@ -203,6 +191,7 @@ class Reconciler {
     // Whoever watches over the deployment says whether another one may be tried.
     if (rollout_.is_under_way(alloc) && !alloc.desired_transition.reschedule.value_or(false)) {
       sets.kept.push_back(&alloc);
+      held_.push_back(&alloc);
       return;
     }
     if (alloc.desired_transition.force_reschedule.value_or(false)) {
@@ -218,6 +207,16 @@ class Reconciler {
     }
     sets.kept.push_back(&alloc);  // counts as there: nothing takes its place (yet)
     if (at && alloc.followup_eval_id.empty()) later_.push_back({&alloc, *at});
+  }
+
+  /// One that failed after it was healthy does not keep its deployment from succeeding, and no other evaluation
+  /// follows.
+  void release_held() {
+    for (const Allocation* alloc : held_) {
+      const auto at = reschedule_time(*alloc);
+      if (at && std::ranges::find(out_.stops, alloc, &Stop::alloc) == out_.stops.end())
+        out_.later.push_back({alloc, std::max(*at, now_)});
+    }
   }
 
   void reconcile_group(const model::TaskGroup& group, Allocs allocs) {
@@ -479,6 +478,7 @@ class Reconciler {
   WallTime now_;
   Rollout rollout_;
   Reconciled out_;
+  Allocs held_;                // failed, and not rescheduled while their deployment runs
   std::vector<Later> later_;   // of the group at hand
   std::int32_t replaced_ = 0;  // of the group, which is to be replaced sooner or later
 };

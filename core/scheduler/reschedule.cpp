@@ -83,4 +83,18 @@ model::RescheduleTracker next_tracker(const model::Allocation& failed, WallTime 
   return tracker;
 }
 
+bool was_cut_short(const model::Allocation& alloc) {
+  const auto is_killed = [](const model::TaskEvent& event) { return event.type == "Killing"; };
+  return alloc.desired_transition.migrate.value_or(false) &&
+         std::ranges::any_of(alloc.task_states,
+                             [&](const auto& task) { return std::ranges::any_of(task.second.events, is_killed); });
+}
+
+bool ran_successfully(const model::Allocation& alloc) {
+  if (alloc.client_status == model::ClientStatus::complete) return true;
+  return !alloc.task_states.empty() && std::ranges::all_of(alloc.task_states, [](const auto& task) {
+    return task.second.state == model::TaskRunState::dead && !task.second.failed;
+  });
+}
+
 }  // namespace core::scheduler

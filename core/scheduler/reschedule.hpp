@@ -26,6 +26,11 @@ std::optional<WallTime> reschedule_time(const model::Allocation& alloc);
 /// The tracker of the allocation that takes the place of `failed` now: its history and this event.
 model::RescheduleTracker next_tracker(const model::Allocation& failed, WallTime now);
 
+/// A drain ended it before it had: what it was to do is still to be done.
+bool was_cut_short(const model::Allocation& alloc);
+
+bool ran_successfully(const model::Allocation& alloc);
+
 inline constexpr std::size_t past_events_kept = 5;  // of unlimited policies
 
 }  // namespace core::scheduler

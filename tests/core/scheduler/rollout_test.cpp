@@ -83,6 +83,23 @@ TEST_F(Rollout, GoesNoFurtherThanWhatIsUnhealthy) {
   EXPECT_EQ(of_release("1").size(), 3U);
 }
 
+TEST_F(Rollout, ReschedulesWhatFailedAfterItWasHealthyOnceItHasSucceeded) {
+  world.run(job(2, 1, 0, "1"));
+  const auto placed = of_release("1");
+  report_health(placed.at(0), true);
+  world.report(placed.at(0), ClientStatus::failed);
+  world.process(world.new_eval("web", EvalTrigger::alloc_failure));
+  ASSERT_EQ(world.state.alloc(placed[0])->followup_eval_id, "") << "its deployment decides while it runs";
+  report_health(placed.at(1), true);
+  evaluate();
+  ASSERT_EQ(deployment().status, DeploymentStatus::successful);
+  const auto follow_up = world.state.eval(world.state.alloc(placed[0])->followup_eval_id);
+  ASSERT_NE(follow_up, nullptr);
+  world.now = follow_up->wait_until;
+  world.process(*follow_up);
+  EXPECT_EQ(of_release("1").size(), 2U);
+}
+
 TEST_F(Rollout, TriesCanariesBesideTheOldOnesUntilTheyArePromoted) {
   run_first(3, 1, 1);
   world.run(job(3, 1, 1, "2"));
