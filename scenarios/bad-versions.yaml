@@ -11,15 +11,15 @@ tasks:
   image shop/api:deaf: {never_healthy: true}
   image shop/api:hungry: {memory_mb: 900}
 timeline:
-  - {at: 38s, operator: job run jobs/versions.nomad, exit: 0}
-  - {at: 60s, operator: job run -var image=shop/api:slow jobs/versions.nomad, exit: 0}
-  - {at: 120s, operator: job run -var image=shop/api:crashes jobs/versions.nomad, exit: 1, says: rolling back}
-  - {at: 210s, operator: job run -var image=shop/api:deaf jobs/versions.nomad, exit: 1, says: rolling back}
-  - {at: 330s, operator: job run -var image=shop/api:typo jobs/versions.nomad, exit: 1, says: rolling back}
-  - {at: 450s, operator: job run -var image=shop/api:hungry jobs/versions.nomad, exit: 1, says: rolling back}
-  - {at: 570s, operator: job inspect api, says: shop/api:slow}
-until: 571s
+  - {at: 58s, operator: job run jobs/versions.nomad, exit: 0}
+  - {at: 80s, operator: job run -var image=shop/api:slow jobs/versions.nomad, exit: 0}
+  - {at: 140s, operator: job run -var image=shop/api:crashes jobs/versions.nomad, exit: 1, says: rolling back}
+  - {at: 230s, operator: job run -var image=shop/api:deaf jobs/versions.nomad, exit: 1, says: rolling back}
+  - {at: 350s, operator: job run -var image=shop/api:typo jobs/versions.nomad, exit: 1, says: rolling back}
+  - {at: 470s, operator: job run -var image=shop/api:hungry jobs/versions.nomad, exit: 1, says: rolling back}
+  - {at: 590s, operator: job inspect api, says: shop/api:slow}
+until: 591s
 expect:
-  - {always: tasks running >= 1, from: 55s}
+  - {always: tasks running >= 1, from: 75s}
   - {job: api, running: 2}
 require: [a task was killed after it had ignored a signal, a task was killed for its memory, an allocation failed]

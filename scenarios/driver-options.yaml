@@ -35,17 +35,17 @@ cluster:
 images:
   shop/slow:1: {pulls_in: 150s}
 timeline:
-  - {at: 35s, run: jobs/driver-options.nomad}
-  - {at: 35s, run: jobs/wrong-options.nomad}
-  - {at: 200s, restart: clients}
-  - {at: 220s, reboot: client-1}
-  - {at: 300s, stop: options}
+  - {at: 55s, run: jobs/driver-options.nomad}
+  - {at: 55s, run: jobs/wrong-options.nomad}
+  - {at: 220s, restart: clients}
+  - {at: 240s, reboot: client-1}
+  - {at: 320s, stop: options}
 until: 10m
 converges: false
 expect:
-  - {always: job options running = 5, from: 195s, to: 219s}
-  - {always: tasks running = 11, from: 195s, to: 219s}
-  - {always: tasks running = 11, from: 290s, to: 299s}
+  - {always: job options running = 5, from: 215s, to: 239s}
+  - {always: tasks running = 11, from: 215s, to: 239s}
+  - {always: tasks running = 11, from: 310s, to: 319s}
   - {at_the_end: tasks running = 0}
   - {at_the_end: job wrong failed = 23}
 require: [a container started, a task started in a network of its own]

@@ -9,17 +9,17 @@ cluster:
   clients: 1
   config: {client: {host_volume: {uploads: {path: /srv/uploads}}}}
 timeline:
-  - {at: 33s, run: jobs/storage.nomad}
-  - {at: 33s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}
-  - {at: 38s, operator: volume create volumes/csi.hcl, exit: 0}
-  - {at: 40s, run: jobs/storefront.nomad}
-  - {after: step done, from: 40s, to: 44s, skip: 0..70, restart: it}
-  - {after: step done, from: 40s, to: 44s, skip: 0..70, engine_restart: it}
-  - {after: step done, from: 40s, to: 44s, skip: 0..70, engine_restart: it, live_restore: true}
-  - {after: step done, from: 40s, to: 44s, skip: 0..70, reboot: it}
-  - {after: step done, from: 40s, to: 44s, skip: 0..70, power_loss: it, for: 1s}
-  - {at: 210s, operator: "operator api '/v1/allocations?filter=ClientStatus==running%20and%20JobID==storefront'", says: '"Healthy":true'}
-until: 211s
+  - {at: 53s, run: jobs/storage.nomad}
+  - {at: 53s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}
+  - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}
+  - {at: 60s, run: jobs/storefront.nomad}
+  - {after: step done, from: 60s, to: 64s, skip: 0..70, restart: it}
+  - {after: step done, from: 60s, to: 64s, skip: 0..70, engine_restart: it}
+  - {after: step done, from: 60s, to: 64s, skip: 0..70, engine_restart: it, live_restore: true}
+  - {after: step done, from: 60s, to: 64s, skip: 0..70, reboot: it}
+  - {after: step done, from: 60s, to: 64s, skip: 0..70, power_loss: it, for: 1s}
+  - {at: 230s, operator: "operator api '/v1/allocations?filter=ClientStatus==running%20and%20JobID==storefront'", says: '"Healthy":true'}
+until: 231s
 settle: 12m
 expect:
   - {job: storefront, running: 1}

@@ -9,15 +9,15 @@ tasks:
 outside:
   files: {takes: 0s..200ms}
 timeline:
-  - {at: 35s, run: jobs/moving.nomad}
-  - {at: 45s, run: jobs/moving.nomad, memory_mb: 128}
-  - {at: 60s, drain: client-1, for: 30s}
-  - {at: 100s, drain: client-2, for: 30s}
-  - {at: 140s, drain: client-3, for: 30s}
-  - {after: allocation placed, from: 60s, delay: 0s..4s, times: 3, restart: it}
-  - {at: 200s, operator: alloc fs -job moving alloc/data/db/rows, says: "1,2,3"}
-  - {at: 200s, operator: alloc fs -job moving cache/local/index, says: warm}
-until: 201s
+  - {at: 55s, run: jobs/moving.nomad}
+  - {at: 65s, run: jobs/moving.nomad, memory_mb: 128}
+  - {at: 80s, drain: client-1, for: 30s}
+  - {at: 120s, drain: client-2, for: 30s}
+  - {at: 160s, drain: client-3, for: 30s}
+  - {after: allocation placed, from: 80s, delay: 0s..4s, times: 3, restart: it}
+  - {at: 220s, operator: alloc fs -job moving alloc/data/db/rows, says: "1,2,3"}
+  - {at: 220s, operator: alloc fs -job moving cache/local/index, says: warm}
+until: 221s
 expect:
   - {job: moving, running: 1}
 require: [an allocation was stopped, a restarted client looked for its tasks]

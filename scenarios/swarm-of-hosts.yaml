@@ -7,9 +7,9 @@ include: parts/outside.yaml
 cluster: {servers: 1, clients: 2..3, consul: true, vault: true, rsa: true, dns: {}}
 timeline:
   - {at: 5s, run: jobs/storage.nomad}
-  - {at: 38s, operator: volume create volumes/csi.hcl, exit: 0}
-  - {every: 10s..25s, from: 40s, run: jobs/everything.nomad, memory_mb: 64..128}
-  - {every: 5s..20s, from: 40s, crash: 1 random client, for: 100ms..5s}
+  - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}
+  - {every: 10s..25s, from: 60s, run: jobs/everything.nomad, memory_mb: 64..128}
+  - {every: 5s..20s, from: 60s, crash: 1 random client, for: 100ms..5s}
 swarm:
   nemeses: 40%
   faults: 1..5
@@ -17,6 +17,6 @@ swarm:
     cluster.machine.live_restore: [false, true]
     cluster.machine.engine_starts_in: [0s, 0s..10s]
     outside.engine.takes: [0s, 0s..500ms]
-until: 2m
+until: 140s
 settle: 30m
 require: [a container started, a program of the host failed, a folder or file of a task could not be written]

@@ -10,16 +10,16 @@ artifacts:
 tasks:
   sources@0/backend: {turns_unhealthy: 40%, unhealthy_after: 20s..30s}
 timeline:
-  - {at: 35s, run: jobs/sources.nomad}
-  - {at: 45s, operator: var put nomad/jobs/sources LEVEL=debug, exit: 0}
-  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/consul, says: colour=red size=9 false}
-  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/vault, says: kv=simulated}
-  - {at: 60s, operator: alloc fs -job -group reader sources reader/local/page, says: page of sources}
-  - {at: 70s, restart: clients}
-  - {at: 80s, operator: var put -force nomad/jobs/sources LEVEL=info, exit: 0}
-  - {at: 100s, run: jobs/sources.nomad, memory_mb: 128}
-  - {at: 200s, operator: alloc fs -job -group reader sources reader/local/consul, says: backends=2 of 2}
-  - {at: 200s, operator: alloc fs -job -group reader sources reader/local/nomad, says: exists=true}
+  - {at: 55s, run: jobs/sources.nomad}
+  - {at: 65s, operator: var put nomad/jobs/sources LEVEL=debug, exit: 0}
+  - {at: 80s, operator: alloc fs -job -group reader sources reader/local/consul, says: colour=red size=9 false}
+  - {at: 80s, operator: alloc fs -job -group reader sources reader/local/vault, says: kv=simulated}
+  - {at: 80s, operator: alloc fs -job -group reader sources reader/local/page, says: page of sources}
+  - {at: 90s, restart: clients}
+  - {at: 100s, operator: var put -force nomad/jobs/sources LEVEL=info, exit: 0}
+  - {at: 120s, run: jobs/sources.nomad, memory_mb: 128}
+  - {at: 220s, operator: alloc fs -job -group reader sources reader/local/consul, says: backends=2 of 2}
+  - {at: 220s, operator: alloc fs -job -group reader sources reader/local/nomad, says: exists=true}
 until: 7m
 expect:
   - {job: sources, running: 3}

@@ -41,8 +41,7 @@ struct EffectKinds
           EndWork, CallEngine, EndEngineCall, CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace,
           RemoveNetworkNamespace, OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
           SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
-          EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks> {
-};
+          EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

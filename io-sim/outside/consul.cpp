@@ -92,7 +92,7 @@ void Consul::register_service(const json::object& asked) {
                                                           {"ServiceID", id},
                                                           {"Status", member(one, "Status", "critical")},
                                                           {"Output", ""},
-{"Target", member(one, "HTTP", member(one, "TCP", ""))}};
+                                                          {"Target", member(one, "HTTP", member(one, "TCP", ""))}};
   }
 }
 

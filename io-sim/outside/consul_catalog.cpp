@@ -50,7 +50,8 @@ json::value catalog_at(World& all, const std::string& what) {
   each_consul(all, [&](const json::object& node, const Consul& consul) {
     if (what == "nodes") out.get_array().push_back(node);
     if (what == "services")
-      for (const auto& [id, service] : consul.services()) out.get_object()[service.at("Service").as_string()] = service.at("Tags");
+      for (const auto& [id, service] : consul.services())
+        out.get_object()[service.at("Service").as_string()] = service.at("Tags");
     if (what == "node/" + std::string(node.at("Node").as_string()))
       out = json::object{{"Node", node}, {"Services", consul.services()}};
   });

@@ -22,7 +22,6 @@ constexpr core::Duration longest_delay{20'000'000'000};  // while it is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
-
 // The mount "kv" has version 2, "database" gives leases, and "pki" certificates. Any other path has a password.
 void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
   const std::string serial = std::to_string(now.ns);

@@ -69,12 +69,13 @@ bool call_agent(AgentLink& link, const world::CallHttp& call) {
     if (!values.empty()) request.headers[lower] = values.front();
   }
   const CallFailure failure{all.is_up(*node) ? CallFailure::Kind::answer_lost : CallFailure::Kind::refused};
-  all.ask(*node, std::move(request),
-          [answer, failed = unanswered(call.token, host, failure),
-           limit = call.answer_limit](std::optional<world::ApiAnswered> got) {
-            if (!got) return answer(failed);
-            answer(world::HttpAnswered{failed.token, got->status, {}, got->body.substr(0, limit), ""});
-          });
+  all.ask(
+      *node, std::move(request),
+      [answer, failed = unanswered(call.token, host, failure),
+       limit = call.answer_limit == 0 ? std::string::npos : call.answer_limit](std::optional<world::ApiAnswered> got) {
+        if (!got) return answer(failed);
+        answer(world::HttpAnswered{failed.token, got->status, {}, got->body.substr(0, limit), ""});
+      });
   return true;
 }
 

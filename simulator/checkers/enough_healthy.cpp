@@ -39,7 +39,7 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
   commit.before->allocs_of_job(plan->job->namespace_, plan->job->id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool canary = alloc->deployment_status && alloc->deployment_status->canary;
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
-    if (alloc->modify_time > known) return true;  // the plan may rest on what it was before
+    if (alloc->modify_time > known) return true;   // the plan may rest on what it was before
     if (surplus.contains(alloc->id)) return true;  // the count has gone down: it is not missing
     Group& group = groups[alloc->task_group];
     if (!core::scheduler::is_well(*alloc))

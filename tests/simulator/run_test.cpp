@@ -178,7 +178,10 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"M90", "shared-tokens"},
                                                                   {"M91", "servers-by-name"},
                                                                   {"M92", "servers-by-name"},
-                                                                  {"M93", "expensive-requests"}};
+                                                                  {"M93", "expensive-requests"},
+                                                                  {"M94", "lost-network"},
+                                                                  {"M95", "lost-network"},
+                                                                  {"M96", "lost-network"}};
   const auto special = where.find(GetParam());
   const Output hunt =
       run_program(std::string(NOMAD_SIM_MUTANTS) + " run --seeds 200 --jobs 2 --stop-at-first --mutant " + GetParam() +
@@ -197,7 +200,7 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                                          "M27", "M28", "M29", "M30", "M31", "M32", "M33", "M34", "M35", "M36", "M37",
                                          "M38", "M39", "M40", "M50", "M51", "M52", "M53", "M57", "M59", "M60", "M61",
                                          "M62", "M63", "M64", "M65", "M66", "M67", "M68", "M69", "M70", "M71", "M76",
-                                         "M77", "M80", "M85", "M86", "M90", "M91", "M92", "M93"),
+                                         "M77", "M80", "M85", "M86", "M90", "M91", "M92", "M93", "M94", "M95", "M96"),
                          [](const testing::TestParamInfo<const char*>& one) { return std::string(one.param); });
 
 // Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.

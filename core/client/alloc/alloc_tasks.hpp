@@ -24,8 +24,8 @@ class AllocTasks {
   void note(Turn& turn, const model::TaskEvent& event);
   /// All that have not ended fail. None may have a process.
   void fail_setup(Turn& turn, const std::string& why);
-  /// The group's network is lost. It can be made again only while no task is in it, so as soon as one task waits for it,
-  /// those that still run are restarted.
+  /// The group's network is lost. It can be made again only while no task is in it, so as soon as one task waits for
+  /// it, those that still run are restarted.
   void leave_lost_network(Turn& turn);
   /// Lets those begin whose turn has come and whose driver is known; while `is_stopping`, only poststop tasks. True if
   /// any task has changed.

@@ -75,9 +75,9 @@ class Task final : StepHost {
   const model::Task* spec_;  // within the placement
   TaskRunner runner_;
   Preparation preparation_;
-  std::optional<Prepared> prepared_;  // what the steps have made of this run
+  std::optional<Prepared> prepared_;             // what the steps have made of this run
   Instant serve_unfound_at_ = Instant::never();  // from then on it is taken to run, until its driver knows
-  bool waits_for_network_ = false;    // before its steps begin
+  bool waits_for_network_ = false;               // before its steps begin
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
   std::optional<PendingEvent> pending_;  // tells operators of `awaited_`
