@@ -9,6 +9,7 @@ tasks:
 timeline:
   - {at: 55s, run: jobs/containers.nomad}
   - {at: 100s, engine_restart: client-1, for: 2s}
+  - {at: 105s..130s, restart: client-1}
   - {at: 200s, trouble: namespaces, fails: 100%, for: 20s}
   - {at: 201s, stop: containers}
 until: 230s

@@ -41,9 +41,12 @@ void AllocTasks::fail_setup(Turn& turn, const std::string& why) {
 }
 
 void AllocTasks::leave_lost_network(Turn& turn) {
-  if (std::ranges::none_of(tasks_, [](const auto& entry) { return entry.second.waits_for_network(); })) return;
+  const auto needs_it = [&](const auto& entry) {
+    return entry.second.waits_for_network() || may_start(entry.second, false);
+  };
+  if (std::ranges::none_of(tasks_, needs_it)) return;
   for (auto& [name, task] : tasks_)
-    if (task.is_running())
+    if (task.is_running() && task.runner().awaited() == TaskRunner::Awaited::nothing)
       task.feed(turn, TaskRunner::RestartRequested{task_event::restart_signaled("The network of the group is gone")});
 }
 
