@@ -32,6 +32,8 @@ void Containers::run(Turn& turn, Life& life) {
   wait(turn, life);
   for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
   if (life.killed) kill_now(turn, life);
+  // Tasks may have come while the engine did not say whether their network runs.
+  if (is_network(life)) on_network(turn, life.plan.key.alloc_id);
 }
 
 void Containers::collect(Turn& turn, Life& life) {

@@ -20,6 +20,10 @@ bool Containers::has_network(Turn& turn, Life& life) {
     refuse(turn, life, "the container that holds the network of the group has ended", true);
     return false;
   }
+  if (life.killed) {
+    refuse(turn, life, "the task was killed before it started", false);
+    return false;
+  }
   life.waits_for_network = true;
   if (network != nullptr && network->stage != Stage::ended) return false;
   Plan plan;
