@@ -47,5 +47,5 @@ expect:
   - {always: tasks running = 11, from: 215s, to: 239s}
   - {always: tasks running = 11, from: 310s, to: 319s}
   - {at_the_end: tasks running = 0}
-  - {at_the_end: job wrong failed = 23}
+  - {at_the_end: job wrong failed = 29}
 require: [a container started, a task started in a network of its own]

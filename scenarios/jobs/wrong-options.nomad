@@ -227,4 +227,64 @@ job "wrong" {
       }
     }
   }
+
+  group "text-for-bool" {
+    task "task" {
+      driver = "docker"
+      config {
+        image      = "shop/app:1"
+        privileged = "perhaps"
+      }
+    }
+  }
+
+  group "text-for-number" {
+    task "task" {
+      driver = "docker"
+      config {
+        image      = "shop/app:1"
+        pids_limit = "many"
+      }
+    }
+  }
+
+  group "list-for-text" {
+    task "task" {
+      driver = "docker"
+      config {
+        image   = "shop/app:1"
+        command = ["a", "b"]
+      }
+    }
+  }
+
+  group "text-for-list" {
+    task "task" {
+      driver = "docker"
+      config {
+        image = "shop/app:1"
+        args  = "a b"
+      }
+    }
+  }
+
+  group "text-for-map" {
+    task "task" {
+      driver = "docker"
+      config {
+        image  = "shop/app:1"
+        labels = "a=b"
+      }
+    }
+  }
+
+  group "text-for-block" {
+    task "task" {
+      driver = "docker"
+      config {
+        image = "shop/app:1"
+        auth  = "me"
+      }
+    }
+  }
 }

@@ -44,5 +44,13 @@ TEST_P(EveryStep, LeavesOneHealthyTaskAndNothingElse) {
 
 INSTANTIATE_TEST_SUITE_P(Faults, EveryStep, testing::Range(std::size_t{0}, faults_of_every_step));
 
+// It takes several failed calls in a row for a task to wait for a network that the engine says nothing about.
+TEST(FailingEngine, LeavesNoTaskWaitingForItsNetwork) {
+  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/engine-bridge.yaml");
+  ASSERT_TRUE(scenario.has_value()) << scenario.error();
+  for (std::uint64_t seed = 1; seed <= 100; ++seed)
+    EXPECT_EQ(run_once(*scenario, {.seed = seed}).verdict, Verdict::held) << "seed " << seed;
+}
+
 }  // namespace
 }  // namespace simulator
