@@ -19,9 +19,10 @@ std::optional<NodeId> Operator::some_server(std::size_t region) {
   return up[chance_.below(up.size())];
 }
 
-void Operator::request(std::string method, std::string target, std::string body, Done done, std::size_t region) {
-  attempt(std::make_shared<Request>(
-      Request{std::move(method), std::move(target), std::move(body), std::move(done), region, 0, 0, {}}));
+void Operator::request(std::string method, std::string target, std::string body, Done done, std::size_t region,
+                       Done failed) {
+  attempt(std::make_shared<Request>(Request{
+      std::move(method), std::move(target), std::move(body), std::move(done), region, 0, 0, {}, std::move(failed)}));
 }
 
 void Operator::attempt(std::shared_ptr<Request> request) {
@@ -45,6 +46,7 @@ void Operator::attempt(std::shared_ptr<Request> request) {
               request->last = answer ? Answer{answer->status, std::move(answer->body)} : Answer{};
               if (request->last.status == 0 || (request->last.status >= 500 && !is_refusal(request->last.body))) {
                 ++request->ask;
+                if (request->failed && request->last.status != 0) request->failed(request->last);
                 return again(retry_interval);
               }
               request->ask = 0;

@@ -22,8 +22,9 @@ class Operator {
   Operator(Cluster& cluster, io_sim::Choices& choices) : cluster_(cluster), chance_(choices.stream("operator")) {}
 
   /// What the requests ask for may be asked for twice: an answer that is lost says nothing of the deed.
-  /// `region`: whose servers are asked.
-  void request(std::string method, std::string target, std::string body, Done done, std::size_t region = 0);
+  /// `region`: whose servers are asked. `failed` gets each error of a server after which the request is repeated.
+  void request(std::string method, std::string target, std::string body, Done done, std::size_t region = 0,
+               Done failed = nullptr);
 
   static constexpr core::Duration answer_patience{30'000'000'000};
   static constexpr core::Duration retry_interval{1'000'000'000};
@@ -39,6 +40,7 @@ class Operator {
     int attempts = 0;
     std::uint64_t ask = 0;  // the answer to an earlier one comes too late
     Answer last;
+    Done failed;
   };
   void attempt(std::shared_ptr<Request> request);
   std::optional<NodeId> some_server(std::size_t region);

@@ -51,6 +51,8 @@ class Director {
   const std::vector<Operation>& carried_out() const { return carried_out_; }
   /// What is wrong with a job file that an agent would not take: the scenario's fault.
   const std::string& scenario_error() const { return scenario_error_; }
+  /// The job files that were run, each with the reason why no server has accepted it; empty once one has.
+  const std::map<std::string, std::string>& submitted_files() const { return submitted_; }
   /// What an operator's command answered that a healthy cluster should have carried out.
   const std::optional<std::string>& failed_command() const { return failed_command_; }
   /// Whether such a command still runs, or an expensive request must still be answered: the run waits for them.
@@ -220,6 +222,7 @@ class Director {
   std::map<Pair, Worse> worse_;                  // links that are flaky
   std::map<std::string, std::string> parsed_;    // job files, as the API answered
   std::map<std::string, std::size_t> drained_;   // ids of clients that have been drained, and their regions
+  std::map<std::string, std::string> submitted_;
   std::set<NodeId> engines_down_;
   std::string scenario_error_;
   std::optional<std::string> failed_command_;

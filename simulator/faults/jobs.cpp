@@ -37,6 +37,7 @@ std::string registration(const std::string& parsed, const std::string& id, const
 }
 
 void Director::act(const Doing&, const RunJob& run) {
+  submitted_.try_emplace(run.file, "no server answered");
   std::string id = run.id;
   if (id.ends_with('*')) id = fmt::format("{}{}", id.substr(0, id.size() - 1), last_job_);
   const auto count = run.count ? std::optional(draw(rng_, *run.count)) : std::nullopt;
@@ -47,7 +48,7 @@ void Director::act(const Doing&, const RunJob& run) {
   operator_.request(
       "POST", "/v1/jobs/parse", json::serialize(body),
       [this, &run, id, count, memory](const Operator::Answer& answer) {
-        if (answer.status == 0) return tell(fmt::format("nobody takes {}", run.file));
+        if (answer.status == 0) return tell(fmt::format("no server accepts {}", run.file));
         if (answer.status != 200) {
           refuse(run, answer.body);
           return;
@@ -65,10 +66,15 @@ void Director::refuse(const RunJob& run, const std::string& why) {
 
 void Director::register_job(const RunJob& run, const std::string& body) {
   const auto done = [this, &run](const Operator::Answer& answer) {
-    if (answer.status == 0) return tell(fmt::format("nobody takes {}", run.file));
-    if (answer.status != 200) refuse(run, answer.body);
+    if (answer.status == 0) return tell(fmt::format("no server accepts {}", run.file));
+    if (answer.status != 200) return refuse(run, answer.body);
+    submitted_.at(run.file).clear();
   };
-  operator_.request("PUT", "/v1/jobs", body, done, cluster_.region(run.region));
+  const auto failed = [this, &run](const Operator::Answer& answer) {
+    std::string& why = submitted_.at(run.file);
+    if (!why.empty()) why = fmt::format("{} ({})", answer.body.substr(0, answer.body.find('\n')), answer.status);
+  };
+  operator_.request("PUT", "/v1/jobs", body, done, cluster_.region(run.region), failed);
 }
 
 void Director::act(const Doing&, const StopJob& stop) {

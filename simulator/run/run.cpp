@@ -184,6 +184,13 @@ class Run {
     for (std::string& what : judged.failed_expectations)
       if (result.violations.size() < most_violations)
         result.violations.push_back({"EXPECT", world_.now(), std::move(what)});
+    for (const auto& [file, why] : director_->submitted_files()) {
+      const std::string key = "file " + file;
+      if (why.empty())
+        judged.placements.placed.insert(key);
+      else
+        judged.placements.unplaced.push_back({key, fmt::format("the job of {} was never registered: {}", file, why)});
+    }
     if (result.violations.empty()) result.placements = std::move(judged.placements);
   }
 

@@ -80,6 +80,14 @@ TEST_F(Unproven, ASystemJobHasAReasonThoughItsEvaluationHasNone) {
   EXPECT_TRUE(ends(with("{at: 32s, run: system.nomad}"), 4, "job system was never placed: " + not_windows));
 }
 
+TEST_F(Unproven, AJobThatNoServerAcceptsIsNamedWithTheirAnswer) {
+  write("elsewhere.nomad",
+        "job \"elsewhere\" {\nnamespace = \"prod\"\n" + job_group("plain", "raw_exec", "command = \"/bin/a\"") + "}\n");
+  const Output run = with("{at: 32s, run: elsewhere.nomad}");
+  EXPECT_TRUE(ends(run, 4, "the job of elsewhere.nomad was never registered: "));
+  EXPECT_TRUE(says(run.text, "nonexistent namespace"));
+}
+
 TEST_F(Unproven, OneGroupOfAJobIsEnough) {
   EXPECT_TRUE(ends(with("{at: 32s, run: half.nomad}"), 4, "task group \"picky\" of job half was never placed"));
 }
