@@ -40,7 +40,7 @@ ALLOWED = {
                  "core/state", "core/telemetry", "core/wire", "core/world"],
     "core/agent": ["core"],
     "io-real": ["core/artifact", "core/world", "core/describe", "io-real"],
-    "io-sim": ["core/world", "core/describe", "io-sim"],
+    "io-sim": ["core/artifact", "core/world", "core/describe", "io-sim"],
     # Its agents have the agent's real settings, and its operators type the real commands.
     "simulator": ["core", "io-sim", "simulator", "agent/config", "agent/cli"],
     "agent": ["core", "io-real", "agent"],

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/artifact/source.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -30,7 +31,9 @@ world::ArtifactFetched failed_fetch(world::WorkToken token, const CallFailure& f
 
 void Artifacts::on(const world::FetchArtifact& fetch) {
   const auto& script = link_.world().script_fetch;
-  const FetchLife life = script ? script(link_.node(), fetch) : FetchLife{};
+  FetchLife life = script ? script(link_.node(), fetch) : FetchLife{};
+  if (const auto source = core::artifact::parse_source(fetch.source, fetch.options, fetch.mode); !source)
+    life.error = source.error();
   staged_.erase(fetch.resumes);
   staged_[fetch.token];
   const auto serve = [this, fetch, life] {

@@ -22,7 +22,8 @@ constexpr core::Duration longest_delay{20'000'000'000};  // while it is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
-// The mount "kv" has version 2, "database" gives leases, and "pki" certificates. Any other path has a password.
+// The mount "kv" has version 2, and so has any that is read as "MOUNT/data/...". "database" gives leases, and "pki"
+// certificates. Any other path has a password.
 void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
   const std::string serial = std::to_string(now.ns);
   if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))
@@ -33,7 +34,7 @@ void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out
     out.body = R"({"data":{"keys":["db"]}})";
   else if (path.ends_with("/missing"))
     out.status = 404;
-  else if (path.starts_with("/v1/kv/data/"))
+  else if (path.substr(std::min(path.find('/', std::string_view("/v1/").size()), path.size())).starts_with("/data/"))
     out.body = R"({"data":{"data":{"password":"simulated"},"metadata":{"version":1,"destroyed":false,"tags":["a"]}}})";
   else if (path == "/v1/sys/leases/renew")
     out.body = R"({"renewable":true,"lease_duration":60})";
