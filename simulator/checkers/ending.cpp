@@ -135,8 +135,17 @@ class Ending {
     });
   }
 
+  // What a task of it that does not run has said last.
+  static std::string last_event_of(const model::Allocation& alloc) {
+    for (const auto& [name, task] : alloc.task_states)
+      if (task.state == model::TaskRunState::pending && !task.events.empty())
+        return fmt::format("; task {} of {}: {}", name, alloc.name, task.events.back().display_message);
+    return "";
+  }
+
   void count_group(const state::State& now, const model::Job& job, const model::TaskGroup& group, bool blocked) {
     std::size_t running = 0;
+    std::string stuck;
     std::set<std::string>
         ended_well;  // by name: what was given up with its node, and had ended well there, is done too
     std::set<std::string> names;
@@ -147,7 +156,10 @@ class Ending {
         ended_well.insert(alloc->name);
       if (alloc->server_terminal() || alloc->client_terminal()) return true;
       if (!names.insert(alloc->name).second) say("COUNT", fmt::format("{} is there twice", alloc->name));
-      if (alloc->client_status == model::ClientStatus::running) ++running;
+      if (alloc->client_status == model::ClientStatus::running)
+        ++running;
+      else
+        stuck = last_event_of(*alloc);
       return true;
     });
     const std::size_t done = ended_well.size();
@@ -155,8 +167,8 @@ class Ending {
     const bool enough = blocked ? running + done <= wanted : running + done == wanted;
     const bool more = !job.stop && names.size() + done > wanted;
     if (!enough || more || (job.stop && !names.empty()))
-      say("COUNT", fmt::format("job {} wants {} of {}: {} are live, {} of them running{}", job.id, wanted, group.name,
-                               names.size(), running, done > 0 ? fmt::format(", {} complete", done) : ""));
+      say("COUNT", fmt::format("job {} wants {} of {}: {} are live, {} of them running{}{}", job.id, wanted, group.name,
+                               names.size(), running, done > 0 ? fmt::format(", {} complete", done) : "", stuck));
   }
 
   // What runs on the hosts against what the servers believe.

@@ -103,6 +103,7 @@ class ClusterEventReader::Reading {
     const auto job = after_.job(command.job.namespace_, command.job.id);
     // A register is written hundreds of times, and the workload's checker tells what matters of that.
     if (!job || (job->id.starts_with(register_prefix) && allocations_wanted(*job) == 0)) return;
+    if (job->id == heal_job) return;  // the run's own probe
     const auto was = before_.job(job->namespace_, job->id);
     std::string version;
     if (was) version = was->version == job->version ? " (unchanged)" : fmt::format(" (version {})", job->version);

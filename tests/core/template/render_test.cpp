@@ -132,11 +132,11 @@ TEST(Template, SaysWhichFunctionNeedsWhatIsNotHere) {
   EXPECT_EQ(render_text("a\n{{ key \"x\" }}"),
             "error: template: :2:3: executing \"\" at <key \"x\">: error calling key: the function \"key\" needs "
             "Consul, which "
-            "this version does not read from yet");
+            "is not set up for this task");
   // That something else is missing does not help it.
   const Known nothing;
   EXPECT_TRUE(render_text("{{ file \"x\" }}{{ secret \"y\" }}", &nothing)
-                  .ends_with("needs Vault, which this version does not read from yet"));
+                  .ends_with("needs Vault, which is not set up for this task"));
 }
 
 TEST(Template, DeniedFunctions) {
