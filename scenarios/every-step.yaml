@@ -1,7 +1,7 @@
 # The agent, the container engine and the machine restart at any step of a Docker task's start: one healthy task remains.
 name: every-step
 about: >
-  A task with a network, templates, a service and two volumes takes some seventy steps to start. Each seed draws the steps
+  A task with a network, templates, a service and two volumes takes some forty steps to start. Each seed draws the steps
   after which the faults strike; the test EveryStep goes through all of them. Nothing may be left behind (LEFTOVER, NETWORK,
   CATALOG).
 cluster:
@@ -13,11 +13,11 @@ timeline:
   - {at: 53s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}
   - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}
   - {at: 60s, run: jobs/storefront.nomad}
-  - {after: step done, from: 60s, to: 64s, skip: 0..70, restart: it}
-  - {after: step done, from: 60s, to: 64s, skip: 0..70, engine_restart: it}
-  - {after: step done, from: 60s, to: 64s, skip: 0..70, engine_restart: it, live_restore: true}
-  - {after: step done, from: 60s, to: 64s, skip: 0..70, reboot: it}
-  - {after: step done, from: 60s, to: 64s, skip: 0..70, power_loss: it, for: 1s}
+  - {after: step done, from: 60s, to: 66s, skip: 0..45, restart: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..45, engine_restart: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..45, engine_restart: it, live_restore: true}
+  - {after: step done, from: 60s, to: 66s, skip: 0..45, reboot: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..45, power_loss: it, for: 1s}
   - {at: 230s, operator: "operator api '/v1/allocations?filter=ClientStatus==running%20and%20JobID==storefront'", says: '"Healthy":true'}
 until: 231s
 settle: 12m

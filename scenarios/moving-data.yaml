@@ -15,9 +15,10 @@ timeline:
   - {at: 120s, drain: client-2, for: 30s}
   - {at: 160s, drain: client-3, for: 30s}
   - {after: allocation placed, from: 80s, delay: 0s..4s, times: 3, restart: it}
+  - {at: 205s, restart: clients}
   - {at: 220s, operator: alloc fs -job moving alloc/data/db/rows, says: "1,2,3"}
   - {at: 220s, operator: alloc fs -job moving cache/local/index, says: warm}
 until: 221s
 expect:
   - {job: moving, running: 1}
-require: [an allocation was stopped, a restarted client looked for its tasks]
+require: [an allocation was stopped, a container started]

@@ -191,7 +191,7 @@ struct Entry {
   Span from;                       // `every` and `after` begin here
   std::optional<Duration> to;      // ... and end here
   Span delay;                      // after what happened
-  Count skip;                      // so often it happens first, to no effect
+  Count skip{0, 0};                // so often it happens first, to no effect
   std::optional<Count> times;      // how many drawn moments, how many rounds; `after` alone: once
   Share chance{1, 1};              // that a seed has this entry at all
   std::optional<Span> lasts;       // afterwards it is undone: started again, resumed, healed
