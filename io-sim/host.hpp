@@ -96,7 +96,7 @@ class Host {
   Artifacts artifacts_{link_, files_};
   Networks networks_{link_, machinery_};
   Volumes volumes_{link_};
-  Tasks tasks_{link_, files_, networks_};
+  Tasks tasks_{link_, files_};
   Sessions sessions_{link_, tasks_};
   Programs programs_{link_, machinery_, tasks_, networks_, volumes_};
   EngineSocket engine_{link_, tasks_};

@@ -6,11 +6,6 @@ namespace io_sim {
 
 namespace world = core::world;
 
-bool Networks::has_namespace(const std::string& alloc_id) const {
-  const auto found = networks_.find(alloc_id);
-  return found != networks_.end() && found->second.has_namespace;
-}
-
 void Networks::forget_empty() {
   std::erase_if(networks_, [](const auto& each) { return !each.second.has_namespace && each.second.made.empty(); });
 }

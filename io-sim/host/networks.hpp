@@ -28,7 +28,6 @@ class Networks {
   void on(const core::world::RemoveNetworkNamespace& remove);
   void run_plugin(const core::world::RunProgram& program);
 
-  bool has_namespace(const std::string& alloc_id) const;
   /// By allocation.
   std::map<std::string, AllocNetwork>& all() { return networks_; }
   const std::map<std::string, AllocNetwork>& all() const { return networks_; }

@@ -20,14 +20,14 @@ void Programs::on(const world::RunProgram& program) {
     return link_.tell(world::ProgramRan{.token = program.token, .error = "the task does not run"});
   const CommandResult result =
       task == nullptr ? run_on_host(program) : run_command(program.argv, task->is_healthy(link_.now()));
-  const world::ProgramRan ran{
+  world::ProgramRan ran{
       .token = program.token,
       .exit_code = result.exit_code,
       .output = (result.copies_input ? program.input : result.output).substr(0, program.output_limit)};
   link_.call({.token = program.token,
               .takes = link_.program_time() + result.takes,
               .timeout = program.timeout,
-              .serve = [ran] { return ran; },
+              .serve = [ran = std::move(ran)] { return ran; },
               .fail =
                   [token = program.token](const CallFailure& failure) {
                     return world::ProgramRan{.token = token, .error = failure.text(), .code = failure.code()};

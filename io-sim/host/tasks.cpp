@@ -82,8 +82,7 @@ void Tasks::on(const world::StartTask& start) {
   // As on the real host: nobody runs a task twice.
   if (running(start.key) != nullptr) return refuse("the task is running already", false);
   if (life.fails_to_start) return refuse("the script says that it fails to start", true);
-  if (!start.network_namespace.empty() && !networks_.has_namespace(start.key.alloc_id))
-    return refuse("open the network namespace: No such file or directory", false);
+  // A real host would refuse one whose network namespace is not there. Here it starts, so that NETWORK finds it.
   const HostTask& task = add(launch, life, {++last_pid_, static_cast<std::uint64_t>(link_.now().ns), boot_id()});
   if (life.runs) end_after(takes + *life.runs, start.key, 0);
   link_.tell(world::TaskStarted{start.key, task.handle}, takes);

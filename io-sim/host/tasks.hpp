@@ -10,7 +10,6 @@
 #include "core/world/world.hpp"
 #include "io-sim/host/agent_link.hpp"
 #include "io-sim/host/files.hpp"
-#include "io-sim/host/networks.hpp"
 #include "io-sim/host/task_life.hpp"
 
 namespace io_sim {
@@ -36,8 +35,7 @@ class Tasks {
  public:
   using Key = core::world::TaskKey;
 
-  Tasks(AgentLink& link, AllocFiles& files, const Networks& networks)
-      : link_(link), files_(files), networks_(networks) {}
+  Tasks(AgentLink& link, AllocFiles& files) : link_(link), files_(files) {}
 
   void on(const core::world::StartTask& start);
   void on(const core::world::RecoverTask& recover);
@@ -80,7 +78,6 @@ class Tasks {
 
   AgentLink& link_;
   AllocFiles& files_;
-  const Networks& networks_;
   std::map<Key, HostTask> tasks_;
   std::map<Key, std::uint32_t> starts_;
   std::uint64_t boot_ = 1;
