@@ -152,8 +152,8 @@ END""")
     def networks(self) -> list[str]:
         return [one for one in left_of_networks() if "master office" not in one]
 
-    def containers(self) -> int:
-        return len(self.engine.containers()) if self.engine else 0
+    def containers(self) -> list[str]:
+        return [f"{one['Names']} {one['State']}" for one in self.engine.containers()] if self.engine else []
 
     def test_nothing_is_left(self) -> None:
         self.start_job("steady")
@@ -177,7 +177,10 @@ END""")
         wait_until(lambda: len([one for one in self.networks() if one.startswith("/run/netns/")]) == 1,
                    "only the network of the one that stays is there", timeout=120)
         self.assertIn("NOMAD_PORT_http=8080", fetch(address))
-        wait_until(lambda: self.containers() == 0, "no container is left")
+        try:
+            wait_until(lambda: not self.containers(), "no container is left")
+        except AssertionError as late:
+            raise AssertionError(f"{late}: {self.containers()}") from None
         listed = self.typed("nomad service list").count("short-")
         self.assertEqual(listed, 0, "no entry of the catalogue is stale")
         wait_until(lambda: {one["Service"] for one in self.consul.services().values()} <= {"steady"},

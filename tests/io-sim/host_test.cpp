@@ -173,8 +173,8 @@ TEST_F(HostTest, ACallThatFailsDoesNothingAndOneThatLosesItsAnswerIsDone) {
 TEST_F(HostTest, AnArtifactIsThereOnlyOnceItIsInstalled) {
   start();
   make_folder();
-  say(0,
-      {world::FetchArtifact{.token = {1}, .key = key, .source = "https://a.test/x.jar", .destination = "web/local"}});
+  say(0, {world::FetchArtifact{
+             .token = {1}, .key = key, .source = "https://a.test/x.jar", .mode = "any", .destination = "web/local"}});
   run(1s);
   EXPECT_FALSE(has_file("web/local/x.jar"));
   say(0, {world::InstallArtifact{{2}, key, {1}}});

@@ -103,7 +103,7 @@ void Regions::ask_next(Turn& turn, ApiRequest request, std::vector<Address> trie
       return replies_.fail(later, unanswered.caller, 500, failure.message);
     ask_next(later, std::move(unanswered), tried, failure.message);
   };
-  if (forwarder_.forward(turn, std::move(request), {.server = *to}, std::move(failed))) ++forwarded_[region];
+  if (forwarder_.forward(turn, std::move(request), {.server = to}, std::move(failed))) ++forwarded_[region];
 }
 
 void Regions::add_metrics(Now, std::vector<base::Metric>& out) const {

@@ -17,7 +17,7 @@ class TokenMaps : public testing::Test, Dispatcher {
     return std::get<Effect>(out.at(0));
   }
   template <class Answer>
-  bool answer(Answer event) {
+  bool answer(const Answer& event) {
     return calls.deliver(turn, {event.token.value}, event);
   }
 

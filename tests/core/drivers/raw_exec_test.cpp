@@ -72,8 +72,8 @@ TEST(RawExec, RefusesWhatItDoesNotKnow) {
   EXPECT_NE(order.error(json::object{{"command", "x"}, {"args", "y"}}).find("list of string required"),
             std::string::npos);
   EXPECT_EQ(order.error(json::object{{"command", ""}}), "command is a required parameter");
-  EXPECT_NE(order.error(json::object{{"command", "x"}, {"work_dir", "local"}}).find("must be an absolute path"),
-            std::string::npos);
+  const auto relative = order.start(json::object{{"command", "x"}, {"work_dir", "local"}}).second;
+  EXPECT_TRUE(std::get<drivers::NotStarted>(relative.at(0)).why.error.ends_with("work_dir must be an absolute path"));
   EXPECT_EQ(order.error(json::object{{"command", "x"}, {"args", nullptr}}), "accepted");
 }
 

@@ -84,7 +84,11 @@ TEST_F(Rollout, GoesNoFurtherThanWhatIsUnhealthy) {
 }
 
 TEST_F(Rollout, ReschedulesWhatFailedAfterItWasHealthyOnceItHasSucceeded) {
-  world.run(job(2, 1, 0, "1"));
+  model::Job web = job(2, 1, 0, "1");
+  web.task_groups[0].reschedule_policy.emplace();
+  web.task_groups[0].reschedule_policy->unlimited = true;
+  web.task_groups[0].reschedule_policy->delay = std::chrono::seconds(30);
+  world.run(web);
   const auto placed = of_release("1");
   report_health(placed.at(0), true);
   world.report(placed.at(0), ClientStatus::failed);

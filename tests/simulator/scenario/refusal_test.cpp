@@ -33,10 +33,10 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Wrong{"Empty", "", "a.yaml:1:1: found nothing, wanted a scenario"},
         Wrong{"UnknownKey", "clustr: {servers: 3}\nuntil: 1m\n",
-              "a.yaml:1:1: found \"clustr\", wanted a key of the scenario: about, clocks, cluster, converges, disks, "
-              "expect, hosts, include, liveness, name, nemeses, network, registers, require, sets, settle, swarm, "
-              "tasks, timeline "
-              "or until (did you mean cluster?)"},
+              "a.yaml:1:1: found \"clustr\", wanted a key of the scenario: about, artifacts, clocks, cluster, "
+              "consul_keys, converges, disks, expect, hosts, images, include, liveness, name, nemeses, network, "
+              "outside, registers, require, sets, settle, sites, swarm, tasks, timeline or until (did you mean "
+              "cluster?)"},
         Wrong{"NoEnd", "cluster: {servers: 3}\n",
               "a.yaml:1:1: found no end, wanted \"until:\" with a duration, such as 6m"},
         Wrong{"NoCluster", "until: 1m\n", "a.yaml:1:1: found no cluster, wanted \"cluster:\" with servers and clients"},
