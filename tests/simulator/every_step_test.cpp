@@ -52,5 +52,12 @@ TEST(FailingEngine, LeavesNoTaskWaitingForItsNetwork) {
     EXPECT_EQ(run_once(*scenario, {.seed = seed}).verdict, Verdict::held) << "seed " << seed;
 }
 
+TEST(SlowEngine, LeavesNoContainerThatWasStillBeingCreated) {
+  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/slow-engine.yaml");
+  ASSERT_TRUE(scenario.has_value()) << scenario.error();
+  for (std::uint64_t seed = 1; seed <= 30; ++seed)
+    EXPECT_EQ(run_once(*scenario, {.seed = seed}).verdict, Verdict::held) << "seed " << seed;
+}
+
 }  // namespace
 }  // namespace simulator

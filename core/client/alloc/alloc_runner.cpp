@@ -198,8 +198,11 @@ void AllocRunner::advance(Turn& turn) {
   while (hear_record(turn) || advance_life(turn) || advance_network(turn) || start_tasks(turn) || write(turn)) {
   }
   // Whoever comes next may want the ports that a driver still holds for it.
-  if (auto* const end = std::get_if<Ended>(&life_); end && durable() && !std::exchange(end->are_drivers_released, true))
+  if (auto* const end = std::get_if<Ended>(&life_);
+      end && durable() && !std::exchange(end->are_drivers_released, true)) {
     for (auto& [name, task] : tasks_.all()) task.release_driver(turn);
+    network_.release_driver(turn);
+  }
   turn.tell(AllocChanged{alloc().id});
 }
 

@@ -38,7 +38,7 @@ GroupNetwork::GroupNetwork(Turn& turn, const Facilities& facilities, Placement& 
   if (!stored && (wanted() == nullptr || std::ranges::all_of(placement_.group->tasks, has_holding_driver))) return;
   create(stored);
   if (network_->is_up()) placement_.alloc.network_status = network_->status();
-  tell_holder(turn);
+  tell_holder(turn, network_->take_hold(), network_->take_release());
 }
 
 void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
@@ -65,7 +65,7 @@ std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
     network_->remove(turn);
   else if (makes && !network_->is_up() && !failure)
     failure = make(turn);
-  tell_holder(turn);
+  tell_holder(turn, network_->take_hold(), network_->take_release());
   if (network_->is_up()) placement_.alloc.network_status = network_->status();
   return failure;
 }
@@ -94,9 +94,11 @@ std::optional<std::string> GroupNetwork::make(Turn& turn) {
   return std::nullopt;
 }
 
-void GroupNetwork::tell_holder(Turn& turn) {
-  const bool holds = network_->take_hold();
-  const bool releases = network_->take_release();
+void GroupNetwork::release_driver(Turn& turn) {
+  if (wanted() != nullptr) tell_holder(turn, false, true);
+}
+
+void GroupNetwork::tell_holder(Turn& turn, bool holds, bool releases) {
   const model::Task* holder = nullptr;  // the first by name
   for (const model::Task& task : placement_.group->tasks)
     if (has_holding_driver(task) && (holder == nullptr || task.name < holder->name)) holder = &task;

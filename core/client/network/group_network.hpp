@@ -25,6 +25,8 @@ class GroupNetwork {
   /// Does what follows from the demand and from the answers so far. Returns why the network cannot be made, once.
   std::optional<std::string> advance(Turn& turn, Demand demand);
   void held(Turn& turn, const drivers::NetworkHeld& held);
+  /// The allocation has ended. Its driver may still hold the network for an earlier life of the agent.
+  void release_driver(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const { return network_ ? network_->deadline() : Instant::never(); }
 
@@ -48,7 +50,7 @@ class GroupNetwork {
   const model::NetworkResource* wanted() const;
   void create(const std::optional<StoredNetwork>& stored);
   std::optional<std::string> make(Turn& turn);
-  void tell_holder(Turn& turn);
+  void tell_holder(Turn& turn, bool holds, bool releases);
 
   const Facilities& facilities_;
   Placement& placement_;

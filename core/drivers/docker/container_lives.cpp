@@ -173,7 +173,7 @@ void Containers::lose(Turn& turn, Life& life, const std::string& why) {
 void Containers::forget(Turn& turn, const world::TaskKey& key) {
   Life* const life = find(key);
   if (life == nullptr) {
-    if (config_.gc.container) removals_.remove(turn, container_name(key));
+    if (config_.gc.container) removals_.remove_pending(turn, container_name(key));
     return;
   }
   if (life->stage == Stage::prepares) images_.cancel(turn, key);
@@ -187,9 +187,10 @@ void Containers::remove(Turn& turn, Life& life) {
   const world::TaskKey key = life.plan.key;
   if (life.collecting.value != 0) turn.out.world.emplace_back(world::EndEngineCall{life.collecting});
   const bool runs = life.stage != Stage::ended;
-  if (runs && life.stage != Stage::prepares)  // a create may be on its way: its name is known in any case
-    removals_.remove(turn, life.id.empty() ? container_name(key) : life.id);
-  else if (!life.id.empty() && config_.gc.container)
+  const bool may_exist = runs && life.stage != Stage::prepares;
+  if (may_exist && life.id.empty())  // a create may be on its way: its name is known in any case
+    removals_.remove_pending(turn, container_name(key));
+  else if (may_exist || (!life.id.empty() && config_.gc.container))
     removals_.remove(turn, life.id);
   const bool joined = life.joins_network;
   images_.release(turn, key);

@@ -21,6 +21,7 @@ Containers::Life* Containers::find(const world::TaskKey& key) {
 
 Containers::Life& Containers::add(Plan plan) {
   const world::TaskKey key = plan.key;
+  removals_.reuse(container_name(key));
   Life& life = lives_[key];
   const std::string predecessor = life.id;
   life = Life{};

@@ -105,7 +105,7 @@ void Containers::leave_network(Turn& turn, const world::TaskKey& key, bool joine
   if (find(network) != nullptr)
     forget(turn, network);
   else
-    removals_.remove(turn, container_name(network));
+    removals_.remove_pending(turn, container_name(network));
 }
 
 // The client hears of tasks; what becomes of a network concerns those that wait for it.

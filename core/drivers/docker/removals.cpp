@@ -11,6 +11,9 @@
 namespace core::drivers::docker {
 namespace {
 
+constexpr unsigned tries_for_pending = 2;
+constexpr Duration pending_pause = 10s;
+
 std::int64_t seconds(WallTime at) { return at.is_set() ? at.unix_ns / 1'000'000'000 : 0; }
 
 // Its allocation's folder lies where this agent has its own: another agent's containers on the same engine are not
@@ -24,6 +27,18 @@ bool is_of(const boost::json::value& container, const std::string& alloc_dir) {
 }  // namespace
 
 void Removals::remove(Turn& turn, const std::string& container) { send(turn, container, removals_[container]); }
+
+void Removals::remove_pending(Turn& turn, const std::string& name) {
+  remove(turn, name);
+  removals_.at(name).later_tries = tries_for_pending;
+}
+
+void Removals::reuse(const std::string& name) {
+  const auto found = removals_.find(name);
+  if (found == removals_.end()) return;
+  found->second.later_tries = 0;
+  if (found->second.was_absent) removals_.erase(found);
+}
 
 void Removals::send(Turn& turn, const std::string& container, Removal& removal) {
   ++removal.attempts;
@@ -52,11 +67,16 @@ bool Removals::handle(Turn& turn, const Answer& answer, const Known& known) {
   }
   const auto found = std::ranges::find_if(removals_, [&](const auto& each) { return each.second.call == answer.call; });
   if (found == removals_.end()) return false;
-  const bool again = broke(answer) || answer.status >= 500;
-  if (again)
-    found->second.again = turn.now.instant + backoff(found->second.attempts + 3);
-  else
+  Removal& removal = found->second;
+  removal.was_absent = answer.status == 404;
+  if (broke(answer) || answer.status >= 500) {
+    removal.again = turn.now.instant + backoff(removal.attempts + 3);
+  } else if (removal.was_absent && removal.later_tries > 0) {
+    --removal.later_tries;
+    removal.again = turn.now.instant + pending_pause;
+  } else {
     removals_.erase(found);
+  }
   return true;
 }
 

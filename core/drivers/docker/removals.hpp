@@ -19,6 +19,10 @@ class Removals {
 
   /// `container` is an id or a name. It is ended first where it runs.
   void remove(Turn& turn, const std::string& container);
+  /// The same for a container that the engine may still be creating: if it is not there, it is tried again later.
+  void remove_pending(Turn& turn, const std::string& name);
+  /// A new container is to have this name, and no such later try may hit it.
+  void reuse(const std::string& name);
   /// Something was started or ended: some time later it is looked whether anything was left behind.
   void stir(Turn& turn);
   void on_engine_up(Turn& turn);
@@ -33,6 +37,8 @@ class Removals {
   struct Removal {
     world::EngineCallId call;
     unsigned attempts = 0;
+    unsigned later_tries = 0;  // that are left, after the engine has said that there is no such container
+    bool was_absent = false;   // at the last try
     Instant again = Instant::never();
   };
   void send(Turn& turn, const std::string& container, Removal& removal);

@@ -1,0 +1,16 @@
+# A job is stopped, and its agent killed, while a slow container engine still creates its containers.
+name: slow-engine
+about: >
+  The order to remove a container can overtake the order to create it, and finds nothing. The container must still go, and
+  sooner than the search for untracked containers would find it (LEFTOVER).
+cluster: {servers: 3, clients: 1}
+images: {"*": {present: true}}
+outside: {engine: {takes: 0s..1500ms}}
+timeline:
+  - {every: 4s, from: 10s, to: 58s, run: jobs/engine-bridge.nomad}
+  - {after: allocation placed, times: 30, delay: 0s..3500ms, stop: bridged, purge: true}
+  - {every: 1s..8s, from: 10s, crash: client-1, for: 0s..800ms}
+  - {at: 62s, stop: bridged, purge: true}
+until: 63s
+settle: 2m
+require: [a job was stopped]
