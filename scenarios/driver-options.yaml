@@ -32,11 +32,15 @@ cluster:
           exec: {config: {denied_host_uids: "1-99,200", allow_caps: [chown, net_bind_service]}}
           qemu: {config: {args_allowlist: [-nodefaults]}}
     - {count: 1, datacenter: dc2}
+    - count: 1
+      datacenter: dc3
+      config: {plugin: {docker: {config: {endpoint: "tcp://10.9.0.1:2376", tls: {cert: /etc/c.pem, key: /etc/k.pem, ca: /etc/ca.pem}}}}}
 images:
   shop/slow:1: {pulls_in: 150s}
 timeline:
   - {at: 55s, run: jobs/driver-options.nomad}
   - {at: 55s, run: jobs/wrong-options.nomad}
+  - {at: 60s, operator: node status -self, on: client-3, says: "= exec,java,qemu,raw_exec"}   # no docker: TLS to the engine is not supported
   - {at: 220s, restart: clients}
   - {at: 240s, reboot: client-1}
   - {at: 320s, stop: options}
