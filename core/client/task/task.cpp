@@ -95,7 +95,7 @@ void Task::input_changed(Turn& turn, StepInput input) {
 }
 
 bool Task::network_ready(Turn& turn) {
-  check(network_.is_ready(), "a task is told of a network that is whole");
+  check(network_.is_ready(), "a task resumes only when its network is ready");
   if (!waits_for_network_) return false;
   carry_out(turn, TaskRunner::Prepare{});
   return true;
