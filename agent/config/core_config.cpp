@@ -154,7 +154,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   if (config.data_dir.empty()) out.state_dir.clear();
   out.dev = config.dev_mode;
   out.max_kill_timeout = config.client.max_kill_timeout;
-  out.leave_deadline = config.client.drain_on_shutdown.deadline;
+  out.leave.deadline = config.client.drain_on_shutdown.deadline;
   out.gc_max_allocs = config.client.gc_max_allocs;
   out.gc_interval = config.client.gc_interval;
   out.gc_disk_usage_threshold = config.client.gc_disk_usage_threshold;

@@ -69,6 +69,14 @@ struct PlacementSettings {
 BOOST_DESCRIBE_STRUCT(PlacementSettings, (),
                       (reservable_cores, reserved_cores, preferred_address_family, default_ineligible))
 
+/// How the node is drained when the agent leaves.
+struct LeaveSettings {
+  Duration deadline = 1min;
+  bool force = true;  // all allocations stop at once, whatever their `migrate` blocks say
+  bool ignore_system_jobs = false;
+};
+BOOST_DESCRIBE_STRUCT(LeaveSettings, (), (deadline, force, ignore_system_jobs))
+
 /// Boost.Describe takes 52 members at most: further settings go into the groups above.
 struct Config {
   std::string region = "global";
@@ -86,7 +94,7 @@ struct Config {
   std::string state_dir = "client";  // in the agent's data directory; empty: nothing is kept (-dev)
   bool dev = false;                  // registers and heartbeats at once, retries each second, kills tasks at the end
   Duration max_kill_timeout = 30s;
-  Duration leave_deadline = 1min;        // when it leaves: until its allocations have to have ended
+  LeaveSettings leave;
   std::int32_t gc_max_allocs = 50;       // so many allocations have folders, unless more run
   Duration gc_interval = 1min;           // between two looks at how full the disk is
   double gc_disk_usage_threshold = 80;   // percent, past which folders of ended allocations go
@@ -128,8 +136,8 @@ struct Config {
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
-                       version, revision, meta, alloc_dir, state_dir, dev, max_kill_timeout, leave_deadline,
-                       gc_max_allocs, gc_interval, gc_disk_usage_threshold, gc_inode_usage_threshold, reserved_cpu_mhz,
+                       version, revision, meta, alloc_dir, state_dir, dev, max_kill_timeout, leave, gc_max_allocs,
+                       gc_interval, gc_disk_usage_threshold, gc_inode_usage_threshold, reserved_cpu_mhz,
                        reserved_memory_mb, reserved_disk_mb, cpu_total_compute_mhz, memory_total_mb, network_interface,
                        network_speed, disk_free_mb, min_dynamic_port, max_dynamic_port, reserved_ports, host_networks,
                        in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, volumes, cni_path,

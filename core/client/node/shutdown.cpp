@@ -16,7 +16,7 @@ constexpr Duration kill_margin = 5s;  // what the host needs to end tasks by for
 void Shutdown::on(Turn& turn, const LeaveRequested&) {
   if (!std::holds_alternative<Staying>(state_)) return;
   turn.log(world::LogLevel::info, "leaving");
-  ask(turn, turn.now.instant + config_.leave_deadline);
+  ask(turn, turn.now.instant + config_.leave.deadline);
 }
 
 void Shutdown::on(Turn& turn, const ShutdownRequested&) {

@@ -91,10 +91,13 @@ struct NodeHeard {
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
-/// A client leaves for good: its allocations are migrated away. Answered by Done.
+/// A client leaves: its node is drained, until the agent is started again. Answered by Done.
 struct NodeLeave {
   std::string node_id;
   std::string secret_id;
+  std::uint64_t life = 0;  // zero: a client of an earlier release
+  Duration deadline{};     // of the drain; zero: all allocations stop at once
+  bool ignore_system_jobs = false;
 };
 /// Waits until something about the node's allocations is newer than `min_index`. Answered by NodeAllocs.
 struct NodeAllocsWanted {
@@ -109,6 +112,7 @@ struct NodeAllocs {
   std::uint64_t index = 0;
   std::map<std::string, std::uint64_t> alloc_modify_indexes;
   std::uint64_t state_index = 0;
+  std::vector<std::string> waiting{};  // those that must not start yet: what they replace still runs on another node
 };
 /// Answered by Allocs. `min_index`: answer from a state at least this new.
 struct AllocsWanted {
@@ -227,9 +231,9 @@ BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (), (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible))
-BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id))
+BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait))
-BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index))
+BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
 BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number))
