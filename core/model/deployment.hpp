@@ -96,6 +96,15 @@ struct DeploymentChange {
 };
 BOOST_DESCRIBE_STRUCT(DeploymentChange, (), (deployment_id, status, status_description))
 
+/// What one group of a system job's deployment waits for, after nodes have joined or left.
+struct DeploymentSize {
+  std::string deployment_id;
+  std::string group;
+  std::int32_t desired_total = 0;
+  std::int32_t desired_canaries = 0;
+};
+BOOST_DESCRIBE_STRUCT(DeploymentSize, (), (deployment_id, group, desired_total, desired_canaries))
+
 // What operators and their scripts read as StatusDescription.
 namespace deployment_text {
 inline constexpr std::string_view running = "Deployment is running";

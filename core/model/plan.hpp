@@ -51,16 +51,18 @@ struct Plan {
   std::map<std::string, DesiredUpdates> annotations;
   std::shared_ptr<const Deployment> deployment;  // that begins with this plan
   std::vector<DeploymentChange> deployment_changes;
+  std::vector<DeploymentSize> deployment_sizes;
 
   bool empty() const {
-    return stops.empty() && placements.empty() && deployment == nullptr && deployment_changes.empty();
+    return stops.empty() && placements.empty() && deployment == nullptr && deployment_changes.empty() &&
+           deployment_sizes.empty();
   }
 
   NOMAD_COMPILED_ONCE(Plan)
 };
 BOOST_DESCRIBE_STRUCT(Plan, (),
                       (eval_id, priority, all_at_once, snapshot_index, job, stops, placements, annotations, deployment,
-                       deployment_changes))
+                       deployment_changes, deployment_sizes))
 
 /// What was committed of it. A `refresh_index` other than 0 says that nodes were refused: plan again from
 /// a state at least that new.

@@ -134,6 +134,7 @@ class Apply {
   Error check_deployment(const std::string& id) const;
   void begin_deployment(const model::Deployment& deployment);
   void change_deployment(const model::DeploymentChange& change);
+  void resize_deployment(const model::DeploymentSize& size);
   void count_in_deployment(const model::Allocation* before, const model::Allocation& alloc);
   void set_health(const std::string& alloc_id, bool healthy);
   model::Deployment* deployment_of(const std::string& id);

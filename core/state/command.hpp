@@ -64,6 +64,7 @@ struct RegisterJob {
   std::optional<model::ScalingEvent> scaling;        // what the job is registered for
   std::shared_ptr<const model::JobSource> source{};  // only its text and variables count
   std::uint64_t drop_scaling_events = 0;  // of the oldest, before `scaling` is added: the row has a size limit
+  bool once_per_token = false;            // refuse if its parent has a child with its idempotency token
 };
 struct DeregisterJob {
   std::string namespace_;
@@ -90,6 +91,9 @@ struct DeleteEvals {
   std::vector<JobName> jobs{};
   std::vector<std::string> node_ids{};
   WallTime time{};
+  /// The index of the state that the lists were made from. Allocations and jobs that changed since then stay, the jobs
+  /// with their allocations and evaluations. 0: no such check.
+  std::uint64_t chosen_at_index = 0;
 };
 /// What the plan applier let through. `eval_id` is marked with the index; `job` goes into each placement.
 struct ApplyPlanResult {
@@ -101,6 +105,7 @@ struct ApplyPlanResult {
   WallTime time;
   std::shared_ptr<const model::Deployment> deployment{};  // begins
   std::vector<model::DeploymentChange> deployment_changes{};
+  std::vector<model::DeploymentSize> deployment_sizes{};
 };
 /// What a client reports of its allocations: client status, description, task states, deployment health.
 /// Which of a client's reports a command holds: the newest. One that is no newer than what was applied changes nothing.
@@ -239,13 +244,15 @@ BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time))
 BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time))
-BOOST_DESCRIBE_STRUCT(RegisterJob, (), (job, enforce_index, eval, time, scaling, source, drop_scaling_events))
+BOOST_DESCRIBE_STRUCT(RegisterJob, (),
+                      (job, enforce_index, eval, time, scaling, source, drop_scaling_events, once_per_token))
 BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))
-BOOST_DESCRIBE_STRUCT(DeleteEvals, (), (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time))
+BOOST_DESCRIBE_STRUCT(DeleteEvals, (), (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time, chosen_at_index))
 BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
-                      (eval_id, job, stops, placements, preemption_evals, time, deployment, deployment_changes))
+                      (eval_id, job, stops, placements, preemption_evals, time, deployment, deployment_changes,
+                       deployment_sizes))
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
 BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time))

@@ -84,7 +84,7 @@ void add_model_scheduler_config(std::vector<ValueType>& out) {
 void add_model_autopilot(std::vector<ValueType>& out) { add<core::model::AutopilotConfig>(out); }
 void add_model_deployment(std::vector<ValueType>& out) {
   using namespace core::model;
-  add<DeploymentState, Deployment, DeploymentChange>(out);
+  add<DeploymentState, Deployment, DeploymentChange, DeploymentSize>(out);
 }
 void add_model_evaluation(std::vector<ValueType>& out) {
   using namespace core::model;
