@@ -36,7 +36,7 @@ Step Attempt::answered(const model::PlanResult& result, Rng& rng, WallTime now) 
 }
 
 Finish Attempt::finish() {
-  Finish done;
+  Finish done{std::move(scheduled_.canceled)};
   if (scheduled_.blocked) done.evals.push_back(*scheduled_.blocked);
   done.evals.push_back(scheduled_.eval);
   return done;

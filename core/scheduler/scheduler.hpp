@@ -43,6 +43,8 @@ struct Scheduled {
   /// Wait for their time (`wait_until`). To be stored before the plan is: the plan names them, and allocations
   /// that name an evaluation nobody has are never placed anew.
   std::vector<model::Evaluation> follow_ups;
+  /// Earlier follow-ups that no allocation waits for any more, with status canceled. To be stored when `eval` is.
+  std::vector<model::Evaluation> canceled{};
 };
 
 /// Plans for service, batch, system and sysbatch evaluations. An evaluation of another type fails.

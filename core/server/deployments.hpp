@@ -25,6 +25,8 @@ class Deployments {
   void look_at(const std::string& id, Instant when);
   void look(Now now, const model::Deployment& deployment, Effects& effects);
   Sight sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const;
+  /// By when the group has to make progress. Unset: nothing of it is waited for, or it has no deadline.
+  WallTime progress_due(Now now, const model::Deployment& deployment, const std::string& name, bool is_done);
   bool has_been_evaluated_since(const model::Job& job, std::uint64_t index) const;
   void fail(Now now, const model::Deployment& deployment, std::string_view why, bool rolls_back, Effects& effects);
   void propose(Now now, const std::string& id, state::Command command, Effects& effects);
@@ -32,6 +34,8 @@ class Deployments {
   Leader& leader_;
   std::map<std::string, Instant> due_;  // which is to be looked at, and when
   std::set<std::string> proposing_;     // for those something is under way: they are looked at when it has come
+  /// By active deployment and group: the deadline of a group that had enough healthy allocations and has lost some.
+  std::map<std::string, std::map<std::string, WallTime>> setbacks_;
 };
 
 }  // namespace core::server

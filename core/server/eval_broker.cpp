@@ -28,6 +28,13 @@ void EvalBroker::enqueue(Now now, const model::Evaluation& eval) {
   place->second.enqueued = now.instant;
 }
 
+void EvalBroker::drop_delayed(const std::string& eval_id) {
+  const auto found = known_.find(eval_id);
+  if (found == known_.end() || by_wall_.erase({found->second.eval.wait_until.unix_ns, eval_id}) == 0) return;
+  by_latest_.erase({found->second.latest, eval_id});
+  known_.erase(found);
+}
+
 void EvalBroker::make_ready_or_wait(const model::Evaluation& eval) {
   if (in_turn_.emplace(job_of(eval), eval.id).second)
     ready_.insert(ready_key(eval));

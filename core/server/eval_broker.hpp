@@ -40,6 +40,8 @@ class EvalBroker {
   /// Takes an evaluation in. One that is out for delivery comes again, as it is now, when it is acknowledged; one that
   /// is known otherwise is left as it is.
   void enqueue(Now now, const model::Evaluation& eval);
+  /// Forgets an evaluation that was canceled while it waited for its time. Any other one is left as it is.
+  void drop_delayed(const std::string& eval_id);
   /// The most urgent one that is ready and that these schedulers take: higher priority first, then the older.
   std::optional<Delivery> dequeue(Now now, const SchedulerWorkers& by = {});
   /// It was dealt with. The next of its job becomes ready; older ones that waited behind it are returned:

@@ -137,6 +137,7 @@ void Scheduling::take(Now now, const std::vector<model::Evaluation>& evals, Effe
 // An evaluation came into the state, or was there when this server began to lead.
 void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effects& effects) {
   if (eval->status == model::EvalStatus::pending) return broker_.enqueue(now, *eval);
+  if (eval->status == model::EvalStatus::canceled) return broker_.drop_delayed(eval->id);
   if (eval->status != model::EvalStatus::blocked) return;
   BlockedEvals::Blocked blocked = blocked_.block(eval);
   if (blocked.run_now) broker_.enqueue(now, *blocked.run_now);
