@@ -174,7 +174,9 @@ void Pass::fail(const model::TaskGroup& group, const std::optional<model::AllocM
 }
 
 Scheduled Pass::finish() {
-  if (out_.eval.failed_tg_allocs.empty()) return std::move(out_);
+  // A system job's group that fits no node is reported as failed, and waits for nothing.
+  if (std::ranges::all_of(out_.eval.queued_allocations, [](const auto& group) { return group.second == 0; }))
+    return std::move(out_);
   const bool delayed_instead = !out_.follow_ups.empty() && !eval_.wait_until.is_set();
   const bool is_blocked = eval_.status == model::EvalStatus::blocked;
   if (!is_blocked && delayed_instead) return std::move(out_);

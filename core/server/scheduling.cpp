@@ -281,7 +281,8 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
       result.placements.resize(max_placements_an_entry);
       result.refresh_index = leader_.state().index();
     }
-    const bool deploys = plan.deployment != nullptr || !plan.deployment_changes.empty();
+    const bool deploys =
+        plan.deployment != nullptr || !plan.deployment_changes.empty() || !plan.deployment_sizes.empty();
     const bool refused = plan.all_at_once && !result.rejected_nodes.empty();
     if (result.stops.empty() && result.placements.empty() && (!deploys || refused)) {
       plan_done(now, run, result, effects);
@@ -292,6 +293,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     command.preemption_evals = evaluations_of_preempted(now, result.placements);
     command.deployment = plan.deployment;
     command.deployment_changes = plan.deployment_changes;
+    command.deployment_sizes = plan.deployment_sizes;
     const auto then = [this, run, now, result = std::move(result)](Now at, const Outcome& outcome, Effects& out) {
       if (!outcome.is_applied()) {
         abandon(at, run, out);

@@ -61,6 +61,22 @@ void Apply::change_deployment(const model::DeploymentChange& change) {
     set_stability(deployment->namespace_, deployment->job_id, deployment->job_version, true);
 }
 
+// Nodes have joined or left. The nodes that come next get the whole progress deadline.
+void Apply::resize_deployment(const model::DeploymentSize& size) {
+  model::Deployment* const deployment = deployment_of(size.deployment_id);
+  if (deployment == nullptr || !deployment->active()) return;
+  const auto found = deployment->task_groups.find(size.group);
+  if (found == deployment->task_groups.end()) return;
+  model::DeploymentState& group = found->second;
+  group.desired_total = size.desired_total;
+  if (!group.promoted) group.desired_canaries = size.desired_canaries;
+  if (group.require_progress_by.is_set())
+    group.require_progress_by = std::max(group.require_progress_by, after(group.progress_deadline));
+  if (deployment->status == DeploymentStatus::running && !deployment->requires_promotion())
+    deployment->status_description = model::deployment_text::running;
+  mark_changed(*deployment);
+}
+
 void Apply::mark_changed(model::Deployment& deployment) {
   deployment.modify_time = unix_ns();
   deployments_.at(deployment.id).changed = true;

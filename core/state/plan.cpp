@@ -55,6 +55,7 @@ Apply::Error Apply::on(const ApplyPlanResult& command) {
     stop_alloc(stop, preemptor != preempted_by.end() ? preemptor->second : "");
   }
   if (command.deployment != nullptr) begin_deployment(*command.deployment);
+  for (const model::DeploymentSize& size : command.deployment_sizes) resize_deployment(size);
   for (const model::DeploymentChange& change : command.deployment_changes) change_deployment(change);
   const Ref<model::Job> job = shared_job(command.job);
   for (const auto& alloc : command.placements) place_alloc(alloc, job);

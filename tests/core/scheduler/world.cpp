@@ -108,6 +108,7 @@ model::Evaluation World::process(const model::Evaluation& eval) {
     state::ApplyPlanResult command{eval.id, submit.plan.job, result.stops, result.placements, {}, now};
     command.deployment = submit.plan.deployment;
     command.deployment_changes = submit.plan.deployment_changes;
+    command.deployment_sizes = submit.plan.deployment_sizes;
     apply(command);
     result.alloc_index = index;
     step = attempt.answered(result, rng, now);
