@@ -1,0 +1,66 @@
+"""Which run a mutant plays next, and what its runs have shown."""
+import collections
+import math
+
+from .runs import Outcome, Run
+from .sites import Mutant
+
+CAUGHT = "caught"
+CHANGED = "survived, and changed a trace"
+IDENTICAL = "survived with identical traces"
+UNREACHED = "never reached"
+UNPLAYED = "not played"
+EQUIVALENT = "shown to change nothing"
+CLASSES = (CAUGHT, CHANGED, IDENTICAL, UNREACHED, UNPLAYED, EQUIVALENT)
+
+
+class Hunt:
+    def __init__(self, mutant: Mutant, first_pass: dict[Run, Outcome], reason: str) -> None:
+        """`first_pass` has the runs that hold without a mutant. `reason` says why this one changes nothing, if that is known."""
+        self.mutant = mutant
+        self.reason = reason
+        self.reaching = {run: outcome for run, outcome in first_pass.items() if mutant.id in outcome.differed}
+        # Runs are deterministic: one in which the mutant never goes another way is the same with it, and is not played.
+        self.waiting = [run for run, outcome in self.reaching.items() if outcome.differed[mutant.id] > 0]
+        self.played = 0
+        self.changed = 0  # runs with another trace, or with none to compare
+        self.catch: tuple[Run, Outcome] | None = None
+        self.misses: collections.Counter[str] = collections.Counter()  # by scenario
+
+    def is_over(self, budget: int) -> bool:
+        return self.catch is not None or not self.waiting or self.played >= budget
+
+    def next_run(self, weights: dict[str, float], earlier_catch: str) -> Run:
+        """The cheapest for what it promises. A run promises more the more often the mutant matters in it, and less the more
+        often its scenario has missed, so the scenarios take turns. `weights` are by campaign."""
+        def price(run: Run) -> tuple[bool, float]:
+            before = self.reaching[run]
+            promise = weights[run.campaign] * math.log2(1 + before.differed[self.mutant.id]) / (1 + self.misses[run.scenario])
+            return run.arguments != earlier_catch, (before.seconds + 0.05) / promise
+        return min(self.waiting, key=price)
+
+    def time_limit(self, run: Run) -> float:
+        """Seconds of processor time after which the run counts as one that does not end."""
+        return 3 + 20 * self.reaching[run].seconds
+
+    def add(self, run: Run, outcome: Outcome) -> None:
+        self.waiting.remove(run)
+        self.played += 1
+        if outcome.failure:
+            self.catch = run, outcome
+        elif outcome.trace and outcome.trace == self.reaching[run].trace:
+            self.misses[run.scenario] += 3
+        else:
+            self.changed += 1
+            self.misses[run.scenario] += 1
+
+    def verdict(self) -> str:
+        if self.catch:
+            return CAUGHT
+        if self.changed:
+            return CHANGED
+        if self.reason:
+            return EQUIVALENT
+        if not self.reaching:
+            return UNREACHED
+        return UNPLAYED if self.waiting and not self.played else IDENTICAL

@@ -1,0 +1,98 @@
+"""Plays one run of nomad-sim, with a mutant or without, and keeps a journal so that no run is played twice."""
+import dataclasses
+import json
+import math
+import os
+import pathlib
+import re
+import resource
+import signal
+import subprocess
+import tempfile
+import threading
+
+EXIT_FAILED, EXIT_REFUSED, EXIT_UNPROVEN, EXIT_INTERRUPTED = 1, 2, 4, 5  # of nomad-sim
+MOST_MEMORY = 4 << 30  # bytes of address space
+FIRST_PASS_SECONDS = 120  # of processor time
+TRACE = re.compile(r"\btrace ([0-9a-f]{16})\b")
+VIOLATION = re.compile(r"\b([A-Z][A-Z0-9_-]+) (?:fell|failed)\b.*")
+COUNTS = re.compile(r"^mutant ([0-9a-f]{12}) (\d+) (\d+)$", re.MULTILINE)
+
+
+class Interrupted(Exception):
+    """A run was ended from outside, which says nothing about its mutant."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    campaign: str
+    scenario: str  # or the command that needs none
+    arguments: str  # of nomad-sim, from the project's root
+
+
+@dataclasses.dataclass
+class Outcome:
+    failure: str  # the invariant, or "crash", "no end", "refused"; empty when the run held
+    detail: str
+    trace: str  # empty when none was printed
+    seconds: float  # of processor time
+    # Of the first pass: for each mutant that was reached, how often it would have gone another way.
+    differed: dict[str, int]
+
+
+def failure_of(code: int, output: str) -> tuple[str, str]:
+    last_line = output.strip().rpartition("\n")[2]
+    if code in (EXIT_INTERRUPTED, -signal.SIGINT, -signal.SIGTERM, -signal.SIGHUP, -signal.SIGKILL):
+        raise Interrupted(f"a run was ended from outside (exit code {code})")
+    if code in (0, EXIT_UNPROVEN):
+        return "", ""
+    if code == -signal.SIGXCPU or "std::bad_alloc" in output:
+        return "no end", "it used up its processor time" if code == -signal.SIGXCPU else "it used up its memory"
+    if code < 0:
+        return "crash", signal.Signals(-code).name
+    if violation := VIOLATION.search(output):
+        return violation[1], violation[0]
+    return {EXIT_FAILED: "violation", EXIT_REFUSED: "refused"}.get(code, f"exit code {code}"), last_line
+
+
+def play(program: pathlib.Path, root: pathlib.Path, run: Run, mutant: str, seconds: float) -> Outcome:
+    with tempfile.TemporaryDirectory(prefix="nomad-mutate-") as replays:
+        command = [str(program), *run.arguments.split()]
+        if command[1] == "run":
+            command += ["--quiet", "--shrink-time", "0s", "--save", replays]
+        # In GitHub's CI nomad-sim would write a report of each run.
+        environment = os.environ | {"NOMAD_MUTANT": mutant, "GITHUB_ACTIONS": ""}
+        with subprocess.Popen(command, cwd=root, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, errors="replace") as child:
+            resource.prlimit(child.pid, resource.RLIMIT_CPU, (math.ceil(seconds), math.ceil(seconds) + 10))
+            resource.prlimit(child.pid, resource.RLIMIT_AS, (MOST_MEMORY, MOST_MEMORY))
+            resource.prlimit(child.pid, resource.RLIMIT_CORE, (0, 0))
+            assert child.stdout
+            output = child.stdout.read()
+            _, status, usage = os.wait4(child.pid, 0)
+            child.returncode = os.waitstatus_to_exitcode(status)
+    failure, detail = failure_of(child.returncode, COUNTS.sub("", output))
+    return Outcome(failure, detail[:300], "".join(TRACE.findall(output)[-1:]), round(usage.ru_utime + usage.ru_stime, 4),
+                   {found[1]: int(found[3]) for found in COUNTS.finditer(output)})
+
+
+class Journal:
+    """The outcomes of one program with one set of scenarios, a line of JSON each. Threads may share it."""
+
+    def __init__(self, path: pathlib.Path) -> None:
+        self.path = path
+        self.lock = threading.Lock()
+        self.outcomes: dict[tuple[str, str], Outcome] = {}  # by mutant and arguments
+        lines = path.read_text(encoding="utf-8").splitlines(keepends=True) if path.exists() else []
+        whole = [line for line in lines if line.endswith("\n")]
+        path.write_text("".join(whole), encoding="utf-8")
+        for mutant, arguments, outcome in map(json.loads, whole):
+            self.outcomes[mutant, arguments] = Outcome(**outcome)
+
+    def find(self, mutant: str, run: Run) -> Outcome | None:
+        return self.outcomes.get((mutant, run.arguments))
+
+    def add(self, mutant: str, run: Run, outcome: Outcome) -> None:
+        with self.lock, self.path.open("a", encoding="utf-8") as file:
+            self.outcomes[mutant, run.arguments] = outcome
+            file.write(json.dumps([mutant, run.arguments, dataclasses.asdict(outcome)]) + "\n")
