@@ -48,6 +48,8 @@ def failure_of(code: int, output: str) -> tuple[str, str]:
         return "", ""
     if code == -signal.SIGXCPU or "std::bad_alloc" in output:
         return "no end", "it used up its processor time" if code == -signal.SIGXCPU else "it used up its memory"
+    if "wanted a scenario in which time passes" in output:
+        return "no end", last_line
     if code < 0:
         return "crash", signal.Signals(-code).name
     if violation := VIOLATION.search(output):
