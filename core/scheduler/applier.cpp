@@ -56,18 +56,24 @@ std::string check_volumes(const state::State& state, const model::Node& node, co
   return {};
 }
 
-/// Everything that would live on the node fits it.
+/// Everything that would live on the node fits it, and what is new also fits beside what earlier plans have stopped.
 std::string check_fit(const state::State& state, const model::Node& node, const Part& part) {
   std::set<std::string_view> replaced;
   for (const model::AllocStop* stop : part.stops) replaced.insert(stop->alloc_id);
   for (const model::Allocation* placement : part.placements) replaced.insert(placement->id);
   std::vector<const model::Allocation*> proposed = part.placements;
+  std::vector<const model::Allocation*> others;
   state.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->terminal() && !replaced.contains(alloc->id)) proposed.push_back(alloc.get());
+    if (alloc->client_terminal() || replaced.contains(alloc->id)) return true;
+    (alloc->server_terminal() ? others : proposed).push_back(alloc.get());
     return true;
   });
   if (std::string why = check_volumes(state, node, part, proposed); !why.empty()) return why;
-  return fits(node, proposed).value_or("");
+  if (const auto why = fits(node, proposed); why || others.empty()) return why.value_or("");
+  std::vector<const model::Allocation*> added;
+  for (const model::Allocation* alloc : proposed)
+    (takes_room(*alloc, state.alloc(alloc->id).get()) ? added : others).push_back(alloc);
+  return fits_beside(node, added, others).value_or("");
 }
 
 /// Why the node refuses its part; empty when it does not.

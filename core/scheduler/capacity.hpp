@@ -1,52 +1,33 @@
-// What a node has, what allocations hold of it, and whether it is enough: the one rule that the scheduler,
-// the plan applier and the simulator's CAP checker share (server-internals.md §12).
+// Whether allocations fit a node: the rule that the plan applier and the simulator's CAP checker share.
+//
+// An allocation that was told to stop is "stopping" until its client reports its end, or it is lost. It holds its
+// processor time, memory, disk, ports and cores until then. Only the plan that stops it may give them to another
+// allocation, which then waits on the client.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 
 #include "core/model/allocation.hpp"
-#include "core/model/node.hpp"
+#include "core/model/capacity.hpp"
 
 namespace core::scheduler {
 
-/// Amounts that add up. CPU in MHz.
-struct Capacity {
-  std::int64_t cpu = 0;
-  std::int64_t memory_mb = 0;
-  std::int64_t disk_mb = 0;
+using model::Capacity;
+using model::capacity_of;
+using model::exhausted_dimension;
+using model::used_by;
 
-  Capacity& operator+=(const Capacity& more) {
-    cpu += more.cpu;
-    memory_mb += more.memory_mb;
-    disk_mb += more.disk_mb;
-    return *this;
-  }
-  Capacity& operator-=(const Capacity& less) {
-    cpu -= less.cpu;
-    memory_mb -= less.memory_mb;
-    disk_mb -= less.disk_mb;
-    return *this;
-  }
-  friend Capacity operator+(Capacity a, const Capacity& b) { return a += b; }
-  friend bool operator==(const Capacity&, const Capacity&) = default;
-};
+inline bool is_stopping(const model::Allocation& alloc) { return alloc.server_terminal() && !alloc.client_terminal(); }
 
-/// All that allocations may have of the node: what it has, less what is reserved.
-Capacity capacity_of(const model::Node& node);
-
-/// What an allocation holds at most at one time: tasks that run before or after the main ones are not added
-/// to them, only sidecars are. memory_max is not counted.
-Capacity used_by(const model::AllocatedResources& resources);
-
-/// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk"), or nullptr.
-const char* exhausted_dimension(const Capacity& total, const Capacity& used);
-
-/// Tells what is exhausted if `allocs` were all on the node: "cpu", "cores", "memory", "disk" or
-/// "reserved port collision ...". Empty: they fit. Terminal ones hold nothing,
-/// as in Nomad: what the servers have stopped no longer counts, though its tasks may take a moment to end.
+/// Tells what is exhausted if those of `allocs` that are to run were all on the node: "cpu", "cores", "memory", "disk"
+/// or "reserved port collision ...". Empty: they fit.
 std::optional<std::string> fits(const model::Node& node, std::span<const model::Allocation* const> allocs);
+
+/// The same for `added`, beside all of `others` that have not ended. Two of `others` may share a port or a core: one is
+/// stopping, and the other waits for it.
+std::optional<std::string> fits_beside(const model::Node& node, std::span<const model::Allocation* const> added,
+                                       std::span<const model::Allocation* const> others);
 
 }  // namespace core::scheduler

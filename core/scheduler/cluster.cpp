@@ -27,6 +27,9 @@ Cluster::Cluster(const state::State& snapshot, std::string_view namespace_, std:
   });
   snapshot.allocs_of_job(namespace_, job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->terminal()) add_live(*alloc);
+    if (is_stopping(*alloc) && alloc->next_allocation.empty() && alloc->job != nullptr &&
+        alloc->job->create_index == job.create_index)
+      stopping_by_name_.emplace(alloc->name, alloc->id);
     return true;
   });
 }
@@ -101,10 +104,18 @@ SlotIndex Cluster::find(std::string_view node_id) const {
   return static_cast<SlotIndex>(at - slots_.begin());
 }
 
+std::string_view Cluster::stopping_named(std::string_view name) const {
+  const auto found = stopping_by_name_.find(name);
+  return found == stopping_by_name_.end() ? std::string_view() : found->second;
+}
+
 void Cluster::load(Slot& slot) {
   slot.loaded = true;
   snapshot_->allocs_of_node(slot.node->id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->terminal() && !stopped_.contains(alloc->id)) slot.used += used_by(alloc->allocated_resources);
+    if (!holds_room(*alloc)) return true;
+    const Capacity held = used_by(alloc->allocated_resources);
+    slot.used += held;
+    if (alloc->server_terminal()) slot.stopping += held;
     return true;
   });
 }
@@ -123,10 +134,14 @@ void Cluster::change_usage(const model::Allocation& alloc, bool comes) {
   Slot& slot = slots_[index];
   ++slot.generation;
   if (!slot.loaded) return;
+  const Capacity held = used_by(alloc.allocated_resources);
+  Capacity change;
   if (comes)
-    slot.used += used_by(alloc.allocated_resources);
+    change += held;
   else
-    slot.used -= used_by(alloc.allocated_resources);
+    change -= held;
+  slot.used += change;
+  if (alloc.server_terminal()) slot.stopping += change;
 }
 
 std::optional<Live> Cluster::restore(const model::Allocation& alloc) {
@@ -134,6 +149,10 @@ std::optional<Live> Cluster::restore(const model::Allocation& alloc) {
   const Live live = add_live(alloc);
   change_usage(alloc, true);
   return live;
+}
+
+void Cluster::evict(const model::Allocation& alloc) {
+  if (!alloc.client_terminal() && stopped_.insert(alloc.id).second) change_usage(alloc, false);
 }
 
 void Cluster::spare(const model::Allocation& alloc) {
@@ -162,7 +181,7 @@ Holdings& Cluster::holdings(SlotIndex index) {
   if (const auto at = holdings_.find(index); at != holdings_.end()) return at->second;
   Holdings& made = holdings_.emplace(index, Holdings(*slots_[index].node)).first->second;
   snapshot_->allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->terminal() && !stopped_.contains(alloc->id)) made.add(alloc->allocated_resources);
+    if (holds_room(*alloc)) made.add(alloc->allocated_resources);
     return true;
   });
   if (const auto at = placed_.find(index); at != placed_.end())

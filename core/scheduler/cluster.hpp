@@ -30,6 +30,7 @@ struct Slot {
   const model::Node* node = nullptr;
   Capacity total;
   Capacity used;                 // by the snapshot's allocations and the plan so far
+  Capacity stopping;             // the part of `used` that allocations hold which earlier plans have stopped
   std::uint32_t class_id = 0;    // of the computed class; equal for equal classes
   std::uint32_t generation = 0;  // grows when `used` changes
   std::uint32_t job_allocs = 0;  // live allocations of this job, the plan's included
@@ -57,10 +58,10 @@ class Cluster {
   const model::Node& node(SlotIndex index) const { return *slots_[index].node; }
   std::uint32_t class_of(SlotIndex index) const { return slots_[index].class_id; }
   std::uint32_t job_allocs(SlotIndex index) const { return slots_[index].job_allocs; }
-  /// The slot of a node, or no_slot when the job may not use it.
   /// Whether what is on this node may stay: it is up and of a datacenter and a pool that the job wants, though it may
   /// take nothing new.
   bool may_stay(std::string_view node_id, const model::Job& job) const;
+  /// The slot of a node, or no_slot when the job may not use it.
   SlotIndex find(std::string_view node_id) const;
 
   /// Computed classes, by class_id. The first is "", the class of nodes without one.
@@ -70,12 +71,14 @@ class Cluster {
 
   /// Live allocations of the job, by id.
   const std::map<std::string, Live, std::less<>>& live() const { return live_; }
+  /// The ID of the job's allocation of this name that is stopping and has no successor. Empty: there is none.
+  std::string_view stopping_named(std::string_view name) const;
 
   /// The plan stops an allocation of the snapshot, or takes that back. Tell what is no longer live, or again.
   std::optional<Live> stop(const model::Allocation& alloc);
   std::optional<Live> restore(const model::Allocation& alloc);
-  /// The same of an allocation of another job.
-  void evict(const model::Allocation& alloc) { stop(alloc); }
+  /// The same of an allocation of another job, or of one that is stopping.
+  void evict(const model::Allocation& alloc);
   void spare(const model::Allocation& alloc);
   bool is_stopped(const model::Allocation& alloc) const { return stopped_.contains(alloc.id); }
   /// The plan places an allocation. `group` must outlive this.
@@ -100,6 +103,9 @@ class Cluster {
   const Datacenter& datacenter_of(const model::Node& node, const model::Job& job);
   std::uint32_t class_id_of(const model::Node& node);
   Live add_live(const model::Allocation& alloc);
+  bool holds_room(const model::Allocation& alloc) const {
+    return !alloc.client_terminal() && !stopped_.contains(alloc.id);
+  }
   void load(Slot& slot);
   std::optional<Live> forget_live(const model::Allocation& alloc);
   void change_usage(const model::Allocation& alloc, bool comes);
@@ -116,6 +122,7 @@ class Cluster {
   std::int32_t nodes_in_pool_ = 0;
   std::map<std::string, Live, std::less<>> live_;
   std::set<std::string, std::less<>> stopped_;
+  std::map<std::string_view, std::string_view> stopping_by_name_;  // to IDs
   std::map<SlotIndex, std::vector<model::AllocatedResources>> placed_;
   std::map<SlotIndex, Holdings> holdings_;
   VolumePlan volumes_;

@@ -108,6 +108,9 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
   if (missing.previous != nullptr) {
     alloc.previous_allocation = missing.previous->id;
     if (missing.rescheduled) alloc.reschedule_tracker = next_tracker(*missing.previous, now_);
+  } else if (job_.type == "service" && !missing.canary) {
+    // One that was preempted or stopped earlier may still run, and this one must wait for it all the same.
+    alloc.previous_allocation = cluster_.stopping_named(alloc.name);
   }
   selector.place(choice, alloc.id, *missing.group);
   cluster_.volumes().place(alloc.node_id, *missing.group, alloc.name);

@@ -46,8 +46,12 @@ void Preemption::give_back(const Victims& victims) {
   for (const auto& alloc : victims) cluster_->spare(*alloc);
 }
 
-std::optional<Preemption::Victims> Preemption::make_room(Selector& selector, const model::TaskGroup& group,
-                                                         SlotIndex slot) {
+void Preemption::evict(const Victims& victims) {
+  for (const auto& alloc : victims) cluster_->evict(*alloc);
+}
+
+std::optional<Preemption::Victims> Preemption::evict_until_it_fits(Selector& selector, const model::TaskGroup& group,
+                                                                   SlotIndex slot) {
   Victims chosen;
   bool fits = false;
   for (const auto& alloc : candidates(group, slot)) {
@@ -72,26 +76,50 @@ std::optional<Preemption::Victims> Preemption::make_room(Selector& selector, con
   return chosen;
 }
 
+std::optional<Preemption::Room> Preemption::find_room(Selector& selector, const model::TaskGroup& group,
+                                                      SlotIndex slot) {
+  Victims stopping;
+  snapshot_->allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (is_stopping(*alloc)) stopping.push_back(alloc);
+    return true;
+  });
+  evict(stopping);
+  const bool is_enough = !stopping.empty() && selector.select_on(group, slot).has_value();
+  std::optional<Victims> victims = is_enough ? std::optional(Victims{}) : evict_until_it_fits(selector, group, slot);
+  give_back(stopping);
+  if (!victims) return std::nullopt;
+  const bool is_free_now = stopping.empty() || selector.select_on(group, slot).has_value();
+  give_back(*victims);
+  return Room{std::move(*victims), is_free_now};
+}
+
+std::optional<Preemption::Victims> Preemption::make_room(Selector& selector, const model::TaskGroup& group,
+                                                         SlotIndex slot) {
+  auto room = find_room(selector, group, slot);
+  if (!room || !room->is_free_now) return std::nullopt;
+  evict(room->victims);
+  return std::move(room->victims);
+}
+
 std::optional<std::pair<SlotIndex, Preemption::Victims>> Preemption::make_room_anywhere(Selector& selector,
                                                                                         const model::TaskGroup& group) {
-  std::optional<std::pair<SlotIndex, Victims>> best;
-  const auto harm = [](const Victims& victims) {
+  std::optional<std::pair<SlotIndex, Room>> best;
+  const auto harm = [](const Room& room) {
     std::int32_t highest = 0;
-    for (const auto& alloc : victims) highest = std::max(highest, priority_of(*alloc));
-    return std::pair(highest, victims.size());
+    for (const auto& alloc : room.victims) highest = std::max(highest, priority_of(*alloc));
+    return std::tuple(highest, room.victims.size(), !room.is_free_now);
   };
   std::size_t tried = 0;
   for (SlotIndex slot = 0; slot < cluster_->size() && tried < most_nodes; ++slot) {
     if (!selector.feasible(group, slot)) continue;
-    auto victims = make_room(selector, group, slot);
-    if (!victims) continue;
+    auto room = find_room(selector, group, slot);
+    if (!room) continue;
     ++tried;
-    give_back(*victims);
-    if (!best || harm(*victims) < harm(best->second)) best.emplace(slot, std::move(*victims));
+    if (!best || harm(*room) < harm(best->second)) best.emplace(slot, std::move(*room));
   }
-  if (best)
-    for (const auto& alloc : best->second) cluster_->evict(*alloc);
-  return best;
+  if (!best || !best->second.is_free_now) return std::nullopt;
+  evict(best->second.victims);
+  return std::pair(best->first, std::move(best->second.victims));
 }
 
 }  // namespace core::scheduler

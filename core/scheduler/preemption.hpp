@@ -1,4 +1,7 @@
 // Room on full nodes: allocations of less important jobs end, so that one of this job can run.
+//
+// Nobody is preempted for room that allocations which are stopping are about to free. Where that room is needed, the
+// placement fails for now, and its blocked evaluation runs again when they have ended.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +28,14 @@ class Preemption {
   std::optional<std::pair<SlotIndex, Victims>> make_room_anywhere(Selector& selector, const model::TaskGroup& group);
 
  private:
+  struct Room {
+    Victims victims;
+    bool is_free_now = true;  // false: stopping allocations have to end, too
+  };
+  /// Leaves the cluster as it was.
+  std::optional<Room> find_room(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
+  std::optional<Victims> evict_until_it_fits(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
+  void evict(const Victims& victims);
   Victims candidates(const model::TaskGroup& group, SlotIndex slot) const;
   void give_back(const Victims& victims);
 

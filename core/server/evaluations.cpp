@@ -38,7 +38,7 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
     out.back().node_modify_index = node.modify_index;
   };
   state.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->terminal()) return true;
+    if (alloc->client_terminal()) return true;  // one that is stopping may have to be marked lost
     const auto current = state.job(alloc->namespace_, alloc->job_id);
     if (current)
       add(*current);

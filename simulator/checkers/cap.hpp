@@ -1,4 +1,5 @@
-// CAP: the live allocations of a node never hold more than it has. Looked at wherever a plan was applied or a node
+// CAP: the live allocations of a node never hold more than it has, and no plan gives away what an allocation still
+// holds that an earlier plan has stopped. Looked at wherever a plan was applied or a node
 // registered, in the state of the server that applied it first.
 #pragma once
 

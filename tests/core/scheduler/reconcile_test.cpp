@@ -274,6 +274,7 @@ TEST(System, SaysWhereThereIsNoRoomAndRunsSysbatchOnce) {
   EXPECT_GE(eval.failed_tg_allocs.at("web").dimension_exhausted.at("cpu"), 1);
   for (const auto& alloc : world.live("web")) world.report(alloc->id, ClientStatus::complete);
   world.run(make_job("filler", 0));
+  for (const auto& alloc : world.allocs("filler")) world.report(alloc->id, ClientStatus::complete);
   world.process(world.new_eval("web", EvalTrigger::queued_allocs));
   for (const auto& alloc : world.live("web")) world.report(alloc->id, ClientStatus::complete);
   EXPECT_EQ(world.allocs("web").size(), 2u);

@@ -1,0 +1,47 @@
+#include "core/model/capacity.hpp"
+
+#include <algorithm>
+
+namespace core::model {
+namespace {
+
+Capacity most(const Capacity& a, const Capacity& b) {
+  return {std::max(a.cpu, b.cpu), std::max(a.memory_mb, b.memory_mb), std::max(a.disk_mb, b.disk_mb)};
+}
+
+}  // namespace
+
+Capacity capacity_of(const Node& node) {
+  const NodeResources& all = node.node_resources;
+  const NodeReservedResources& kept = node.reserved_resources;
+  return {all.cpu.cpu_shares - kept.cpu.cpu_shares, all.memory.memory_mb - kept.memory.memory_mb,
+          all.disk.disk_mb - kept.disk.disk_mb};
+}
+
+Capacity used_by(const AllocatedResources& resources) {
+  Capacity before;
+  Capacity main;
+  Capacity after;
+  Capacity sidecars;
+  for (const auto& [name, task] : resources.tasks) {
+    const auto at = resources.task_lifecycles.find(name);
+    const TaskLifecycle* const lifecycle =
+        at == resources.task_lifecycles.end() || !at->second ? nullptr : &*at->second;
+    Capacity* sum = &main;
+    if (lifecycle != nullptr && lifecycle->hook == "prestart") sum = lifecycle->sidecar ? &sidecars : &before;
+    if (lifecycle != nullptr && lifecycle->hook == "poststop") sum = &after;
+    *sum += {task.cpu.cpu_shares, task.memory.memory_mb, 0};
+  }
+  Capacity total = sidecars + most(main, most(before, after));
+  total.disk_mb += resources.shared.disk_mb;
+  return total;
+}
+
+const char* exhausted_dimension(const Capacity& total, const Capacity& used) {
+  if (used.cpu > total.cpu) return "cpu";
+  if (used.memory_mb > total.memory_mb) return "memory";
+  if (used.disk_mb > total.disk_mb) return "disk";
+  return nullptr;
+}
+
+}  // namespace core::model

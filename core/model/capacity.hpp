@@ -1,0 +1,44 @@
+// The processor time, memory and disk that a node has and that allocations hold. Schedulers count with it when they
+// place an allocation, and clients when they start one.
+#pragma once
+
+#include <cstdint>
+
+#include "core/model/node.hpp"
+#include "core/model/resources.hpp"
+
+namespace core::model {
+
+/// Amounts that add up. CPU in MHz.
+struct Capacity {
+  std::int64_t cpu = 0;
+  std::int64_t memory_mb = 0;
+  std::int64_t disk_mb = 0;
+
+  Capacity& operator+=(const Capacity& more) {
+    cpu += more.cpu;
+    memory_mb += more.memory_mb;
+    disk_mb += more.disk_mb;
+    return *this;
+  }
+  Capacity& operator-=(const Capacity& less) {
+    cpu -= less.cpu;
+    memory_mb -= less.memory_mb;
+    disk_mb -= less.disk_mb;
+    return *this;
+  }
+  friend Capacity operator+(Capacity a, const Capacity& b) { return a += b; }
+  friend bool operator==(const Capacity&, const Capacity&) = default;
+};
+
+/// All that allocations may have of the node: what it has, less what is reserved.
+Capacity capacity_of(const Node& node);
+
+/// What an allocation holds at most at one time: tasks that run before or after the main ones are not added
+/// to them, only sidecars are. memory_max is not counted.
+Capacity used_by(const AllocatedResources& resources);
+
+/// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk"), or nullptr.
+const char* exhausted_dimension(const Capacity& total, const Capacity& used);
+
+}  // namespace core::model
