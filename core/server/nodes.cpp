@@ -11,6 +11,7 @@
 #include "core/keyring/node_identities.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/server/evaluations.hpp"
+#include "core/server/node_leave.hpp"
 #include "core/server/row_limits.hpp"
 
 namespace core::server {
@@ -22,6 +23,7 @@ constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered
 constexpr std::size_t max_allocs_a_report = 4096;
 constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
 constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of a node
+constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
   if (registered == nullptr) return "missing node for client registration";
@@ -93,6 +95,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
     return refuse(caller, FailureCode::wrong_secret, wire::rpc::other_secret_text, effects);
   if (!known && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
+  if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
   state::RegisterNode command{node, {}, now.wall};
   command.node.status = known ? known->status : model::NodeStatus::initializing;
   if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
@@ -151,6 +154,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat&
   if (body.status != model::NodeStatus::ready && body.status != model::NodeStatus::down &&
       body.status != model::NodeStatus::initializing)
     return refuse(caller, FailureCode::refused, "invalid status for node", effects);
+  if (body.status == model::NodeStatus::ready) undo_leave(now, *node, {body.life, false}, effects);
   const bool with_identity = is_identity_due(now, *node, body.secret_id, body.wants_identity);
   if (node->status == body.status) return reply_heard(now, caller, body.node_id, with_identity, effects);
   state::UpdateNodeStatus command{body.node_id, body.status, std::nullopt, {}, now.wall};
@@ -244,22 +248,21 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& bod
   const auto node = leader_.state().node(body.node_id);
   if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
+  if (body.deadline > longest_leave) return refuse(caller, FailureCode::refused, "drain deadline is too long", effects);
+  std::vector<state::Command> commands =
+      commands_to_leave(leader_.state(), *node, body, leader_.knows(level_of_deployments), now, leader_.rng());
+  if (commands.empty()) return reply(caller, wire::rpc::Done{leader_.state().index()}, effects);
   log(effects, world::LogLevel::info, "nomad", "node is leaving: migrating its allocations",
       {{"node_id", body.node_id}});
-  leader_.propose(
-      now,
-      state::UpdateNodeEligibility{
-          body.node_id, model::Eligibility::ineligible, node_event("Node is leaving", "Drain", now), {}, now.wall},
-      {}, effects);
-  state::UpdateDesiredTransition command;
-  command.time = now.wall;
-  leader_.state().allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->terminal()) command.transitions[alloc->id].migrate = true;
-    return true;
-  });
-  if (command.transitions.empty()) return reply(caller, wire::rpc::Done{leader_.state().index()}, effects);
-  command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_drain, now, leader_.rng());
-  leader_.propose(now, std::move(command), {.owed = {caller}}, effects);
+  for (state::Command& command : commands)
+    leader_.propose(now, std::move(command), &command == &commands.back() ? Proposal{.owed = {caller}} : Proposal{},
+                    effects);
+}
+
+// If the proposal is lost, so is the registration behind it; and each heartbeat tries again.
+void Nodes::undo_leave(Now now, const model::Node& node, AgentLife life, Effects& effects) {
+  if (auto command = command_to_return(leader_.state(), node, life, now, leader_.rng()))
+    leader_.propose(now, std::move(*command), {}, effects);
 }
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects) {

@@ -12,6 +12,7 @@
 
 #include "core/server/duty.hpp"
 #include "core/server/heartbeats.hpp"
+#include "core/server/node_leave.hpp"
 #include "core/server/twins.hpp"
 
 namespace core::server {
@@ -50,6 +51,7 @@ class Nodes {
   std::string sign_identity(Now now, const model::Node& node);
   Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
   void reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity, Effects& effects);
+  void undo_leave(Now now, const model::Node& node, AgentLife life, Effects& effects);
   void flush_updates(Now now, Effects& effects);
 
   Leader& leader_;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/server/impl.hpp"
+#include "core/server/predecessors.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "core/wire/rpc/framing.hpp"
 
@@ -133,6 +134,7 @@ bool Server::Impl::answer_allocs(Now, const Asked& asked, const wire::rpc::NodeA
   std::uint64_t newest = 0;
   consensus_->state().allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
     out.alloc_modify_indexes.emplace(alloc->id, alloc->alloc_modify_index);
+    if (waits_for_predecessor(consensus_->state(), *alloc)) out.waiting.push_back(alloc->id);
     newest = std::max(newest, alloc->alloc_modify_index);
     return true;
   });

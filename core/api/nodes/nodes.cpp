@@ -6,6 +6,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/server/evaluations.hpp"
+#include "core/server/node_leave.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -119,7 +120,8 @@ Outcome node_eligibility(Call& call) {
   const auto eligibility = eligible ? model::Eligibility::eligible : model::Eligibility::ineligible;
   state::UpdateNodeEligibility command{
       .node_id = node->id, .eligibility = eligibility, .event = std::nullopt, .evals = {}, .time = call.now.wall};
-  if (node->scheduling_eligibility != eligibility) {
+  // The event keeps a node that has left from becoming eligible again when it returns.
+  if (node->scheduling_eligibility != eligibility || server::has_left(*node)) {
     command.event =
         model::NodeEvent{fmt::format("Node marked as {} for scheduling", *wanted), "Cluster", {}, call.now.wall, 0};
     // There is room now for what had none.
