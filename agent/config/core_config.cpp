@@ -154,7 +154,10 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   if (config.data_dir.empty()) out.state_dir.clear();
   out.dev = config.dev_mode;
   out.max_kill_timeout = config.client.max_kill_timeout;
-  out.leave.deadline = config.client.drain_on_shutdown.deadline;
+  const auto& drain = config.client.drain_on_shutdown;
+  out.leave.deadline = drain.deadline.value_or(out.leave.deadline);
+  out.leave.force = drain.force.value_or(!drain.deadline && !drain.ignore_system_jobs);
+  out.leave.ignore_system_jobs = drain.ignore_system_jobs;
   out.gc_max_allocs = config.client.gc_max_allocs;
   out.gc_interval = config.client.gc_interval;
   out.gc_disk_usage_threshold = config.client.gc_disk_usage_threshold;

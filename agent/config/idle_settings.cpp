@@ -36,8 +36,6 @@ constexpr IdleSettings idle_rows[] = {
      "client.cpu_disable_dmidecode=true client.fingerprint"},
     {"only a node's resources limit its allocations", "client.node_max_allocs=0"},
     {"the number of folders that are removed at once cannot be set", "client.gc_parallel_destroys"},
-    {"a client that leaves stops all its allocations at once",
-     "client.drain_on_shutdown.force=true client.drain_on_shutdown.ignore_system_jobs=false"},
     {"the bridge has IPv4 only", "client.bridge_network_subnet_ipv6"},
     {"artifacts come by HTTP and git only",
      "client.artifact.gcs_timeout client.artifact.hg_timeout client.artifact.s3_timeout"},

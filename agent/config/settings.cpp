@@ -154,7 +154,12 @@ constexpr Setting rows[] = {
     {"client.gc_disk_usage_threshold",
      "Percent of that disk. Past it folders of allocations that have ended are removed, the oldest first."},
     {"client.gc_inode_usage_threshold", "The same of the inodes."},
-    {"client.drain_on_shutdown.deadline", "How long a client that leaves waits for its allocations to end."},
+    {"client.drain_on_shutdown.deadline",
+     "How long the drain of a client that leaves may take; `1m` if not set. What still runs then is stopped."},
+    {"client.drain_on_shutdown.force",
+     "Stops all allocations at once, whatever their `migrate` blocks say. It is on where this block sets nothing, and "
+     "off otherwise."},
+    {"client.drain_on_shutdown.ignore_system_jobs", "The tasks of system jobs go on running when the client leaves."},
     {"client.max_kill_timeout", "The longest `kill_timeout` that a job can ask for."},
     {"client.min_dynamic_port", "The first port that is given to tasks that ask for any."},
     {"client.max_dynamic_port", "The last of these ports."},

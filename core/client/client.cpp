@@ -82,7 +82,7 @@ using ClientParts = parts::Parts<
     // the servers
     Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Allocations>,
     Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
-    Wired<Disconnect, Allocations, Heartbeat>,
+    Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
     Wired<AllocReports, Calls, ServerLink, Registration, AllocWatch, Allocations>,
     // cleaning up, starting and ending

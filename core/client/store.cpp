@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,7 @@ constexpr std::string_view alloc_prefix = "alloc-";
 constexpr std::string_view tasks_prefix = "tasks-";
 constexpr const char* metadata_file = "node-meta";
 constexpr const char* volumes_file = "volumes";
+constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
 template <class T>
@@ -54,6 +56,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.secret_id = file.bytes;
     else if (file.name == "identity")
       out.identity = file.bytes;
+    else if (file.name == heartbeat_file)
+      std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
       load_file(out.metadata, file, out.refused);
     else if (file.name == volumes_file)
@@ -131,6 +135,12 @@ StoreChange Store::put_volumes(const StoredVolumes& volumes) const {
   std::vector<world::DiskOp> ops;
   replace(ops, volumes_file, wire::protobuf::encode(volumes));
   return {"the state of volumes", std::move(ops)};
+}
+
+StoreChange Store::put_heartbeat_due(WallTime due) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, heartbeat_file, std::to_string(due.unix_ns));
+  return {"the time of the next heartbeat", std::move(ops)};
 }
 
 StoreChange Store::put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const {

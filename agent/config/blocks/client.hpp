@@ -60,10 +60,10 @@ BOOST_DESCRIBE_STRUCT(ArtifactConfig, (),
                        decompression_file_count_limit, decompression_size_limit, disable_artifact_inspection,
                        disable_filesystem_isolation, filesystem_isolation_extra_paths, set_environment_variables))
 
-/// How a client is emptied that leaves.
+/// How a client is drained that leaves.
 struct DrainOnShutdown {
-  Duration deadline = 1min;
-  bool force = false;  // it always is
+  std::optional<Duration> deadline;  // default 1m
+  std::optional<bool> force;         // default: only where nothing else is set here
   bool ignore_system_jobs = false;
 };
 BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))

@@ -56,6 +56,9 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
     turn.log(world::LogLevel::error, "error adding alloc", {{"error", own.client_description}, {"alloc_id", own.id}});
     record_.alloc_changed();
   }
+  // None of its tasks runs here, and a successor may be waiting to hear that.
+  if (is<Refused>())
+    for (auto& [name, task] : own.task_states) task.state = model::TaskRunState::dead;
   advance(turn);
 }
 

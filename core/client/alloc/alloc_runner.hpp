@@ -31,7 +31,7 @@ class AllocRunner {
   /// the file of the tasks was not found: they wait for the servers' word all the same.
   AllocRunner(Turn& turn, const Facilities& facilities, model::Allocation alloc, const StoredTasks* stored);
 
-  /// Nobody on this node is in its way any more. Only if it is_waiting().
+  /// Nobody is in its way any more. Only if it is_waiting().
   void release(Turn& turn, Predecessor predecessor);
   /// A newer version from the servers. What the client knows better (how the tasks are) stays.
   void update(Turn& turn, model::Allocation newer);
@@ -78,7 +78,7 @@ class AllocRunner {
   AllocCounts counts() const;
 
  private:
-  struct Waiting {};  // for other allocations on this node to end
+  struct Waiting {};  // for other allocations to end
   struct Preparing {  // its record is written, and then its folder made
     Predecessor predecessor;
   };

@@ -1,17 +1,43 @@
 #include "core/client/alloc/allocations.hpp"
 
 #include <algorithm>
+#include <string_view>
+#include <utility>
 
+#include "core/model/capacity.hpp"
 #include "core/model/volume_use.hpp"
 
 namespace core::client {
 namespace {
 
+// Also those of the older `network` blocks in tasks.
+std::set<std::pair<std::int32_t, std::string_view>> host_ports_of(const model::Allocation& alloc) {
+  std::set<std::pair<std::int32_t, std::string_view>> out;
+  for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) out.emplace(port.value, port.host_ip);
+  for (const auto& [name, task] : alloc.allocated_resources.tasks)
+    for (const model::NetworkResource& network : task.networks)
+      for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
+        for (const model::Port& port : *ports) out.emplace(port.value, network.ip);
+  return out;
+}
+
 bool share_a_port(const model::Allocation& one, const model::Allocation& other) {
-  for (const model::AllocatedPort& port : one.allocated_resources.shared.ports)
-    for (const model::AllocatedPort& taken : other.allocated_resources.shared.ports)
-      if (port.value == taken.value && port.host_ip == taken.host_ip) return true;
+  const auto wanted = host_ports_of(one);
+  return !wanted.empty() &&
+         std::ranges::any_of(host_ports_of(other), [&](const auto& port) { return wanted.contains(port); });
+}
+
+bool share_a_core(const model::Allocation& one, const model::Allocation& other) {
+  for (const auto& [name, task] : one.allocated_resources.tasks)
+    for (const std::uint16_t core : task.cpu.reserved_cores)
+      for (const auto& [other_name, other_task] : other.allocated_resources.tasks)
+        if (std::ranges::count(other_task.cpu.reserved_cores, core) != 0) return true;
   return false;
+}
+
+bool has_a_running_task(const model::Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states,
+                             [](const auto& task) { return task.second.state == model::TaskRunState::running; });
 }
 
 }  // namespace
@@ -46,9 +72,13 @@ std::string Allocations::driver_of(const world::TaskKey& key) const {
   return task == runner->tasks().all().end() ? "" : task->second.spec().driver;
 }
 
-bool Allocations::have_all_ended() const {
-  return std::ranges::all_of(runners_,
-                             [](const auto& entry) { return entry.second->ended() && entry.second->durable(); });
+bool Allocations::have_all_ended(bool but_system_jobs) const {
+  return std::ranges::all_of(runners_, [&](const auto& entry) {
+    const AllocRunner& runner = *entry.second;
+    const auto& job = runner.alloc().job;
+    if (but_system_jobs && job != nullptr && job->type == "system" && !runner.is_told_to_stop()) return true;
+    return runner.ended() && runner.durable();
+  });
 }
 
 // ---- coming and going
@@ -70,12 +100,24 @@ void Allocations::put(Turn& turn, const model::Allocation& alloc) {
   if (AllocRunner* const held = find(alloc.id)) {
     if (alloc.alloc_modify_index == held->alloc().alloc_modify_index) return;
     // The servers may have forgotten what they were told: their state was restored from an older one.
-    if (alloc.client_status != held->alloc().client_status) turn.tell(AllocReportLost{alloc.id});
+    if (alloc.client_status != held->alloc().client_status || (held->ended() && has_a_running_task(alloc)))
+      turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);
   } else if (!is_closed_) {
-    const auto added =
-        runners_.emplace(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr)).first;
-    release_if_free(turn, *added->second);
+    runners_.emplace(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr));
+  }
+}
+
+void Allocations::admit(Turn& turn, const wire::rpc::NodeAllocs& list) {
+  const auto held_before = std::exchange(held_back_, std::set<std::string>(list.waiting.begin(), list.waiting.end()));
+  admitted_.clear();
+  for (const auto& [id, runner] : runners_) {
+    if (!runner->is_waiting() || !list.alloc_modify_indexes.contains(id)) continue;
+    if (!held_back_.contains(id))
+      admitted_.insert(id);
+    else if (!held_before.contains(id))
+      turn.log(world::LogLevel::info, "waiting for the previous allocation to end on its node",
+               {{"alloc_id", id}, {"previous_alloc", runner->alloc().previous_allocation}});
   }
 }
 
@@ -126,9 +168,24 @@ std::vector<std::string> Allocations::predecessors_of(const model::Allocation& a
   return out;
 }
 
-// The servers give a port to one allocation at a time, so whoever has it here is about to hear that it shall stop.
+// Where nothing is ending, waiting would not help: the node has less than the servers counted with.
+bool Allocations::lacks_room(const model::Allocation& alloc) const {
+  const auto holds_room = [](const AllocRunner& runner) { return !runner.ended() && !runner.is_waiting(); };
+  const auto is_ending = [&](const auto& entry) {
+    return holds_room(*entry.second) && (entry.second->is_told_to_stop() || entry.second->alloc().client_terminal());
+  };
+  if (std::ranges::none_of(runners_, is_ending)) return false;
+  model::Capacity used = model::used_by(alloc.allocated_resources);
+  for (const auto& [id, other] : runners_)
+    if (holds_room(*other)) used += model::used_by(other->alloc().allocated_resources);
+  // The free disk space is measured again at each start of the agent, so it already lacks what allocations have used.
+  used.disk_mb = 0;
+  return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
+}
+
+// The servers give a port or a core to one allocation at a time, so whoever has it here is ending.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
-  if (!runner.is_waiting()) return;
+  if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
   const model::Allocation& alloc = runner.alloc();
   const model::VolumeUses volumes = model::volume_uses(alloc, "host");
   const std::vector<std::string> before = predecessors_of(alloc);
@@ -140,7 +197,9 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
     if (!volumes.empty() &&
         model::writers_conflict(facilities_.node.get(), volumes, model::volume_uses(other->alloc(), "host")))
       return;
+    if (share_a_core(alloc, other->alloc()) || std::ranges::count(alloc.preempted_allocations, id) != 0) return;
   }
+  if (lacks_room(alloc)) return;
   runner.release(turn, before.empty() ? Predecessor{} : Predecessor{before.back(), runners_.contains(before.back())});
 }
 

@@ -1,8 +1,11 @@
 // The allocations that this client holds. It passes events on to their runners, decides when one that waits may begin,
 // and forgets those that the servers do not know any more.
 //
-// An allocation waits while its predecessor, or another that has one of its ports or writes to one of its host volumes,
-// still runs here: the servers count those as gone as soon as they have stopped them.
+// A plan may give an allocation the room of those that it stops. So a new allocation waits:
+// - until all changes of the servers' list have been taken up, and the list names no predecessor on another node;
+// - while its predecessor, or one that it preempted, still runs here;
+// - while another has one of its ports or cores, or writes to one of its host volumes;
+// - while it does not fit the node beside those that run, and some of them are ending.
 #pragma once
 
 #include <map>
@@ -27,6 +30,8 @@ class Allocations {
 
   /// The servers have placed it here, or have another version of it.
   void put(Turn& turn, const model::Allocation& alloc);
+  /// All that this list tells of has been put(). Those that it does not name as waiting may begin.
+  void admit(Turn& turn, const wire::rpc::NodeAllocs& list);
   /// The servers do not know it. Its tasks are killed; when their end is on the disk, its folder and its record go, and
   /// AllocRemoved is told.
   void remove(Turn& turn, const std::string& id);
@@ -64,13 +69,14 @@ class Allocations {
   std::string driver_of(const world::TaskKey& key) const;
   bool is_being_removed(const std::string& id) const { return to_remove_.contains(id); }
   /// And that is on the disk.
-  bool have_all_ended() const;
+  bool have_all_ended(bool but_system_jobs = false) const;
   const StepCounts& step_counts() const { return step_counts_; }
 
  private:
   void tell_task(Turn& turn, const world::TaskKey& key, const TaskRunner::Event& event);
   void advance_all(Turn& turn);
   void release_if_free(Turn& turn, AllocRunner& runner);
+  bool lacks_room(const model::Allocation& alloc) const;
   std::vector<std::string> predecessors_of(const model::Allocation& alloc) const;
   void forget_removed(Turn& turn);
 
@@ -80,6 +86,8 @@ class Allocations {
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;
   std::set<std::string> to_remove_;
+  std::set<std::string> admitted_;   // of those that wait: by the last list
+  std::set<std::string> held_back_;  // by the last list, for a predecessor on another node
   bool is_closed_ = false;
 };
 

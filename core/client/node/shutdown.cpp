@@ -16,7 +16,9 @@ constexpr Duration kill_margin = 5s;  // what the host needs to end tasks by for
 void Shutdown::on(Turn& turn, const LeaveRequested&) {
   if (!std::holds_alternative<Staying>(state_)) return;
   turn.log(world::LogLevel::info, "leaving");
-  ask(turn, turn.now.instant + config_.leave.deadline);
+  // Without `force`, what is left at the deadline is only then told to stop.
+  const Duration to_kill = config_.leave.force ? Duration{} : config_.max_kill_timeout + kill_margin;
+  ask(turn, turn.now.instant + config_.leave.deadline + to_kill);
 }
 
 void Shutdown::on(Turn& turn, const ShutdownRequested&) {
@@ -30,8 +32,12 @@ void Shutdown::on(Turn& turn, const ShutdownRequested&) {
 void Shutdown::ask(Turn& turn, Instant limit) {
   if (!registration_.is_registered()) return finish(turn);
   state_ = Asking{limit};
+  const LeaveSettings& leave = config_.leave;
   call_.send<wire::rpc::Done>(
-      turn, wire::rpc::NodeLeave{link_.node_id(), link_.credential()}, {"a server to drain this node", leave_timeout},
+      turn,
+      wire::rpc::NodeLeave{link_.node_id(), link_.credential(), registration_.life(),
+                           leave.force ? Duration{} : leave.deadline, leave.ignore_system_jobs},
+      {"a server to drain this node", leave_timeout},
       [this, limit](Turn&, const wire::rpc::Done&) {
         check(std::holds_alternative<Asking>(state_), "the call is cancelled when its state is left");
         state_ = Draining{limit};
@@ -73,7 +79,8 @@ void Shutdown::wake(Turn& turn) {
       ask(turn, asking->limit);
   } else if (const auto* draining = std::get_if<Draining>(&state_)) {
     const bool is_late = draining->limit <= now;
-    if (is_late || (allocs_.have_all_ended() && reports_.is_idle())) say_down(turn, is_late);
+    if (is_late || (allocs_.have_all_ended(config_.leave.ignore_system_jobs) && reports_.is_idle()))
+      say_down(turn, is_late);
   } else if (const auto* killing = std::get_if<KillingTasks>(&state_)) {
     if (killing->limit <= now || allocs_.have_all_ended()) finish(turn);
   } else if (const auto* telling = std::get_if<TellingConsul>(&state_)) {

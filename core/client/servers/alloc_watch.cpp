@@ -6,6 +6,8 @@ namespace core::client {
 namespace {
 
 constexpr Duration max_wait = 5min;
+// The end of an allocation on another node is no change of this node's list, so no server would answer early.
+constexpr Duration predecessor_poll = 500ms;
 constexpr Duration watch_timeout = 30s;
 constexpr Duration pull_retry = 30s;
 constexpr Duration missing_retry = 2s;
@@ -43,9 +45,10 @@ void AllocWatch::wake(Turn& turn) {
   if (watch_at_ > turn.now.instant) return;
   watch_at_ = Instant::never();
   if (!registration_.is_registered() || list_call_.is_open() || pull_call_.is_open() || !link_.can_call()) return;
+  const Duration wait = has_waiting_ ? predecessor_poll : max_wait;
   list_call_.send<wire::rpc::NodeAllocs>(
-      turn, wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, max_wait},
-      {"a server to list this node's allocations", max_wait + watch_timeout},
+      turn, wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait},
+      {"a server to list this node's allocations", wait + watch_timeout},
       [this](Turn& next, const wire::rpc::NodeAllocs& list) { listed(next, list); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
 }
@@ -84,6 +87,8 @@ void AllocWatch::pull(Turn& turn) {
     for (; !from->empty() && wanted.ids.size() < batch_; from->pop_back())
       wanted.ids.push_back(std::move(from->back()));
   if (wanted.ids.empty()) {
+    allocs_.admit(turn, pulling.list);
+    has_waiting_ = !pulling.list.waiting.empty();
     if (!pulling.is_incomplete) {
       watch_index_ = pulling.list.index;
       if (!std::exchange(has_listed_, true)) turn.tell(AllocsListed{});

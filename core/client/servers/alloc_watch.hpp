@@ -58,6 +58,7 @@ class AllocWatch {
   std::uint64_t seen_index_ = 0;   // of the newest state that something held here is from
   std::size_t batch_ = max_batch;  // smaller while answers are too large
   bool has_listed_ = false;
+  bool has_waiting_ = false;  // the last list named allocations that wait for another node
 };
 
 }  // namespace core::client

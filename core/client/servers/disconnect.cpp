@@ -1,22 +1,48 @@
 #include "core/client/servers/disconnect.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace core::client {
+
+void Disconnect::on(Turn& turn, const ClientStarted& started) {
+  heard_at_ = turn.now.instant;
+  const WallTime due = started.stored->heartbeat_due;
+  if (due.unix_ns > 0 && due < turn.now.wall) silent_before_start_ = turn.now.wall - due;
+}
+
+// A registration starts the node's TTL again, unless the servers have marked the node down.
+void Disconnect::on(Turn& turn, const Registered& registered) {
+  if (registered.heartbeat_ttl > Duration{}) heard(turn);
+}
+
+void Disconnect::heard(Turn& turn) {
+  heard_at_ = turn.now.instant;
+  ttl_ = heartbeat_.ttl();
+  silent_before_start_ = {};
+  due_to_note_ = turn.now.wall + ttl_;
+}
 
 Instant Disconnect::stop_at(const AllocRunner& runner) const {
   const std::optional<Duration> longest = runner.longest_disconnect();
   if (!longest) return Instant::never();
-  // The silence between two heartbeats means nothing.
-  return heartbeat_.last_answer().value_or(started_at_) + std::max(*longest, heartbeat_.ttl() + Heartbeat::timeout);
+  // The silence between two heartbeats means nothing, and an agent that has just started gets time for one call.
+  return heard_at_ + std::max(*longest - silent_before_start_, ttl_ + Heartbeat::timeout);
 }
 
 void Disconnect::wake(Turn& turn) {
+  bool has_limits = false;
   for (const auto& [id, runner] : allocs_.all()) {
-    if (stop_at(*runner) > turn.now.instant) continue;
+    const Instant limit = stop_at(*runner);
+    has_limits = has_limits || limit != Instant::never();
+    if (limit > turn.now.instant) continue;
     turn.log(world::LogLevel::warn, "stopping allocation: no word with the servers for too long", {{"alloc_id", id}});
     runner->destroy(turn);
   }
+  if (!has_limits || !due_to_note_.is_set() || !store_.keeps() || calls_.has_open()) return;
+  // If the write fails, an older note stays: that stops tasks earlier after a restart, never later.
+  store_.write(turn, calls_, store_.put_heartbeat_due(std::exchange(due_to_note_, {})),
+               [](Turn&, const std::string&) {});
 }
 
 Instant Disconnect::deadline() const {

@@ -24,7 +24,8 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
   std::vector<Check> checks;
   if (runner != nullptr) checks = checks_of(*runner, config_.version);
   if (!checks.empty() || checks_.has(alloc_id)) checks_.set(turn, alloc_id, std::move(checks));
-  const auto rules = runner == nullptr ? std::nullopt : Health::rules_of(runner->alloc());
+  // The time that it waits for others to end does not count against `healthy_deadline`.
+  const auto rules = runner == nullptr || runner->is_waiting() ? std::nullopt : Health::rules_of(runner->alloc());
   const auto known = undecided_.find(alloc_id);
   if (!rules)
     undecided_.erase(alloc_id);

@@ -63,6 +63,8 @@ TEST(AgentConfig, SaysHowANewRegionSchedulesAndHowAClientLeaves) {
   EXPECT_EQ(out.server->rejections.threshold, 7U);
   EXPECT_EQ(out.server->rejections.window, 5min);
   EXPECT_EQ(out.client->leave.deadline, 20min);
+  EXPECT_FALSE(out.client->leave.force);
+  EXPECT_TRUE(core_config(config_of({"client { enabled = true }"}), {}, "/alloc").client->leave.force);
   EXPECT_EQ(core_config(config_of({"client { enabled = true }"}), {}, "/alloc").client->leave.deadline, 1min);
   EXPECT_FALSE(
       problems_of({"data_dir = \"/x\" server { enabled = true default_scheduler_config { scheduler_algorithm = "

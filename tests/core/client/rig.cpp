@@ -319,7 +319,7 @@ void Rig::answer_watch() {
   if (!waiting_watch_) return;
   const auto& wanted = std::get<rpc::NodeAllocsWanted>(waiting_watch_->body);
   if (wanted.min_index != 0 && index_ <= wanted.min_index) return;
-  rpc::NodeAllocs list{index_, {}};
+  rpc::NodeAllocs list{index_, {}, 0, waiting_};
   for (const auto& [id, alloc] : server_allocs_) list.alloc_modify_indexes[id] = alloc.alloc_modify_index;
   to_tell_.push_back(Replied{waiting_watch_->call, list});
   waiting_watch_.reset();
@@ -359,9 +359,9 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
       }
     return rpc::Done{index_};
   }
-  if (std::holds_alternative<rpc::NodeLeave>(body)) {
+  if (const auto* leave = std::get_if<rpc::NodeLeave>(&body)) {
     for (auto& [id, alloc] : server_allocs_)
-      if (!alloc.server_terminal()) stop(id);
+      if (!alloc.server_terminal() && !(leave->ignore_system_jobs && alloc.job->type == "system")) stop(id);
   }
   return rpc::Done{index_};
 }
@@ -408,6 +408,12 @@ void Rig::place_after(const std::string& previous, const std::string& id, model:
   place(id, std::move(job));
   server_allocs_.at(id).previous_allocation = previous;
   waiting_watch_ = std::move(held);
+  answer_watch();
+}
+
+void Rig::set_waiting(std::vector<std::string> ids) {
+  waiting_ = std::move(ids);
+  ++index_;
   answer_watch();
 }
 

@@ -42,6 +42,10 @@ class Rig {
   void place(const std::string& id);
   /// The same, in the place of an allocation that is here.
   void place_after(const std::string& previous, const std::string& id, core::model::Job job);
+  /// The allocation as the servers hold it. Change it before the client has had time to ask for it.
+  core::model::Allocation& placed(const std::string& id) { return server_allocs_.at(id); }
+  /// From now on the servers name these as waiting for a predecessor on another node.
+  void set_waiting(std::vector<std::string> ids);
   void stop(const std::string& id);
   void purge(const std::string& id);
   static core::model::Job job_of(std::vector<core::model::Task> tasks, const std::string& type = "service");
@@ -124,6 +128,7 @@ class Rig {
   std::vector<std::pair<core::Instant, core::client::Call>> said_;
   std::optional<core::client::Call> waiting_watch_;
   std::map<std::string, core::model::Allocation> server_allocs_;
+  std::vector<std::string> waiting_;
   std::string node_id_;  // as registered
   std::uint64_t index_ = 10;
   std::int64_t next_pid_ = 100;

@@ -1,0 +1,135 @@
+// When an allocation may start in the place of another, and when it must stop for want of servers.
+#include <gtest/gtest.h>
+
+#include "tests/core/client/rig.hpp"
+
+namespace tests {
+namespace {
+
+using namespace core;
+
+// A node of 1000 MB, on which "old" holds 800 and takes the 5 s of its kill timeout to end.
+struct Handover : testing::Test {
+  Rig rig{small_node()};
+
+  static client::Config small_node() {
+    client::Config config = Rig::default_config();
+    config.memory_total_mb = 1000;
+    return config;
+  }
+  Handover() {
+    rig.run(2s);
+    place("old", 800).allocated_resources.tasks["t"].cpu.reserved_cores = {1};
+    rig.run(2s);
+    rig.processes_.at({"old", "t"}).back().ignores_signals = true;
+  }
+  model::Allocation& place(const std::string& id, std::int64_t memory_mb) {
+    rig.place(id);
+    rig.placed(id).allocated_resources.tasks["t"].memory.memory_mb = memory_mb;
+    return rig.placed(id);
+  }
+  void expect_to_wait(const std::string& id) {
+    rig.run(3s);
+    EXPECT_EQ(rig.running("old"), 1);
+    EXPECT_EQ(rig.running(id), 0);
+    rig.run(20s);
+    EXPECT_EQ(rig.running("old"), 0);
+    EXPECT_EQ(rig.running(id), 1);
+  }
+};
+
+TEST_F(Handover, WaitsForMemoryOnlyWhereItIsNeeded) {
+  rig.stop("old");
+  place("big", 800);
+  place("small", 100);
+  rig.run(1s);
+  EXPECT_EQ(rig.running("small"), 1);
+  expect_to_wait("big");
+}
+
+TEST_F(Handover, WaitsForACore) {
+  rig.stop("old");
+  place("new", 10).allocated_resources.tasks["t"].cpu.reserved_cores = {1};
+  expect_to_wait("new");
+}
+
+TEST_F(Handover, WaitsForThePreemptedOverARestartOfTheAgent) {
+  rig.stop("old");
+  place("new", 10).preempted_allocations = {"old"};
+  rig.run(1s);
+  rig.crash();
+  rig.boot();
+  expect_to_wait("new");
+}
+
+TEST_F(Handover, DoesNotWaitWhereNothingIsEnding) {
+  place("new", 800);
+  rig.run(1s);
+  EXPECT_EQ(rig.running("new"), 1);
+}
+
+TEST_F(Handover, WaitsForAnotherNodeOverARestartOfTheAgent) {
+  rig.set_waiting({"new"});
+  place("new", 10).previous_allocation = "elsewhere";
+  rig.run(5s);
+  EXPECT_LE(rig.calls<wire::rpc::NodeAllocsWanted>().back().second.max_wait, 1s);
+  rig.crash();
+  rig.boot();
+  rig.run(5s);
+  EXPECT_EQ(rig.running("new"), 0);
+  rig.set_waiting({});
+  rig.run(1s);
+  EXPECT_EQ(rig.running("new"), 1);
+  EXPECT_GE(rig.calls<wire::rpc::NodeAllocsWanted>().back().second.max_wait, 1min);
+}
+
+// "a1" may run for a minute without the servers.
+struct StopOnClientAfter : testing::Test {
+  Rig rig;
+  StopOnClientAfter() {
+    model::Job job = Rig::job_of({Rig::task("t")});
+    job.task_groups[0].disconnect.emplace().stop_on_client_after = 60s;
+    rig.run(2s);
+    rig.place("a1", job);
+    rig.run(10min);
+  }
+};
+
+TEST_F(StopOnClientAfter, IsNotPutOffByRestartsOfTheAgent) {
+  rig.server_silent_ = true;
+  for (int life = 0; life < 3; ++life) {
+    EXPECT_EQ(rig.running("a1"), 1);
+    rig.crash();
+    rig.boot();
+    rig.run(26s);
+  }
+  EXPECT_EQ(rig.running("a1"), 0) << "78 s are more than a TTL and the minute";
+}
+
+TEST_F(StopOnClientAfter, SparesTasksWhenARestartedAgentReachesTheServers) {
+  rig.crash();
+  rig.now_.instant += 2min;
+  rig.now_.wall = rig.now_.wall + 2min;
+  rig.boot();
+  rig.run(2min);
+  EXPECT_EQ(rig.running("a1"), 1);
+}
+
+TEST(LeavingClient, DoesNotWaitForSystemJobsThatAreToStay) {
+  client::Config config = Rig::default_config();
+  config.leave = {.deadline = 10min, .force = false, .ignore_system_jobs = true};
+  Rig rig(config);
+  rig.run(20s);
+  rig.place("web");
+  rig.place("logs", Rig::job_of({Rig::task("t")}, "system"));
+  rig.run(1s);
+  rig.tell(client::LeaveRequested{});
+  rig.run(5s);
+  EXPECT_EQ(rig.calls<wire::rpc::NodeLeave>().at(0).second.deadline, 10min);
+  EXPECT_TRUE(rig.left_);
+  EXPECT_EQ(rig.running("web"), 0);
+  EXPECT_EQ(rig.running("logs"), 1);
+}
+
+}  // namespace
+}  // namespace tests
