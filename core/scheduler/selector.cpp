@@ -256,8 +256,9 @@ const Selector::Known& Selector::know(Group& group, SlotIndex slot) {
     known.sum += known.anti_affinity;
     ++known.scores;
   }
-  if (const double affinity = affinity_of(group, slot); affinity != 0) {
-    known.sum += affinity;
+  // A score of zero counts in the mean, too: otherwise a weak match would rank below no match.
+  if (group.affinity_weights != 0) {
+    known.sum += affinity_of(group, slot);
     ++known.scores;
   }
   return known;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 namespace core::scheduler {
 namespace {
@@ -56,13 +57,21 @@ double SpreadScorer::target_boost(Spread& spread, SlotIndex slot) {
   if (value == no_value) return -1;
   while (spread.desired_by_value.size() < spread.use.values()) {
     auto at = spread.desired.find(spread.use.name_of(static_cast<ValueId>(spread.desired_by_value.size())));
+    spread.is_other.push_back(at == spread.desired.end());
     if (at == spread.desired.end()) at = spread.desired.find(any_other);
     spread.desired_by_value.push_back(at == spread.desired.end() ? not_wanted : at->second);
+  }
+  if (std::exchange(spread.stale, false)) {
+    spread.used_by_others = 0;
+    for (std::size_t id = 0; id < spread.is_other.size(); ++id)
+      if (spread.is_other[id]) spread.used_by_others += spread.use.used(static_cast<ValueId>(id));
   }
   const double desired = spread.desired_by_value[static_cast<std::size_t>(value)];
   if (desired < 0) return -1;
   if (desired == 0) return lowest_boost_;
-  const auto used = static_cast<double>(spread.use.used(value) + 1);  // with this placement
+  const bool is_other = spread.is_other[static_cast<std::size_t>(value)];
+  const auto used =
+      static_cast<double>((is_other ? spread.used_by_others : spread.use.used(value)) + 1);  // with this placement
   const double boost = (desired - used) / desired * spread.weight;
   lowest_boost_ = std::min(lowest_boost_, boost);
   return boost;

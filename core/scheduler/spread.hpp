@@ -29,7 +29,9 @@ class SpreadScorer {
     bool even = false;  // no targets: as even as can be
     std::map<std::string, double, std::less<>> desired;
     std::vector<double> desired_by_value;  // by ValueId; < 0: the value is not wanted at all
-    bool stale = true;                     // the smallest and largest count are to be found again
+    std::vector<bool> is_other;            // by ValueId: no target names it, so it shares one with all such values
+    bool stale = true;                     // the counts below are to be found again
+    std::int64_t used_by_others = 0;       // by all values that no target names
     std::int64_t least = 0;                // over the values in use; 0: none is
     std::int64_t most = 0;
   };

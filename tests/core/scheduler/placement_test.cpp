@@ -324,6 +324,33 @@ TEST(Placement, FollowsAffinities) {
   EXPECT_EQ(nodes_of(world, "web"), std::set<std::string>{"n13"});
 }
 
+TEST(Placement, RanksAWeakAffinityAboveNone) {
+  World world;
+  world.add_nodes(2);
+  auto job = make_job("web", 1);
+  job.task_groups[0].tasks[0].resources->cpu = 3500;
+  job.affinities = {{"${node.unique.id}", "n1", "=", 10}, {"${node.unique.id}", "gone", "=", 100}};
+  world.run(job);
+  EXPECT_EQ(nodes_of(world, "web"), std::set<std::string>{"n1"});
+}
+
+TEST(Placement, SpreadsWhatTargetsLeaveOverAllOtherValuesTogether) {
+  World world;
+  for (int i = 0; i < 40; ++i) {
+    auto node = make_node("n" + std::to_string(i));
+    node.datacenter = "dc" + std::to_string(i % 4);
+    world.add(node);
+  }
+  auto job = make_job("web", 10);
+  job.datacenters = {"*"};
+  job.spreads.push_back({"${node.datacenter}", 100, {{"dc0", 50}}});
+  world.run(job);
+  EXPECT_EQ(
+      std::ranges::count_if(world.live("web"),
+                            [&](const auto& alloc) { return world.state.node(alloc->node_id)->datacenter == "dc0"; }),
+      5);
+}
+
 TEST(Placement, SpreadsByTargetsAndEvenly) {
   World world;
   for (int i = 0; i < 12; ++i) {
