@@ -8,6 +8,8 @@ namespace {
 
 using model::ClientStatus;
 
+constexpr Duration default_kill_timeout = std::chrono::seconds(5);
+
 double score_of(const model::Allocation& alloc) {
   if (alloc.metrics == nullptr) return 0;
   const auto found = std::ranges::find(alloc.metrics->score_meta_data, alloc.node_id, &model::NodeScore::node_id);
@@ -30,6 +32,15 @@ std::optional<Duration> lost_after(const model::TaskGroup& group) {
   return group.max_client_disconnect;
 }
 
+std::optional<Duration> client_stop_time(const model::TaskGroup& group) {
+  const auto after = group.disconnect ? group.disconnect->stop_on_client_after : group.stop_after_client_disconnect;
+  if (!after || *after <= Duration{}) return std::nullopt;
+  Duration slowest{};
+  for (const model::Task& task : group.tasks)
+    slowest = std::max(slowest, task.shutdown_delay + task.kill_timeout.value_or(default_kill_timeout));
+  return *after + group.shutdown_delay.value_or(Duration{}) + slowest;
+}
+
 bool replaces_the_away(const model::TaskGroup& group) {
   return !group.disconnect || group.disconnect->replace.value_or(true);
 }
@@ -44,10 +55,6 @@ bool keeps_replacement(const model::TaskGroup& group, const model::Allocation& o
   const std::string_view wish = group.disconnect ? std::string_view(group.disconnect->reconcile) : std::string_view();
   if (wish == "keep_original") return false;
   if (wish == "keep_replacement") return true;
-  const bool newer =
-      original.job != nullptr && replacement.job != nullptr &&
-      (original.job->create_index < replacement.job->create_index || original.job->version < replacement.job->version);
-  if (newer) return true;
   const bool runs = replacement.client_status == ClientStatus::running;
   if (wish == "longest_running") {
     const WallTime since = started(replacement);

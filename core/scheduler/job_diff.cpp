@@ -1,6 +1,7 @@
 #include "core/scheduler/job_diff.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/describe/compare.hpp"
 
@@ -16,13 +17,6 @@ std::map<std::string, std::string> merged_meta(const model::Job& job, const mode
   meta.insert(group.meta.begin(), group.meta.end());
   meta.insert(job.meta.begin(), job.meta.end());
   return meta;
-}
-
-template <class T>
-std::vector<T> joined(const std::vector<T>& a, const std::vector<T>& b) {
-  std::vector<T> both = a;
-  both.insert(both.end(), b.begin(), b.end());
-  return both;
 }
 
 bool same_resources(const std::optional<model::Resources>& before, const std::optional<model::Resources>& after) {
@@ -52,9 +46,9 @@ bool same_task(const model::Task& before, const model::Task& after) {
   return before.driver == after.driver && before.user == after.user && before.config == after.config &&
          before.env == after.env && equal(before.artifacts, after.artifacts) && equal(before.vault, after.vault) &&
          equal(before.templates, after.templates) && equal(before.volume_mounts, after.volume_mounts) &&
-         equal(before.affinities, after.affinities) && equal(before.identity, after.identity) &&
-         equal(before.identities, after.identities) && equal(before.consul, after.consul) &&
-         equal(before.secrets, after.secrets) && equal(before.csi_plugin_config, after.csi_plugin_config) &&
+         equal(before.identity, after.identity) && equal(before.identities, after.identities) &&
+         equal(before.consul, after.consul) && equal(before.secrets, after.secrets) &&
+         equal(before.csi_plugin_config, after.csi_plugin_config) &&
          same_resources(before.resources, after.resources) && same_connect(before.services, after.services) &&
          renders_templates(before.restart_policy) == renders_templates(after.restart_policy) &&
          logs_disabled(before) == logs_disabled(after);
@@ -69,14 +63,16 @@ bool same_group(const model::TaskGroup& before, const model::TaskGroup& after) {
 
 }  // namespace
 
+bool is_older(const model::Allocation& alloc, const model::Job& job) {
+  return alloc.job == nullptr ||
+         std::pair(alloc.job->create_index, alloc.job->version) < std::pair(job.create_index, job.version);
+}
+
 bool needs_replacement(const model::Job& before, const model::Job& after, std::string_view group) {
   const model::TaskGroup* const old_group = before.find_group(group);
   const model::TaskGroup* const new_group = after.find_group(group);
   if (old_group == nullptr || new_group == nullptr) return true;
   if (!same_group(*old_group, *new_group)) return true;
-  if (!equal(joined(before.affinities, old_group->affinities), joined(after.affinities, new_group->affinities)))
-    return true;
-  if (!equal(joined(before.spreads, old_group->spreads), joined(after.spreads, new_group->spreads))) return true;
   return std::ranges::any_of(new_group->tasks, [&](const model::Task& task) {
     const model::Task* const old_task = old_group->find_task(task.name);
     return old_task == nullptr || !same_task(*old_task, task) ||

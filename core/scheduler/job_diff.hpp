@@ -3,12 +3,16 @@
 
 #include <string_view>
 
+#include "core/model/allocation.hpp"
 #include "core/model/job.hpp"
 
 namespace core::scheduler {
 
-/// True when something that a running task sees has changed: server-internals.md §14, "Destructive when any
-/// differs". Counts, constraints, services and policies are not among it.
+/// Whether the allocation has an earlier version than `job`, or belongs to a purged job of the same ID.
+bool is_older(const model::Allocation& alloc, const model::Job& job);
+
+/// True when something that a running task sees has changed. Counts, constraints, affinities, spreads, services and
+/// policies are not among it.
 bool needs_replacement(const model::Job& before, const model::Job& after, std::string_view group);
 
 }  // namespace core::scheduler

@@ -42,8 +42,8 @@ Pass::Pass(const state::State& snapshot, const model::Evaluation& eval, const mo
       job_(job),
       rng_(rng),
       now_(now),
-      cluster_(snapshot, eval.namespace_, eval.job_id, job),
-      selector_(cluster_, job, config.algorithm, config.node_limit, rng),
+      cluster_(std::in_place, snapshot, eval.namespace_, eval.job_id, job),
+      selector_(std::in_place, *cluster_, job, config.algorithm, config.node_limit, rng),
       algorithm_(config.algorithm),
       node_limit_(config.node_limit),
       memory_oversubscription_(config.memory_oversubscription),
@@ -55,17 +55,18 @@ Pass::Pass(const state::State& snapshot, const model::Evaluation& eval, const mo
 
 void Pass::begin(Rollout::Result rollout) {
   if (rollout.begun != nullptr && rollout.begun->id.empty()) rollout.begun->id = rng_.uuid();
-  if (rollout.begun != nullptr)
-    deployment_id_ = rollout.begun->id;
-  else if (rollout.current != nullptr)
-    deployment_id_ = rollout.current->id;
-  out_.eval.deployment_id = deployment_id_;
+  deployment_ = rollout.begun != nullptr ? rollout.begun : rollout.current;
+  out_.eval.deployment_id = deployment_ != nullptr ? deployment_->id : "";
   out_.plan.deployment = std::move(rollout.begun);
   out_.plan.deployment_changes = std::move(rollout.changes);
 }
 
+std::string Pass::deployment_id_of(const model::TaskGroup& group) const {
+  return deployment_ != nullptr && deployment_->task_groups.contains(group.name) ? deployment_->id : "";
+}
+
 void Pass::stop(const Stop& stop) {
-  selector_.stop(*stop.alloc);
+  selector_->stop(*stop.alloc);
   out_.plan.stops.push_back(
       {stop.alloc->id, stop.alloc->node_id, std::string(stop.description), stop.client_status, ""});
 }
@@ -73,20 +74,26 @@ void Pass::stop(const Stop& stop) {
 void Pass::unstop(const model::Allocation& alloc) {
   check(!out_.plan.stops.empty() && out_.plan.stops.back().alloc_id == alloc.id, "only the last stop is taken back");
   out_.plan.stops.pop_back();
-  selector_.restore(alloc);
+  selector_->restore(alloc);
 }
 
-Selector& Pass::selector_of(const std::shared_ptr<const model::Job>& older) {
-  if (older == nullptr) return selector_;
-  if (older != older_job_) {
-    older_job_ = older;
-    older_selector_.emplace(cluster_, *older, algorithm_, node_limit_, rng_);
+void Pass::switch_to(const model::Job& older) {
+  switched_ = true;
+  selector_.reset();
+  cluster_.emplace(snapshot_, eval_.namespace_, eval_.job_id, older);
+  for (const model::AllocStop& stop : out_.plan.stops) cluster_->stop(*snapshot_.alloc(stop.alloc_id));
+  for (const model::Allocation& alloc : out_.plan.placements) {
+    if (alloc.create_index != 0) continue;  // the snapshot has it
+    const model::TaskGroup& group = *(alloc.job != nullptr ? *alloc.job : job_).find_group(alloc.task_group);
+    if (const SlotIndex slot = cluster_->find(alloc.node_id); slot != no_slot)
+      cluster_->place(slot, alloc.id, group.name, alloc.allocated_resources);
+    cluster_->volumes().place(alloc.node_id, group, alloc.name);
   }
-  return *older_selector_;
+  selector_.emplace(*cluster_, older, algorithm_, node_limit_, rng_);
 }
 
 void Pass::place(Selector& selector, const Choice& choice, const Missing& missing) {
-  const model::Node& node = cluster_.node(choice.slot);
+  const model::Node& node = cluster_->node(choice.slot);
   model::Allocation& alloc = out_.plan.placements.emplace_back();
   alloc.id = rng_.uuid();
   alloc.namespace_ = eval_.namespace_;
@@ -101,8 +108,9 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
     for (auto& [name, task] : alloc.allocated_resources.tasks) task.memory.memory_max_mb = 0;
   alloc.metrics = std::make_shared<const model::AllocMetric>(selector.metrics());
   alloc.job = missing.older;
-  alloc.deployment_id = missing.older != nullptr ? missing.previous->deployment_id : deployment_id_;
-  if (missing.canary && !deployment_id_.empty()) alloc.deployment_status = model::AllocDeploymentStatus{.canary = true};
+  if (missing.older == nullptr) alloc.deployment_id = deployment_id_of(*missing.group);
+  if (missing.canary && !alloc.deployment_id.empty())
+    alloc.deployment_status = model::AllocDeploymentStatus{.canary = true};
   alloc.create_time = now_.unix_ns;
   alloc.modify_time = now_.unix_ns;
   if (missing.previous != nullptr) {
@@ -110,15 +118,15 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
     if (missing.rescheduled) alloc.reschedule_tracker = next_tracker(*missing.previous, now_);
   } else if (job_.type == "service" && !missing.canary) {
     // One that was preempted or stopped earlier may still run, and this one must wait for it all the same.
-    alloc.previous_allocation = cluster_.stopping_named(alloc.name);
+    alloc.previous_allocation = cluster_->stopping_named(alloc.name);
   }
   selector.place(choice, alloc.id, *missing.group);
-  cluster_.volumes().place(alloc.node_id, *missing.group, alloc.name);
+  cluster_->volumes().place(alloc.node_id, *missing.group, alloc.name);
 }
 
 bool Pass::place_on_full_node(Selector& selector, const Missing& missing, SlotIndex only) {
   if (!preempts_) return false;
-  Preemption preemption(snapshot_, cluster_, job_);
+  Preemption preemption(snapshot_, *cluster_, job_);
   SlotIndex slot = only;
   Preemption::Victims victims;
   if (only != no_slot) {
@@ -147,13 +155,13 @@ void Pass::keep(const InPlace& in_place) {
   alloc.job = nullptr;  // the plan's
   alloc.eval_id = eval_.id;
   // Its health counts anew for the version that it is of now.
-  if (!deployment_id_.empty() && alloc.deployment_id != deployment_id_) {
-    alloc.deployment_id = deployment_id_;
+  if (std::string id = deployment_id_of(*in_place.group); !id.empty() && alloc.deployment_id != id) {
+    alloc.deployment_id = std::move(id);
     alloc.deployment_status.reset();
   }
-  if (const SlotIndex slot = cluster_.find(alloc.node_id); slot != no_slot)
-    selector_.place({slot, alloc.allocated_resources}, alloc.id, *in_place.group);
-  cluster_.volumes().place(alloc.node_id, *in_place.group, alloc.name);
+  if (const SlotIndex slot = cluster_->find(alloc.node_id); slot != no_slot)
+    selector_->place({slot, alloc.allocated_resources}, alloc.id, *in_place.group);
+  cluster_->volumes().place(alloc.node_id, *in_place.group, alloc.name);
 }
 
 void Pass::lose_sight_of(const model::Allocation& alloc) {
@@ -164,6 +172,7 @@ void Pass::lose_sight_of(const model::Allocation& alloc) {
 void Pass::welcome_back(const model::Allocation& alloc) {
   const auto planned = std::ranges::find(out_.plan.placements, alloc.id, &model::Allocation::id);
   model::Allocation& back = planned != out_.plan.placements.end() ? *planned : out_.plan.placements.emplace_back(alloc);
+  back.followup_eval_id.clear();
   back.alloc_states.push_back({"client_status", std::string(describe::text_of(alloc.client_status)), now_});
 }
 
@@ -180,14 +189,13 @@ Scheduled Pass::finish() {
   // A system job's group that fits no node is reported as failed, and waits for nothing.
   if (std::ranges::all_of(out_.eval.queued_allocations, [](const auto& group) { return group.second == 0; }))
     return std::move(out_);
-  const bool delayed_instead = !out_.follow_ups.empty() && !eval_.wait_until.is_set();
   const bool is_blocked = eval_.status == model::EvalStatus::blocked;
-  if (!is_blocked && delayed_instead) return std::move(out_);
   model::Evaluation waiting = is_blocked ? out_.eval : blocked_eval(out_.eval, rng_.uuid(), false);
   waiting.status = model::EvalStatus::blocked;
   waiting.snapshot_index = snapshot_.index();
-  waiting.escaped_computed_class = selector_.feasibility().escaped();
-  if (!waiting.escaped_computed_class) waiting.class_eligibility = selector_.feasibility().class_eligibility();
+  // The verdicts of one version say nothing about another.
+  waiting.escaped_computed_class = switched_ || selector_->feasibility().escaped();
+  if (!waiting.escaped_computed_class) waiting.class_eligibility = selector_->feasibility().class_eligibility();
   if (is_blocked) {
     // The same evaluation waits on: a new one would say nothing else.
     waiting.status_description = eval_.status_description;

@@ -18,10 +18,11 @@ class Pass {
   Pass(const state::State& snapshot, const model::Evaluation& eval, const model::Job& job, Rng& rng, WallTime now,
        const Config& config);
 
-  Cluster& cluster() { return cluster_; }
-  Selector& selector() { return selector_; }
-  /// For allocations of an older version of the job. What the other selector places later does not know of these.
-  Selector& selector_of(const std::shared_ptr<const model::Job>& older);
+  Cluster& cluster() { return *cluster_; }
+  Selector& selector() { return *selector_; }
+  /// From now on, cluster() and selector() are those of this version of the job, with its datacenters, pool and
+  /// constraints, and with the plan so far. `older` must outlive the pass.
+  void switch_to(const model::Job& older);
   Scheduled& out() { return out_; }
 
   void stop(const Stop& stop);
@@ -29,11 +30,11 @@ class Pass {
   void unstop(const model::Allocation& alloc);
   /// Adds a new allocation of `group` to the plan. The metrics are the selector's last ones.
   void place(Selector& selector, const Choice& choice, const Missing& missing);
-  void place(const Choice& choice, const Missing& missing) { place(selector_, choice, missing); }
+  void place(const Choice& choice, const Missing& missing) { place(*selector_, choice, missing); }
   /// The same on a full node, where allocations of less important jobs make room: on this one, or on any. False where
   /// that does not help, or operators do not want it.
   bool place_on_full_node(Selector& selector, const Missing& missing, SlotIndex only = no_slot);
-  /// What becomes of deployments. New and updated allocations are part of the one that goes on.
+  /// What becomes of deployments. New and updated allocations of its groups are part of the one that goes on.
   void begin(Rollout::Result rollout);
   /// Adds an old one, now of this version of the job, with all that it holds.
   void keep(const InPlace& in_place);
@@ -48,20 +49,22 @@ class Pass {
   Scheduled finish();
 
  private:
+  /// Of the deployment that goes on, if it has the group; otherwise empty.
+  std::string deployment_id_of(const model::TaskGroup& group) const;
+
   const state::State& snapshot_;
   const model::Evaluation& eval_;
   const model::Job& job_;
   Rng& rng_;
   WallTime now_;
-  Cluster cluster_;
-  Selector selector_;
+  std::optional<Cluster> cluster_;  // never empty, like the selector
+  std::optional<Selector> selector_;
   const Algorithm algorithm_;
   const std::size_t node_limit_;
   const bool memory_oversubscription_;
   const bool preempts_;
-  std::shared_ptr<const model::Job> older_job_;
-  std::optional<Selector> older_selector_;
-  std::string deployment_id_;
+  bool switched_ = false;  // to an older version
+  state::Ref<model::Deployment> deployment_;
   Scheduled out_;
 };
 

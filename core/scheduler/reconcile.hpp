@@ -1,8 +1,16 @@
-// What a job wants against what it has: which allocations stay, stop, change or are missing. No node is chosen
-// here (server-internals.md §14).
+// What a service or batch job wants against what it has: which allocations stay, stop, change or are missing. No node
+// is chosen here.
 //
-// Invariant: each allocation of the job that is not terminal is in at most one of the lists, and in none if it
-// stays as it is.
+// A group of count N has the instances 0 to N-1. Each group passes through these parts, in this order:
+//
+//   claims.hpp     what each allocation is now: running, lost, failed, done, ...
+//   canaries.hpp   takes the canaries that are not promoted; they come on top of the count
+//   instances.hpp  which allocation holds each instance; all others are surplus
+//   updates.hpp    which holders are outdated (update_rule.hpp), and how many of them are replaced now
+//   repair.hpp     replaces holders that failed, are lost or must move, and fills empty instances
+//
+// Invariant: an allocation is stopped, updated in place or replaced at most once. Only a stop and a wait (`later`) can
+// name the same allocation; the stop then counts, if it gets into the plan.
 #pragma once
 
 #include <map>
@@ -27,17 +35,18 @@ inline constexpr std::string_view was_rescheduled = "alloc was rescheduled becau
 inline constexpr std::string_view came_back = "alloc not needed due to disconnected client reconnect";
 inline constexpr std::string_view node_tainted = "alloc not needed as node is tainted";
 
+class UpdateRule;
+
 /// An allocation that is missing.
 struct Missing {
   const model::TaskGroup* group = nullptr;
   std::string name;
   const model::Allocation* previous = nullptr;  // what it takes the place of
-  bool rescheduled = false;                     // because `previous` failed
+  bool rescheduled = false;                     // it counts as an attempt of the reschedule policy
   std::string_view stop_previous;               // stop that one with these words, if this one can be placed
   model::ClientStatus stop_status = model::ClientStatus::pending;  // and say so of it
   bool canary = false;
-  /// While canaries are tried, what is lost of the version before comes back as that. `group` is that version's. Null:
-  /// as the job is now.
+  /// The version to place, if it is not the job's current one. `group` is that version's.
   std::shared_ptr<const model::Job> older{};
 };
 
@@ -53,11 +62,16 @@ struct InPlace {
   const model::TaskGroup* group = nullptr;
 };
 
-/// A failed allocation that may be placed anew, but not yet; or one that is away, and is given up then.
+/// An allocation that needs another evaluation at a certain time.
 struct Later {
+  enum class Reason {
+    failed,   // it is rescheduled then
+    stopped,  // the same, for a batch allocation that an operator stopped
+    silent,   // its node is silent: it is `unknown` meanwhile, and is replaced or given up then
+  };
   const model::Allocation* alloc = nullptr;
   WallTime at;
-  bool away = false;
+  Reason reason = Reason::failed;
 };
 
 struct Reconciled {
@@ -65,18 +79,18 @@ struct Reconciled {
   std::vector<Missing> destructive;  // replacements of allocations of older versions
   std::vector<Missing> missing;
   std::vector<InPlace> in_place;
-  /// By group: how many of those that cannot stay where they are may be replaced now.
-  std::map<std::string, std::int32_t> replaceable;
   std::vector<Later> later;
-  std::vector<const model::Allocation*> returned;        // that were away, and stay
+  std::vector<const model::Allocation*> returned;        // that were away, and stay unless they are stopped
   std::map<std::string, model::DesiredUpdates> updates;  // by group
   Rollout::Result rollout;
 };
 
-/// `job` is null, or stopped, when nothing is to run any more. Pointers into `snapshot` and `job`. `deployments`: as
-/// Config says.
-Reconciled reconcile(const state::State& snapshot, const model::Job* job, const model::Evaluation& eval, WallTime now,
-                     bool deployments);
+/// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.
+Reconciled reconcile(const state::State& snapshot, const model::Job& job, const model::Evaluation& eval, WallTime now,
+                     bool deployments, UpdateRule& rule);
+
+/// For a job that is stopped or purged, of any type: all allocations stop, and its deployment is cancelled.
+Reconciled stop_job(const state::State& snapshot, const model::Evaluation& eval);
 
 /// Rescheduling this close is done at once.
 inline constexpr Duration reschedule_window = std::chrono::seconds(1);

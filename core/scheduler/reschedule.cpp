@@ -56,14 +56,18 @@ bool has_attempts_left(const model::Allocation& alloc, WallTime given_up) {
   return attempted < policy->attempts && next_delay(alloc) < policy->interval;
 }
 
+std::optional<WallTime> next_attempt(const model::Allocation& alloc, WallTime given_up) {
+  if (!has_attempts_left(alloc, given_up)) return std::nullopt;
+  return given_up + next_delay(alloc);
+}
+
 std::optional<WallTime> reschedule_time(const model::Allocation& alloc) {
   const model::ReschedulePolicy* const policy = reschedule_policy(alloc);
   if (policy == nullptr || alloc.client_status != model::ClientStatus::failed) return std::nullopt;
   if (alloc.desired_status == model::DesiredStatus::stop) return std::nullopt;
   const WallTime failed = failure_time(alloc);
   if (!failed.is_set()) return std::nullopt;
-  if (!has_attempts_left(alloc, failed)) return std::nullopt;
-  return failed + next_delay(alloc);
+  return next_attempt(alloc, failed);
 }
 
 model::RescheduleTracker next_tracker(const model::Allocation& failed, WallTime now) {
@@ -81,20 +85,6 @@ model::RescheduleTracker next_tracker(const model::Allocation& failed, WallTime 
   }
   tracker.events.push_back({now.unix_ns, failed.id, failed.node_id, next_delay(failed)});
   return tracker;
-}
-
-bool was_cut_short(const model::Allocation& alloc) {
-  const auto is_killed = [](const model::TaskEvent& event) { return event.type == "Killing"; };
-  return alloc.desired_transition.migrate.value_or(false) &&
-         std::ranges::any_of(alloc.task_states,
-                             [&](const auto& task) { return std::ranges::any_of(task.second.events, is_killed); });
-}
-
-bool ran_successfully(const model::Allocation& alloc) {
-  if (alloc.client_status == model::ClientStatus::complete) return true;
-  return !alloc.task_states.empty() && std::ranges::all_of(alloc.task_states, [](const auto& task) {
-    return task.second.state == model::TaskRunState::dead && !task.second.failed;
-  });
 }
 
 }  // namespace core::scheduler

@@ -20,16 +20,14 @@ Duration next_delay(const model::Allocation& alloc);
 /// Whether its policy allows one more in its place, if it is given up at that time.
 bool has_attempts_left(const model::Allocation& alloc, WallTime given_up);
 
-/// When to place it anew; empty when it did not fail, may not, or has used up its attempts.
+/// When to replace it if it is given up at that time; empty when it has no attempts left.
+std::optional<WallTime> next_attempt(const model::Allocation& alloc, WallTime given_up);
+
+/// When to replace it; empty when it did not fail, may not, or has used up its attempts.
 std::optional<WallTime> reschedule_time(const model::Allocation& alloc);
 
 /// The tracker of the allocation that takes the place of `failed` now: its history and this event.
 model::RescheduleTracker next_tracker(const model::Allocation& failed, WallTime now);
-
-/// A drain ended it before it had: what it was to do is still to be done.
-bool was_cut_short(const model::Allocation& alloc);
-
-bool ran_successfully(const model::Allocation& alloc);
 
 inline constexpr std::size_t past_events_kept = 5;  // of unlimited policies
 

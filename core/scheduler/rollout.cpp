@@ -11,11 +11,6 @@ namespace {
 using model::DeploymentStatus;
 namespace text = model::deployment_text;
 
-void add_canaries(const model::Deployment& deployment, bool also_promoted, std::set<std::string_view>& to) {
-  for (const auto& [name, group] : deployment.task_groups)
-    if (also_promoted || !group.promoted) to.insert(group.placed_canaries.begin(), group.placed_canaries.end());
-}
-
 }  // namespace
 
 bool is_well(const model::Allocation& alloc) {
@@ -37,13 +32,13 @@ Rollout::Rollout(const state::State& snapshot, const model::Job* job, const mode
   }
   if (latest_->job_create_index != job->create_index || latest_->job_version != job->version) {
     cancel(text::newer_job);
-    add_canaries(*latest_, false, left_over_);
     return;
   }
-  if (latest_->status == DeploymentStatus::successful || latest_->status == DeploymentStatus::cancelled) return;
+  succeeded_ = latest_->status == DeploymentStatus::successful;
+  if (succeeded_ || latest_->status == DeploymentStatus::cancelled) return;
   current_ = latest_;
-  if (has_failed()) add_canaries(*current_, false, left_over_);
-  add_canaries(*current_, true, canaries_);
+  for (const auto& [name, group] : current_->task_groups)
+    canaries_.insert(group.placed_canaries.begin(), group.placed_canaries.end());
 }
 
 bool Rollout::governs(const model::TaskGroup& group) const {
@@ -59,10 +54,6 @@ bool Rollout::is_paused() const {
 bool Rollout::has_failed() const { return current_ != nullptr && current_->status == DeploymentStatus::failed; }
 
 bool Rollout::goes_on(const Part& part) const { return !is_paused() && !has_failed() && !part.canarying(); }
-
-bool Rollout::is_under_way(const model::Allocation& alloc) const {
-  return current_ != nullptr && current_->active() && alloc.deployment_id == current_->id;
-}
 
 Rollout::Part Rollout::part_of(const model::TaskGroup& group) const {
   if (current_ != nullptr)

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -39,15 +40,16 @@ class Rollout {
   bool goes_on(const Part& part) const;
   bool is_paused() const;
   bool has_failed() const;
-  /// The allocation belongs to the deployment of the job's current version, which goes on.
-  bool is_under_way(const model::Allocation& alloc) const;
+  /// The deployment of the job's current version has succeeded.
+  bool has_succeeded() const { return succeeded_; }
+  /// The ID of the deployment of the job's current version; empty when there is none, or it has succeeded.
+  std::string_view current_id() const { return current_ != nullptr ? std::string_view(current_->id) : ""; }
+  bool has_group(const std::string& name) const { return current_ != nullptr && current_->task_groups.contains(name); }
   bool is_of_current(const model::Allocation& alloc) const {
     return current_ != nullptr && alloc.deployment_id == current_->id;
   }
   /// It is a canary of the current deployment.
   bool is_canary(const model::Allocation& alloc) const { return canaries_.contains(alloc.id); }
-  /// It is a canary that nobody has let the rest follow, and its deployment is over.
-  bool is_left_over(const model::Allocation& alloc) const { return left_over_.contains(alloc.id); }
 
   /// How many allocations of the group may be replaced now. `kept` are those on nodes that are fine.
   std::int32_t may_change(const model::TaskGroup& group, const Part& part,
@@ -81,8 +83,9 @@ class Rollout {
   state::Ref<model::Deployment> current_;  // of the job's current version, unless it was successful
   std::shared_ptr<model::Deployment> begun_;
   std::vector<model::DeploymentChange> changes_;
-  std::set<std::string_view> canaries_, left_over_;  // into the snapshot
-  state::Ref<model::Deployment> latest_;             // keeps them
+  std::set<std::string_view> canaries_;   // into the snapshot
+  state::Ref<model::Deployment> latest_;  // keeps them
+  bool succeeded_ = false;
   bool complete_ = true;
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
 
 namespace core::scheduler {
@@ -47,13 +48,14 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   const state::Ref<model::Job> job = snapshot.job(eval.namespace_, eval.job_id);
   if (job == nullptr || job->stop) {
     // Nothing is to run: no node has to be looked at.
-    const Reconciled wanted = reconcile(snapshot, job.get(), eval, now, config.deployments);
+    const Reconciled wanted = stop_job(snapshot, eval);
     out.plan.job = job;
     out.plan.annotations = wanted.updates;
     for (const Stop& stop : wanted.stops)
       out.plan.stops.push_back(
           {stop.alloc->id, stop.alloc->node_id, std::string(stop.description), stop.client_status, ""});
     out.plan.deployment_changes = wanted.rollout.changes;
+    FollowUps(snapshot, eval, out).cancel_unneeded();
     return out;
   }
   Pass pass(snapshot, eval, *job, rng, now, config);

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "core/scheduler/batch_work.hpp"
 #include "core/server/evaluations.hpp"
 
 namespace core::server {
@@ -41,7 +42,7 @@ state::DrainNode drain_for(const wire::rpc::NodeLeave& leave, model::NodeEvent e
   command.node_id = leave.node_id;
   command.drain = model::DrainStrategy{is_forced ? Duration{-1} : leave.deadline, leave.ignore_system_jobs,
                                        is_forced ? WallTime{} : now.wall + leave.deadline, now.wall};
-  command.meta = {{"message", "shutting down"}};
+  command.meta = {{"message", scheduler::leave_drain_message}};
   command.event = std::move(event);
   command.time = now.wall;
   return command;

@@ -175,7 +175,7 @@ RC_GTEST_PROP(SchedulerProperty, GivesEveryFailureAReason, ()) {
     RC_ASSERT(reasons == metric.nodes_evaluated);
     const bool nobody = metric.nodes_available.empty();
     RC_ASSERT(nobody == (metric.nodes_evaluated == 0));
-    const bool waits = scheduled.blocked.has_value() || !scheduled.follow_ups.empty();
+    const bool waits = scheduled.blocked.has_value();
     RC_ASSERT(waits);
   }
 }

@@ -281,8 +281,8 @@ TEST(System, SaysWhereThereIsNoRoomAndRunsSysbatchOnce) {
   EXPECT_TRUE(world.plan(world.new_eval("web", EvalTrigger::node_update)).plan.empty());
 }
 
-// What a drain has ended is still to be done, also when there is no room for it at once.
-TEST(Reconcile, RunsABatchAgainThatADrainHasCutShort) {
+// What was stopped to be moved is still to be done, also when there is no room for it at once.
+TEST(Reconcile, RunsABatchAgainThatAMoveHasCutShort) {
   World world;
   world.add_nodes(1);
   model::Job job = make_job("sums", 1);

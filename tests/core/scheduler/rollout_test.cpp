@@ -83,7 +83,7 @@ TEST_F(Rollout, GoesNoFurtherThanWhatIsUnhealthy) {
   EXPECT_EQ(of_release("1").size(), 3U);
 }
 
-TEST_F(Rollout, ReschedulesWhatFailedAfterItWasHealthyOnceItHasSucceeded) {
+TEST_F(Rollout, SucceedsAndReschedulesWhenOneFailsAfterItWasHealthy) {
   model::Job web = job(2, 1, 0, "1");
   web.task_groups[0].reschedule_policy.emplace();
   web.task_groups[0].reschedule_policy->unlimited = true;
@@ -93,7 +93,7 @@ TEST_F(Rollout, ReschedulesWhatFailedAfterItWasHealthyOnceItHasSucceeded) {
   report_health(placed.at(0), true);
   world.report(placed.at(0), ClientStatus::failed);
   world.process(world.new_eval("web", EvalTrigger::alloc_failure));
-  ASSERT_EQ(world.state.alloc(placed[0])->followup_eval_id, "") << "its deployment decides while it runs";
+  ASSERT_NE(world.state.alloc(placed[0])->followup_eval_id, "") << "repair does not wait for the deployment";
   report_health(placed.at(1), true);
   evaluate();
   ASSERT_EQ(deployment().status, DeploymentStatus::successful);

@@ -1,0 +1,47 @@
+#include "core/scheduler/batch_work.hpp"
+
+#include <algorithm>
+
+#include "core/scheduler/disconnect.hpp"
+#include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/reconcile.hpp"
+
+namespace core::scheduler {
+namespace {
+
+// Sidecars and the followers of a leader are also killed when all goes well.
+bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
+  const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
+  return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
+    if (has_leader ? !task.leader : task.lifecycle.has_value()) return false;
+    const auto state = alloc.task_states.find(task.name);
+    return state != alloc.task_states.end() &&
+           std::ranges::any_of(state->second.events, [](const auto& event) { return event.type == "Killing"; });
+  });
+}
+
+// A client reports `complete` for tasks that it killed, too. The kill at `max_run_duration` is a regular end.
+bool was_interrupted(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (group == nullptr) return false;
+  const bool told_to_stop = alloc.server_terminal() || alloc.desired_transition.migrate.value_or(false);
+  const bool stopped_by_client = client_stop_time(*group) && away_since(alloc);
+  return (told_to_stop || stopped_by_client) && was_killed(alloc, *group);
+}
+
+}  // namespace
+
+bool ends_batch_work(const model::Node& node, WallTime now) {
+  if (!node.drain_strategy || !node.drain_strategy->is_over(now)) return false;
+  if (!node.last_drain) return true;
+  const auto message = node.last_drain->meta.find("message");
+  return message == node.last_drain->meta.end() || message->second != leave_drain_message;
+}
+
+bool is_work_done(const model::Allocation& alloc, const model::Job& job) {
+  if (is_older(alloc, job)) return false;
+  if (alloc.server_terminal() && alloc.desired_description == node_tainted) return true;
+  return alloc.client_status == model::ClientStatus::complete && !was_interrupted(alloc);
+}
+
+}  // namespace core::scheduler

@@ -1,0 +1,34 @@
+#include "core/scheduler/progress.hpp"
+
+#include <algorithm>
+
+namespace core::scheduler {
+
+bool was_healthy(const model::Allocation& alloc) {
+  return alloc.deployment_status && alloc.deployment_status->healthy.value_or(false);
+}
+
+bool has_canary_mark(const model::Allocation& alloc) {
+  return alloc.deployment_status && alloc.deployment_status->canary;
+}
+
+Progress::Progress(std::string_view deployment_id, std::span<const model::Allocation* const> allocs) {
+  if (deployment_id.empty()) return;
+  for (const model::Allocation* alloc : allocs) {
+    if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
+    if (has_canary_mark(*alloc) && alloc->terminal()) continue;  // it never took the place of an old allocation
+    proven_.insert(alloc->index());
+    if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
+  }
+  waiting_ = std::ranges::any_of(allocs, [&](const model::Allocation* alloc) {
+    const bool failed = !alloc->server_terminal() && alloc->client_status == model::ClientStatus::failed;
+    return alloc->deployment_id == deployment_id && (failed || !alloc->terminal()) && !is_proven(alloc->index());
+  });
+}
+
+bool Progress::is_done(const model::DeploymentState& state) const {
+  if (state.desired_canaries > 0 && !state.promoted) return healthy_canaries_ >= state.desired_canaries;
+  return !waiting_ && std::ssize(proven_) >= state.desired_total;
+}
+
+}  // namespace core::scheduler

@@ -1,0 +1,57 @@
+// Keeps a group at its count: replaces allocations that failed, are lost or must move, and fills empty instances.
+//
+// Repair never waits for a deployment. While one is held (it waits for promotion, is paused or has failed), repair does
+// not spread the new version: an outdated allocation is replaced by its own version.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "core/scheduler/instances.hpp"
+#include "core/scheduler/reconcile.hpp"
+
+namespace core::scheduler {
+
+class Repair {
+ public:
+  /// A version of the job. Null: the current one.
+  using Version = std::shared_ptr<const model::Job>;
+
+  /// All references must outlive it.
+  Repair(const state::State& snapshot, const model::Job& job, const model::TaskGroup& group, WallTime now,
+         Reconciled& out)
+      : snapshot_(snapshot), job_(job), group_(group), now_(now), out_(out), counts_(out.updates[group.name]) {}
+
+  /// Stops the surplus, and watches the standbys.
+  void clear_away(const Instances& instances);
+  /// Replaces the holder of an instance if that is due, and arranges for the next look at it. True: it is replaced.
+  bool mend(std::int32_t index, const Claim& holder, const Version& version, bool canary);
+  /// Places an allocation for an instance that has none.
+  void fill(std::int32_t index, const Version& version, bool canary);
+  /// Stops an allocation that is not needed, unless it is stopped already or is finished work.
+  void stop(const Claim& claim, std::string_view why);
+
+  /// The instances that got an allocation of the current version from this pass, without canaries.
+  const std::vector<std::int32_t>& renewed() const { return renewed_; }
+  /// How many allocations this pass places, without migrations: what they replace still runs.
+  std::int32_t starting() const { return starting_; }
+
+ private:
+  Missing& place(std::int32_t index, const Version& version, bool canary);
+  void replace_migrating(const model::Allocation& alloc, Missing& missing);
+  void replace_lost(const model::Allocation& alloc, Missing& missing);
+  void replace_failed(const model::Allocation& alloc, Missing& missing);
+  void leave_in_place(const Claim& holder);
+
+  const state::State& snapshot_;
+  const model::Job& job_;
+  const model::TaskGroup& group_;
+  WallTime now_;
+  Reconciled& out_;
+  model::DesiredUpdates& counts_;
+  std::vector<std::int32_t> renewed_;
+  std::int32_t starting_ = 0;
+};
+
+}  // namespace core::scheduler

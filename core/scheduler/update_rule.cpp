@@ -1,0 +1,45 @@
+#include "core/scheduler/update_rule.hpp"
+
+#include "core/scheduler/job_diff.hpp"
+
+namespace core::scheduler {
+
+UpdateRule::~UpdateRule() {
+  for (const model::Allocation* alloc : discounted_) selector_.restore(*alloc);
+}
+
+void UpdateRule::discount(const model::Allocation& alloc) {
+  if (alloc.terminal()) return;
+  selector_.stop(alloc);
+  discounted_.push_back(&alloc);
+}
+
+UpdateKind UpdateRule::kind_of(const model::Allocation& alloc, const model::TaskGroup& group) {
+  if (!is_older(alloc, job_)) return UpdateKind::none;
+  if (alloc.job == nullptr || needs_replacement(*alloc.job, job_, group.name)) return UpdateKind::destructive;
+  if (can_stay(alloc, group)) return UpdateKind::in_place;
+  discount(alloc);
+  return UpdateKind::destructive;
+}
+
+bool UpdateRule::can_stay(const model::Allocation& alloc, const model::TaskGroup& group) {
+  const SlotIndex slot = cluster_.find(alloc.node_id);
+  if (slot == no_slot || alloc.terminal()) {
+    // A node that takes nothing new (ineligible, draining, silent) may keep what it has.
+    const auto node = snapshot_.node(alloc.node_id);
+    return node == nullptr || meets_constraints(*node, group);
+  }
+  selector_.stop(alloc);
+  const bool fits = selector_.can_stay(group, slot, alloc.allocated_resources);
+  selector_.restore(alloc);
+  return fits;
+}
+
+bool UpdateRule::meets_constraints(const model::Node& node, const model::TaskGroup& group) {
+  if (!wants_pool(job_, node.node_pool) || !wants_datacenter(job_, node.datacenter)) return false;
+  auto found = rules_.find(group.name);
+  if (found == rules_.end()) found = rules_.emplace(group.name, Rules{JobRules(job_), GroupRules(group, false)}).first;
+  return found->second.of_job.refuses(node).empty() && found->second.of_group.refuses(node).empty();
+}
+
+}  // namespace core::scheduler

@@ -1,0 +1,58 @@
+#include "core/scheduler/updates.hpp"
+
+#include "core/scheduler/update_rule.hpp"
+
+namespace core::scheduler {
+
+Updates::Updates(const model::Job& job, const model::TaskGroup& group, const Instances& instances, UpdateRule& rule)
+    : job_(job), group_(group) {
+  for (const auto& [index, holder] : instances.holders()) {
+    const UpdateKind kind = rule.kind_of(*holder.alloc, group);
+    if (kind == UpdateKind::destructive) outdated_.insert(index);
+    if (kind == UpdateKind::in_place) in_place_.insert(index);
+  }
+}
+
+void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
+  model::DesiredUpdates& counts = out.updates[group_.name];
+  const bool fits_in_place = in_place_.contains(index);
+  if (holder.standing == Standing::cut_off) {
+    // Nothing may start in its place yet. Repair replaces it soon, or it returns.
+    if (fits_in_place || outdated_.contains(index)) ++count_;
+    staying_.push_back(holder.alloc);
+    ++counts.ignore;
+  } else if (outdated_.contains(index) || (fits_in_place && holder.index != index)) {
+    to_replace_.push_back(holder.alloc);
+    instance_of_.emplace(holder.alloc->id, index);
+    ++count_;
+  } else if (fits_in_place && holder.standing == Standing::running) {
+    out.in_place.push_back({holder.alloc, &group_});
+    staying_.push_back(holder.alloc);
+    ++counts.in_place_update;
+    ++count_;
+  } else {
+    staying_.push_back(holder.alloc);
+    ++counts.ignore;
+  }
+}
+
+void Updates::replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out) {
+  // What missed a successful deployment while it was away gets no second one.
+  std::size_t going = to_replace_.size();
+  if (!rollout.has_succeeded()) {
+    const std::int32_t allowed = rollout.may_change(group_, part, staying_, !to_replace_.empty()) - starting;
+    going = rollout.first_to_go(group_, staying_, to_replace_, allowed);
+  }
+  for (std::size_t i = 0; i < going; ++i) {
+    const model::Allocation* const alloc = to_replace_[i];
+    out.destructive.push_back({.group = &group_,
+                               .name = model::alloc_name(job_.id, group_.name, instance_of_.at(alloc->id)),
+                               .previous = alloc,
+                               .stop_previous = being_updated});
+  }
+  model::DesiredUpdates& counts = out.updates[group_.name];
+  counts.destructive_update += going;
+  counts.ignore += to_replace_.size() - going;
+}
+
+}  // namespace core::scheduler

@@ -1,0 +1,41 @@
+// Brings the holders of a group's instances to the job's current version, as fast as its deployment allows.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "core/scheduler/instances.hpp"
+#include "core/scheduler/reconcile.hpp"
+
+namespace core::scheduler {
+
+class Updates {
+ public:
+  /// Asks `rule` about each holder. All arguments but `rule` must outlive it.
+  Updates(const model::Job& job, const model::TaskGroup& group, const Instances& instances, UpdateRule& rule);
+
+  /// The instances whose holders need a destructive update.
+  const std::set<std::int32_t>& outdated() const { return outdated_; }
+
+  /// Takes a holder that repair leaves where it is, and updates it in place if that is enough.
+  void add(std::int32_t index, const Claim& holder, Reconciled& out);
+  /// Replaces as many of the added holders as may change now. `starting`: how many allocations this pass places
+  /// already; they count against `max_parallel`.
+  void replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out);
+
+  /// How many of the added holders are updated, now or later.
+  std::int32_t count() const { return count_; }
+
+ private:
+  const model::Job& job_;
+  const model::TaskGroup& group_;
+  std::set<std::int32_t> outdated_;
+  std::set<std::int32_t> in_place_;
+  std::vector<const model::Allocation*> staying_;
+  std::vector<const model::Allocation*> to_replace_;
+  std::map<std::string_view, std::int32_t> instance_of_;  // by the ID of each in `to_replace_`
+  std::int32_t count_ = 0;
+};
+
+}  // namespace core::scheduler

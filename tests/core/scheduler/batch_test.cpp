@@ -1,0 +1,89 @@
+// When batch work is done, and when it runs again.
+#include <gtest/gtest.h>
+
+#include "core/scheduler/batch_work.hpp"
+#include "tests/core/scheduler/web_job.hpp"
+
+namespace {
+using namespace tests;
+using model::ClientStatus;
+
+struct BatchWork : testing::Test, WebJob {
+  Alloc first;
+
+  BatchWork() {
+    world.add_nodes(2);
+    world.run(batch(1));
+    first = of_release("a").at(0);
+    world.report(first->id, ClientStatus::running);
+  }
+  void stop_by_operator(const std::string& id, bool reschedule) {
+    model::DesiredTransition stop;
+    stop.migrate = true;
+    stop.reschedule = reschedule;
+    wish(id, stop);
+    report_killed(id);
+    evaluate();
+  }
+};
+
+TEST_F(BatchWork, IsNotPlacedAgainAfterADrain) {
+  drain(first, 0s);
+  evaluate();
+  EXPECT_EQ(live(), "");
+  set_node(first->node_id, model::NodeStatus::down);
+  evaluate();
+  report_killed(first->id);
+  evaluate();
+  EXPECT_EQ(world.allocs("web").size(), 1U);
+  EXPECT_EQ(job_status(), model::JobStatus::dead);
+}
+
+TEST_F(BatchWork, RunsElsewhereWhenItsAgentLeaves) {
+  state::DrainNode leave;
+  leave.node_id = first->node_id;
+  leave.drain.emplace();
+  leave.meta["message"] = scheduler::leave_drain_message;
+  world.apply(leave);
+  drain(first, 0s);
+  EXPECT_EQ(live(), "0:a");
+}
+
+TEST_F(BatchWork, IsMovedAtOnceByARestart) {
+  stop_by_operator(first->id, false);
+  EXPECT_EQ(live(), "0:a");
+}
+
+TEST_F(BatchWork, FollowsItsReschedulePolicyWhenAnOperatorAsksForThat) {
+  stop_by_operator(first->id, true);
+  EXPECT_EQ(live(), "");
+  pass_time(30s);
+  ASSERT_EQ(live(), "0:a");
+  stop_by_operator(of_release("a")[0]->id, true);
+  pass_time(1h);
+  EXPECT_EQ(live(), "") << "it had one attempt";
+}
+
+TEST_F(BatchWork, RunsAgainAfterAPreemptionOnlyIfItWasKilled) {
+  state::ApplyPlanResult plan;
+  plan.stops.push_back({first->id, first->node_id, "Preempted", ClientStatus::pending, ""});
+  world.apply(plan);
+  const World before = world;
+  world.report(first->id, ClientStatus::complete);
+  evaluate();
+  EXPECT_EQ(live(), "");
+  world = before;
+  report_killed(first->id);
+  evaluate();
+  EXPECT_EQ(live(), "0:a");
+}
+
+TEST_F(BatchWork, IsDoneWhenTheOriginalEndedWellOnALostNode) {
+  set_node(first->node_id, model::NodeStatus::down);
+  world.report(first->id, ClientStatus::complete);
+  crash(of_release("a").at(0)->id);
+  pass_time(1h);
+  EXPECT_EQ(world.allocs("web").size(), 2U);
+}
+
+}  // namespace

@@ -1,0 +1,151 @@
+// What the reconciler promises for a service, over arbitrary histories with room for everything.
+#include <algorithm>
+#include <set>
+
+#include <rapidcheck.h>
+#include <rapidcheck/gtest.h>
+
+#include "tests/core/scheduler/web_job.hpp"
+
+namespace {
+using namespace tests;
+using model::ClientStatus;
+using model::DeploymentStatus;
+using model::NodeStatus;
+
+int below(std::size_t limit) { return *rc::gen::resize(100, rc::gen::inRange(0, static_cast<int>(limit))); }
+
+struct ServiceHistory : WebJob {
+  static constexpr int nodes = 5;  // n0 is always ready
+  model::Job job;
+  int disconnect_kind = below(4);
+
+  ServiceHistory() {
+    world.add_nodes(nodes);
+    submit();
+  }
+
+  const model::TaskGroup& group() const { return job.task_groups[0]; }
+  bool has_deployment() const { return world.state.latest_deployment("default", "web") != nullptr; }
+  bool is_active() const { return has_deployment() && deployment().active(); }
+  bool is_in_touch(const Alloc& alloc) const { return world.state.node(alloc->node_id)->status == NodeStatus::ready; }
+
+  void submit() {
+    const int count = below(5);
+    const std::string release(1, static_cast<char>('a' + below(3)));
+    const int max_parallel = below(3);
+    job = service(count, release, max_parallel, below(2) == 0 ? 0 : below(4));
+    job.task_groups[0].tasks[0].resources->cpu = 10;
+    auto& disconnect = job.task_groups[0].disconnect.emplace();
+    if (disconnect_kind == 1) disconnect.stop_on_client_after = 40s;
+    if (disconnect_kind >= 2) disconnect.lost_after = 2min;
+    disconnect.replace = disconnect_kind != 3;
+    world.run(job);
+  }
+
+  void toggle(const std::string& node_id) {
+    if (node_id == "n0") return;
+    if (world.state.node(node_id)->status == NodeStatus::ready)
+      return set_node(node_id, disconnect_kind >= 2 ? NodeStatus::disconnected : NodeStatus::down);
+    set_node(node_id, NodeStatus::ready);
+    for (const Alloc& alloc : world.live("web"))
+      if (alloc->node_id == node_id) world.report(alloc->id, ClientStatus::running);
+    evaluate();
+  }
+
+  /// A failure before any health is what the watcher allows another try for.
+  void fail(const Alloc& alloc) {
+    const bool has_health = alloc->deployment_status && alloc->deployment_status->healthy;
+    if (!has_health) report_health(alloc->id, false);
+    crash(alloc->id);
+    model::DesiredTransition again;
+    again.reschedule = true;
+    if (!has_health) wish(alloc->id, again);
+  }
+
+  void try_to_promote() {
+    if (is_active()) world.state.apply(++world.index, state::PromoteDeployment{deployment().id, {}, {}, world.now});
+    evaluate();
+  }
+
+  void happen_to(const Alloc& alloc) {
+    model::DesiredTransition migrate;
+    migrate.migrate = true;
+    const int what = below(4);
+    if (what == 0) return toggle(alloc->node_id);
+    if (what == 1) return wish(alloc->id, migrate);
+    if (!is_in_touch(alloc)) return;
+    if (what == 2) return fail(alloc);
+    report_killed(alloc->id);
+    evaluate();
+  }
+
+  void happen() {
+    const int what = below(12);
+    const auto all = world.live("web");
+    if (what < 2) return submit();
+    if (what == 2) return toggle("n" + std::to_string(below(nodes)));
+    if (what == 3) return pass_time(std::chrono::seconds(below(90)));
+    if (what == 4) return try_to_promote();
+    if (what == 5 && is_active())
+      return set_deployment(
+          *rc::gen::element(DeploymentStatus::paused, DeploymentStatus::running, DeploymentStatus::failed));
+    if (what < 9 && !all.empty()) return happen_to(all[static_cast<std::size_t>(below(all.size()))]);
+    report_all_healthy();
+    evaluate();
+  }
+
+  void check_safety() {
+    std::set<std::int32_t> regular, canaries;
+    const bool unpromoted = has_deployment() && deployment().requires_promotion();
+    for (const Alloc& alloc : world.live("web")) {
+      if (alloc->client_status == ClientStatus::unknown) continue;
+      const bool canary = unpromoted && alloc->deployment_id == deployment().id && alloc->deployment_status &&
+                          alloc->deployment_status->canary;
+      RC_ASSERT((canary ? canaries : regular).insert(alloc->index()).second);
+    }
+    RC_ASSERT(std::ssize(regular) <= *group().count);
+    RC_ASSERT(std::ssize(canaries) <= group().update->canary);
+    if (!unpromoted) return;
+    // Before the promotion, no allocation is stopped for the update.
+    for (const Alloc& alloc : world.allocs("web"))
+      if (alloc->desired_description == "alloc is being updated due to job update")
+        RC_ASSERT(alloc->alloc_modify_index < deployment().create_index);
+  }
+
+  void come_to_rest() {
+    for (int i = 1; i < nodes; ++i)
+      if (const std::string id = "n" + std::to_string(i); world.state.node(id)->status != NodeStatus::ready) toggle(id);
+    if (is_active()) set_deployment(DeploymentStatus::running);
+    for (int round = 0; round < 12; ++round) {
+      pass_time(1min);
+      report_all_healthy();
+      try_to_promote();
+      check_safety();
+    }
+  }
+};
+
+RC_GTEST_PROP(ServiceProperty, KeepsItsLimitsAndComesToRestAtItsCount, ()) {
+  ServiceHistory history;
+  for (int steps = below(25); steps > 0; --steps) {
+    history.happen();
+    RC_LOG() << history.live() << '\n';
+    history.check_safety();
+  }
+  history.come_to_rest();
+  RC_LOG() << "at rest: " << history.live() << '\n';
+  RC_ASSERT(!history.is_active());
+  RC_ASSERT(history.world.evals(model::EvalStatus::pending).empty());
+  RC_ASSERT(history.world.plan(history.world.new_eval("web", model::EvalTrigger::node_update)).plan.empty());
+  const std::uint64_t version = history.world.state.job("default", "web")->version;
+  if (history.has_deployment() && history.deployment().job_version == version &&
+      history.deployment().status == DeploymentStatus::failed)
+    return;
+  std::string wanted;
+  for (int i = 0; i < *history.group().count; ++i)
+    wanted += (i == 0 ? "" : " ") + std::to_string(i) + ":" + history.group().tasks[0].env.at("RELEASE");
+  RC_ASSERT(history.live() == wanted);
+}
+
+}  // namespace
