@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/server/rollback.hpp"
 
@@ -14,6 +15,23 @@ namespace text = model::deployment_text;
 
 std::optional<bool> health_of(const model::Allocation& alloc) {
   return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
+}
+
+/// The groups that nothing is waited for of: they are complete, or their canaries can be promoted.
+std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
+                                  const model::Job& job) {
+  std::map<std::string_view, std::vector<const model::Allocation*>> by_group;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    by_group[alloc->task_group].push_back(alloc.get());
+    return true;
+  });
+  std::set<std::string> done;
+  for (const auto& [name, group] : deployment.task_groups) {
+    // The allocations of a system job have no index to tell them apart.
+    if (group.is_done() && (job.type == "system" || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
+      done.insert(name);
+  }
+  return done;
 }
 
 }  // namespace
@@ -34,8 +52,14 @@ void Deployments::begin(Now now, Effects&) {
 }
 
 void Deployments::applied(Now now, const state::Command&, const state::Applied& result, Effects&) {
-  for (const state::Touched& row : result.touched)
+  for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
+    if (row.table != state::Table::allocs || setbacks_.empty()) continue;
+    // The end or the return of a healthy allocation does not change the deployment's row.
+    const auto alloc = leader_.state().alloc(row.key);
+    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && scheduler::was_healthy(*alloc))
+      look_at(alloc->deployment_id, now.instant + gathering_window);
+  }
 }
 
 void Deployments::look_at(const std::string& id, Instant when) {
@@ -57,7 +81,10 @@ void Deployments::wake(Now now, Effects& effects) {
   for (const std::string& id : due) {
     due_.erase(id);
     const auto deployment = leader_.state().deployment(id);
-    if (deployment != nullptr && deployment->active()) look(now, *deployment, effects);
+    if (deployment != nullptr && deployment->active())
+      look(now, *deployment, effects);
+    else
+      setbacks_.erase(id);
   }
 }
 
@@ -68,12 +95,16 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
   const Sight sight = sight_of(now, deployment, *job);
   if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
 
-  if (deployment.status != model::DeploymentStatus::paused) {
+  if (deployment.status == model::DeploymentStatus::paused) {
+    setbacks_.erase(deployment.id);
+  } else {
+    const std::set<std::string> done = done_groups(leader_.state(), deployment, *job);
     WallTime patience;
     bool rolls_back = false;
     for (const auto& [name, group] : deployment.task_groups) {
-      if (group.is_done() || !group.require_progress_by.is_set()) continue;
-      if (!patience.is_set() || group.require_progress_by < patience) patience = group.require_progress_by;
+      const WallTime due = progress_due(now, deployment, name, done.contains(name));
+      if (!due.is_set()) continue;
+      if (!patience.is_set() || due < patience) patience = due;
       rolls_back |= group.auto_revert;
     }
     if (patience.is_set() && patience <= now.wall) return fail(now, deployment, text::no_progress, rolls_back, effects);
@@ -83,7 +114,7 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
   const bool all_canaries = std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
     const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
       const auto alloc = leader_.state().alloc(id);
-      return alloc != nullptr && !alloc->terminal() && health_of(*alloc).value_or(false);
+      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc);
     });
     return healthy >= group.second.desired_canaries;
   });
@@ -101,6 +132,20 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
   for (const std::string& id : sight.to_replace) command.transitions[id].reschedule = true;
   command.evals = {evaluation_of(deployment, *job, now, leader_.rng())};
   propose(now, deployment.id, std::move(command), effects);
+}
+
+WallTime Deployments::progress_due(Now now, const model::Deployment& deployment, const std::string& name,
+                                   bool is_done) {
+  const model::DeploymentState& group = deployment.task_groups.at(name);
+  std::map<std::string, WallTime>& setbacks = setbacks_[deployment.id];
+  if (is_done) setbacks.erase(name);
+  if (is_done || group.progress_deadline <= Duration{}) return {};
+  // The state has a deadline from the first placement on. Until then the time runs from the deployment's start.
+  if (!group.require_progress_by.is_set()) return WallTime{deployment.create_time} + group.progress_deadline;
+  if (!group.is_done()) return group.require_progress_by;
+  // It may have waited for promotion for days before a canary ended: the replacement gets the whole time.
+  const WallTime setback = setbacks.try_emplace(name, now.wall + group.progress_deadline).first->second;
+  return std::max(group.require_progress_by, setback);
 }
 
 Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const {
@@ -130,7 +175,8 @@ bool Deployments::has_been_evaluated_since(const model::Job& job, std::uint64_t 
   if (index == 0) return true;
   bool found = false;
   leader_.state().evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
-    found = eval->status != model::EvalStatus::canceled &&
+    const bool is_delayed = eval->status == model::EvalStatus::pending && eval->wait_until.is_set();
+    found = eval->status != model::EvalStatus::canceled && !is_delayed &&
             (eval->snapshot_index != 0 ? eval->snapshot_index : eval->create_index) >= index;
     return !found;
   });

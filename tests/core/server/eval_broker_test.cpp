@@ -33,6 +33,19 @@ struct Clock {
   }
 };
 
+TEST(EvalBroker, DropsADelayedEvaluationButNoOther) {
+  Clock clock;
+  EvalBroker broker({});
+  model::Evaluation delayed = eval("a", "web");
+  delayed.wait_until = clock.now.wall + 24h;
+  broker.enqueue(clock.now, delayed);
+  broker.enqueue(clock.now, eval("b", "web"));
+  broker.drop_delayed("a");
+  broker.drop_delayed("b");
+  EXPECT_EQ(broker.deadline(clock.now), Instant::never());
+  EXPECT_EQ(broker.stats().ready, 1U);
+}
+
 TEST(EvalBroker, GivesTheMostUrgentFirstAndOneOfAJobAtATime) {
   Clock clock;
   EvalBroker broker({});

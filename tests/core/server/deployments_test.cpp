@@ -1,0 +1,111 @@
+// The leader's watch over deployments, with the real scheduler and a state that commits at once.
+#include "core/server/deployments.hpp"
+
+#include <utility>
+
+#include <gtest/gtest.h>
+
+#include "tests/core/scheduler/web_job.hpp"
+
+namespace core::server {
+namespace {
+
+using model::DeploymentStatus;
+
+class DeploymentWatcher : public testing::Test, public tests::WebJob, public Leader {
+ protected:
+  DeploymentWatcher() { world.add_nodes(2); }
+
+  static model::Job with_deadline(model::Job job) {
+    job.task_groups[0].update->progress_deadline = 10min;
+    return job;
+  }
+  /// Tells the watcher of a change of this row.
+  void touch(state::Table table, const std::string& key) {
+    state::Applied applied;
+    applied.touched.push_back({table, key});
+    watcher_.applied(now(), state::UpdateEvals{}, applied, effects_);
+  }
+  void submit(const model::Job& job) {
+    world.run(job);
+    touch(state::Table::deployments, deployment().id);
+  }
+  /// Lets the watcher and the scheduler work for so long.
+  void watch(Duration time) {
+    for (; time > Duration{}; time -= 1s) {
+      pass_time(1s);
+      if (watcher_.deadline() <= now().instant) watcher_.wake(now(), effects_);
+      for (auto& [command, proposal] : std::exchange(proposals_, {})) {
+        const state::Applied applied = world.state.apply(++world.index, command);
+        proposal.then(now(), {world.index, applied.error}, effects_);
+      }
+    }
+  }
+
+ private:
+  Now now() const { return {Instant{world.now.unix_ns}, world.now}; }
+
+  const Config& config() const override { return config_; }
+  const state::State& state() const override { return world.state; }
+  Rng& rng() override { return world.rng; }
+  Chances& chances() override { return chances_; }
+  NodeCredentials& credentials() override { return credentials_; }
+  bool knows(std::uint32_t) const override { return true; }
+  std::vector<std::string> server_addresses() const override { return {}; }
+  void propose(Now, state::Command command, Proposal proposal, Effects&) override {
+    proposals_.emplace_back(std::move(command), std::move(proposal));
+  }
+  void ask_region(std::string, wire::rpc::ApiForward, RegionAnswer, Effects&) override {}
+  core::world::ComputeToken next_computation() override { return {}; }
+  void count(const char*, std::uint64_t) override {}
+
+  Config config_;
+  Chances chances_{Rng{4}, Rng{5}, Rng{6}};
+  NodeCredentials credentials_;
+  std::vector<std::pair<state::Command, Proposal>> proposals_;
+  core::world::Effects of_world_;
+  std::vector<Output> outputs_;
+  std::vector<state::Touched> touched_;
+  Effects effects_{of_world_, outputs_, touched_};
+  Deployments watcher_{*this};
+};
+
+TEST_F(DeploymentWatcher, FailsADeploymentThatPlacesNothingAtItsDeadline) {
+  model::Job job = with_deadline(service(1, "a"));
+  job.datacenters = {"nowhere"};
+  submit(job);
+  watch(9min + 58s);
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+  watch(3s);
+  EXPECT_EQ(deployment().status_description, model::deployment_text::no_progress);
+}
+
+TEST_F(DeploymentWatcher, WaitsForPromotionForEverButNotForACanaryThatHasEnded) {
+  deploy(service(1, "a"));
+  model::Job job = with_deadline(service(1, "b", 1, 1));
+  job.task_groups[0].reschedule_policy->unlimited = false;
+  submit(job);
+  report_all_healthy();
+  watch(30min);
+  ASSERT_EQ(deployment().status, DeploymentStatus::running);
+  const std::string canary = of_release("b").at(0)->id;
+  crash(canary);
+  touch(state::Table::allocs, canary);
+  watch(9min);
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+  watch(2min);
+  EXPECT_EQ(deployment().status, DeploymentStatus::failed);
+}
+
+TEST_F(DeploymentWatcher, DoesNotTakeADelayedEvaluationForOneThatHasSeenTheHealth) {
+  submit(service(1, "a"));
+  report_all_healthy();
+  model::Evaluation delayed = world.new_eval("web", model::EvalTrigger::failed_follow_up);
+  delayed.wait_until = world.now + 1h;
+  world.apply(state::UpdateEvals{{delayed}, world.now});
+  watch(5s);
+  EXPECT_EQ(deployment().status, DeploymentStatus::successful);
+}
+
+}  // namespace
+}  // namespace core::server
