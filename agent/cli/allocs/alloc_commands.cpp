@@ -168,7 +168,11 @@ int alloc_stop(Call& call) {
   if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");
   const auto id = find_alloc(call, call.args[0]);
   if (!id) return id.error();
-  const Query query = no_shutdown_delay ? Query{{"no_shutdown_delay", "true"}} : Query{};
+  const auto alloc = call.api().get("/v1/allocation/" + url_escaped(*id));
+  if (!alloc) return call.fail("Error querying allocation: " + alloc.error().text);
+  Query query;
+  if (no_shutdown_delay) query["no_shutdown_delay"] = "true";
+  if (text(at(*alloc, {"Job", "Type"})) == "batch") query["reschedule"] = "true";
   auto answer = call.api().put("/v1/allocation/" + url_escaped(*id) + "/stop", query);
   if (!answer) return call.fail("Error stopping allocation: " + answer.error().text);
   const auto eval = text(*answer, "EvalID");

@@ -82,10 +82,20 @@ const char* const two_allocs = R"([{"ID": "3f71a3a0-9580-12c0-35db-b8290c6f6d12"
 TEST(AllocStop, TellsTheEvaluationAndSkipsTheDelayWhereAsked) {
   Fake fake;
   fake.answer("GET /v1/allocations", two_allocs);
+  fake.answer("GET /v1/allocation/3f71a3a0-9580-12c0-35db-b8290c6f6d12", R"({"Job": {"Type": "service"}})");
   fake.answer("PUT /v1/allocation/3f71a3a0-9580-12c0-35db-b8290c6f6d12/stop", R"({"EvalID": "e1"})");
   EXPECT_EQ(fake.run({"alloc", "stop", "-detach", "-no-shutdown-delay", "3f71"}), 0);
   EXPECT_EQ(fake.out, "e1\n");
   EXPECT_TRUE(fake.asked.back().ends_with("/stop?no_shutdown_delay=true")) << fake.asked.back();
+}
+
+TEST(AllocStop, LeavesBatchWorkToItsReschedulePolicy) {
+  Fake fake;
+  fake.answer("GET /v1/allocations", two_allocs);
+  fake.answer("GET /v1/allocation/3f71a3a0-9580-12c0-35db-b8290c6f6d12", R"({"Job": {"Type": "batch"}})");
+  fake.answer("PUT /v1/allocation/3f71a3a0-9580-12c0-35db-b8290c6f6d12/stop", R"({"EvalID": "e1"})");
+  EXPECT_EQ(fake.run({"alloc", "stop", "-detach", "3f71"}), 0);
+  EXPECT_TRUE(fake.asked.back().ends_with("/stop?reschedule=true")) << fake.asked.back();
 }
 
 TEST(Lookup, FindsIdsByAnyBeginning) {
