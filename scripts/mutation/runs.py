@@ -60,8 +60,7 @@ def failure_of(code: int, output: str) -> tuple[str, str]:
 def play(program: pathlib.Path, root: pathlib.Path, run: Run, mutant: str, seconds: float) -> Outcome:
     with tempfile.TemporaryDirectory(prefix="nomad-mutate-") as replays:
         command = [str(program), *run.arguments.split()]
-        if command[1] == "run":
-            command += ["--quiet", "--shrink-time", "0s", "--save", replays]
+        command += ["--quiet", "--shrink-time", "0s", "--save", replays] if command[1] == "run" else ["--no-shrink"]
         # In GitHub's CI nomad-sim would write a report of each run.
         environment = os.environ | {"NOMAD_MUTANT": mutant, "GITHUB_ACTIONS": ""}
         with subprocess.Popen(command, cwd=root, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
