@@ -17,7 +17,7 @@ _FIGURE = re.compile(r"\*\*(\d[\d.,]* [^*\n]+)\*\*")  # on the front page: **22 
 _LINK = re.compile(r"\]\(([^)\s]+)\)")
 _HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 # Notes from which the project was written, and which its readers do not have.
-_NOT_OURS = re.compile(r"\breference/[\w-]+|\b(?:DESIGN|STYLE)\.md")
+_NOT_OURS = re.compile(r"(?<![\w-])reference/[\w-]+|\b(?:DESIGN|STYLE)\.md")
 
 
 def markdown_files() -> list[pathlib.Path]:
