@@ -75,6 +75,6 @@ Scheduled nothing_yet(const state::State& snapshot, const model::Evaluation& eva
 void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluation& eval, const model::Job& job,
                   Rng& rng, WallTime now, bool deployments);
 void plan_system(Pass& pass, const state::State& snapshot, const model::Evaluation& eval, const model::Job& job,
-                 bool deployments);
+                 WallTime now, bool deployments);
 
 }  // namespace core::scheduler

@@ -94,13 +94,6 @@ std::size_t Rollout::first_to_go(const model::TaskGroup& group, const std::vecto
   return std::min(most, static_cast<std::size_t>(unwell + spare));
 }
 
-std::int32_t Rollout::system_canaries(const model::TaskGroup& group, std::size_t changing) const {
-  constexpr std::size_t hundred = 100;
-  if (!governs(group) || group.update->canary <= 0) return 0;
-  const auto share = (changing * static_cast<std::size_t>(group.update->canary) + hundred - 1) / hundred;
-  return std::min(group.update->max_parallel, static_cast<std::int32_t>(std::min(share, changing)));
-}
-
 void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool open) {
   const model::DeploymentState& state = part.state;
   const bool healthy = state.healthy_allocs >= std::max(state.desired_total, state.desired_canaries);

@@ -60,10 +60,6 @@ class Rollout {
   std::size_t first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
                           std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const;
 
-  /// How many canaries a system job begins with: a share of the nodes that change. They take the place of what runs
-  /// there.
-  std::int32_t system_canaries(const model::TaskGroup& group, std::size_t changing) const;
-
   /// What the pass over a group came to. `open`: something of it is still to be done.
   void settle(const model::TaskGroup& group, Part part, bool begins, bool open);
 

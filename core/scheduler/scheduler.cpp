@@ -45,7 +45,9 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
     out.eval.status_description = fmt::format("scheduler type \"{}\" is not known", eval.type);
     return out;
   }
-  const state::Ref<model::Job> job = snapshot.job(eval.namespace_, eval.job_id);
+  state::Ref<model::Job> job = snapshot.job(eval.namespace_, eval.job_id);
+  // Only its children run. The evaluation is of a job with the same ID that has been purged.
+  if (job != nullptr && (job->is_periodic() || job->is_parameterized()) && !eval.annotate_plan) job = nullptr;
   if (job == nullptr || job->stop) {
     // Nothing is to run: no node has to be looked at.
     const Reconciled wanted = stop_job(snapshot, eval);
@@ -62,7 +64,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   pass.out().plan.job = job;
   pass.out().eval.modify_time = now.unix_ns;
   if (job->type == "system" || job->type == "sysbatch")
-    plan_system(pass, snapshot, eval, *job, config.deployments);
+    plan_system(pass, snapshot, eval, *job, now, config.deployments);
   else
     plan_generic(pass, snapshot, eval, *job, rng, now, config.deployments);
   return pass.finish();

@@ -1,194 +1,248 @@
-// System and sysbatch jobs: one allocation a group on every node that can run it (server-internals.md §15).
+// System and sysbatch jobs: one allocation of each group on every node that can run it. system_survey.hpp says what is
+// there; this file fills the vacancies, replaces older versions as fast as the update block allows, and keeps the
+// deployment as large as the set of nodes is now.
 #include <algorithm>
+#include <limits>
+#include <set>
 
-#include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/late_update.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/scheduler/system_survey.hpp"
 
 namespace core::scheduler {
 namespace {
 
-using model::Allocation;
-using model::ClientStatus;
+std::optional<bool> verdict_on(const model::Allocation& alloc) {
+  return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
+}
 
-class System {
+/// `canary` is a percentage of the nodes that change. Canaries take the place of what runs there.
+std::int32_t canaries_for(const model::UpdateStrategy& update, std::size_t changing) {
+  constexpr std::size_t hundred = 100;
+  const auto share = (changing * static_cast<std::size_t>(std::max(0, update.canary)) + hundred - 1) / hundred;
+  return std::min(update.max_parallel, static_cast<std::int32_t>(std::min(share, changing)));
+}
+
+/// A new allocation that is to be part of the deployment, whose ID is known only after all groups.
+struct DeployedPlacement {
+  std::size_t index;  // in the plan
+  bool is_canary;
+};
+
+/// One pass over one group.
+class SystemGroupPass {
  public:
-  System(Pass& pass, const state::State& snapshot, const model::Evaluation& eval, const model::Job& job,
-         bool deployments)
-      : pass_(pass), snapshot_(snapshot), eval_(eval), job_(job), rollout_(snapshot, &job, eval, deployments) {}
+  SystemGroupPass(Pass& pass, const state::State& snapshot, const model::Job& job, const model::TaskGroup& group,
+                  const SystemGroup& found, Rollout& rollout)
+      : pass_(pass),
+        snapshot_(snapshot),
+        job_(job),
+        group_(group),
+        found_(found),
+        rollout_(rollout),
+        updates_(pass.out().plan.annotations[group.name]),
+        part_(rollout.part_of(group)) {}
 
-  void run() {
-    snapshot_.allocs_of_job(eval_.namespace_, eval_.job_id, [&](const state::Ref<Allocation>& alloc) {
-      look_at(*alloc);
-      return true;
-    });
-    for (const model::TaskGroup& group : job_.task_groups) {
-      pass_.out().plan.annotations.try_emplace(group.name);
-      if (group.count.value_or(1) > 0) settle(group, changes_[group.name]);
-    }
-    pass_.begin(rollout_.finish());
-    for (const model::TaskGroup& group : job_.task_groups) {
-      const Changes& changes = changes_[group.name];
-      for (const InPlace& in_place : changes.in_place) {
-        pass_.selector().stop(*in_place.alloc);
-        pass_.keep(in_place);
-      }
-      for (const Allocation* alloc : changes.replaced) replace(*alloc, group, changes.canarying);
-      for (const SlotIndex slot : changes.missing)
-        if (place(group, slot, nullptr, changes.canarying && ended_canaries_.contains({group.name, slot})))
-          ++pass_.out().plan.annotations[group.name].place;
-    }
+  /// `deployment`: that of the job's current version, in whatever status. Null: there is none.
+  std::vector<DeployedPlacement> run(const model::Deployment* deployment) {
+    const model::DeploymentState before = part_.state;
+    const bool begins = !part_.known && needs_deployment(deployment);
+    is_deployed_ = begins || (part_.known && deployment != nullptr && deployment->active());
+    if (begins) part_.state.desired_canaries = canaries_for(*group_.update, found_.outdated.size());
+    take_stock();
+    fill_vacancies();
+    replace_outdated();
+    if (is_deployed_) resize();
+    stop_misplaced();
+    if (!is_deployed_) return {};
+    const model::DeploymentState& after = part_.state;
+    if (!begins && (after.desired_total != before.desired_total || after.desired_canaries != before.desired_canaries))
+      pass_.out().plan.deployment_sizes.push_back(
+          {deployment->id, group_.name, after.desired_total, after.desired_canaries});
+    const bool is_open = after.desired_total > after.healthy_allocs;
+    rollout_.settle(group_, std::move(part_), begins, is_open);
+    return std::move(placed_);
   }
 
  private:
-  using Key = std::pair<std::string_view, SlotIndex>;  // group and node
-  /// What is to be done about a group.
-  struct Changes {
-    std::vector<const Allocation*> kept;
-    std::vector<InPlace> in_place;
-    std::vector<const Allocation*> replaced;
-    std::vector<SlotIndex> missing;
-    bool canarying = false;  // what is replaced is a canary
-  };
-
-  model::DesiredUpdates& updates(const Allocation& alloc) { return pass_.out().plan.annotations[alloc.task_group]; }
-
-  void stop(const Allocation& alloc, std::string_view why, ClientStatus status = ClientStatus::pending) {
-    pass_.stop({&alloc, why, status});
-    ++updates(alloc).stop;
+  /// A version has one deployment. Nodes that have missed it get the version without another.
+  bool needs_deployment(const model::Deployment* deployment) const {
+    if (!rollout_.governs(group_) || (deployment != nullptr && !deployment->active())) return false;
+    const bool changes = !found_.outdated.empty() || !found_.in_place.empty();
+    return !found_.has_run() || (changes && !job_.stable);  // stable: its deployment has been collected
   }
 
-  void look_at(const Allocation& alloc) {
-    const auto node = snapshot_.node(alloc.node_id);
-    const bool gone = node == nullptr || node->status == model::NodeStatus::down;
-    if (alloc.terminal()) {
-      const bool open = alloc.client_status == ClientStatus::running || alloc.client_status == ClientStatus::pending;
-      if (alloc.server_terminal() && open && gone) pass_.stop({&alloc, lost_with_node, ClientStatus::lost});
-      if (rollout_.is_canary(alloc))
-        if (const SlotIndex slot = pass_.cluster().find(alloc.node_id); slot != no_slot)
-          if (const auto* const group = job_.find_group(alloc.task_group)) ended_canaries_.insert({group->name, slot});
-      remember_end(alloc);
-      return;
-    }
-    const model::TaskGroup* const group = job_.find_group(alloc.task_group);
-    if (gone && (node == nullptr || group == nullptr)) return stop(alloc, lost_with_node, ClientStatus::lost);
-    if (gone) return pass_.lose_sight_of(alloc);  // nothing takes its place: it may come back with its node
-    if (group == nullptr || group->count.value_or(1) <= 0) return stop(alloc, not_needed);
-    if (alloc.desired_transition.migrate.value_or(false)) return stop(alloc, node_tainted);
-    if (!wants_pool(job_, node->node_pool) || !wants_datacenter(job_, node->datacenter)) return stop(alloc, not_needed);
-    const SlotIndex slot = pass_.cluster().find(alloc.node_id);
-    if (slot == no_slot) {
-      ++updates(alloc).ignore;  // draining, ineligible or away for a while: it may go on
-      return;
-    }
-    if (!pass_.selector().feasible(*group, slot) || !there_.insert({group->name, slot}).second)
-      return stop(alloc, not_needed);
-    update(alloc, *group, slot);
+  void take_stock() {
+    for (const auto* list : {&found_.current, &found_.unreachable, &found_.ended})
+      for (const model::Allocation* alloc : *list) {
+        const auto healthy = verdict_on(*alloc);
+        if (!healthy || !is_under_way(*alloc)) continue;
+        if (*healthy) proven_.insert(alloc->node_id);
+        if (!*healthy && !alloc->server_terminal()) has_unhealthy_ = true;
+      }
+    for (const auto* list : {&found_.current, &found_.postponed})
+      for (const model::Allocation* alloc : *list) {
+        if (rollout_.is_canary(*alloc)) ++canaries_;
+        if (is_under_way(*alloc) && !proven_.contains(alloc->node_id)) ++in_flight_;
+        if (!alloc->terminal() && !verdict_on(*alloc) && is_late_update(snapshot_, *alloc)) ++late_in_flight_;
+      }
+    // An operator may promote a healthy canary whose node is silent. The leader would not, and needs another.
+    for (const model::Allocation* alloc : found_.unreachable)
+      if (!part_.state.auto_promote && rollout_.is_canary(*alloc) && verdict_on(*alloc).value_or(false)) ++canaries_;
   }
 
-  /// A sysbatch task that has ended on a node is not run there again, unless the job has changed.
-  void remember_end(const Allocation& alloc) {
-    const bool ended = alloc.client_status == ClientStatus::complete || alloc.client_status == ClientStatus::failed;
-    if (job_.type != "sysbatch" || !ended || alloc.server_terminal()) return;
-    const bool older = alloc.job == nullptr || alloc.job->version < job_.version;
-    const SlotIndex slot = pass_.cluster().find(alloc.node_id);
-    const model::TaskGroup* const group = job_.find_group(alloc.task_group);
-    if (older || slot == no_slot || group == nullptr) return;
-    there_.insert({group->name, slot});
-    ++updates(alloc).ignore;
+  bool is_under_way(const model::Allocation& alloc) const { return is_deployed_ && rollout_.is_of_current(alloc); }
+  bool is_canarying() const { return is_deployed_ && part_.canarying(); }
+  bool is_held() const {
+    return rollout_.governs(group_) && (rollout_.is_paused() || rollout_.has_failed() || has_unhealthy_);
   }
 
-  void update(const Allocation& alloc, const model::TaskGroup& group, SlotIndex slot) {
-    Changes& changes = changes_[group.name];
-    const bool same = alloc.job != nullptr && alloc.job->job_modify_index == job_.job_modify_index;
-    if (same) {
-      changes.kept.push_back(&alloc);
-      ++updates(alloc).ignore;
-      return;
+  /// No deployment keeps a node empty.
+  void fill_vacancies() {
+    for (const auto& [slot, previous] : found_.vacancies) {
+      const bool as_canary = is_canarying() && canaries_ < part_.state.desired_canaries && previous != nullptr &&
+                             rollout_.is_canary(*previous);
+      if (place(slot, previous, as_canary)) ++updates_.place;
     }
-    if (alloc.job != nullptr && !needs_replacement(*alloc.job, job_, group.name)) {
-      pass_.selector().stop(alloc);
-      const bool fits = pass_.selector().can_stay(group, slot, alloc.allocated_resources);
-      pass_.selector().restore(alloc);
-      if (fits) {
-        changes.in_place.push_back({&alloc, &group});
-        ++updates(alloc).in_place_update;
-        return;
+  }
+
+  std::int32_t replacements_allowed() const {
+    if (!rollout_.governs(group_)) return std::numeric_limits<std::int32_t>::max();
+    if (is_held()) return 0;
+    if (is_canarying()) return part_.state.desired_canaries - canaries_;
+    return group_.update->max_parallel - in_flight_ - late_in_flight_;
+  }
+
+  /// Those that are not well go first. A node without room for the new version keeps the old one, and the next node
+  /// is tried.
+  void replace_outdated() {
+    SystemGroup::Allocs outdated = found_.outdated;
+    std::ranges::stable_partition(outdated, [](const model::Allocation* alloc) { return !is_well(*alloc); });
+    std::int32_t allowed = replacements_allowed();
+    for (const model::Allocation* alloc : outdated) {
+      if (allowed <= 0) {
+        ++waiting_;
+        ++updates_.ignore;
+        continue;
+      }
+      pass_.stop({alloc, being_updated});
+      if (!place(pass_.cluster().find(alloc->node_id), alloc, is_canarying())) {
+        pass_.unstop(*alloc);
+        ++without_room_;
+        ++updates_.ignore;
+        continue;
+      }
+      --allowed;
+      ++updates_.destructive_update;
+      if (is_canarying()) ++updates_.canary;
+    }
+  }
+
+  bool place(SlotIndex slot, const model::Allocation* previous, bool as_canary) {
+    const Missing missing{&group_, model::alloc_name(job_.id, group_.name, 0), previous, false, {}};
+    pass_.cluster().look_for_volumes(group_, missing.name);
+    if (const auto choice = pass_.selector().select_on(group_, slot)) {
+      pass_.place(*choice, missing);
+    } else {
+      std::optional<model::AllocMetric> why;
+      if (!pass_.has_failed(group_)) why = pass_.selector().metrics();
+      if (!pass_.place_on_full_node(pass_.selector(), missing, slot)) {
+        pass_.fail(group_, why);
+        return false;
       }
     }
-    changes.replaced.push_back(&alloc);
+    placed_.push_back({pass_.out().plan.placements.size() - 1, as_canary});
+    if (as_canary) ++canaries_;
+    if (is_deployed_ && !proven_.contains(pass_.cluster().node(slot).id)) ++in_flight_;
+    return true;
   }
 
-  /// As many as may change now are replaced; the others wait for those to be healthy.
-  void settle(const model::TaskGroup& group, Changes& changes) {
-    for (SlotIndex slot = 0; slot < pass_.cluster().size(); ++slot)
-      if (!there_.contains({group.name, slot}) && pass_.selector().feasible(group, slot) &&
-          pass_.cluster().volumes().has_plugins(group, pass_.cluster().node(slot)))
-        changes.missing.push_back(slot);
-    Rollout::Part part = rollout_.part_of(group);
-    const bool changed = !changes.replaced.empty() || !changes.in_place.empty();
-    const std::size_t total = changes.replaced.size() + changes.in_place.size() + changes.missing.size();
-    if (!part.known) {
-      part.state.desired_total = static_cast<std::int32_t>(total);
-      part.state.desired_canaries = rollout_.system_canaries(group, changes.replaced.size());
+  /// The deployment waits for the nodes that can still get healthy. One without room counts only while the version
+  /// has fitted nowhere: the progress deadline then fails it.
+  void resize() {
+    model::DeploymentState& state = part_.state;
+    const auto in_place = static_cast<std::int32_t>(found_.in_place.size());
+    const bool has_fitted = !proven_.empty() || in_flight_ + in_place > 0;
+    state.desired_total = state.healthy_allocs + in_flight_ + in_place + waiting_ + (has_fitted ? 0 : without_room_);
+    if (!part_.canarying()) return;
+    const bool needs_none = canaries_ == 0 && found_.outdated.empty() && (!found_.current.empty() || !placed_.empty());
+    state.desired_canaries = needs_none ? 0 : std::clamp(canaries_ + waiting_, 1, state.desired_canaries);
+  }
+
+  /// A version with a wrong constraint must not empty nodes before its canaries are promoted.
+  void stop_misplaced() {
+    if (is_held() || is_canarying()) {
+      updates_.ignore += found_.misplaced.size();
+      return;
     }
-    changes.canarying = part.canarying();
-    const std::int32_t allowed = changes.canarying
-                                     ? further_canaries(group, part, changes)
-                                     : rollout_.may_change(group, part, changes.kept, !changes.replaced.empty());
-    rollout_.settle(group, std::move(part), changed || changes.kept.empty(), total > 0);
-    const std::size_t going = rollout_.first_to_go(group, changes.kept, changes.replaced, allowed);
-    pass_.out().plan.annotations[group.name].ignore += changes.replaced.size() - going;
-    changes.replaced.resize(going);
-  }
-
-  /// Beside those that are there, and those that take the place of one that has ended.
-  std::int32_t further_canaries(const model::TaskGroup& group, const Rollout::Part& part,
-                                const Changes& changes) const {
-    if (rollout_.is_paused() || rollout_.has_failed()) return 0;
-    const auto there =
-        std::ranges::count_if(changes.kept, [this](const Allocation* alloc) { return rollout_.is_canary(*alloc); });
-    const auto anew = std::ranges::count_if(
-        changes.missing, [&](SlotIndex slot) { return ended_canaries_.contains({group.name, slot}); });
-    return part.state.desired_canaries - static_cast<std::int32_t>(there + anew);
-  }
-
-  void replace(const Allocation& alloc, const model::TaskGroup& group, bool by_a_canary) {
-    pass_.stop({&alloc, being_updated});
-    ++updates(alloc).destructive_update;
-    if (!place(group, pass_.cluster().find(alloc.node_id), &alloc, by_a_canary)) return pass_.unstop(alloc);
-    if (by_a_canary) ++updates(alloc).canary;
-  }
-
-  bool place(const model::TaskGroup& group, SlotIndex slot, const Allocation* previous, bool canary) {
-    Missing missing{&group, model::alloc_name(job_.id, group.name, 0), previous, false, {}};
-    missing.canary = canary;
-    pass_.cluster().look_for_volumes(group, missing.name);
-    if (const auto choice = pass_.selector().select_on(group, slot)) {
-      pass_.place(*choice, missing);
-      return true;
-    }
-    std::optional<model::AllocMetric> why;
-    if (!pass_.has_failed(group)) why = pass_.selector().metrics();
-    if (pass_.place_on_full_node(pass_.selector(), missing, slot)) return true;
-    pass_.fail(group, why);
-    return false;
+    for (const model::Allocation* alloc : found_.misplaced) pass_.stop({alloc, not_needed});
+    updates_.stop += found_.misplaced.size();
   }
 
   Pass& pass_;
   const state::State& snapshot_;
-  const model::Evaluation& eval_;
   const model::Job& job_;
-  Rollout rollout_;
-  std::set<Key> there_;                          // nodes that have the group's allocation, or need none
-  std::set<Key> ended_canaries_;                 // nodes where one ran; what comes next there is one, too
-  std::map<std::string_view, Changes> changes_;  // by group
+  const model::TaskGroup& group_;
+  const SystemGroup& found_;
+  Rollout& rollout_;
+  model::DesiredUpdates& updates_;
+  Rollout::Part part_;
+  bool is_deployed_ = false;           // the group is part of a deployment that goes on or begins
+  bool has_unhealthy_ = false;         // the deployment is about to fail
+  std::set<std::string_view> proven_;  // nodes on which an allocation of the deployment has been healthy
+  // Numbers of nodes.
+  std::int32_t in_flight_ = 0;       // have an allocation of the deployment, and are not proven yet
+  std::int32_t late_in_flight_ = 0;  // the same outside a deployment
+  std::int32_t canaries_ = 0;
+  std::int32_t waiting_ = 0;  // run an older version, and their turn has not come
+  std::int32_t without_room_ = 0;
+  std::vector<DeployedPlacement> placed_;
 };
+
+/// Whoever submits a job is told why a group can run nowhere. Nothing is queued for it.
+void explain_no_node(Pass& pass, const model::TaskGroup& group) {
+  pass.cluster().look_for_volumes(group, "");
+  if (!pass.selector().select(group, {})) pass.out().eval.failed_tg_allocs[group.name] = pass.selector().metrics();
+}
+
+void keep_the_rest(Pass& pass, const model::TaskGroup& group, const SystemGroup& found) {
+  for (const model::Allocation* alloc : found.in_place) {
+    pass.selector().stop(*alloc);
+    pass.keep({alloc, &group});
+    ++pass.out().plan.annotations[group.name].in_place_update;
+  }
+  for (const model::Allocation* alloc : found.returned) {
+    const auto& stops = pass.out().plan.stops;
+    if (std::ranges::find(stops, alloc->id, &model::AllocStop::alloc_id) == stops.end()) pass.welcome_back(*alloc);
+  }
+}
 
 }  // namespace
 
 void plan_system(Pass& pass, const state::State& snapshot, const model::Evaluation& eval, const model::Job& job,
-                 bool deployments) {
-  System(pass, snapshot, eval, job, deployments).run();
+                 WallTime now, bool deployments) {
+  Rollout rollout(snapshot, &job, eval, deployments);
+  auto deployment = snapshot.latest_deployment(job.namespace_, job.id);
+  if (deployment && (deployment->job_version != job.version || deployment->job_create_index != job.create_index))
+    deployment = nullptr;
+  const auto groups = survey_system_job(pass, snapshot, eval, job, now);
+  const bool explains = eval.triggered_by == model::EvalTrigger::job_register && pass.cluster().size() > 0;
+  std::vector<DeployedPlacement> deployed;
+  for (const model::TaskGroup& group : job.task_groups) {
+    pass.out().plan.annotations.try_emplace(group.name);
+    const auto found = groups.find(group.name);
+    if (found == groups.end()) continue;
+    const auto placed = SystemGroupPass(pass, snapshot, job, group, found->second, rollout).run(deployment.get());
+    deployed.insert(deployed.end(), placed.begin(), placed.end());
+    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, group);
+  }
+  pass.begin(rollout.finish());
+  for (const auto& [index, is_canary] : deployed) {
+    model::Allocation& alloc = pass.out().plan.placements[index];
+    alloc.deployment_id = pass.out().eval.deployment_id;
+    if (is_canary) alloc.deployment_status = model::AllocDeploymentStatus{.canary = true};
+  }
+  for (const auto& [name, found] : groups) keep_the_rest(pass, *job.find_group(name), found);
 }
 
 }  // namespace core::scheduler
