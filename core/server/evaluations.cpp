@@ -1,16 +1,45 @@
 #include "core/server/evaluations.hpp"
 
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "core/describe/compare.hpp"
+#include "core/scheduler/late_update.hpp"
 
 namespace core::server {
 namespace {
 
-bool is_system(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+bool is_on_all_nodes(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+
+bool has_verdict(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
+
+/// Why a client's report calls for an evaluation of the job, which is null when it has been purged.
+std::optional<model::EvalTrigger> trigger_of(const state::State& state, const model::Allocation& stored,
+                                             const model::Allocation& update, const model::Job* job) {
+  const bool failed = update.client_status == model::ClientStatus::failed && update.followup_eval_id.empty();
+  if (job == nullptr || job->stop) {
+    if (!update.client_terminal()) return std::nullopt;
+    return failed ? model::EvalTrigger::alloc_failure : model::EvalTrigger::job_deregister;
+  }
+  // System and sysbatch jobs are not rescheduled: the same node would fail again at once.
+  if (failed && !is_on_all_nodes(*job)) return model::EvalTrigger::alloc_failure;
+  // These do not end by themselves: it was stopped in a state that a restore has undone.
+  if (update.client_status == model::ClientStatus::complete && (job->type == "service" || job->type == "system"))
+    return model::EvalTrigger::alloc_failure;
+  if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
+    return model::EvalTrigger::reconnect;
+  if (!has_verdict(stored) && (has_verdict(update) || failed) && scheduler::is_late_update(state, stored))
+    return model::EvalTrigger::rolling_update;
+  return std::nullopt;
+}
 
 }  // namespace
+
+bool follows_nodes(const model::Job& job) {
+  if (!is_on_all_nodes(job) || job.stop || job.is_periodic() || job.is_parameterized()) return false;
+  return job.type == "system" || job.status != model::JobStatus::dead;
+}
 
 model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigger, Now now, Rng& rng) {
   model::Evaluation eval;
@@ -47,7 +76,7 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
     return true;
   });
   state.jobs("*", "", [&](const state::Ref<model::Job>& job) {
-    if (is_system(*job) && !job->stop && !job->is_periodic() && !job->is_parameterized()) add(*job);
+    if (follows_nodes(*job)) add(*job);
     return true;
   });
   return out;
@@ -62,20 +91,10 @@ std::vector<model::Evaluation> evaluations_of_updates(const state::State& state,
     const auto alloc = state.alloc(update.id);
     if (!alloc || alloc->terminal()) continue;
     const auto job = state.job(alloc->namespace_, alloc->job_id);
-    const bool failed = update.client_status == model::ClientStatus::failed && update.followup_eval_id.empty();
-    const bool gone = !job || job->stop;
-    const bool back = alloc->client_status == model::ClientStatus::unknown &&
-                      update.client_status != model::ClientStatus::unknown && job && !gone;
-    // Services do not end by themselves: it was stopped in a state that a restore has made unheard of.
-    const bool ended = update.client_status == model::ClientStatus::complete && job && job->type == "service";
-    if (!failed && !ended && !back && !(gone && update.client_terminal())) continue;
-    const model::Job* of = job ? job.get() : alloc->job.get();
-    if (of == nullptr || !seen.emplace(of->namespace_, of->id).second) continue;
-    out.push_back(evaluation_of(*of,
-                                gone && !failed             ? model::EvalTrigger::job_deregister
-                                : back && !failed && !ended ? model::EvalTrigger::reconnect
-                                                            : model::EvalTrigger::alloc_failure,
-                                now, rng));
+    const auto trigger = trigger_of(state, *alloc, update, job.get());
+    const model::Job* const of = job ? job.get() : alloc->job.get();
+    if (trigger && of != nullptr && seen.emplace(of->namespace_, of->id).second)
+      out.push_back(evaluation_of(*of, *trigger, now, rng));
   }
   return out;
 }

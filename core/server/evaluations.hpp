@@ -12,7 +12,10 @@ namespace core::server {
 /// A pending evaluation of the job.
 model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigger, Now now, Rng& rng);
 
-/// One for each job with allocations on the node, and one for each system job that may want it.
+/// Whether a node that joins or changes is to get the job: a system job that runs, or a sysbatch job until it is dead.
+bool follows_nodes(const model::Job& job);
+
+/// One for each job with allocations on the node, and one for each job that follows nodes.
 std::vector<model::Evaluation> evaluations_of_node(const state::State& state, const model::Node& node,
                                                    model::EvalTrigger trigger, Now now, Rng& rng);
 

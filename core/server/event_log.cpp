@@ -24,6 +24,7 @@ struct TypeOf {
   std::string_view operator()(const state::RegisterJob&) const { return "JobRegistered"; }
   std::string_view operator()(const state::LaunchJob&) const { return "JobRegistered"; }
   std::string_view operator()(const state::DeregisterJob&) const { return "JobDeregistered"; }
+  std::string_view operator()(const state::DeleteEvals&) const { return "JobBatchDeregistered"; }
   std::string_view operator()(const state::UpdateEvals&) const { return "EvaluationUpdated"; }
   std::string_view operator()(const state::ApplyPlanResult&) const { return "PlanResult"; }
   std::string_view operator()(const state::UpdateAllocsFromClient&) const { return "AllocationUpdated"; }
@@ -62,6 +63,26 @@ void add_volume(std::vector<Change>& to, const state::State& state, const state:
       to.push_back(
           {std::make_shared<const VolumeOfPlugin>(VolumeOfPlugin{volume, state::csi_plugins(state)[volume->plugin_id]}),
            deleted});
+}
+
+void keep(std::deque<Changes>& log, Changes changes) {
+  if (changes.rows.empty()) return;
+  log.push_back(std::move(changes));
+  if (log.size() > most_kept) log.pop_front();
+}
+
+void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, const state::State& state) {
+  for (const auto& [namespace_, id] : garbage.jobs)
+    if (auto job = state.job(namespace_, id)) to.push_back({std::move(job), true});
+  for (const std::string& id : garbage.node_ids)
+    if (auto node = state.node(id)) to.push_back({std::move(node), true, "NodeDeregistration"});
+}
+
+/// Garbage that was in use again when the command was applied is still there.
+bool was_spared(const Change& garbage, const state::State& state) {
+  if (const auto* job = std::get_if<state::Ref<model::Job>>(&garbage.row))
+    return state.job((*job)->namespace_, (*job)->id) != nullptr;
+  return state.node(std::get<state::Ref<model::Node>>(garbage.row)->id) != nullptr;
 }
 
 /// The event types of the ACL tables.
@@ -107,6 +128,8 @@ void EventLog::before(const state::Command& command, const state::State& state) 
       if (auto node = state.node(id)) deleted_.push_back({std::move(node), true});
   } else if (const auto* job = std::get_if<state::DeregisterJob>(&command); job != nullptr && job->purge) {
     if (auto before = state.job(job->namespace_, job->job_id)) deleted_.push_back({std::move(before), true});
+  } else if (const auto* garbage = std::get_if<state::DeleteEvals>(&command)) {
+    add_garbage(deleted_, *garbage, state);
   } else if (const auto* pool = std::get_if<state::DeleteNodePool>(&command)) {
     if (auto before = state.node_pool(pool->name)) deleted_.push_back({std::move(before), true});
   } else if (const auto* change = std::get_if<state::ChangeVariable>(&command)) {
@@ -176,6 +199,10 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
   if (type.empty() || !result.error.empty()) return;
   Changes changes{index, type, std::move(deleted_)};
   deleted_.clear();
+  if (std::holds_alternative<state::DeleteEvals>(command)) {
+    std::erase_if(changes.rows, [&](const Change& change) { return was_spared(change, state); });
+    return keep(changes_, std::move(changes));
+  }
   const auto add = [&changes](auto row) {
     if (row != nullptr) changes.rows.push_back({std::move(row), false});
   };
@@ -204,9 +231,7 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
     }
   }
   add_volumes(changes, result, state);
-  if (changes.rows.empty()) return;
-  changes_.push_back(std::move(changes));
-  if (changes_.size() > most_kept) changes_.pop_front();
+  keep(changes_, std::move(changes));
 }
 
 }  // namespace core::server

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "core/scheduler/disconnect.hpp"
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
 
 namespace core::server {
@@ -24,6 +26,36 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
   return until.unix_ns - alloc.reschedule_tracker->events.back().reschedule_time > policy->interval.count();
 }
 
+bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
+
+/// An allocation that is away finds its replacement by way of those that came between them.
+bool links_to_one_that_is_away(const state::State& state, const model::Allocation& alloc) {
+  constexpr int longest_chain = 100;
+  if (alloc.next_allocation.empty()) return false;
+  auto earlier = state.alloc(alloc.previous_allocation);
+  for (int i = 0; i < longest_chain && earlier != nullptr && earlier->terminal(); ++i)
+    earlier = state.alloc(earlier->previous_allocation);
+  return earlier != nullptr && !earlier->terminal();
+}
+
+/// It has ended, but the scheduler would decide differently without it.
+bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
+  if (job == nullptr || job->stop) return false;
+  // The only record that this part of the work is done. It goes with its job, or after the next version.
+  if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
+  const auto deployment = state.deployment(alloc.deployment_id);
+  return (deployment != nullptr && deployment->active()) || links_to_one_that_is_away(state, alloc);
+}
+
+/// The scheduler has yet to deal with it, or must never replace it. Any other that is unknown is lost when its node is
+/// collected.
+bool holds_its_node(const model::Allocation& alloc) {
+  if (alloc.terminal()) return false;
+  if (alloc.client_status != model::ClientStatus::unknown || alloc.job == nullptr) return true;
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  return alloc.job->type != "system" && group != nullptr && !scheduler::replaces_the_away(*group);
+}
+
 class Collector {
  public:
   Collector(const state::State& state, WallTime now, const GarbageConfig& config)
@@ -36,6 +68,10 @@ class Collector {
     });
     state_.evals("", [&](const state::Ref<model::Evaluation>& eval) {
       look_at(*eval);
+      return has_room();
+    });
+    state_.allocs("", [&](const state::Ref<model::Allocation>& alloc) {
+      look_at(*alloc);
       return has_room();
     });
     state_.deployments("", [&](const state::Ref<model::Deployment>& deployment) {
@@ -55,8 +91,7 @@ class Collector {
   /// With all that hangs on it, or not at all.
   void look_at(const model::Job& job) {
     const WallTime until = before(now_, config_.jobs);
-    const bool ends_by_itself = job.type == "batch" || job.type == "sysbatch";
-    if (job.status != model::JobStatus::dead || !(job.stop || ends_by_itself) || job.submit_time > until.unix_ns)
+    if (job.status != model::JobStatus::dead || !(job.stop || ends_by_itself(job)) || job.submit_time > until.unix_ns)
       return;
     bool all = true;
     state_.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
@@ -79,34 +114,50 @@ class Collector {
     if (!all) return;
     out_.jobs.push_back({job.namespace_, job.id});
     taken_.insert(evals.begin(), evals.end());
+    taken_.insert(allocs.begin(), allocs.end());
     out_.eval_ids.insert(out_.eval_ids.end(), evals.begin(), evals.end());
     out_.alloc_ids.insert(out_.alloc_ids.end(), allocs.begin(), allocs.end());
   }
 
+  WallTime evals_until(std::string_view job_type) const {
+    return before(now_, job_type == "batch" ? config_.batch_evals : config_.evals);
+  }
+
+  /// Takes the allocation if it is garbage.
+  bool take(const model::Allocation& alloc, const model::Job* job, WallTime until) {
+    if (!is_old(alloc, job, until) || is_needed(state_, alloc, job)) return false;
+    out_.alloc_ids.push_back(alloc.id);
+    return true;
+  }
+
+  /// It stays for as long as one of its allocations does.
   void look_at(const model::Evaluation& eval) {
-    const bool batch = eval.type == "batch";
-    const WallTime until = before(now_, batch ? config_.batch_evals : config_.evals);
+    const WallTime until = evals_until(eval.type);
     if (!eval.terminal() || eval.modify_time > until.unix_ns || taken_.contains(eval.id)) return;
     const auto job = state_.job(eval.namespace_, eval.job_id);
-    // What a batch job has done is not done again for as long as its allocations tell of it.
-    const bool tells = batch && job != nullptr && !(job->stop && job->status == model::JobStatus::dead);
     bool all = true;
-    std::vector<std::string> allocs;
     state_.allocs_of_eval(eval.id, [&](const state::Ref<model::Allocation>& alloc) {
-      const bool of_older_version = job != nullptr && alloc->create_index < job->job_modify_index;
-      if (is_old(*alloc, job.get(), until) && (!tells || of_older_version))
-        allocs.push_back(alloc->id);
-      else
-        all = false;
+      if (!take(*alloc, job.get(), until)) all = false;
       return true;
     });
-    out_.alloc_ids.insert(out_.alloc_ids.end(), allocs.begin(), allocs.end());
     if (all) out_.eval_ids.push_back(eval.id);
+  }
+
+  /// Only one whose evaluation is gone: an operator may have deleted that.
+  void look_at(const model::Allocation& alloc) {
+    if (!alloc.client_terminal() || state_.eval(alloc.eval_id) != nullptr || taken_.contains(alloc.id)) return;
+    take(alloc, state_.job(alloc.namespace_, alloc.job_id).get(),
+         evals_until(alloc.job != nullptr ? std::string_view(alloc.job->type) : std::string_view()));
   }
 
   void look_at(const model::Deployment& deployment) {
     const WallTime until = before(now_, config_.deployments);
     if (deployment.active() || deployment.modify_time > until.unix_ns) return;
+    // Without it the version that has failed would be rolled out again.
+    const auto job = state_.job(deployment.namespace_, deployment.job_id);
+    if (deployment.status == model::DeploymentStatus::failed && job != nullptr &&
+        job->version == deployment.job_version && job->create_index == deployment.job_create_index)
+      return;
     bool used = false;
     state_.allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
       used = alloc->deployment_id == deployment.id && !alloc->terminal();
@@ -120,7 +171,7 @@ class Collector {
     if (node.status != model::NodeStatus::down || node.status_updated_at > until.unix_ns / 1'000'000'000) return;
     bool used = false;
     state_.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-      used = !alloc->terminal();
+      used = holds_its_node(*alloc);
       return !used;
     });
     if (!used) out_.node_ids.push_back(node.id);
@@ -129,7 +180,7 @@ class Collector {
   const state::State& state_;
   WallTime now_;
   const GarbageConfig& config_;
-  std::set<std::string> taken_;  // evaluations
+  std::set<std::string> taken_;  // evaluations and allocations that go with their job
   state::DeleteEvals out_;
 };
 
@@ -143,6 +194,7 @@ std::size_t size_of(const state::DeleteEvals& garbage) {
 state::DeleteEvals garbage_of(const state::State& state, WallTime now, const GarbageConfig& config) {
   state::DeleteEvals out = Collector(state, now, config).run();
   out.time = now;
+  if (!out.alloc_ids.empty()) out.chosen_at_index = state.index();
   return out;
 }
 

@@ -38,11 +38,19 @@ void Leadership::applied(Now now, const state::Command& command, const state::Ap
 }
 
 void Leadership::wake(Now now, Effects& effects) {
-  each(duties_, [&](auto& duty) { duty.wake(now, effects); });
+  each(duties_, [&](auto& duty) {
+    if constexpr (requires { duty.wake(now, effects); }) duty.wake(now, effects);
+  });
 }
 
 Instant Leadership::deadline() const {
-  return std::apply([](const auto&... duty) { return std::min({duty.deadline()...}); }, duties_);
+  const auto deadline_of = [](const auto& duty) {
+    if constexpr (requires { duty.deadline(); })
+      return duty.deadline();
+    else
+      return Instant::never();
+  };
+  return std::apply([&](const auto&... duty) { return std::min({deadline_of(duty)...}); }, duties_);
 }
 
 void Leadership::end(const wire::rpc::Failure& why, Effects& effects) {

@@ -15,6 +15,7 @@
 #include "core/server/duty.hpp"
 #include "core/server/keyring.hpp"
 #include "core/server/launches.hpp"
+#include "core/server/missed_evaluations.hpp"
 #include "core/server/nodes.hpp"
 #include "core/server/peer_set.hpp"
 #include "core/server/replication.hpp"
@@ -28,7 +29,7 @@ class Leadership {
  public:
   // A row each, in the order in which they are told of things.
   using Duties = std::tuple<Restoring, Nodes, PeerSet, Drains, Deployments, Launches, Collection, Keyring,
-                            VariableLocks, Replication, CsiClaims, Scheduling>;
+                            VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations>;
 
   explicit Leadership(Server::Impl& server);
   Leadership(const Leadership&) = delete;

@@ -1,4 +1,5 @@
 // Evaluations (server-internals §11).
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,9 +16,20 @@ Apply::Error Apply::on(const UpdateEvals& command) {
 }
 
 Apply::Error Apply::on(const DeleteEvals& command) {
+  const auto has_changed = [&](const auto& row) {
+    return command.chosen_at_index != 0 && row.modify_index > command.chosen_at_index;
+  };
+  // A job that has been evaluated again needs its allocations, or it would do their work once more.
+  std::set<std::string> revived;
+  for (const auto& [namespace_, job_id] : command.jobs)
+    if (const auto* row = tables_.rows<Jobs>().find(job_key(namespace_, job_id)); row && has_changed(*row->value))
+      revived.insert(job_key(namespace_, job_id));
+  const auto is_revived = [&](const auto& row) {
+    return !revived.empty() && revived.contains(job_key(row.namespace_, row.job_id));
+  };
   for (const auto& id : command.eval_ids) {
     const auto* row = tables_.rows<Evals>().find(id);
-    if (row == nullptr) continue;
+    if (row == nullptr || is_revived(*row->value)) continue;
     const Ref<model::Evaluation> eval = row->value;
     tables_.erase<Evals>(id);
     touch_table(Table::evals);
@@ -26,7 +38,8 @@ Apply::Error Apply::on(const DeleteEvals& command) {
     unsettled_jobs_[job_key(eval->namespace_, eval->job_id)].eval_deleted = true;
   }
   for (const auto& id : command.alloc_ids)
-    if (const auto* row = tables_.allocs().find(id)) erase_alloc(Ref<model::Allocation>(row->value));
+    if (const auto* row = tables_.allocs().find(id); row && !has_changed(*row->value) && !is_revived(*row->value))
+      erase_alloc(Ref<model::Allocation>(row->value));
   for (const auto& id : command.deployment_ids) {
     if (!tables_.rows<Deployments>().contains(id)) continue;
     tables_.erase<Deployments>(id);
@@ -37,7 +50,8 @@ Apply::Error Apply::on(const DeleteEvals& command) {
     const std::string key = job_key(namespace_, job_id);
     const auto* row = tables_.rows<Jobs>().find(key);
     const JobUse use = tables_.job_use(key);
-    if (row != nullptr && row->value->status == model::JobStatus::dead && use.allocs == 0 && use.evals == 0)
+    if (row != nullptr && row->value->status == model::JobStatus::dead && use.allocs == 0 && use.evals == 0 &&
+        !revived.contains(key))
       purge_job(model::Job(*row->value));
   }
   for (const auto& id : command.node_ids) {

@@ -174,4 +174,17 @@ TEST_F(SnapshotOfALevel, IsTheSameInAnArchive) {
 }
 
 }  // namespace
+TEST(Entries, ChecksInLogOrderAreLeftOutWhileOlderServersAreThere) {
+  state::RegisterJob dispatch;
+  dispatch.once_per_token = true;
+  state::DeleteEvals garbage;
+  garbage.chosen_at_index = 7;
+  for (const state::LogEntry& entry : {state::LogEntry{dispatch}, state::LogEntry{garbage}}) {
+    const auto encoded = encode_command(entry, 2, Wish::of_a_user, "1.7.0");
+    ASSERT_TRUE(encoded);
+    EXPECT_EQ(encoded->left_out.size(), 1U);
+    EXPECT_EQ(level_of(entry_of(*encode_command(entry, 3, Wish::of_a_user, "1.7.0"))), 3U);
+  }
+}
+
 }  // namespace tests

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/server/event_log.hpp"
 #include "tests/core/scheduler/world.hpp"
 
 namespace {
@@ -19,6 +20,12 @@ struct Garbage : testing::Test {
 
   void apply(const state::DeleteEvals& garbage) { world.apply(garbage); }
   state::DeleteEvals all() const { return garbage_of(world.state, world.now, at_once); }
+  static model::Job job_of(const std::string& type, std::int32_t count) {
+    model::Job job = make_job("job", count);
+    job.type = type;
+    return job;
+  }
+  void evaluate() { world.process(world.new_eval("job", model::EvalTrigger::node_update)); }
   void stop(const std::string& job) {
     world.apply(state::DeregisterJob{"default", job, false, std::nullopt, world.now});
     world.process(world.new_eval(job, model::EvalTrigger::job_deregister));
@@ -70,8 +77,6 @@ TEST_F(Garbage, KeepsWhatABatchJobHasDone) {
   job.type = "batch";
   world.run(job);
   world.report(world.live("sums")[0]->id, ClientStatus::complete);
-  model::Job endless = make_job("later", 1);
-  endless.type = "batch";
   const state::DeleteEvals garbage = all();
   // The job is dead, so it goes whole.
   EXPECT_EQ(garbage.jobs.size(), 1U);
@@ -84,6 +89,89 @@ TEST_F(Garbage, TakesNodesThatAreDownAndEmpty) {
   EXPECT_TRUE(all().node_ids.empty()) << "what it ran is not replaced yet";
   world.process(world.new_eval("web", model::EvalTrigger::node_update));
   EXPECT_EQ(all().node_ids, std::vector<std::string>{"n0"});
+}
+
+TEST_F(Garbage, KeepsWhatABatchJobHasDoneAfterAnUpdateInPlace) {
+  model::Job job = job_of("batch", 2);
+  world.run(job);
+  job.priority = 60;
+  world.run(job);
+  world.report(world.live("job")[0]->id, ClientStatus::complete);
+  apply(all());
+  evaluate();
+  EXPECT_EQ(world.live("job").size(), 1U);
+}
+
+TEST_F(Garbage, KeepsWhatASysbatchJobHasDoneUntilItsNextVersion) {
+  model::Job job = job_of("sysbatch", 1);
+  world.run(job);
+  const std::string done = world.live("job")[0]->id;
+  world.report(done, ClientStatus::complete);
+  EXPECT_TRUE(all().alloc_ids.empty());
+  job.priority = 60;
+  world.run(job);
+  EXPECT_EQ(all().alloc_ids, std::vector{done});
+}
+
+TEST_F(Garbage, SparesAJobThatWasEvaluatedAfterTheListWasMade) {
+  world.run(job_of("batch", 1));
+  world.report(world.live("job")[0]->id, ClientStatus::complete);
+  const state::DeleteEvals garbage = all();
+  const model::Evaluation eval = world.new_eval("job", model::EvalTrigger::job_register);
+  apply(garbage);
+  world.process(eval);
+  EXPECT_TRUE(world.live("job").empty());
+}
+
+TEST_F(Garbage, SparesALostAllocationThatItsClientReportsAsRunningMeanwhile) {
+  world.run(job_of("service", 1));
+  const auto alloc = world.live("job")[0];
+  world.set_status(alloc->node_id, model::NodeStatus::down);
+  evaluate();
+  const state::DeleteEvals garbage = all();
+  ASSERT_EQ(garbage.alloc_ids, std::vector{alloc->id});
+  world.report(alloc->id, ClientStatus::running);
+  apply(garbage);
+  EXPECT_NE(world.state.alloc(alloc->id), nullptr);
+}
+
+TEST_F(Garbage, TakesAnAllocationWhoseEvaluationWasDeleted) {
+  const model::Evaluation eval = world.run(job_of("system", 1));
+  apply(state::DeleteEvals{{eval.id}, {}});
+  const std::string id = world.live("job")[0]->id;
+  world.report(id, ClientStatus::failed);
+  EXPECT_EQ(all().alloc_ids, std::vector{id});
+}
+
+TEST_F(Garbage, KeepsAFailedDeploymentWhileItsVersionIsCurrent) {
+  model::Job job = job_of("system", 1);
+  job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1};
+  world.run(job);
+  for (const auto& alloc : world.live("job")) world.report(alloc->id, ClientStatus::failed);
+  EXPECT_TRUE(all().alloc_ids.empty()) << "their deployment goes on";
+  const std::string id = world.state.latest_deployment("default", "job")->id;
+  world.apply(state::UpdateDeployment{
+      id, {}, {}, model::DeploymentChange{id, model::DeploymentStatus::failed, ""}, nullptr, {}, world.now});
+  EXPECT_TRUE(all().deployment_ids.empty());
+  stop("job");
+  EXPECT_EQ(all().deployment_ids, std::vector{id});
+}
+
+TEST_F(Garbage, IsToldOnTheEventStream) {
+  world.run(job_of("batch", 1));
+  world.report(world.live("job")[0]->id, ClientStatus::complete);
+  world.set_status("n1", model::NodeStatus::down);
+  const state::Command command = all();
+  core::server::EventLog log;
+  log.before(command, world.state);
+  const state::Applied result = world.state.apply(++world.index, command);
+  log.applied(world.index, command, result, world.state);
+  ASSERT_EQ(log.changes().size(), 1U);
+  const core::server::Changes& changes = log.changes().front();
+  EXPECT_EQ(changes.type, "JobBatchDeregistered");
+  ASSERT_EQ(changes.rows.size(), 2U);
+  EXPECT_TRUE(changes.rows[0].deleted);
+  EXPECT_EQ(changes.rows[1].type, "NodeDeregistration");
 }
 
 }  // namespace

@@ -1,0 +1,71 @@
+// One duty of a leader over a World. What it proposes is applied when the test says so.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/server/duty.hpp"
+#include "tests/core/scheduler/world.hpp"
+
+namespace tests {
+
+template <class Duty>
+class DutyBench final : public core::server::Leader {
+ public:
+  World world;
+  Duty duty{*this};
+  std::uint32_t level = 3;
+  std::vector<std::pair<state::Command, core::server::Proposal>> proposed;
+
+  core::Now now() const { return {instant_, world.now}; }
+  void begin() { duty.begin(now(), effects_); }
+  /// Applies a command, and tells the duty.
+  std::string apply(const state::Command& command) {
+    const state::Applied result = world.state.apply(++world.index, command);
+    duty.applied(now(), command, result, effects_);
+    return result.error;
+  }
+  void commit() {
+    for (auto& [command, proposal] : std::exchange(proposed, {})) {
+      std::string error = apply(command);
+      if (proposal.then) proposal.then(now(), {.index = world.index, .error = std::move(error)}, effects_);
+    }
+  }
+  void refuse() {
+    for (auto& [command, proposal] : std::exchange(proposed, {})) proposal.then(now(), {.error = "refused"}, effects_);
+  }
+  /// Lets time pass, and wakes the duty if its deadline has come.
+  void wait(core::Duration time) {
+    instant_ = instant_ + time;
+    world.now = world.now + time;
+    if (duty.deadline() <= instant_) duty.wake(now(), effects_);
+  }
+
+  const core::server::Config& config() const override { return config_; }
+  const state::State& state() const override { return world.state; }
+  core::Rng& rng() override { return world.rng; }
+  Chances& chances() override { return chances_; }
+  core::server::NodeCredentials& credentials() override { return credentials_; }
+  bool knows(std::uint32_t wanted) const override { return wanted <= level; }
+  std::vector<std::string> server_addresses() const override { return {}; }
+  void propose(core::Now, core::state::Command command, core::server::Proposal proposal,
+               core::server::Effects&) override {
+    proposed.emplace_back(std::move(command), std::move(proposal));
+  }
+  void ask_region(std::string, core::wire::rpc::ApiForward, RegionAnswer, core::server::Effects&) override {}
+  core::world::ComputeToken next_computation() override { return {}; }
+  void count(const char*, std::uint64_t) override {}
+
+ private:
+  core::Instant instant_{};
+  core::server::Config config_;
+  core::world::Effects world_effects_;
+  std::vector<core::server::Output> outputs_;
+  std::vector<core::state::Touched> touched_;
+  core::server::Effects effects_{world_effects_, outputs_, touched_};
+  core::server::NodeCredentials credentials_;
+  Chances chances_{core::Rng{1}, core::Rng{2}, core::Rng{3}};
+};
+
+}  // namespace tests

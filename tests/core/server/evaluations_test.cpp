@@ -1,0 +1,112 @@
+// Which changes of nodes and allocations call for an evaluation.
+#include "core/server/evaluations.hpp"
+
+#include <gtest/gtest.h>
+
+#include "core/server/garbage.hpp"
+#include "core/server/missed_evaluations.hpp"
+#include "tests/core/server/duty_bench.hpp"
+
+namespace {
+using namespace tests;
+using model::ClientStatus;
+using model::EvalTrigger;
+
+struct Evaluations : testing::Test {
+  DutyBench<core::server::MissedEvaluations> bench;
+  World& world = bench.world;
+  Evaluations() { world.add_nodes(1); }
+
+  static model::Job job_of(const std::string& type) {
+    model::Job job = make_job("job", 1);
+    job.type = type;
+    return job;
+  }
+  std::size_t of_node() {
+    return core::server::evaluations_of_node(world.state, *world.state.node("n0"), EvalTrigger::node_update,
+                                             bench.now(), world.rng)
+        .size();
+  }
+  std::size_t of_report(ClientStatus status, std::optional<bool> healthy = {}) {
+    model::Allocation alloc = *world.live("job").at(0);
+    alloc.client_status = status;
+    alloc.deployment_status = model::AllocDeploymentStatus{.healthy = healthy};
+    return core::server::evaluations_of_updates(world.state, {alloc}, bench.now(), world.rng).size();
+  }
+  void run_proposed() {
+    bench.commit();
+    for (const auto& eval : world.evals(model::EvalStatus::pending)) world.process(*eval);
+  }
+};
+
+TEST_F(Evaluations, ASysbatchJobFollowsNodesUntilItIsDead) {
+  world.run(job_of("sysbatch"));
+  EXPECT_EQ(of_node(), 1U);
+  world.report(world.live("job")[0]->id, ClientStatus::complete);
+  EXPECT_EQ(of_node(), 0U);
+}
+
+TEST_F(Evaluations, AnAllocationThatIsStillStoppingCountsForItsNode) {
+  world.run(job_of("batch"));
+  world.apply(state::DeregisterJob{"default", "job", false, std::nullopt, world.now});
+  world.process(world.new_eval("job", EvalTrigger::job_deregister));
+  EXPECT_EQ(of_node(), 1U);
+}
+
+TEST_F(Evaluations, AFailedSystemAllocationCallsForNone) {
+  world.run(job_of("system"));
+  EXPECT_EQ(of_report(ClientStatus::failed, false), 0U);
+  EXPECT_EQ(of_report(ClientStatus::running, true), 0U);
+}
+
+TEST_F(Evaluations, TheHealthOfAnUpdateOutsideADeploymentCallsForOne) {
+  world.config.deployments = false;
+  model::Job job = job_of("system");
+  job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1};
+  world.run(job);
+  job.task_groups[0].tasks[0].env["RELEASE"] = "2";
+  world.run(job);
+  EXPECT_EQ(of_report(ClientStatus::running), 0U);
+  EXPECT_EQ(of_report(ClientStatus::running, true), 1U);
+  EXPECT_EQ(of_report(ClientStatus::failed), 1U);
+  world.report(world.live("job")[0]->id, ClientStatus::failed);
+  world.process(world.new_eval("job", EvalTrigger::rolling_update));
+  EXPECT_EQ(of_report(ClientStatus::failed, false), 0U) << "the second failure ends it";
+}
+
+TEST_F(Evaluations, ASystemJobReachesANodeThatGotReadyWhileItWasRegistered) {
+  world.set_status("n0", model::NodeStatus::initializing);
+  const state::UpdateNodeStatus ready{"n0", model::NodeStatus::ready, std::nullopt, {}, world.now};
+  bench.apply(state::RegisterJob{job_of("system"), std::nullopt, std::nullopt, world.now});
+  world.process(world.new_eval("job", EvalTrigger::job_register));
+  bench.apply(ready);
+  run_proposed();
+  EXPECT_EQ(world.live("job").size(), 1U);
+  bench.apply(state::UpdateNodeStatus{"n0", model::NodeStatus::ready, std::nullopt, {}, world.now + 1s});
+  EXPECT_TRUE(bench.proposed.empty()) << "a later command has seen the job";
+}
+
+TEST_F(Evaluations, ASysbatchJobStopsWaitingForRoomOnAnIneligibleNode) {
+  model::Job job = job_of("sysbatch");
+  job.task_groups[0].tasks[0].resources->memory_mb = 100'000;
+  world.run(job);
+  ASSERT_EQ(world.state.job("default", "job")->status, model::JobStatus::pending);
+  bench.apply(state::UpdateNodeEligibility{"n0", model::Eligibility::ineligible, {}, {}, world.now});
+  run_proposed();
+  EXPECT_EQ(world.state.job("default", "job")->status, model::JobStatus::dead);
+}
+
+TEST_F(Evaluations, AllocationsOfACollectedNodeBecomeLostAlsoUnderTheNextLeader) {
+  world.run(job_of("system"));
+  world.set_status("n0", model::NodeStatus::down);
+  world.process(world.new_eval("job", EvalTrigger::node_update));
+  bench.apply(core::server::garbage_of(world.state, world.now, core::server::at_once));
+  EXPECT_EQ(world.state.node("n0"), nullptr);
+  EXPECT_EQ(bench.proposed.size(), 1U);
+  bench.proposed.clear();
+  bench.begin();
+  run_proposed();
+  EXPECT_EQ(world.allocs("job").at(0)->client_status, ClientStatus::lost);
+}
+
+}  // namespace
