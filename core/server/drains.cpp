@@ -5,6 +5,18 @@
 #include "core/server/evaluations.hpp"
 
 namespace core::server {
+namespace {
+
+bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
+
+/// Other allocations need a CSI plugin until they have released their volumes.
+bool is_csi_plugin(const model::Job& job) {
+  return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
+    return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
+  });
+}
+
+}  // namespace
 
 void Drains::Moves::add(const model::Allocation& alloc) {
   command.transitions[alloc.id].migrate = true;
@@ -14,7 +26,7 @@ void Drains::Moves::add(const model::Allocation& alloc) {
 // One that is to move already waits for room elsewhere. When the time is up the scheduler is told once more.
 void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
   if (alloc.server_terminal()) return;
-  const bool waits = alloc.desired_transition.migrate.value_or(false);
+  const bool waits = is_marked_to_move(alloc);
   if (waits && (!late || !forced_.insert(alloc.id).second)) return;
   moves.add(alloc);
 }
@@ -49,10 +61,17 @@ void Drains::wake(Now now, Effects& effects) {
   Moves moves;
   moves.command.time = now.wall;
   std::set<JobKey> services;
+  std::vector<state::Ref<model::Node>> drained;
   for (const std::string& id : draining_)
-    if (const auto node = leader_.state().node(id); node != nullptr && node->drain_strategy)
-      look(now, *node, moves, services, effects);
+    if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
+      drained.push_back(std::move(node));
   for (const JobKey& job : services) move_some(job, moves);
+  // In this order: a next leader does not look at a node whose drain has ended.
+  propose_moves(now, std::move(moves), effects);
+  for (const auto& node : drained) end(now, *node, node->drain_strategy->is_over(now.wall), effects);
+}
+
+void Drains::propose_moves(Now now, Moves moves, Effects& effects) {
   if (moves.command.transitions.empty()) return;
   for (const auto& [key, job] : moves.jobs) {
     const auto current = leader_.state().job(key.first, key.second);
@@ -62,15 +81,19 @@ void Drains::wake(Now now, Effects& effects) {
   propose(now, std::move(moves.command), effects);
 }
 
-void Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services, Effects& effects) {
+bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services) {
   const model::DrainStrategy& drain = *node.drain_strategy;
   const bool late = drain.is_over(now.wall);
-  std::vector<state::Ref<model::Allocation>> system_jobs;
+  std::vector<state::Ref<model::Allocation>> last;
   bool others = false;
   leader_.state().allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->client_terminal() || alloc->job == nullptr) return true;
     if (alloc->job->type == "system") {
-      if (!drain.ignore_system_jobs) system_jobs.push_back(alloc);
+      if (!drain.ignore_system_jobs) last.push_back(alloc);
+      return true;
+    }
+    if (is_csi_plugin(*alloc->job)) {
+      last.push_back(alloc);
       return true;
     }
     others = true;
@@ -81,36 +104,50 @@ void Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
     return true;
   });
   if (late || !others)
-    for (const auto& alloc : system_jobs) move(*alloc, late, moves);
-  // Nobody will hear from a node that is down how its tasks ended.
-  const bool given_up = late && node.status == model::NodeStatus::down;
-  if ((!others && system_jobs.empty()) || given_up) return end(now, node, late, effects);
-  if (late || !drain.force_deadline.is_set()) return;
-  look_at_ = std::min(look_at_, now.instant + std::min(drain.force_deadline - now.wall, longest_wait));
+    for (const auto& alloc : last) move(*alloc, late, moves);
+  // Nobody hears from a node that is down or disconnected how its tasks end.
+  const bool silent = node.status == model::NodeStatus::down || node.status == model::NodeStatus::disconnected;
+  if ((!others && last.empty()) || (late && silent)) return true;
+  if (!late && drain.force_deadline.is_set())
+    look_at_ = std::min(look_at_, now.instant + std::min(drain.force_deadline - now.wall, longest_wait));
+  return false;
 }
 
-// So many that those which are healthy elsewhere and here stay as many as the migrate block wants.
+// At most `max_parallel` of a group are on their way, and the rest of its count stays in service. One whose health is
+// known counts as in service even if it is unhealthy: it would hold the drain up until the deadline.
 void Drains::move_some(const JobKey& key, Moves& moves) const {
   struct Group {
-    std::int64_t healthy = 0;
+    std::int64_t in_service = 0;
+    std::int64_t on_their_way = 0;
     std::vector<state::Ref<model::Allocation>> movable;
   };
+  const state::State& state = leader_.state();
   std::map<std::string, Group> groups;
-  leader_.state().allocs_of_job(key.first, key.second, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->terminal() || alloc->desired_transition.migrate.value_or(false)) return true;
+  state.allocs_of_job(key.first, key.second, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal()) return true;
     Group& group = groups[alloc->task_group];
-    if (alloc->deployment_status && alloc->deployment_status->healthy) ++group.healthy;
+    if (is_marked_to_move(*alloc)) {
+      ++group.on_their_way;
+      return true;
+    }
+    const auto& status = alloc->deployment_status;
+    if (!status || !status->healthy) {
+      const auto previous = state.alloc(alloc->previous_allocation);
+      if (previous != nullptr && is_marked_to_move(*previous)) ++group.on_their_way;
+    } else if (!status->canary && alloc->client_status != model::ClientStatus::unknown) {
+      ++group.in_service;  // canaries come on top of the count
+    }
     if (draining_.contains(alloc->node_id)) group.movable.push_back(alloc);
     return true;
   });
-  const auto job = leader_.state().job(key.first, key.second);
+  const auto job = state.job(key.first, key.second);
   for (const auto& [name, group] : groups) {
     const model::TaskGroup* const wanted = job != nullptr ? job->find_group(name) : nullptr;
     if (wanted == nullptr) continue;  // the scheduler stops them
     const std::int64_t at_once = wanted->migrate ? wanted->migrate->max_parallel : 1;
-    const std::int64_t may_go = group.healthy - (wanted->count.value_or(1) - at_once);
-    for (std::int64_t i = 0; i < std::min<std::int64_t>(may_go, std::ssize(group.movable)); ++i)
-      moves.add(*group.movable[static_cast<std::size_t>(i)]);
+    const std::int64_t out_of_service = std::max(wanted->count.value_or(1) - group.in_service, group.on_their_way);
+    const std::int64_t may_go = std::min<std::int64_t>(at_once - out_of_service, std::ssize(group.movable));
+    for (std::int64_t i = 0; i < may_go; ++i) moves.add(*group.movable[static_cast<std::size_t>(i)]);
   }
 }
 

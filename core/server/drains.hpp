@@ -1,6 +1,6 @@
 // A leader empties nodes that are to be drained: services move as many at a time as their migrate blocks allow, when
-// there is room elsewhere; batch jobs may finish until the deadline, and system jobs go last. A drain is over when the
-// tasks have ended, not before (server-internals.md §18).
+// there is room elsewhere; batch jobs may finish until the deadline, and system jobs and CSI plugins go last. A drain
+// is over when the tasks have ended, or at its deadline if the node does not answer.
 #pragma once
 
 #include <map>
@@ -30,9 +30,11 @@ class Drains {
     void add(const model::Allocation& alloc);
   };
 
-  void look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services, Effects& effects);
+  /// True when the node's drain is over.
+  bool look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services);
   void move(const model::Allocation& alloc, bool late, Moves& moves);
   void move_some(const JobKey& job, Moves& moves) const;
+  void propose_moves(Now now, Moves moves, Effects& effects);
   void end(Now now, const model::Node& node, bool late, Effects& effects);
   void propose(Now now, state::Command command, Effects& effects);
 

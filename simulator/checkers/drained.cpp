@@ -54,8 +54,9 @@ std::optional<std::string> Drained::committed(const Commit& commit) {
   const auto* const drain = commit.command == nullptr ? nullptr : std::get_if<core::state::DrainNode>(commit.command);
   if (drain == nullptr || !drain->complete || commit.before == nullptr) return std::nullopt;
   const auto node = commit.before->node(drain->node_id);
-  // Of one that is down nobody hears what became of its tasks.
-  if (node == nullptr || !node->drain_strategy || node->status == model::NodeStatus::down) return std::nullopt;
+  if (node == nullptr || !node->drain_strategy) return std::nullopt;
+  // Of one that is down or disconnected nobody hears what became of its tasks.
+  if (node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected) return std::nullopt;
   std::optional<std::string> wrong;
   commit.before->allocs_of_node(node->id, [&](const core::state::Ref<model::Allocation>& alloc) {
     const bool stays =

@@ -1,0 +1,97 @@
+// In which order a drain moves allocations, how many at a time, and when it ends.
+#include "core/server/drains.hpp"
+
+#include <algorithm>
+
+#include <gtest/gtest.h>
+
+#include "tests/core/server/duty_bench.hpp"
+
+namespace {
+using namespace tests;
+
+struct Draining : testing::Test {
+  DutyBench<core::server::Drains> bench;
+  World& world = bench.world;
+  Draining() { world.add_nodes(1); }
+
+  void report_healthy(model::Allocation alloc) {
+    alloc.client_status = model::ClientStatus::running;
+    alloc.deployment_status = model::AllocDeploymentStatus{.healthy = true};
+    bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+  }
+  void run_healthy(const model::Job& job) {
+    world.run(job);
+    for (const auto& alloc : world.live(job.id)) report_healthy(*alloc);
+  }
+  void look(core::Duration after = 1s) {
+    bench.wait(after);
+    bench.commit();
+  }
+  void drain(bool ignore_system_jobs = false) {
+    const model::DrainStrategy strategy{1h, ignore_system_jobs, world.now + 1h, world.now};
+    bench.apply(state::DrainNode{.node_id = "n0", .drain = strategy, .meta = {}});
+    look();
+  }
+  std::ptrdiff_t marked(const std::string& job) const {
+    return std::ranges::count_if(world.allocs(job),
+                                 [](const auto& one) { return one->desired_transition.migrate == true; });
+  }
+};
+
+TEST_F(Draining, MovesTheNextOneWhenTheReplacementIsHealthy) {
+  run_healthy(make_job("web", 3));
+  world.add(make_node("other"));
+  drain();
+  EXPECT_EQ(marked("web"), 1);
+  world.process(world.new_eval("web", model::EvalTrigger::node_drain));
+  look();
+  EXPECT_EQ(marked("web"), 1);
+  for (const auto& alloc : world.live("web")) report_healthy(*alloc);
+  look();
+  EXPECT_EQ(marked("web"), 2);
+}
+
+TEST_F(Draining, DoesNotMoveMoreBecauseCanariesRun) {
+  model::Job job = make_job("web", 3);
+  job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1, .canary = 2};
+  run_healthy(job);
+  job.task_groups[0].tasks[0].env["RELEASE"] = "2";
+  run_healthy(job);
+  ASSERT_EQ(world.live("web").size(), 5U);
+  drain();
+  look();
+  EXPECT_EQ(marked("web"), 1);
+}
+
+TEST_F(Draining, TakesCsiPluginsLastEvenWhereSystemJobsStay) {
+  model::Job plugin = make_job("controller", 1);
+  plugin.task_groups[0].tasks[0].csi_plugin_config.emplace();
+  model::Job system = make_job("logs", 1);
+  system.type = "system";
+  model::Job batch = make_job("sums", 1);
+  batch.type = "batch";
+  for (const model::Job& job : {plugin, system, batch}) run_healthy(job);
+  drain(true);
+  EXPECT_EQ(marked("controller") + marked("sums"), 0);
+  model::Allocation done = *world.live("sums")[0];
+  done.client_status = model::ClientStatus::complete;
+  bench.apply(state::UpdateAllocsFromClient{{done}, {}, world.now});
+  look();
+  EXPECT_EQ(marked("controller"), 1);
+  EXPECT_EQ(marked("logs"), 0);
+}
+
+TEST_F(Draining, EndsAtItsDeadlineOnADisconnectedNodeAfterAllIsMarked) {
+  run_healthy(make_job("web", 3));
+  drain();
+  world.set_status("n0", model::NodeStatus::disconnected);
+  bench.wait(1h);
+  ASSERT_EQ(bench.proposed.size(), 2U);
+  EXPECT_TRUE(std::holds_alternative<state::UpdateDesiredTransition>(bench.proposed[0].first));
+  bench.commit();
+  EXPECT_EQ(marked("web"), 3);
+  EXPECT_FALSE(world.state.node("n0")->drain_strategy);
+}
+
+}  // namespace
