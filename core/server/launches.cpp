@@ -13,6 +13,9 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
+constexpr Duration launch_retry = 1s;
+constexpr Duration clock_tolerance = 1min;  // by which the clock of the leader before may have been ahead
+
 std::int64_t floor_seconds(WallTime time) { return time.unix_ns / second; }
 
 }  // namespace
@@ -63,14 +66,14 @@ void Launches::begin(Now now, Effects&) {
   plan_next_look(now);
 }
 
-// From the last launch on, or from when the job was registered. A time to come counts for nothing: the clock was wrong.
+// From the last launch on, or from when the job was registered. A time far ahead is ignored: the clock was wrong.
 void Launches::take(Now now, const model::Job& job) {
-  WallTime last{job.submit_time};
+  WallTime last = std::min(WallTime{job.submit_time}, now.wall);
   if (const auto launch = leader_.state().periodic_launch(job.namespace_, job.id))
-    last = std::max(last, launch->launch);
-  const auto next = next_launch(job, std::min(last, now.wall));
+    last = std::max(last, launch->launch <= now.wall + clock_tolerance ? launch->launch : now.wall);
+  const auto next = next_launch(job, last);
   const JobKey key{job.namespace_, job.id};
-  if (next)
+  if (next && !proposing_.contains(key))
     due_.insert_or_assign(key, *next);
   else
     forget(key);
@@ -95,10 +98,16 @@ void Launches::plan_next_look(Now now) {
   look_at_ = Instant::never();
   for (const auto& [key, due] : due_)
     look_at_ = std::min(look_at_, now.instant + std::clamp(due - now.wall, Duration{}, longest_wait));
+  look_at_ = std::max(look_at_, not_before_);
 }
 
 void Launches::wake(Now now, Effects& effects) {
   if (look_at_ > now.instant) return;
+  // A server of which gossip has not told yet counts as an old one, so this is often over in a moment.
+  if (!leader_.knows(level_of_deployments)) {
+    not_before_ = now.instant + launch_retry;
+    return plan_next_look(now);
+  }
   std::vector<std::pair<JobKey, WallTime>> ripe;
   for (const auto& [key, due] : due_)
     if (due <= now.wall) ripe.emplace_back(key, due);
@@ -109,7 +118,7 @@ void Launches::wake(Now now, Effects& effects) {
 void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects) {
   forget(key);  // until what is proposed here is applied
   const auto job = leader_.state().job(key.first, key.second);
-  if (job == nullptr || !leader_.knows(level_of_deployments)) return;
+  if (job == nullptr) return;
   // Of several that were missed, the last one.
   // It is found by halving the time since: there may be millions.
   for (WallTime late = now.wall; late - due >= 1s;) {
@@ -124,17 +133,25 @@ void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects
   log(effects, world::LogLevel::debug, "nomad.periodic",
       overlaps ? "skipping launch of periodic job because job prohibits overlap" : "launching job", {{"job", job->id}});
   const auto then = [this, key](Now at, const Outcome& outcome, Effects&) {
-    if (outcome.is_applied()) return;
-    due_.insert_or_assign(key, at.wall + 1s);
+    proposing_.erase(key);
+    if (!outcome.is_applied()) not_before_ = at.instant + launch_retry;
+    if (const auto parent = leader_.state().job(key.first, key.second)) take(at, *parent);
     plan_next_look(at);
   };
+  proposing_.insert(key);
   leader_.propose(now, launch_of(*job, due, !overlaps, now, leader_.rng()), {.then = then}, effects);
 }
 
 bool Launches::runs_still(const model::Job& job) const {
   bool found = false;
   leader_.state().jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
-    found = child->parent_id == job.id && child->status != model::JobStatus::dead;
+    if (child->parent_id != job.id) return true;
+    found = child->status != model::JobStatus::dead;
+    // A job is dead as soon as its allocations are told to stop.
+    leader_.state().allocs_of_job(child->namespace_, child->id, [&](const state::Ref<model::Allocation>& alloc) {
+      found = found || !alloc->client_terminal();
+      return !found;
+    });
     return !found;
   });
   return found;

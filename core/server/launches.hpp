@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -37,7 +38,9 @@ class Launches {
 
   Leader& leader_;
   std::map<JobKey, WallTime> due_;  // when each is to be launched next
+  std::set<JobKey> proposing_;      // the next launch has to see what this one comes to
   Instant look_at_ = Instant::never();
+  Instant not_before_{};  // after a launch that could not be written
 };
 
 }  // namespace core::server

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/core/scheduler/world.hpp"
+#include "tests/core/server/duty_bench.hpp"
 
 namespace {
 using namespace tests;
@@ -54,6 +54,70 @@ TEST(Launches, HappenOnceForEachTime) {
   world.state.evals("", [&](const auto&) { return ++evals > 0; });
   EXPECT_EQ(children, 1);
   EXPECT_EQ(evals, 1);
+}
+
+struct Launching : testing::Test {
+  DutyBench<core::server::Launches> bench;
+  World& world = bench.world;
+  model::Job job = every_hour();
+
+  Launching() {
+    world.add_nodes(1);
+    world.now = midnight;
+    job.periodic->prohibit_overlap = true;
+    job.submit_time = midnight.unix_ns;
+    submit();
+  }
+  void submit() { bench.apply(state::RegisterJob{job, std::nullopt, std::nullopt, world.now}); }
+  std::size_t children() const { return world.state.job_count() - 1; }
+  void launch_after(core::Duration time) {
+    bench.wait(time);
+    bench.commit();
+  }
+};
+
+TEST_F(Launching, GoesOnWhenAllServersKnowLaunches) {
+  bench.level = 1;
+  launch_after(1h);
+  EXPECT_EQ(children(), 0U);
+  bench.level = 2;
+  launch_after(2s);
+  EXPECT_NE(world.state.job("default", core::server::child_id(job, midnight + 1h)), nullptr);
+}
+
+TEST_F(Launching, TriesARefusedLaunchAgainForTheSameTime) {
+  bench.wait(1h);
+  bench.refuse();
+  launch_after(2s);
+  EXPECT_NE(world.state.job("default", core::server::child_id(job, midnight + 1h)), nullptr);
+}
+
+TEST_F(Launching, HasOneLaunchUnderWayAtATime) {
+  bench.wait(1h);
+  submit();
+  bench.wait(1h);
+  EXPECT_EQ(bench.proposed.size(), 1U);
+}
+
+TEST_F(Launching, DoesNotOverlapWithAChildThatIsStillStopping) {
+  launch_after(1h);
+  const std::string child = core::server::child_id(job, midnight + 1h);
+  world.process(*world.evals(model::EvalStatus::pending).at(0));
+  world.apply(state::DeregisterJob{"default", child, false, std::nullopt, world.now});
+  world.process(world.new_eval(child, model::EvalTrigger::job_deregister));
+  launch_after(1h);
+  EXPECT_EQ(children(), 1U);
+  world.report(world.allocs(child).at(0)->id, model::ClientStatus::complete);
+  launch_after(1h);
+  EXPECT_EQ(children(), 2U);
+}
+
+TEST_F(Launching, DoesNotRepeatALaunchUnderALeaderWhoseClockIsBehind) {
+  launch_after(1h);
+  world.now = world.now + -10s;
+  bench.begin();
+  bench.wait(20s);
+  EXPECT_TRUE(bench.proposed.empty());
 }
 
 }  // namespace
