@@ -150,12 +150,13 @@ void complete_job(json::object& job) {
   inherited.migrate_defaults = describe::to_json(default_migrate());
   inherited.restart = describe::to_json(default_restart(type));
   json::object* update = object_at(job, "Update");
-  // Other jobs than services may have no update block, and GET shows one that says nothing then.
-  if (update && says_nothing(*update) && !service) {
+  // GET shows a block of zeros for a job that has none. A system job's `MaxParallel: 0` alone turns deployments off.
+  const bool system = type == "system";
+  if (update && says_nothing(*update) && !service && (!system || member(*update, "Stagger") != nullptr)) {
     *member(job, "Update") = nullptr;
     update = nullptr;
   }
-  if (update || service) {
+  if (update || service || system) {
     complete_block(job, "Update", inherited.update_defaults, true);
     inherited.update = *member(job, "Update");
   }

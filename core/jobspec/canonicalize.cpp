@@ -196,7 +196,7 @@ void canonicalize(model::Job& job, std::string_view region, std::string_view nam
   set_if_empty(job.node_pool, "default");
   if (job.priority == 0) job.priority = 50;
   if (job.datacenters.empty()) job.datacenters = {"*"};
-  if (!job.update && job.type == "service") job.update = default_update();
+  if (!job.update && (job.type == "service" || job.type == "system")) job.update = default_update();
   if (job.periodic) {
     set_if_empty(job.periodic->spec_type, "cron");
     set_if_empty(job.periodic->time_zone, "UTC");

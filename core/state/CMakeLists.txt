@@ -3,5 +3,5 @@ add_library(core_state STATIC)
 target_sources(core_state
   PRIVATE allocs.cpp apply.cpp command_tables.cpp csi_plugins.cpp deployments.cpp evals.cpp job_versions.cpp jobs.cpp namespaces.cpp node_pools.cpp nodes.cpp persistent_node.cpp persistent_tree.cpp plan.cpp restore.cpp rows.cpp state.cpp summaries.cpp tables.cpp variables.cpp volumes.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    apply.hpp command.hpp csi_plugins.hpp limits.hpp persistent_map.hpp persistent_node.hpp persistent_tree.hpp record.hpp restore.hpp rows.hpp schema.hpp spec.hpp state.hpp tables.hpp volume_commands.hpp watch.hpp)
+    apply.hpp command.hpp csi_plugins.hpp dispatch.hpp limits.hpp persistent_map.hpp persistent_node.hpp persistent_tree.hpp record.hpp restore.hpp rows.hpp schema.hpp spec.hpp state.hpp tables.hpp volume_commands.hpp watch.hpp)
 target_link_libraries(core_state PUBLIC core_model PRIVATE fmt::fmt)

@@ -7,6 +7,7 @@
 
 #include "core/describe/compare.hpp"
 #include "core/state/apply.hpp"
+#include "core/state/dispatch.hpp"
 #include "core/state/spec.hpp"
 #include "core/state/watch.hpp"
 
@@ -23,6 +24,15 @@ std::string check_enforced(const RegisterJob& command, const Ref<model::Job>& be
     return fmt::format("Enforcing job modify index {}: job exists with conflicting job modify index: {}", wanted,
                        before->job_modify_index);
   return {};
+}
+
+bool is_token_used(const Tables& tables, const model::Job& job) {
+  bool used = false;
+  for_each_prefixed(tables.rows<Jobs>(), job_key(job.namespace_, dispatch_prefix(job.parent_id)), [&](const auto& row) {
+    used = has_token(*row.value, job.parent_id, job.dispatch_idempotency_token);
+    return !used;
+  });
+  return used;
 }
 
 model::JobStatus status_of(const model::Job& job, const JobUse& use, bool eval_deleted) {
@@ -63,6 +73,8 @@ Apply::Error Apply::on(const RegisterJob& command) {
   const auto* row = tables_.rows<Jobs>().find(job_key(job.namespace_, job.id));
   const Ref<model::Job> before = row != nullptr ? row->value : nullptr;
   if (auto error = check_enforced(command, before); !error.empty()) return error;
+  if (command.once_per_token && is_token_used(tables_, job))
+    return with_code(ErrorCode::conflict, "a job has been dispatched with this idempotency token");
   register_job(job, evals);
   keep_source(job, command.source);
   put_evals(evals);

@@ -10,6 +10,7 @@
 #include "core/base/base64.hpp"
 #include "core/base/snappy.hpp"
 #include "core/server/launches.hpp"
+#include "core/state/dispatch.hpp"
 
 namespace core::api {
 namespace {
@@ -93,25 +94,25 @@ Outcome dispatch_order(Call& call, const Order& order) {
 
   const bool pretty = call.query.pretty();
   const std::string token = call.query.get("idempotency_token");
-  const std::string before = call.id + "/dispatch-";
-  if (!token.empty()) {
-    // Who asks again with the same token gets the job that the first time has made.
-    state::Ref<model::Job> made;
-    call.state().jobs(call.namespace_(), before, [&](const state::Ref<model::Job>& job) {
-      if (job->parent_id == call.id && job->dispatch_idempotency_token == token) made = job;
-      return made == nullptr;
-    });
-    if (made != nullptr) return dispatched(made->id, made->create_index, "", made->modify_index, pretty);
-  }
+  // Who asks again with the same token gets the job that the first request has made.
+  const auto repeated = [namespace_ = parent->namespace_, parent_id = parent->id, token,
+                         pretty](const state::State& state) -> std::optional<Answer> {
+    const auto made = state::dispatched_with(state, namespace_, parent_id, token);
+    if (made == nullptr) return std::nullopt;
+    return dispatched(made->id, made->create_index, "", made->modify_index, pretty);
+  };
+  if (auto answer = repeated(call.state())) return std::move(*answer);
 
   model::Job job = *parent;
-  job.id = fmt::format("{}{}{}{}-{}", before, order.id_prefix, order.id_prefix.empty() ? "" : "-",
-                       call.now.wall.unix_ns / second, call.rng.uuid().substr(0, 8));
+  job.id =
+      fmt::format("{}{}{}{}-{}", state::dispatch_prefix(parent->id), order.id_prefix,
+                  order.id_prefix.empty() ? "" : "-", call.now.wall.unix_ns / second, call.rng.uuid().substr(0, 8));
   job.parent_id = parent->id;
   job.name = job.id;
   job.submit_time = call.now.wall.unix_ns;
   job.dispatched = true;
   job.stable = false;
+  job.version_tag.reset();
   job.status = model::JobStatus::pending;
   job.status_description.clear();
   job.dispatch_idempotency_token = token;
@@ -121,11 +122,12 @@ Outcome dispatch_order(Call& call, const Order& order) {
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   const std::string id = job.id;
-  return Write{state::RegisterJob{std::move(job), {}, eval, call.now.wall},
-               [id, eval_id = eval ? eval->id : "", pretty](std::uint64_t index, const state::Applied& applied,
-                                                            const state::State&) {
-                 if (!applied.error.empty()) return failure(500, applied.error);
-                 return dispatched(id, index, eval_id, index, pretty);
+  state::RegisterJob command{std::move(job), {}, eval, call.now.wall};
+  command.once_per_token = !token.empty();  // another request with the token may be ahead in the log
+  return Write{std::move(command), [id, eval_id = eval ? eval->id : "", pretty, repeated](
+                                       std::uint64_t index, const state::Applied& applied, const state::State& state) {
+                 if (applied.error.empty()) return dispatched(id, index, eval_id, index, pretty);
+                 return repeated(state).value_or(failure(500, applied.error));
                }};
 }
 
@@ -148,20 +150,26 @@ Outcome job_periodic_force(Call& call) {
   const auto job = call.state().job(call.namespace_(), call.id);
   if (job == nullptr) return failure(500, "job not found");
   if (!job->is_periodic()) return failure(500, "can't force launch non-periodic job");
-  if (!job->periodic->enabled || job->stop)
+  if (!job->periodic->enabled || job->stop || job->is_parameterized())
     return failure(500, fmt::format("can't force run non-tracked job \"{}\" ({})", call.id, call.namespace_()));
   // Its children are named by the second of their launch, and this one may have one already.
   WallTime launch = call.now.wall;
   while (call.state().job(job->namespace_, server::child_id(*job, launch)) != nullptr) launch = launch + -1s;
   state::LaunchJob command = server::launch_of(*job, launch, true, call.now, call.rng);
   command.launch = call.now.wall;
-  const std::string eval_id = command.eval ? command.eval->id : "";
-  const bool pretty = call.query.pretty();
-  return Write{std::move(command),
-               [eval_id, pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
-                 if (!applied.error.empty()) return failure(500, applied.error);
-                 return written({{"EvalID", eval_id}, {"EvalCreateIndex", index}}, index, pretty);
-               }};
+  auto answer = [eval = *command.eval, pretty = call.query.pretty()](std::uint64_t index, const state::Applied& applied,
+                                                                     const state::State& state) {
+    if (!applied.error.empty()) return failure(500, applied.error);
+    // Another launch for the same second may have come first: the answer names its evaluation then.
+    auto stored = state.eval(eval.id);
+    if (stored == nullptr)
+      state.evals_of_job(eval.namespace_, eval.job_id, [&](const state::Ref<model::Evaluation>& other) {
+        stored = other;
+        return false;
+      });
+    return written({{"EvalID", stored != nullptr ? stored->id : eval.id}, {"EvalCreateIndex", index}}, index, pretty);
+  };
+  return Write{std::move(command), std::move(answer)};
 }
 
 }  // namespace core::api

@@ -34,7 +34,7 @@ std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
 json::object policy_stub(const model::Job& job, const model::TaskGroup& group) {
   const model::ScalingPolicy& policy = *group.scaling;
   return {{"ID", policy_id(job, group)},
-          {"Enabled", policy.enabled},
+          {"Enabled", policy.enabled && !job.stop},  // an autoscaler is to leave a stopped job alone
           {"Type", policy.type},
           {"Target", {{"Namespace", job.namespace_}, {"Job", job.id}, {"Group", group.name}}},
           {"CreateIndex", job.create_index},

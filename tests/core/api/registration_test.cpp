@@ -130,5 +130,31 @@ TEST_F(Registration, AStopMaySkipTheShutdownDelay) {
   EXPECT_NE(view.held.job("default", "web"), nullptr);
 }
 
+TEST_F(Registration, GivesASystemJobTheUpdateBlockOfAService) {
+  auto system = job(1);
+  system["Type"] = "system";
+  post({{"Job", system}});
+  EXPECT_EQ(stored()->task_groups.at(0).update.value().max_parallel, 1);
+  system["Update"] = json::object{{"MaxParallel", 0}};
+  post({{"Job", system}});
+  EXPECT_EQ(stored()->task_groups.at(0).update.value().max_parallel, 0);
+}
+
+TEST_F(Registration, DispatchesWithOneTokenAtTheSameTimeMakeOneJob) {
+  auto parent = job(1);
+  parent["Type"] = "batch";
+  parent["ParameterizedJob"] = json::object{};
+  ASSERT_EQ(post({{"Job", parent}}).status, 200);
+  const std::string target = "/v1/job/hello/dispatch?idempotency_token=order-1";
+  const std::size_t jobs = view.held.job_count();
+  const Outcome slower = ask("POST", target, "{}");
+  const Answer first = write("POST", target, "{}");
+  const auto applied = apply(std::get<Write>(slower).command);
+  const Answer second = std::get<Write>(slower).answer(index, applied, view.held);
+  EXPECT_EQ(view.held.job_count(), jobs + 1);
+  ASSERT_EQ(second.status, 200);
+  EXPECT_EQ(json::parse(second.body).at("DispatchedJobID"), json::parse(first.body).at("DispatchedJobID"));
+}
+
 }  // namespace
 }  // namespace core::api::tests

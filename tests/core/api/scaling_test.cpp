@@ -84,5 +84,11 @@ TEST_F(Scaling, PoliciesAreListedAndRead) {
   EXPECT_EQ(std::get<Answer>(ask("GET", "/v1/scaling/policy/00000000-0000-4000-8000-000000000000")).status, 404);
 }
 
+TEST_F(Scaling, ThePolicyOfAStoppedJobIsDisabled) {
+  ASSERT_EQ(read("/v1/scaling/policies").at(0).at("Enabled"), true);
+  write("DELETE", "/v1/job/shop");
+  EXPECT_EQ(read("/v1/scaling/policies").at(0).at("Enabled"), false);
+}
+
 }  // namespace
 }  // namespace core::api::tests
