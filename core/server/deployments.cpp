@@ -17,6 +17,10 @@ std::optional<bool> health_of(const model::Allocation& alloc) {
   return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
 }
 
+bool has_restarted(const model::Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.restarts > 0; });
+}
+
 /// The groups that nothing is waited for of: they are complete, or their canaries can be promoted.
 std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
                                   const model::Job& job) {
@@ -41,7 +45,7 @@ struct Deployments::Sight {
   bool fails = false;
   bool rolls_back = false;
   std::vector<std::string> to_replace;  // unhealthy, and another one may be tried
-  std::uint64_t healthy_since = 0;      // the index at which the last one was found healthy
+  std::uint64_t healthy_since = 0;      // the index at which the last one was found healthy, or ran again
 };
 
 void Deployments::begin(Now now, Effects&) {
@@ -91,7 +95,9 @@ void Deployments::wake(Now now, Effects& effects) {
 void Deployments::look(Now now, const model::Deployment& deployment, Effects& effects) {
   const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
   // The scheduler ends those of jobs that are gone, stopped, or newer.
-  if (job == nullptr || job->stop || job->version != deployment.job_version) return;
+  if (job == nullptr || job->stop || job->version != deployment.job_version ||
+      job->create_index != deployment.job_create_index)
+    return;
   const Sight sight = sight_of(now, deployment, *job);
   if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
 
@@ -156,6 +162,9 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
     if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end() || !healthy) return true;
     if (*healthy) {
       sight.healthy_since = std::max(sight.healthy_since, alloc->deployment_status->modify_index);
+      // While a task waits for its restart, the scheduler replaces fewer. It has to hear when that is over.
+      if (alloc->serves() && has_restarted(*alloc))
+        sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
       return true;
     }
     if (alloc->server_terminal()) return true;  // another has its place already

@@ -97,6 +97,30 @@ TEST_F(DeploymentWatcher, WaitsForPromotionForEverButNotForACanaryThatHasEnded) 
   EXPECT_EQ(deployment().status, DeploymentStatus::failed);
 }
 
+TEST_F(DeploymentWatcher, LetsTheUpdateGoOnWhenAHealthyAllocationHasRestarted) {
+  deploy(service(2, "a"));
+  submit(service(2, "b"));
+  report_all_healthy();
+  model::Allocation alloc = *of_release("b").at(0);
+  alloc.task_states["server"].restarts = 1;
+  for (const auto status : {model::ClientStatus::pending, model::ClientStatus::running}) {
+    alloc.client_status = status;
+    world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+    touch(state::Table::allocs, alloc.id);
+    watch(5s);
+    EXPECT_EQ(of_release("b").size(), status == model::ClientStatus::running ? 2U : 1U);
+  }
+}
+
+TEST_F(DeploymentWatcher, LeavesTheDeploymentOfAPurgedJobToTheScheduler) {
+  submit(service(1, "a"));
+  report_health(of_release("a").at(0)->id, false);
+  world.apply(state::DeregisterJob{"default", "web", true, std::nullopt, world.now});
+  world.apply(state::RegisterJob{service(1, "b"), std::nullopt, std::nullopt, world.now});
+  watch(5s);
+  EXPECT_NE(deployment().status, DeploymentStatus::failed);
+}
+
 TEST_F(DeploymentWatcher, DoesNotTakeADelayedEvaluationForOneThatHasSeenTheHealth) {
   submit(service(1, "a"));
   report_all_healthy();
