@@ -48,6 +48,7 @@ Finish Attempt::give_up(const model::PlanResult& result, Rng& rng, WallTime now)
   failed.status_description = fmt::format("maximum attempts reached ({})", max_attempts());
   failed.modify_time = now.unix_ns;
   failed.class_eligibility.clear();
+  failed.deployment_id = eval_.deployment_id;  // one that a refused plan began may not exist
   model::Evaluation blocked = blocked_eval(failed, rng.uuid(), true);
   blocked.snapshot_index = std::max(failed.snapshot_index, result.refresh_index);
   failed.blocked_eval = blocked.id;

@@ -29,6 +29,10 @@ Scheduled nothing_yet(const state::State& snapshot, const model::Evaluation& eva
   out.eval.status_description.clear();
   out.eval.failed_tg_allocs.clear();
   out.eval.queued_allocations.clear();
+  // The summary keeps the last number it was told, also for a job that is stopped or a group that is removed.
+  if (const auto summary = snapshot.job_summary(eval.namespace_, eval.job_id))
+    for (const auto& [group, counts] : summary->summary)
+      if (counts.queued > 0) out.eval.queued_allocations[group] = 0;
   out.eval.class_eligibility.clear();
   out.eval.escaped_computed_class = false;
   out.eval.snapshot_index = snapshot.index();

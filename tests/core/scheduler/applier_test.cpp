@@ -182,6 +182,24 @@ TEST(Attempt, GivesUpAfterRefusalsInARow) {
   }
 }
 
+TEST(Attempt, NamesNoDeploymentThatWasNeverCommitted) {
+  World world;
+  world.add_nodes(1);
+  auto job = make_job("a", 1);
+  job.all_at_once = true;
+  job.task_groups[0].update.emplace().max_parallel = 1;
+  const auto eval = world.submit(job);
+  scheduler::Attempt attempt(eval);
+  model::PlanResult refused;
+  refused.rejected_nodes = {"n0"};
+  scheduler::Step step;
+  for (int i = 0; i < scheduler::max_attempts_service; ++i) {
+    ASSERT_NE(std::get<scheduler::Submit>(attempt.planned(world.plan(eval))).plan.deployment, nullptr);
+    step = attempt.answered(refused, world.rng, world.now);
+  }
+  EXPECT_EQ(std::get<scheduler::Finish>(step).evals.back().deployment_id, "");
+}
+
 TEST(Attempt, CountsOnlyAttemptsWithoutProgress) {
   World world;
   world.add_nodes(1);

@@ -54,6 +54,15 @@ TEST(Reconcile, StopsAllOfAJobThatIsStoppedOrPurged) {
   }
 }
 
+TEST(Reconcile, LeavesNothingQueuedOfAStoppedJob) {
+  World world;
+  world.run(make_job("web", 3));
+  ASSERT_EQ(world.state.job_summary("default", "web")->summary.at("web").queued, 3);
+  world.apply(core::state::DeregisterJob{"default", "web", false, std::nullopt, world.now});
+  world.process(world.new_eval("web", EvalTrigger::job_deregister));
+  EXPECT_EQ(world.state.job_summary("default", "web")->summary.at("web").queued, 0);
+}
+
 TEST(Reconcile, StopsGroupsThatAreGone) {
   World world;
   world.add_nodes(2);
