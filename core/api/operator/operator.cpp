@@ -80,15 +80,18 @@ Outcome snapshot_restore(Call& call) {
   return RestoreArchive{call.request.body};
 }
 
-// Everything that has ended, however lately: as much as one entry of the log holds.
 // Summaries are counted anew with each change of an allocation: there is nothing that could differ.
 Outcome system_reconcile(Call&) { return Answer{}; }
 
+// Everything that has ended, however lately, in as many entries of the log as that takes.
 Outcome system_collect(Call& call) {
   auto garbage = server::garbage_of(call.state(), call.now.wall, server::at_once);
-  return Write{std::move(garbage), [](std::uint64_t, const state::Applied& applied, const state::State&) {
-                 return applied.error.empty() ? Answer{} : failure(500, applied.error);
-               }};
+  const bool is_full = server::size_of(garbage) >= server::max_garbage_an_entry;
+  Write write{std::move(garbage), [](std::uint64_t, const state::Applied& applied, const state::State&) {
+                return applied.error.empty() ? Answer{} : failure(500, applied.error);
+              }};
+  write.then_again = is_full;
+  return write;
 }
 
 // As Nomad's open edition answers: there is none, and none can be installed.

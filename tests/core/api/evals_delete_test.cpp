@@ -1,4 +1,5 @@
 // Evaluations that operators delete.
+#include "core/server/garbage.hpp"
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {
@@ -26,6 +27,24 @@ TEST_F(EvalsDelete, OnlyWhileTheSchedulersStandStill) {
     ADD_FAILURE() << eval->id;
     return true;
   });
+}
+
+TEST_F(EvalsDelete, SystemGcGoesOnWhenOneEntryDoesNotHoldAll) {
+  state::UpdateEvals finished{{}, now.wall};
+  for (std::size_t i = 0; i <= server::max_garbage_an_entry; ++i) {
+    model::Evaluation& eval = finished.evals.emplace_back();
+    eval.id = std::to_string(i);
+    eval.namespace_ = "default";
+    eval.job_id = "gone";
+    eval.status = model::EvalStatus::complete;
+  }
+  ASSERT_EQ(apply(finished).error, "");
+  for (const bool is_more : {true, false}) {
+    const Outcome outcome = ask("PUT", "/v1/system/gc");
+    EXPECT_EQ(std::get<Write>(outcome).then_again, is_more);
+    apply(std::get<Write>(outcome).command);
+  }
+  EXPECT_EQ(view.held.eval_count(), 0U);
 }
 
 TEST_F(EvalsDelete, RefusesWhatMakesNoSense) {
