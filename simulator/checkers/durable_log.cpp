@@ -77,6 +77,7 @@ void DurableLog::names_changed() {
 }
 
 void DurableLog::replaced() {
+  ++replacements_;
   if (now_.next_frame > 1) before_ = std::move(now_);
   now_ = {};
   now_.log.keeps_payloads = false;

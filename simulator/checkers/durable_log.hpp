@@ -33,6 +33,8 @@ class DurableLog final : public io_sim::PlatterWatcher {
   /// Whether the entry is in the log or in a snapshot. A disk that was taken away counts for what it held until another
   /// log begins in its place: its server may have promised it a moment before.
   bool holds(core::raft::Index index, core::raft::Term term) const;
+  /// How often another disk, or an older copy of this one, was put in its place.
+  std::uint64_t replacements() const { return replacements_; }
 
   void written(const core::world::WriteAt& write) override;
   void names_changed() override;
@@ -56,6 +58,7 @@ class DurableLog final : public io_sim::PlatterWatcher {
   std::vector<core::world::WriteAt> nameless_;  // on the platter, in files whose names are not
   std::string named_;                           // the segment written to last: its name is on the platter
   std::string newest_snapshot_;
+  std::uint64_t replacements_ = 0;
 };
 
 /// By server.

@@ -171,8 +171,10 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   // A server makes up its id when it finds an empty disk: another id is another disk.
   Disk& disk = disks_[node];
   if (disk.id != server->id()) disk = {server->id(), disk.number + 1};
+  // An older copy has the same id.
+  const std::uint64_t disk_number = disk.number + disk_logs_[node]->replacements();
   const bool closed = std::holds_alternative<core::world::StreamClosed>(event);
-  const Sight sight{node,         node, cluster_.name(node), now.life,          disk.number, at,
+  const Sight sight{node,         node, cluster_.name(node), now.life,          disk_number, at,
                     server->id(), raft, server->state(),     hand_overs_[node], closed};
   server_points_.saw(sight);
   ask(of_regions_[cluster_.region_of(node)], at, node, [&](Checker& checker) { return checker.saw(sight); });

@@ -119,6 +119,7 @@ class Director {
   void act(const Doing& doing, const Restart& restart);
   void act(const Doing& doing, const Reformat& reformat);
   void act(const Doing& doing, const RemoveData& removal);
+  void act(const Doing& doing, const Backup& backup);
   void act(const Doing& doing, const ConsulAway& away);
   void act(const Doing& doing, const VaultTrouble& trouble);
   void act(const Doing& doing, const Clone& clone);

@@ -75,6 +75,20 @@ void Director::act(const Doing& doing, const RemoveData& removal) {
   undo(doing, [this, who] { start(who, "with no data folder"); });
 }
 
+void Director::act(const Doing& doing, const Backup& backup) {
+  for (const NodeId node : those_that_may_forget(backup.who)) {
+    tell(fmt::format("the disk of {} is copied", cluster_.name(node)));
+    const auto copy = std::make_shared<io_sim::Disk>();
+    copy->copy(cluster_.world().disk(node));
+    undo(doing, [this, node, copy] {
+      if (!cluster_.world().damage().may_damage(node)) return;
+      tell(fmt::format("{} is switched off, and the older copy of its disk is put back", cluster_.name(node)));
+      cluster_.world().reformat(node);
+      cluster_.world().disk(node).copy(*copy);
+    });
+  }
+}
+
 void Director::act(const Doing& doing, const ConsulAway& away) {
   std::vector<NodeId> who = choose(away.who, {}, true);
   std::erase_if(who, [&](NodeId node) {

@@ -101,9 +101,9 @@ bool Director::leaves_quorum(const Nemesis& nemesis) const {
       []<class T>(const T&) {
         return std::same_as<T, Crash> || std::same_as<T, PowerLoss> || std::same_as<T, Restart> ||
                std::same_as<T, Reformat> || std::same_as<T, Clone> || std::same_as<T, RemoveData> ||
-               std::same_as<T, Replace> || std::same_as<T, Pause> || std::same_as<T, Leave> ||
-               std::same_as<T, DiskTorn> || std::same_as<T, SyncError> || std::same_as<T, DiskFull> ||
-               std::same_as<T, Reboot>;
+               std::same_as<T, Backup> || std::same_as<T, Replace> || std::same_as<T, Pause> ||
+               std::same_as<T, Leave> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
+               std::same_as<T, DiskFull> || std::same_as<T, Reboot>;
       },
       nemesis.action);
   if (!takes) return true;

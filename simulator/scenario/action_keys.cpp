@@ -69,6 +69,13 @@ void describe(Keys<RemoveData>& keys) {
            "the agents lose their data folder and start again, at once or after \"for\"; their tasks go on meanwhile")
       .required();
 }
+void describe(Keys<Backup>& keys) {
+  keys.named("the action backup")
+      .key("backup", &Backup::who,
+           "their disks are copied; after \"for\" the machines are switched off and the copies put back, for \"start\" "
+           "to start")
+      .required();
+}
 void describe(Keys<ConsulAway>& keys) {
   keys.named("the action consul_away")
       .key("consul_away", &ConsulAway::who,

@@ -17,6 +17,7 @@ void describe(Keys<Restart>& keys);
 void describe(Keys<Reformat>& keys);
 void describe(Keys<Clone>& keys);
 void describe(Keys<RemoveData>& keys);
+void describe(Keys<Backup>& keys);
 void describe(Keys<ConsulAway>& keys);
 void describe(Keys<VaultTrouble>& keys);
 void describe(Keys<Replace>& keys);

@@ -77,6 +77,10 @@ struct Reformat {
 struct RemoveData {
   Selectors who;
 };
+/// A copy of the disk is made. After "for" the machine is switched off, and the copy is put back.
+struct Backup {
+  Selectors who;
+};
 /// The machine starts again with a copy of another one's disk.
 struct Clone {
   Selectors who;
@@ -206,11 +210,11 @@ struct ExpensiveRequest {
   std::optional<Duration> answered_within;
 };
 
-using Action =
-    std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace, Pause, Resume,
-                 Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky, ClockChange, DiskFull, DiskSlow,
-                 DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
-                 VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, ServiceTrouble>;
+using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace,
+                            Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
+                            ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
+                            RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest, Reboot,
+                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

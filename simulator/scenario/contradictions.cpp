@@ -16,7 +16,7 @@ bool is_one_of(const Action& action) {
 
 bool takes_down(const Action& action) {
   return is_one_of<Crash, PowerLoss, Leave, Replace, Restart, Reformat, DiskTorn, Upgrade, SyncError, ReadError,
-                   DiskFull, DiskCorrupt, Clone, RemoveData, Reboot>(action);
+                   DiskFull, DiskCorrupt, Clone, RemoveData, Reboot, Backup>(action);
 }
 bool needs_up(const Action& action) {
   return is_one_of<Crash, PowerLoss, Pause, Slow, Leave, Restart, Upgrade, DiskTorn, Reboot>(action);
@@ -137,7 +137,7 @@ class Contradictions {
   void check_liveness() {
     if (!scenario_.liveness) return;
     const auto fits = [](const Action& action) {
-      return !is_one_of<Leave, ForceLeave, Join, Replace, Reformat, DiskCorrupt, Clone, RemoveData>(action);
+      return !is_one_of<Leave, ForceLeave, Join, Replace, Reformat, DiskCorrupt, Clone, RemoveData, Backup>(action);
     };
     const auto refuse = [&](const Place& place, const Action& action) {
       reading_.fail(place,
