@@ -8,9 +8,9 @@ SPREAD = 'spread {\n    attribute = "${node.unique.id}"\n    weight = 100\n  }'
 
 class Cluster:
     """Its agents, started and ready. With `leave`, signals make them leave; `more` is in the servers' configuration.
-    `flags`: of a server, by its name."""
+    `flags`: of a server, by its name. `program`: of any agent, by its name."""
 
-    def __init__(self, test, clients=2, leave=False, flags=lambda name: (), more=""):
+    def __init__(self, test, clients=2, leave=False, flags=lambda name: (), more="", program=lambda name: support.NOMAD):
         self.test = test
         leaving = "leave_on_interrupt = true\nleave_on_terminate = true\n" if leave else ""
         self.servers = [test.agent(f"server{i}", flags=flags(f"server{i}")) for i in range(3)]
@@ -37,7 +37,7 @@ client {{
 }}
 """) for i in range(clients)]
         for agent in self.servers + self.clients:
-            agent.start()
+            agent.start(program=program(agent.name))
         for agent in self.servers + self.clients:
             agent.answers()
         self.leader()
