@@ -98,6 +98,19 @@ void AllocRunner::destroy(Turn& turn) {
   advance(turn);
 }
 
+void AllocRunner::stop_for_disconnect(Turn& turn) {
+  if (alloc().job->type != "batch" || is_told_to_stop() || is<Stopping>()) return destroy(turn);
+  const TaskRunner::FailRequested fail{
+      task_event::killing_failed("No answer from the servers for stop_on_client_after")};
+  // A task without a process ends at once. One with a process is killed first, which skips its shutdown delay.
+  for (auto& [name, task] : tasks_.all())
+    if (!task.is_running() && !is_poststop(task.spec())) task.feed(turn, fail);
+  destroy(turn);
+  for (auto& [name, task] : tasks_.all())
+    if (task.runner().being_killed() && !task.runner().state().failed) task.feed(turn, fail);
+  advance(turn);
+}
+
 void AllocRunner::servers_contacted(Turn& turn) {
   for (auto& [name, task] : tasks_.all()) task.feed(turn, TaskRunner::ServersContacted{});
   advance(turn);

@@ -37,6 +37,8 @@ class AllocRunner {
   void update(Turn& turn, model::Allocation newer);
   /// All tasks are killed without delay, poststop tasks too.
   void destroy(Turn& turn);
+  /// The same for `stop_on_client_after`. Batch work fails by it: as `complete` it would count as done.
+  void stop_for_disconnect(Turn& turn);
   void servers_contacted(Turn& turn);
   void folder_made(Turn& turn, const std::string& error);
   void network_held(Turn& turn, const drivers::NetworkHeld& held);

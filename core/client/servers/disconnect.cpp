@@ -37,7 +37,7 @@ void Disconnect::wake(Turn& turn) {
     has_limits = has_limits || limit != Instant::never();
     if (limit > turn.now.instant) continue;
     turn.log(world::LogLevel::warn, "stopping allocation: no word with the servers for too long", {{"alloc_id", id}});
-    runner->destroy(turn);
+    runner->stop_for_disconnect(turn);
   }
   if (!has_limits || !due_to_note_.is_set() || !store_.keeps() || calls_.has_open()) return;
   // If the write fails, an older note stays: that stops tasks earlier after a restart, never later.

@@ -115,6 +115,20 @@ TEST_F(StopOnClientAfter, SparesTasksWhenARestartedAgentReachesTheServers) {
   EXPECT_EQ(rig.running("a1"), 1);
 }
 
+TEST_F(StopOnClientAfter, FailsBatchWorkThatItCutsShort) {
+  model::Job job = Rig::job_of({Rig::task("t")}, "batch");
+  job.task_groups[0].disconnect.emplace().stop_on_client_after = 60s;
+  rig.place("sums", job);
+  rig.run(1s);
+  rig.server_failure_ = "No cluster leader";
+  rig.run(2min);
+  rig.server_failure_.clear();
+  rig.run(2min);
+  EXPECT_EQ(rig.running("sums"), 0);
+  EXPECT_EQ(rig.told("sums").client_status, model::ClientStatus::failed);
+  EXPECT_EQ(rig.told("a1").client_status, model::ClientStatus::complete);
+}
+
 TEST(LeavingClient, DoesNotWaitForSystemJobsThatAreToStay) {
   client::Config config = Rig::default_config();
   config.leave = {.deadline = 10min, .force = false, .ignore_system_jobs = true};
