@@ -164,6 +164,7 @@ class CampaignTest(checkout.TestCase):
         printed = self.mutate(code=0)
         self.assertIn("fails without a mutant: `run scenarios/one.yaml --seed 2`: SUM", printed)
         self.assertIn("caught: 3 of 6 (50.0 %)", printed)
+        self.assertIn("1 of the catches are doubtful", printed)
         results = json.loads((self.root / "build/mutate/results.json").read_text(encoding="utf-8"))
         self.assertEqual([one["catch"]["by"] if one["catch"] else one["class"] for one in results["mutants"]],
                          ["SUM", "survived, and changed a trace", "crash", "no end", "survived with identical traces",
