@@ -4,6 +4,7 @@
 
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -96,18 +97,14 @@ class SystemSurvey {
       ++updates(alloc).ignore;
     else if (!feasible)
       group.found.misplaced.push_back(&alloc);
-    else if (can_change_in_place(alloc, *group.spec, slot))
+    else if (can_change_in_place(alloc, *group.spec))
       group.found.in_place.push_back(&alloc);
     else
       group.found.outdated.push_back(&alloc);
   }
 
-  bool can_change_in_place(const model::Allocation& alloc, const model::TaskGroup& group, SlotIndex slot) {
-    if (alloc.job == nullptr || needs_replacement(*alloc.job, job_, group.name)) return false;
-    pass_.selector().stop(alloc);
-    const bool fits = pass_.selector().can_stay(group, slot, alloc.allocated_resources);
-    pass_.selector().restore(alloc);
-    return fits;
+  bool can_change_in_place(const model::Allocation& alloc, const model::TaskGroup& group) {
+    return UpdateRule(snapshot_, job_, pass_.cluster(), pass_.selector()).kind_of(alloc, group) == UpdateKind::in_place;
   }
 
   void stop(Group* group, const model::Allocation& alloc, std::string_view why,

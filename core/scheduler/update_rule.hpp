@@ -1,4 +1,4 @@
-// The one answer to "is this update destructive?" for an allocation of a service or batch job.
+// The one answer to "is this update destructive?".
 #pragma once
 
 #include <map>
