@@ -28,23 +28,13 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
 
 bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
-/// An allocation that is away finds its replacement by way of those that came between them.
-bool links_to_one_that_is_away(const state::State& state, const model::Allocation& alloc) {
-  constexpr int longest_chain = 100;
-  if (alloc.next_allocation.empty()) return false;
-  auto earlier = state.alloc(alloc.previous_allocation);
-  for (int i = 0; i < longest_chain && earlier != nullptr && earlier->terminal(); ++i)
-    earlier = state.alloc(earlier->previous_allocation);
-  return earlier != nullptr && !earlier->terminal();
-}
-
 /// It has ended, but the scheduler would decide differently without it.
 bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
   if (job == nullptr || job->stop) return false;
   // The only record that this part of the work is done. It goes with its job, or after the next version.
   if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
   const auto deployment = state.deployment(alloc.deployment_id);
-  return (deployment != nullptr && deployment->active()) || links_to_one_that_is_away(state, alloc);
+  return deployment != nullptr && deployment->active();
 }
 
 /// The scheduler has yet to deal with it, or must never replace it. Any other that is unknown is lost when its node is

@@ -96,7 +96,7 @@ TEST_F(SilentNode, WinsAgainstAReplacementThatFailedAndIsThenRescheduledLikeAnyO
   EXPECT_EQ(live(), "0:a");
 }
 
-TEST_F(SilentNode, CompetesWithTheLastOfItsReplacements) {
+TEST_F(SilentNode, CompetesWithTheLastOfItsReplacementsThoughTheOthersAreCollected) {
   disconnect().lost_after = 1h;
   disconnect().reconcile = "keep_original";
   start(NodeStatus::disconnected);
@@ -104,6 +104,9 @@ TEST_F(SilentNode, CompetesWithTheLastOfItsReplacements) {
   crash(replacement()->id);
   pass_time(30s);
   ASSERT_EQ(live(), "0:a 0:a");
+  state::DeleteEvals collection;
+  collection.alloc_ids = {replacement()->id};
+  world.apply(collection);
   come_back();
   ASSERT_EQ(live(), "0:a");
   EXPECT_EQ(of_release("a")[0]->id, original->id);
