@@ -1,0 +1,6 @@
+"""Generated histories, played on HashiCorp's Nomad and on this program. README.md has the method."""
+
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "e2e"))

@@ -1,0 +1,111 @@
+"""One server and three clients of either program, in two zones."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import tempfile
+from collections.abc import Iterator
+from typing import Any
+
+import support
+
+NODES = {"a1": "a", "a2": "a", "b1": "b"}  # name to zone, which is the node's datacenter
+
+# HashiCorp's Nomad would look for updates and for a Consul, and measure each task once a second.
+COMMON = """
+disable_update_check = true
+consul {
+  auto_advertise   = false
+  server_auto_join = false
+  client_auto_join = false
+}
+telemetry {
+  collection_interval = "30m"
+}
+"""
+# A busy machine must not make a node miss its heartbeat: histories have no faults.
+SERVER = """
+server {
+  enabled          = true
+  bootstrap_expect = 1
+  heartbeat_grace  = "30m"
+}
+"""
+# There is room for all, so histories do not compete. Clients remove no allocation on their own.
+CLIENT = """
+datacenter = "%s"
+client {
+  enabled                  = true
+  servers                  = ["127.0.0.1:%d"]
+  network_interface        = "lo"
+  cpu_total_compute        = 100000
+  memory_total_mb          = 100000
+  gc_max_allocs            = 100000
+  gc_disk_usage_threshold  = 100
+  gc_inode_usage_threshold = 100
+  options = {
+    "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"
+    "driver.allowlist"     = "raw_exec"
+  }
+}
+"""
+
+
+class Api:
+    """The HTTP API of a cluster's server."""
+
+    def __init__(self, server: Any) -> None:
+        self._server = server
+
+    def read(self, path: str) -> Any:
+        """The JSON at `path`, or None where the answer is 404."""
+        answer = self._server.request("GET", path, timeout=120)
+        if answer.status not in (200, 404):
+            raise RuntimeError(f"GET {path}: {answer.status} {answer.text()}")
+        return answer.json() if answer.status == 200 else None
+
+    def write(self, path: str, body: object = None, method: str = "PUT") -> tuple[int, str]:
+        """The status, and the text of a refusal."""
+        answer = self._server.request(method, path, body, timeout=120)
+        return answer.status, "" if answer.status == 200 else answer.text()
+
+    def must_write(self, path: str, body: object = None) -> None:
+        status, text = self.write(path, body)
+        if status != 200:
+            raise RuntimeError(f"PUT {path}: {status} {text}")
+
+    def applied_index(self) -> int:
+        return int(self.read("/v1/agent/self")["stats"]["raft"]["applied_index"])
+
+
+def _is_ready(node: Any) -> bool:
+    return bool(node["Status"] == "ready" and node["Drivers"]["raw_exec"]["Healthy"])
+
+
+@contextlib.contextmanager
+def running_cluster(program: str) -> Iterator[Api]:
+    os.environ.update(GOGC="400", GOMAXPROCS="1")  # halves the processor time of each task's start in HashiCorp's Nomad
+    folder = tempfile.mkdtemp(prefix="nomad-histories-")
+    quiet = ["-log-level=warn"]
+    server = support.Agent(folder, "server", COMMON + SERVER, quiet)
+    agents = [server, *(support.Agent(folder, name, COMMON + CLIENT % (zone, server.rpc), quiet) for name, zone in NODES.items())]
+    try:
+        server.start(program=program).answers()
+        support.wait_until(server.leader, "the server leads", 120)
+        for client in agents[1:]:
+            client.start(program=program)
+        support.wait_until(lambda: sum(map(_is_ready, server.read("/v1/nodes"))) == len(NODES), "all nodes are ready", 120)
+        yield Api(server)
+    except Exception:
+        for agent in agents:
+            print(f"--- the end of {agent.log}\n{agent.output()[-2000:]}", flush=True)
+        raise
+    finally:
+        for agent in agents:
+            if agent.runs():
+                agent.crash()
+        for process in support.processes_in(folder):
+            with contextlib.suppress(ProcessLookupError):
+                process.kill()
+        support.remove_folder(folder)
