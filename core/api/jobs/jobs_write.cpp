@@ -260,9 +260,10 @@ Outcome job_register(Call& call) {
   const auto stored = call.state().job(job.namespace_, job.id);
   if (stored != nullptr && stored->type != job.type)
     return failure(500, fmt::format("cannot update job from type \"{}\" to \"{}\"", stored->type, job.type));
-  // What is preserved is the stored job's only for as long as nobody registers another.
+  // What is preserved is the stored job's only for as long as nobody registers another. And a job that is new may be
+  // registered meanwhile with another type, which this one must then not replace.
   const bool rests_on_stored = preserved->counts || preserved->resources;
-  const bool again = rests_on_stored && !enforced->has_value();
+  const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
   if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;

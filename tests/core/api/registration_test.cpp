@@ -156,5 +156,15 @@ TEST_F(Registration, DispatchesWithOneTokenAtTheSameTimeMakeOneJob) {
   EXPECT_EQ(json::parse(second.body).at("DispatchedJobID"), json::parse(first.body).at("DispatchedJobID"));
 }
 
+TEST_F(Registration, OfTwoNewJobsWithOneIdAndDifferentTypesKeepsTheFirst) {
+  auto batch = job(1);
+  batch["Type"] = "batch";
+  const Outcome late = ask("POST", "/v1/jobs", json::serialize(json::object{{"Job", batch}}));
+  ASSERT_EQ(post({{"Job", job(1)}}).status, 200);
+  EXPECT_NE(apply(std::get<Write>(late).command).error, "");
+  EXPECT_TRUE(std::get<Write>(late).again_when_refused);
+  EXPECT_EQ(stored()->type, "service");
+}
+
 }  // namespace
 }  // namespace core::api::tests

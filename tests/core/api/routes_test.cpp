@@ -93,6 +93,7 @@ TEST_F(Routes, EachListWakesOnWhatChangesIt) {
 TEST_F(Routes, AWriteIsAnsweredWithItsOwnIndexThoughLaterOnesAreAppliedAlready) {
   std::vector<Write> writes;
   std::vector<std::pair<std::uint64_t, state::Applied>> applied;
+  ASSERT_EQ(write("PUT", "/v1/jobs", job_body).status, 200);
   for (int i = 0; i < 2; ++i) {
     Outcome outcome = ask("PUT", "/v1/jobs", job_body);
     ASSERT_TRUE(std::holds_alternative<Write>(outcome));
