@@ -32,7 +32,8 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
   std::set<std::string> done;
   for (const auto& [name, group] : deployment.task_groups) {
     // The allocations of a system job have no index to tell them apart.
-    if (group.is_done() && (job.type == "system" || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
+    const bool counts_nodes = job.type == "system" && (group.promoted || group.desired_canaries == 0);
+    if (group.is_done() && (counts_nodes || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
       done.insert(name);
   }
   return done;
@@ -202,6 +203,7 @@ void Deployments::fail(Now now, const model::Deployment& deployment, std::string
   command.change =
       model::DeploymentChange{deployment.id, model::DeploymentStatus::failed, std::move(rollback.description)};
   command.job = std::move(rollback.job);
+  command.only_if_current = command.job != nullptr;
   command.eval = evaluation_of(deployment, *job, now, leader_.rng());
   command.time = now.wall;
   propose(now, deployment.id, std::move(command), effects);

@@ -19,7 +19,9 @@ bool is_a_users(const Newer& newer, Wish wish) {
   // Notes: why the job is registered, and what it was written as.
   if (newer.path == "register_job.scaling" || newer.path == "register_job.source") return false;
   // Checks in log order that repeat what the leader has checked already.
-  if (newer.path == "register_job.once_per_token" || newer.path == "delete_evals.chosen_at_index") return false;
+  if (newer.path == "register_job.once_per_token" || newer.path == "delete_evals.chosen_at_index" ||
+      newer.path == "update_deployment.only_if_current")
+    return false;
   for (auto message = newer.within.rbegin(); message != newer.within.rend(); ++message) {
     if (*message == "nomad.model.Job") return true;
     if (*message == "nomad.model.Evaluation" || *message == "nomad.model.Allocation" || *message == "nomad.model.Node")

@@ -10,7 +10,9 @@
 namespace core::server {
 Rollback rollback_of(const state::State& state, const model::Deployment& deployment, std::string_view why, bool wanted,
                      WallTime now) {
-  if (!wanted) return {std::string(why), nullptr};
+  const auto current = state.job(deployment.namespace_, deployment.job_id);
+  const bool is_superseded = current == nullptr || current->version != deployment.job_version;
+  if (!wanted || is_superseded) return {std::string(why), nullptr};
   state::Ref<model::Job> stable;
   state.job_versions(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Job>& job) {
     if (job->stable) stable = job;

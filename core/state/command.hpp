@@ -157,6 +157,8 @@ struct UpdateDeployment {
   std::shared_ptr<const model::Job> job;          // to be registered
   std::optional<model::Evaluation> eval;
   WallTime time;
+  /// Refuse if the job is no longer of the deployment's version: `job` must not overwrite what an operator registered.
+  bool only_if_current = false;
 };
 /// Its canaries are healthy: the rest may follow. Refused while they are not.
 struct PromoteDeployment {
@@ -259,7 +261,8 @@ BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time))
 BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time))
-BOOST_DESCRIBE_STRUCT(UpdateDeployment, (), (deployment_id, healthy, unhealthy, change, job, eval, time))
+BOOST_DESCRIBE_STRUCT(UpdateDeployment, (),
+                      (deployment_id, healthy, unhealthy, change, job, eval, time, only_if_current))
 BOOST_DESCRIBE_STRUCT(PromoteDeployment, (), (deployment_id, groups, eval, time))
 BOOST_DESCRIBE_STRUCT(SetJobStability, (), (namespace_, job_id, version, stable, time))
 BOOST_DESCRIBE_STRUCT(TagJobVersion, (), (namespace_, job_id, version, tag, time))

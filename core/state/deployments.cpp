@@ -120,6 +120,13 @@ void Apply::flush_deployments() {
 
 Apply::Error Apply::on(const UpdateDeployment& command) {
   if (auto error = check_deployment(command.deployment_id); !error.empty()) return error;
+  if (command.only_if_current) {
+    const model::Deployment& deployment = *tables_.rows<Deployments>().find(command.deployment_id)->value;
+    const auto* job = tables_.rows<Jobs>().find(job_key(deployment.namespace_, deployment.job_id));
+    if (job == nullptr || job->value->create_index != deployment.job_create_index ||
+        job->value->version != deployment.job_version)
+      return fmt::format("job \"{}\" has changed since its deployment was to be rolled back", deployment.job_id);
+  }
   for (const auto* ids : {&command.healthy, &command.unhealthy})
     for (const std::string& id : *ids) {
       const auto* row = tables_.allocs().find(id);

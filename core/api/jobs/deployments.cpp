@@ -88,6 +88,7 @@ Outcome fail(Call& call, const Wanted& wanted, state::UpdateDeployment command, 
   command.change =
       model::DeploymentChange{wanted.deployment->id, DeploymentStatus::failed, std::move(rollback.description)};
   command.job = std::move(rollback.job);
+  command.only_if_current = command.job != nullptr;
   command.eval = server::evaluation_of(*wanted.deployment, *wanted.job, call.now, call.rng);
   return update(call, std::move(command), reverted);
 }

@@ -16,6 +16,8 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
  protected:
   DeploymentWatcher() { world.add_nodes(2); }
 
+  std::function<void()> before_commit;  // of the next proposal
+
   static model::Job with_deadline(model::Job job) {
     job.task_groups[0].update->progress_deadline = 10min;
     return job;
@@ -35,6 +37,7 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
     for (; time > Duration{}; time -= 1s) {
       pass_time(1s);
       if (watcher_.deadline() <= now().instant) watcher_.wake(now(), effects_);
+      if (!proposals_.empty() && before_commit) std::exchange(before_commit, nullptr)();
       for (auto& [command, proposal] : std::exchange(proposals_, {})) {
         const state::Applied applied = world.state.apply(++world.index, command);
         proposal.then(now(), {world.index, applied.error}, effects_);
@@ -129,6 +132,22 @@ TEST_F(DeploymentWatcher, DoesNotTakeADelayedEvaluationForOneThatHasSeenTheHealt
   world.apply(state::UpdateEvals{{delayed}, world.now});
   watch(5s);
   EXPECT_EQ(deployment().status, DeploymentStatus::successful);
+}
+
+TEST_F(DeploymentWatcher, DoesNotRollBackOverAVersionThatIsRegisteredMeanwhile) {
+  model::Job job = with_deadline(service(1, "a"));
+  job.task_groups[0].update->auto_revert = true;
+  world.run(job);
+  report_all_healthy();
+  evaluate();
+  job.task_groups[0].tasks[0].env["RELEASE"] = "bad";
+  submit(job);
+  watch(9min);
+  job.task_groups[0].tasks[0].env["RELEASE"] = "fixed";
+  before_commit = [&] { world.submit(job); };
+  watch(2min);
+  ASSERT_FALSE(before_commit);
+  EXPECT_EQ(world.state.job("default", "web")->task_groups[0].tasks[0].env.at("RELEASE"), "fixed");
 }
 
 }  // namespace
