@@ -26,7 +26,7 @@ void VariableLocks::applied(Now now, const state::Command& command, const state:
   const std::string key = state::Variables::key(change->variable);
   const auto variable = leader_.state().row<state::Variables>(key);
   if (variable == nullptr || variable->lock.id.empty())
-    due_.erase(key);
+    locks_.erase(key);
   else if (change->change == VariableChange::acquire_lock || change->change == VariableChange::renew_lock ||
            change->change == VariableChange::expire_lock)
     note(now, key);
@@ -34,16 +34,19 @@ void VariableLocks::applied(Now now, const state::Command& command, const state:
 
 void VariableLocks::note(Now now, const std::string& key) {
   const model::VariableLock lock = leader_.state().row<state::Variables>(key)->lock;
-  const Duration left =
-      lock.free_at.is_set() ? std::clamp(lock.free_at - now.wall, Duration{}, lock.lock_delay) : lock.ttl;
-  due_[key] = now.instant + left;
+  const auto [place, is_new] = locks_.try_emplace(key);
+  Times& times = place->second;
+  if (is_new || !lock.free_at.is_set()) times = {now.instant + lock.ttl, now.instant + lock.ttl + lock.lock_delay};
+  if (lock.free_at.is_set())
+    times.due =
+        std::max(times.free_from, now.instant + std::clamp(lock.free_at - now.wall, Duration{}, lock.lock_delay));
 }
 
 void VariableLocks::wake(Now now, Effects& effects) {
   std::vector<state::Ref<model::Variable>> late;
-  for (auto& [key, due] : due_) {
-    if (due > now.instant) continue;
-    due = now.instant + until_committed;
+  for (auto& [key, times] : locks_) {
+    if (times.due > now.instant) continue;
+    times.due = now.instant + until_committed;
     if (auto variable = leader_.state().row<state::Variables>(key)) late.push_back(std::move(variable));
   }
   for (const auto& variable : late) {
@@ -58,7 +61,7 @@ void VariableLocks::wake(Now now, Effects& effects) {
 
 Instant VariableLocks::deadline() const {
   Instant out = Instant::never();
-  for (const auto& [key, due] : due_) out = std::min(out, due);
+  for (const auto& [key, times] : locks_) out = std::min(out, times.due);
   return out;
 }
 

@@ -22,7 +22,12 @@ class VariableLocks {
   void note(Now now, const std::string& key);
 
   Leader& leader_;
-  std::map<std::string, Instant> due_;  // by the variable's key
+  struct Times {
+    Instant due;
+    // A renewal can be committed just before an expiry that was proposed earlier. Its holder relies on the whole TTL.
+    Instant free_from;
+  };
+  std::map<std::string, Times> locks_;  // by the variable's key
 };
 
 }  // namespace core::server
