@@ -126,7 +126,7 @@ void Drains::move_some(const JobKey& key, Moves& moves) const {
   state.allocs_of_job(key.first, key.second, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->terminal()) return true;
     Group& group = groups[alloc->task_group];
-    if (is_marked_to_move(*alloc)) {
+    if (is_marked_to_move(*alloc) || moves.command.transitions.contains(alloc->id)) {
       ++group.on_their_way;
       return true;
     }

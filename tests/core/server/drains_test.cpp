@@ -94,4 +94,14 @@ TEST_F(Draining, EndsAtItsDeadlineOnADisconnectedNodeAfterAllIsMarked) {
   EXPECT_FALSE(world.state.node("n0")->drain_strategy);
 }
 
+TEST_F(Draining, CountsWhatAnotherDrainForcesOutAtTheSameMoment) {
+  world.add(make_node("other"));
+  model::Job job = make_job("web", 2);
+  job.constraints.push_back({"", "true", "distinct_hosts"});
+  run_healthy(job);
+  bench.apply(state::DrainNode{.node_id = "other", .drain = model::DrainStrategy{.deadline = -1s}, .meta = {}});
+  drain();
+  EXPECT_EQ(marked("web"), 1);
+}
+
 }  // namespace
