@@ -102,6 +102,10 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
         } else if constexpr (std::same_as<T, state::UpdateDeployment> || std::same_as<T, state::PromoteDeployment> ||
                              std::same_as<T, state::LaunchJob>) {
           if (what.eval) take(now, {*what.eval}, effects);
+          if constexpr (std::same_as<T, state::UpdateDeployment>)
+            // While it is paused, repairs use the old version, which may have room where the new one had none.
+            if (const auto deployment = leader_.state().deployment(what.deployment_id); deployment && !what.eval)
+              look_again_at_job(now, deployment->namespace_, deployment->job_id);
         } else if constexpr (std::same_as<T, state::DrainNode>) {
           take(now, what.evals, effects);
           capacity_changed(now, what.node_id);
@@ -121,9 +125,13 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
           for (const model::AllocStop& stop : what.stops) capacity_changed(now, stop.node_id);
         } else if constexpr (std::same_as<T, state::UpdateAllocsFromClient>) {
           take(now, what.evals, effects);
-          for (const model::Allocation& alloc : what.allocs)
-            if (const auto stored = leader_.state().alloc(alloc.id); stored && stored->client_terminal())
-              capacity_changed(now, stored->node_id);
+          for (const model::Allocation& alloc : what.allocs) {
+            const auto stored = leader_.state().alloc(alloc.id);
+            if (stored == nullptr || !stored->client_terminal()) continue;
+            capacity_changed(now, stored->node_id);
+            // Its node takes nothing, but the instance is empty now, and another version of the job may fill it.
+            if (stored->desired_transition.migrate == true) look_again_at_job(now, stored->namespace_, stored->job_id);
+          }
         }
       },
       command);
@@ -175,6 +183,10 @@ void Scheduling::look_again_at_blocked(Now now) {
   });
   for (const std::string& computed_class : classes)
     run_again(now, blocked_.unblock(computed_class, leader_.state().index()));
+}
+
+void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id) {
+  if (const auto waiting = blocked_.untrack(namespace_, job_id)) run_again(now, {waiting});
 }
 
 void Scheduling::schedule(Now now, Effects& effects) {

@@ -56,6 +56,7 @@ class Scheduling {
                          Effects& effects);
   void capacity_changed(Now now, const std::string& node_id);
   void look_again_at_blocked(Now now);
+  void look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id);
   void run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken);
 
   /// For the job of an evaluation, as the region and the job's node pool have it.
