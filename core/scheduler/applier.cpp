@@ -94,20 +94,33 @@ std::string refusal(const state::State& state, std::string_view node_id, const P
   return check_fit(state, *node, part);
 }
 
-/// Allocations that go on, since what was to take their place is refused: the next plan has another place for it. Where
-/// something else is placed on their node, it may be in their room.
-std::set<std::string_view> spared(const model::Plan& plan, const std::map<std::string_view, Part>& parts,
-                                  const std::set<std::string_view>& refused) {
-  std::set<std::string_view> out;
-  if (refused.empty()) return out;
-  for (const model::Allocation& placement : plan.placements)
-    if (!placement.previous_allocation.empty() && refused.contains(placement.node_id))
-      out.insert(placement.previous_allocation);
-  for (const model::AllocStop& stop : plan.stops)
-    if (stop.client_status != model::ClientStatus::pending || !parts.at(stop.node_id).placements.empty())
-      out.erase(stop.alloc_id);
-  return out;
-}
+/// A stop and the placement that replaces it are committed together, or not at all.
+class StopRule {
+ public:
+  StopRule(const model::Plan& plan, const std::map<std::string_view, Part>& parts,
+           const std::set<std::string_view>& refused)
+      : parts_(parts), refused_(refused) {
+    if (refused.empty()) return;
+    for (const model::Allocation& placement : plan.placements)
+      if (placement.create_index == 0 && !placement.previous_allocation.empty())
+        is_replaced_.emplace(placement.previous_allocation, !refused.contains(placement.node_id));
+  }
+
+  bool passes(const model::AllocStop& stop, const model::Allocation& stored) const {
+    const auto replaced = is_replaced_.find(stop.alloc_id);
+    const bool is_node_refused = refused_.contains(stop.node_id);
+    if (replaced == is_replaced_.end()) return !is_node_refused;
+    if (replaced->second) return true;  // or else both would run
+    // It goes on until the next plan has another place for it, unless it is lost or another placement has its room.
+    if (is_node_refused || stored.client_terminal()) return false;
+    return stop.client_status != model::ClientStatus::pending || !parts_.at(stop.node_id).placements.empty();
+  }
+
+ private:
+  const std::map<std::string_view, Part>& parts_;
+  const std::set<std::string_view>& refused_;
+  std::map<std::string_view, bool> is_replaced_;  // by allocation that has a replacement: whether that passes
+};
 
 }  // namespace
 
@@ -129,15 +142,21 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   }
   if (!refused.empty()) result.refresh_index = state.index();
   if (!refused.empty() && plan.all_at_once) return result;
-  const std::set<std::string_view> go_on = spared(plan, parts, refused);
+  const StopRule rule(plan, parts, refused);
   for (const model::AllocStop& stop : plan.stops)
-    if (!refused.contains(stop.node_id) && !go_on.contains(stop.alloc_id) && state.alloc(stop.alloc_id) != nullptr)
+    if (const auto stored = state.alloc(stop.alloc_id); stored != nullptr && rule.passes(stop, *stored))
       result.stops.push_back(stop);
   for (const model::Allocation& placement : plan.placements) {
     if (refused.contains(placement.node_id)) continue;
     model::Allocation& passed = result.placements.emplace_back(placement);
     // What a drainer or an operator has asked for since the snapshot stays asked for.
-    if (const auto stored = state.alloc(placement.id)) passed.desired_transition = stored->desired_transition;
+    const auto stored = state.alloc(placement.id);
+    if (stored == nullptr) continue;
+    passed.desired_transition = stored->desired_transition;
+    // A plan sets only `lost` and `unknown`. Where the node is back, that would overwrite what its client reports.
+    const auto node = passed.client_status == model::ClientStatus::unknown ? state.node(passed.node_id) : nullptr;
+    if (node != nullptr && node->status == model::NodeStatus::ready)
+      passed.client_status = model::ClientStatus::running;
   }
   return result;
 }

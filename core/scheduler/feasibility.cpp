@@ -89,9 +89,12 @@ bool GroupRules::lacks_network(const model::Node& node) const {
                               [&](const model::NetworkResource& network) { return mode_of(network) == network_mode_; });
 }
 
+bool GroupRules::lacks_driver(const model::Node& node) const {
+  return std::ranges::any_of(drivers_, [&](const std::string& driver) { return !has_driver(node, driver); });
+}
+
 std::string_view GroupRules::refuses(const model::Node& node) const {
-  for (const std::string& driver : drivers_)
-    if (!has_driver(node, driver)) return "missing drivers";
+  if (lacks_driver(node)) return "missing drivers";
   return first_unmet(constraints_, node);
 }
 

@@ -41,6 +41,7 @@ class GroupRules {
   GroupRules(const model::TaskGroup& group, bool has_consul);
   /// What nodes of one computed class have in common, unless `escaped`.
   std::string_view refuses(const model::Node& node) const;
+  bool lacks_driver(const model::Node& node) const;
   /// What is each node's own: its class says nothing of its networks and volumes.
   std::string_view misses(const model::Node& node) const;
   bool escaped() const { return escaped_; }

@@ -60,8 +60,10 @@ class Placer {
  private:
   /// It goes on until something takes its place, unless it is to leave a drained node and no other could ever run it.
   void leave_previous(const Missing& missing, bool has_candidates) {
-    if (missing.stop_previous == being_migrated && !has_candidates) pass_.stop({missing.previous, being_migrated});
-    if (missing.stop_status == model::ClientStatus::lost) pass_.lose_sight_of(*missing.previous);
+    const bool migrates = missing.stop_previous == being_migrated;
+    if (migrates && !has_candidates) return pass_.stop({missing.previous, being_migrated});
+    if (missing.stop_status == model::ClientStatus::lost || (migrates && pass_.is_disconnected(*missing.previous)))
+      pass_.lose_sight_of(*missing.previous);
   }
 
   Pass& pass_;
@@ -103,7 +105,8 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
   pass.begin(std::move(wanted.rollout));
   for (const Stop& stop : wanted.stops) pass.stop(stop);
   for (const InPlace& in_place : wanted.in_place) {
-    pass.selector().stop(*in_place.alloc);
+    // keep() counts it again only on a node that takes allocations. On any other it still counts for distinct_property.
+    if (pass.cluster().find(in_place.alloc->node_id) != no_slot) pass.selector().stop(*in_place.alloc);
     pass.keep(in_place);
   }
   Placer placer(pass);

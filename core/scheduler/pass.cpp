@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
+#include "core/scheduler/claims.hpp"
 #include "core/scheduler/preemption.hpp"
 #include "core/scheduler/reschedule.hpp"
 
@@ -71,8 +72,10 @@ std::string Pass::deployment_id_of(const model::TaskGroup& group) const {
 
 void Pass::stop(const Stop& stop) {
   selector_->stop(*stop.alloc);
-  out_.plan.stops.push_back(
-      {stop.alloc->id, stop.alloc->node_id, std::string(stop.description), stop.client_status, ""});
+  // Nobody will report the end of one whose node is gone.
+  const bool is_lost = !stop.alloc->client_terminal() && is_node_gone(snapshot_, *stop.alloc);
+  out_.plan.stops.push_back({stop.alloc->id, stop.alloc->node_id, std::string(stop.description),
+                             is_lost ? model::ClientStatus::lost : stop.client_status, ""});
 }
 
 void Pass::unstop(const model::Allocation& alloc) {
@@ -171,6 +174,11 @@ void Pass::keep(const InPlace& in_place) {
 void Pass::lose_sight_of(const model::Allocation& alloc) {
   if (alloc.client_status == model::ClientStatus::unknown) return;
   out_.plan.placements.emplace_back(alloc).client_status = model::ClientStatus::unknown;
+}
+
+bool Pass::is_disconnected(const model::Allocation& alloc) const {
+  const auto node = snapshot_.node(alloc.node_id);
+  return node != nullptr && node->status == model::NodeStatus::disconnected;
 }
 
 void Pass::welcome_back(const model::Allocation& alloc) {

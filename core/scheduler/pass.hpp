@@ -40,6 +40,7 @@ class Pass {
   void keep(const InPlace& in_place);
   /// Its node is down and nothing takes its place: it is unknown, and goes on if the node comes back.
   void lose_sight_of(const model::Allocation& alloc);
+  bool is_disconnected(const model::Allocation& alloc) const;
   /// It was away, and stays now that it is back.
   void welcome_back(const model::Allocation& alloc);
   /// Counts what was not placed. The first reason is kept; later ones need not be told.

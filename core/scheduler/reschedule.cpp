@@ -39,6 +39,7 @@ Duration next_delay(const model::Allocation& alloc) {
   } else {
     return delay;
   }
+  delay = std::max(delay, policy->delay);  // the earlier delays may be those of a version with a shorter one
   if (policy->max_delay <= Duration{} || delay <= policy->max_delay) return delay;
   const std::int64_t ran_for = failure_time(alloc).unix_ns - events.back().reschedule_time;
   return ran_for > policy->max_delay.count() ? policy->delay : policy->max_delay;

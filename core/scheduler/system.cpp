@@ -84,6 +84,8 @@ class SystemGroupPass {
       for (const model::Allocation* alloc : *list) {
         if (rollout_.is_canary(*alloc)) ++canaries_;
         if (is_under_way(*alloc) && !proven_.contains(alloc->node_id)) ++in_flight_;
+        if (is_under_way(*alloc) && !alloc->terminal() && proven_.contains(alloc->node_id) && !is_well(*alloc))
+          ++recovering_;
         if (!alloc->terminal() && !verdict_on(*alloc) && is_late_update(snapshot_, *alloc)) ++late_in_flight_;
       }
     // An operator may promote a healthy canary whose node is silent. The leader would not, and needs another.
@@ -110,7 +112,7 @@ class SystemGroupPass {
     if (!rollout_.governs(group_)) return std::numeric_limits<std::int32_t>::max();
     if (is_held()) return 0;
     if (is_canarying()) return part_.state.desired_canaries - canaries_;
-    return group_.update->max_parallel - in_flight_ - late_in_flight_;
+    return group_.update->max_parallel - in_flight_ - late_in_flight_ - recovering_;
   }
 
   /// Those that are not well go first. A node without room for the new version keeps the old one, and the next node
@@ -153,7 +155,7 @@ class SystemGroupPass {
     }
     placed_.push_back({pass_.out().plan.placements.size() - 1, as_canary});
     if (as_canary) ++canaries_;
-    if (is_deployed_ && !proven_.contains(pass_.cluster().node(slot).id)) ++in_flight_;
+    if (is_deployed_) ++(proven_.contains(pass_.cluster().node(slot).id) ? recovering_ : in_flight_);
     return true;
   }
 
@@ -164,6 +166,8 @@ class SystemGroupPass {
     const auto in_place = static_cast<std::int32_t>(found_.in_place.size());
     const bool has_fitted = !proven_.empty() || in_flight_ + in_place > 0;
     state.desired_total = state.healthy_allocs + in_flight_ + in_place + waiting_ + (has_fitted ? 0 : without_room_);
+    // A version that has been healthy nowhere does not succeed because the nodes that tried it fell silent.
+    if (!found_.unreachable.empty()) state.desired_total = std::max(state.desired_total, 1);
     if (!part_.canarying()) return;
     const bool needs_none = canaries_ == 0 && found_.outdated.empty() && (!found_.current.empty() || !placed_.empty());
     state.desired_canaries = needs_none ? 0 : std::clamp(canaries_ + waiting_, 1, state.desired_canaries);
@@ -193,6 +197,7 @@ class SystemGroupPass {
   // Numbers of nodes.
   std::int32_t in_flight_ = 0;       // have an allocation of the deployment, and are not proven yet
   std::int32_t late_in_flight_ = 0;  // the same outside a deployment
+  std::int32_t recovering_ = 0;      // are proven, and their allocation is starting again
   std::int32_t canaries_ = 0;
   std::int32_t waiting_ = 0;  // run an older version, and their turn has not come
   std::int32_t without_room_ = 0;

@@ -91,7 +91,10 @@ class SystemSurvey {
     if (slot != no_slot && std::exchange(group.places[slot].is_taken, true)) return stop(&group, alloc, not_needed);
     const bool feasible = slot == no_slot || pass_.selector().feasible(*group.spec, slot);
     // A sysbatch allocation would not be placed again, so it may finish on a node that has changed.
-    if (is_current && !feasible && !is_sysbatch_) return stop(&group, alloc, not_needed);
+    // Nor is anything stopped for a driver that is away: its task may run on, and the driver be back in a moment.
+    if (is_current && !feasible && !is_sysbatch_ &&
+        !GroupRules(*group.spec, false).lacks_driver(pass_.cluster().node(slot)))
+      return stop(&group, alloc, not_needed);
     if (is_current) group.found.current.push_back(&alloc);
     if (is_current || slot == no_slot)  // a draining or ineligible node keeps the version that it has
       ++updates(alloc).ignore;

@@ -66,6 +66,45 @@ TEST(Applier, StopsNothingWhoseReplacementIsRefused) {
   EXPECT_TRUE(result.placements.empty());
 }
 
+// One allocation of job "a" on n0, and a plan that replaces it on n1 and places something else on n0.
+model::Plan plan_that_swaps(World& world) {
+  world.add_nodes(1);
+  world.run(make_job("a", 1));
+  world.add(make_node("n1"));
+  const auto old = world.live("a").at(0);
+  model::Plan plan;
+  plan.job = old->job;
+  plan.stops.push_back({old->id, "n0", "replaced", model::ClientStatus::pending, ""});
+  for (const char* const node : {"n0", "n1"}) {
+    model::Allocation& placed = plan.placements.emplace_back(*old);
+    placed.id = world.rng.uuid();
+    placed.node_id = node;
+    placed.create_index = 0;
+  }
+  plan.placements.back().previous_allocation = old->id;
+  return plan;
+}
+
+TEST(Applier, StopsWhatIsReplacedEvenWhereItsNodeRefusesAnotherPlacement) {
+  World world;
+  const model::Plan plan = plan_that_swaps(world);
+  world.apply(core::state::UpdateNodeEligibility{"n0", model::Eligibility::ineligible, {}, {}, world.now});
+  const auto result = scheduler::evaluate_plan(world.state, plan);
+  EXPECT_EQ(result.placements.size(), 1U);
+  EXPECT_EQ(result.stops.size(), 1U);
+}
+
+// Its successor would otherwise begin without the history of attempts.
+TEST(Applier, KeepsAFailedAllocationWhoseReplacementIsRefused) {
+  World world;
+  const model::Plan plan = plan_that_swaps(world);
+  world.report(plan.stops.at(0).alloc_id, model::ClientStatus::failed);
+  world.set_status("n1", model::NodeStatus::down);
+  const auto result = scheduler::evaluate_plan(world.state, plan);
+  EXPECT_EQ(result.placements.size(), 1U);
+  EXPECT_TRUE(result.stops.empty());
+}
+
 TEST(Applier, KnowsGoneAndIneligibleNodes) {
   World world;
   world.add_nodes(1);

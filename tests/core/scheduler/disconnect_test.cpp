@@ -155,4 +155,61 @@ TEST_F(SilentNode, RunsBatchWorkAgainThatItsClientHasStopped) {
   EXPECT_EQ(live(), "0:a");
 }
 
+TEST_F(SilentNode, IsNotMarkedUnknownByAPlanThatIsCheckedAfterItsNodeIsBack) {
+  world.add_nodes(1);
+  world.run(job);
+  original = of_release("a").at(0);
+  world.set_status("n0", NodeStatus::down);
+  const auto eval = world.new_eval("web", model::EvalTrigger::node_update);
+  const model::Plan plan = world.plan(eval).plan;
+  ASSERT_EQ(plan.placements.at(0).client_status, ClientStatus::unknown);
+  world.set_status("n0", NodeStatus::ready);
+  world.report(original->id, ClientStatus::failed);
+  const auto result = scheduler::evaluate_plan(world.state, plan);
+  world.apply(state::ApplyPlanResult{"", plan.job, result.stops, result.placements, {}, world.now});
+  EXPECT_EQ(status(), ClientStatus::failed);
+}
+
+TEST_F(SilentNode, IsNeverReplacedWithReplaceFalseAndNoLostAfter) {
+  disconnect().replace = false;
+  start(NodeStatus::down);
+  pass_time(48h);
+  EXPECT_EQ(replacement(), nullptr);
+  EXPECT_EQ(status(), ClientStatus::unknown);
+  EXPECT_TRUE(world.evals(model::EvalStatus::pending).empty());
+  come_back();
+  EXPECT_EQ(live(), "0:a");
+  EXPECT_EQ(status(), ClientStatus::running);
+}
+
+TEST_F(SilentNode, WithReplaceFalseIsReplacedWhenAnOperatorStopsIt) {
+  disconnect().replace = false;
+  start(NodeStatus::down);
+  world.apply(state::UpdateDesiredTransition{{{original->id, {.migrate = true}}}, {}, world.now});
+  evaluate();
+  EXPECT_NE(replacement(), nullptr);
+  EXPECT_EQ(status(), ClientStatus::lost);
+}
+
+TEST_F(SilentNode, WithReplaceFalseIsLostWhenItIsScaledAway) {
+  disconnect().replace = false;
+  start(NodeStatus::down);
+  job.task_groups[0].count = 0;
+  world.run(job);
+  EXPECT_EQ(status(), ClientStatus::lost);
+}
+
+TEST_F(SilentNode, IsUnknownAlsoWhileItWaitsForRoomToBeDrainedTo) {
+  disconnect().lost_after = 1h;
+  start(NodeStatus::ready, false);
+  model::Node full = make_node("n1");
+  full.node_resources.memory.memory_mb = 1;
+  world.add(full);
+  const model::DrainStrategy drain{1h, false, world.now + 1h, world.now};
+  world.apply(state::DrainNode{.node_id = "n0", .drain = drain, .meta = {}});
+  world.apply(state::UpdateDesiredTransition{{{original->id, {.migrate = true}}}, {}, world.now});
+  set_node("n0", NodeStatus::disconnected);
+  EXPECT_EQ(status(), ClientStatus::unknown);
+}
+
 }  // namespace

@@ -230,6 +230,19 @@ TEST(Placement, KeepsHostsAndPropertiesDistinct) {
       eval.failed_tg_allocs.at("web").constraint_filtered.at("distinct_property: ${meta.rack}=r0 used by 2 allocs"), 3);
 }
 
+TEST(Placement, CountsForDistinctPropertyWhatIsUpdatedInPlaceOnAnIneligibleNode) {
+  World world;
+  world.add_nodes(2);
+  auto job = make_job("web", 1);
+  job.task_groups[0].constraints.push_back(constraint("${node.datacenter}", "distinct_property", "1"));
+  world.run(job);
+  const std::string used = world.live("web").at(0)->node_id;
+  world.apply(core::state::UpdateNodeEligibility{used, model::Eligibility::ineligible, {}, {}, world.now});
+  job.task_groups[0].count = 2;
+  world.run(job);
+  EXPECT_EQ(world.live("web").size(), 1U);
+}
+
 TEST(Placement, GivesPortsOnce) {
   World world;
   auto node = make_node("n1");

@@ -117,6 +117,9 @@ TEST(Reschedule, DelaysAsItsFunctionSays) {
   EXPECT_EQ(series("exponential"), (std::vector<std::int64_t>{5, 10, 20, 20, 20, 20}));
   EXPECT_EQ(series("fibonacci"), (std::vector<std::int64_t>{5, 5, 10, 15, 20, 20}));
   EXPECT_EQ(alloc.reschedule_tracker->events.size(), scheduler::past_events_kept + 1);
+  model::Allocation of_faster_version = alloc;
+  for (auto& event : of_faster_version.reschedule_tracker->events) event.delay = 1s;
+  EXPECT_EQ(scheduler::next_delay(of_faster_version), core::Duration(5s));
   // It ran longer than the cap: from the start again.
   alloc.task_states["server"].finished_at = core::WallTime{1000'000'000'000};
   EXPECT_EQ(scheduler::next_delay(alloc), core::Duration(5s));

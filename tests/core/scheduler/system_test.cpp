@@ -191,6 +191,36 @@ TEST_F(OnAllNodes, ANewConstraintEmptiesNodesOnlyAfterThePromotion) {
   EXPECT_EQ(deployment().status, DeploymentStatus::successful);
 }
 
+TEST_F(OnAllNodes, AVersionDoesNotSucceedBecauseItsOnlyNodeFellSilent) {
+  run_first(1, version("1"));
+  world.run(version("2"));
+  world.set_status("n0", NodeStatus::down);
+  evaluate();
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+}
+
+TEST_F(OnAllNodes, AnUpdateWaitsWhileAnUpdatedNodeStartsItsTaskAgain) {
+  run_first(3, version("1"));
+  world.run(version("2"));
+  const Alloc first = of_release("2").at(0);
+  report_healthy(*first);
+  world.report(first->id, ClientStatus::pending);
+  evaluate();
+  EXPECT_EQ(of_release("1").size(), 2U);
+  world.report(first->id, ClientStatus::running);
+  evaluate();
+  EXPECT_EQ(of_release("1").size(), 1U);
+}
+
+TEST_F(OnAllNodes, StaysOnANodeWhoseDriverIsAway) {
+  run_first(1, version("1", 1, 0));
+  model::Node node = *world.state.node("n0");
+  for (auto& [name, driver] : node.drivers) driver.healthy = false;
+  world.add(node);
+  evaluate();
+  EXPECT_EQ(world.live("logs").size(), 1U);
+}
+
 TEST_F(OnAllNodes, ABlockedEvaluationDoesNotReplaceWhatFailsWhileItWaits) {
   world.add_nodes(1);
   add_small_node("tiny", 100);
