@@ -1,0 +1,54 @@
+// HANDOVER: an allocation that is told to stop holds its memory until its tasks have ended, and its successor starts
+// only then. Neither holds for an allocation whose node was silent: the servers cannot wait for that.
+
+#include <fmt/format.h>
+
+#include "simulator/promises/fit.hpp"
+#include "simulator/promises/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Handover final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong starting(const Moment& moment, const Process& process) override {
+    const Alloc alloc = heard(moment.state, process.alloc_id);
+    const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
+    if (node == nullptr) return std::nullopt;
+    std::int64_t memory = memory_of_task(*alloc, process.task);
+    const auto processes = moment.hosts.processes();
+    for (const Process& other : *processes) {
+      const Alloc owner = heard(moment.state, other.alloc_id);
+      if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
+      if (owner->id == alloc->previous_allocation && !past_.silent_since(owner->node_id))
+        return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
+                           alloc->node_name, title_of(*owner), owner->node_name);
+      if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
+    }
+    if (memory <= memory_of(*node)) return std::nullopt;
+    return fmt::format("{} starts on {}, whose running tasks then have {} MB of {}", title_of(*alloc), node->name,
+                       memory, memory_of(*node));
+  }
+
+ private:
+  // Null if it is gone, or was ever unknown or lost.
+  static Alloc heard(const State& state, const std::string& id) {
+    const Alloc alloc = state.alloc(id);
+    return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;
+  }
+
+  static std::int64_t memory_of_task(const model::Allocation& alloc, const std::string& name) {
+    const model::Task* const task = spec_of(alloc).find_task(name);
+    return task != nullptr && task->resources ? task->resources->memory_mb : 0;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_handover(const Terms& terms, const Past& past) {
+  return std::make_unique<Handover>(terms, past);
+}
+
+}  // namespace simulator::promises

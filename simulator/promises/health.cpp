@@ -1,0 +1,97 @@
+// VERDICT: an allocation of a deployment is healthy only when its main tasks have run for `min_healthy_time`. It is
+// unhealthy only when a task has ended or `healthy_deadline` is over, and by then it has one verdict or the other.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "simulator/promises/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class HealthVerdicts final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong starting(const Moment& moment, const Process& process) override {
+    plays_processes_ = true;
+    runs_[{process.alloc_id, process.task}].since = moment.now;
+    return std::nullopt;
+  }
+
+  void ended(const Moment& moment, const Process& process, bool) override {
+    Run& run = runs_[{process.alloc_id, process.task}];
+    if (run.since) run.longest = std::max(run.longest, moment.now - *run.since);
+    run.since.reset();
+  }
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (after == nullptr || after->deployment_id.empty() || !spec_of(*after).update) continue;
+      if (before == nullptr || before->deployment_id != after->deployment_id) joined_at_[after->id] = change.now;
+      if (before == nullptr || health_of(*before) || !health_of(*after) || !plays_processes_) continue;
+      // The verdict of an allocation that was updated in place may be that for the version before.
+      if (after->alloc_modify_index != after->create_index) continue;
+      if (past_.was_asked("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
+      if (const Wrong wrong = judge(change.now, *after)) return fmt::format("{} is {}", title_of(*after), *wrong);
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs) {
+        const auto joined = joined_at_.find(alloc->id);
+        if (health_of(*alloc) || joined == joined_at_.end() || !is_settled(moment.state, *alloc)) continue;
+        const model::TaskGroup& spec = spec_of(*alloc);
+        if (alloc->deployment_id.empty() || !rolls(*alloc->job, spec) || spec.update->health_check == "manual")
+          continue;
+        // An agent that starts again waits for the whole deadline again.
+        const WallTime since = std::max(joined->second, moment.calm_since);
+        if (alloc->client_status == model::ClientStatus::running &&
+            moment.hosts.works(*moment.state.node(alloc->node_id)) &&
+            is_over(moment.now, since, spec.update->healthy_deadline))
+          debts.push_back(fmt::format("{} has no verdict after its healthy_deadline", title_of(*alloc)));
+      }
+  }
+
+ private:
+  struct Run {
+    std::optional<WallTime> since;
+    Duration longest{};
+  };
+
+  Wrong judge(WallTime now, const model::Allocation& alloc) {
+    const model::TaskGroup& group = spec_of(alloc);
+    if (health_of(alloc) == false) {
+      const bool has_ended = std::ranges::any_of(alloc.task_states, [](const auto& task) {
+        return task.second.state == model::TaskRunState::dead || task.second.restarts > 0;
+      });
+      const bool may_be = has_ended || alloc.client_terminal() ||
+                          may_be_over(now, WallTime{alloc.create_time}, group.update->healthy_deadline);
+      return may_be ? Wrong() : Wrong("unhealthy before its healthy_deadline, and no task has ended");
+    }
+    for (const model::Task& task : group.tasks) {
+      const Run& run = runs_[{alloc.id, task.name}];
+      const Duration longest = std::max(run.longest, run.since ? now - *run.since : Duration{});
+      // A client hears of a task's end a moment later, and an agent that was down much later.
+      const bool has_ended = !run.since && run.longest > Duration{};
+      if (!task.lifecycle && !has_ended && longest + terms_.clock_error < group.update->min_healthy_time)
+        return fmt::format("healthy, and task {} has not run for min_healthy_time", task.name);
+    }
+    return std::nullopt;
+  }
+
+  bool plays_processes_ = false;
+  std::map<std::pair<std::string, std::string>, Run> runs_;  // by allocation and task
+  std::map<std::string, WallTime> joined_at_;                // by allocation: when it joined its deployment
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_health(const Terms& terms, const Past& past) {
+  return std::make_unique<HealthVerdicts>(terms, past);
+}
+
+}  // namespace simulator::promises

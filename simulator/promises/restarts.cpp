@@ -1,0 +1,138 @@
+// RESTART: a task that has ended starts again as its `restart` block says: after the delay, at most `attempts` times in
+// the interval, and not when its work is done. It fails only when the block allows no more. A live allocation has a
+// process.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "simulator/promises/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Restarts final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong starting(const Moment& moment, const Process& process) override {
+    const Alloc alloc = moment.state.alloc(process.alloc_id);
+    const model::Task* const task = alloc == nullptr ? nullptr : spec_of(*alloc).find_task(process.task);
+    if (task == nullptr) return std::nullopt;
+    active_at_[alloc->id] = moment.now;
+    const Runs fresh{moment.now, process.agent_life, alloc->job->version};
+    const auto [place, is_first] = runs_.try_emplace({process.alloc_id, process.task}, fresh);
+    Runs& runs = place->second;
+    if (is_first) return std::nullopt;
+    // An agent that was down may not know how the task ended, and another version may have another policy.
+    runs.is_plain = runs.is_plain && runs.agent_life == process.agent_life && runs.version == alloc->job->version;
+    ++runs.restarts;
+    const auto ended = std::exchange(runs.ended_at, std::nullopt);
+    if (!runs.is_plain || !ended || !restarts_only_by_policy(*alloc, *task)) return std::nullopt;
+    const Wrong wrong = judge(moment.now, *alloc, *task, runs, *ended);
+    return wrong ? Wrong(fmt::format("task {} of {} starts again {}", task->name, title_of(*alloc), *wrong)) : wrong;
+  }
+
+  void ended(const Moment& moment, const Process& process, bool well) override {
+    const auto runs = runs_.find({process.alloc_id, process.task});
+    if (runs == runs_.end()) return;
+    runs->second.ended_at = active_at_[process.alloc_id] = moment.now;
+    runs->second.ended_well = well;
+  }
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (before == nullptr || after == nullptr || before->client_terminal()) continue;
+      for (const auto& [name, state] : after->task_states)
+        if (const auto runs = runs_.find({after->id, name}); runs != runs_.end() && gave_up(state))
+          if (runs->second.is_plain && runs->second.version == after->job->version && has_attempts(*after, name, state))
+            return fmt::format("task {} of {} is not restarted, and its policy allows it", name, title_of(*after));
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    const auto processes = moment.hosts.processes();
+    if (!processes) return;
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs)
+        if (is_settled(moment.state, *alloc) && moment.hosts.works(*moment.state.node(alloc->node_id)) &&
+            std::ranges::find(*processes, alloc->id, &Process::alloc_id) == processes->end() &&
+            !may_wait(moment, *alloc))
+          debts.push_back(fmt::format("{} is live, and none of its tasks runs", title_of(*alloc)));
+  }
+
+ private:
+  struct Runs {
+    WallTime first_start;
+    std::uint64_t agent_life = 0;
+    std::uint64_t version = 0;
+    std::int32_t restarts = 0;
+    std::optional<WallTime> ended_at{};
+    bool ended_well = false;
+    bool is_plain = true;
+  };
+
+  static model::RestartPolicy policy_of(const model::Allocation& alloc, const model::Task& task) {
+    return task.restart_policy.value_or(spec_of(alloc).restart_policy.value_or(model::RestartPolicy{}));
+  }
+
+  bool restarts_only_by_policy(const model::Allocation& alloc, const model::Task& task) const {
+    return task.templates.empty() && !task.vault && spec_of(alloc).networks.empty() &&
+           !past_.was_asked("/v1/client/allocation/" + alloc.id + "/restart");
+  }
+
+  Wrong judge(WallTime now, const model::Allocation& alloc, const model::Task& task, const Runs& runs,
+              WallTime ended) const {
+    const model::RestartPolicy policy = policy_of(alloc, task);
+    const bool is_to_end = task.lifecycle ? !task.lifecycle->sidecar : is_batch(*alloc.job);
+    if (is_to_end && runs.ended_well) return "after it has done its work";
+    if (policy.attempts == 0 && policy.mode == "fail") return "against a policy that allows no attempt";
+    if (may_be_over(now, runs.first_start, policy.interval)) return std::nullopt;
+    if (runs.restarts > policy.attempts) return fmt::format("after {} attempts within the interval", policy.attempts);
+    return may_be_over(now, ended, policy.delay) ? Wrong() : Wrong("before its delay is over");
+  }
+
+  static bool gave_up(const model::TaskState& state) {
+    const auto has = [&](const char* type) {
+      return std::ranges::find(state.events, type, &model::TaskEvent::type) != state.events.end();
+    };
+    return state.failed && has("Not Restarting") && has("Terminated") && !has("Driver Failure");
+  }
+
+  static bool has_attempts(const model::Allocation& alloc, const std::string& name, const model::TaskState& state) {
+    const model::RestartPolicy policy = policy_of(alloc, *spec_of(alloc).find_task(name));
+    return policy.attempts > 0 && (policy.mode == "delay" || std::cmp_less(state.restarts, policy.attempts));
+  }
+
+  bool may_wait(const Moment& moment, const model::Allocation& alloc) const {
+    bool is_room_held = false;
+    moment.state.allocs_of_node(alloc.node_id, [&](const Alloc& other) {
+      is_room_held = other->server_terminal() && !other->client_terminal();
+      return !is_room_held;
+    });
+    const Alloc previous = moment.state.alloc(alloc.previous_allocation);
+    if (is_room_held || (previous != nullptr && previous->server_terminal() && !previous->client_terminal()))
+      return true;
+    const auto active = active_at_.find(alloc.id);
+    const model::TaskGroup& group = spec_of(alloc);
+    return !group.volumes.empty() || std::ranges::any_of(group.tasks, [&](const model::Task& task) {
+      if (!task.templates.empty() || !task.artifacts.empty() || task.vault) return true;
+      const model::RestartPolicy policy = policy_of(alloc, task);
+      const Duration longest = policy.mode == "delay" ? policy.interval : 2 * policy.delay;
+      return active != active_at_.end() && !is_over(moment.now, active->second, longest);
+    });
+  }
+
+  std::map<std::pair<std::string, std::string>, Runs> runs_;  // by allocation and task
+  std::map<std::string, WallTime> active_at_;                 // by allocation: when a task last started or ended
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_restarts(const Terms& terms, const Past& past) {
+  return std::make_unique<Restarts>(terms, past);
+}
+
+}  // namespace simulator::promises

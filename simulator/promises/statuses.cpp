@@ -1,0 +1,90 @@
+// STATUS: a job is dead when it has nothing left to do, and only then. Its summary counts what runs. No evaluation
+// stays pending after its time, and a job has at most one that is blocked.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/promises/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Statuses final : public Promise {
+ public:
+  using Promise::Promise;
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Group& group : moment.groups) {
+      if (group.spec == nullptr) continue;
+      owe_summary(moment.state, group, debts);
+      if (group.spec != &group.job->task_groups.front()) continue;
+      owe_status(moment.state, group, debts);
+      owe_evaluations(moment, *group.job, debts);
+    }
+  }
+
+ private:
+  static void owe_summary(const State& state, const Group& group, Debts& debts) {
+    const auto summary = state.job_summary(group.job->namespace_, group.job->id);
+    if (summary == nullptr) return debts.push_back(fmt::format("job {} has no summary", group.job->id));
+    const auto running = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
+      return alloc->client_status == model::ClientStatus::running &&
+             alloc->job->create_index == group.job->create_index;
+    });
+    const auto found = summary->summary.find(group.spec->name);
+    if (const std::int32_t told = found == summary->summary.end() ? 0 : found->second.running; told != running)
+      debts.push_back(fmt::format("the summary of {} has {} running, and {} run", group.title(), told, running));
+  }
+
+  static void owe_status(const State& state, const Group& group, Debts& debts) {
+    const model::Job& job = *group.job;
+    bool is_live = false;
+    bool may_go_on = group.is_blocked;
+    state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
+      const bool may_repeat = alloc->client_status == model::ClientStatus::lost ||
+                              (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal());
+      is_live = is_live || !alloc->terminal();
+      may_go_on = may_go_on || !alloc->client_terminal() ||
+                  (!job.stop && may_repeat && alloc->next_allocation.empty() && !is_per_node(job));
+      return true;
+    });
+    const bool is_dead = job.status == model::JobStatus::dead;
+    const bool ends = job.stop || (is_batch(job) && !job.is_periodic() && !job.is_parameterized());
+    if (is_live && !job.stop && job.status != model::JobStatus::running)
+      debts.push_back(fmt::format("job {} has live allocations and is not running", job.id));
+    if (ends && !may_go_on && !is_dead)
+      debts.push_back(fmt::format("job {} has nothing left to do and is not dead", job.id));
+    if (job.stop && group.is_blocked) debts.push_back(fmt::format("job {} is stopped and waits for room", job.id));
+    // It would keep a periodic job with prohibit_overlap from ever being launched again.
+    if (job.type == "sysbatch" && !job.stop) owe_end_of_sysbatch(state, job, debts);
+  }
+
+  static void owe_end_of_sysbatch(const State& state, const model::Job& job, Debts& debts) {
+    state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
+      const auto node = state.node(alloc->node_id);
+      if (!alloc->terminal() && (node == nullptr || node->status == model::NodeStatus::down))
+        debts.push_back(fmt::format("job {} waits for {}, whose node is down", job.id, title_of(*alloc)));
+      return true;
+    });
+  }
+
+  void owe_evaluations(const Moment& moment, const model::Job& job, Debts& debts) const {
+    int blocked = 0;
+    moment.state.evals_of_job(job.namespace_, job.id, [&](const Ref<model::Evaluation>& eval) {
+      blocked += eval->status == model::EvalStatus::blocked ? 1 : 0;
+      if (eval->status == model::EvalStatus::pending &&
+          (!eval->wait_until.is_set() || is_over(moment.now, eval->wait_until, {})))
+        debts.push_back(fmt::format("evaluation {} of job {} is pending", eval->id, job.id));
+      return true;
+    });
+    if (blocked > 1) debts.push_back(fmt::format("job {} has several blocked evaluations", job.id));
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_statuses(const Terms& terms, const Past& past) {
+  return std::make_unique<Statuses>(terms, past);
+}
+
+}  // namespace simulator::promises
