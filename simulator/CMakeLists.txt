@@ -18,11 +18,11 @@ target_sources(simulator
   PRIVATE checkers/cap.cpp checkers/changes.cpp checkers/collected.cpp checkers/complete.cpp checkers/drained.cpp checkers/durable.cpp checkers/durable_log.cpp checkers/elect.cpp
     checkers/electable.cpp checkers/leftovers.cpp checkers/ending.cpp checkers/enough_healthy.cpp
     checkers/health.cpp checkers/history.cpp checkers/immutable.cpp checkers/linear.cpp checkers/linear_search.cpp
-    checkers/launched_once.cpp checkers/level.cpp checkers/log_match.cpp checkers/mono.cpp checkers/no_false.cpp checkers/node_identities.cpp checkers/node_state.cpp checkers/overdue.cpp checkers/prefix.cpp
+    checkers/launched_once.cpp checkers/level.cpp checkers/log_match.cpp checkers/mono.cpp checkers/no_false.cpp checkers/node_identities.cpp checkers/node_state.cpp checkers/overdue.cpp checkers/prefix.cpp checkers/promise_watch.cpp
     checkers/quorum.cpp checkers/rate.cpp checkers/reach.cpp checkers/readable.cpp checkers/rollout.cpp checkers/room.cpp checkers/shared.cpp checkers/single_writer.cpp checkers/state_hash.cpp checkers/steady.cpp checkers/task_checks.cpp checkers/task_sockets.cpp checkers/task_starts.cpp checkers/task_volumes.cpp
     checkers/trust.cpp checkers/unplaced.cpp checkers/watch.cpp checkers/woken.cpp
     cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/terminal.cpp cluster/topology.cpp
-    commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/mutant_option.cpp
+    commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/mutant_option.cpp
     commands/mutants.cpp commands/progress.cpp commands/replay.cpp commands/replay_input.cpp commands/reporting.cpp
     commands/run.cpp commands/schema.cpp commands/shrink.cpp
     coverage/command_points.cpp coverage/coverage.cpp coverage/event_points.cpp coverage/server_points.cpp
@@ -32,13 +32,13 @@ target_sources(simulator
     run/difference.cpp run/run.cpp run/scripts.cpp
     records/checks.cpp records/files.cpp records/replay.cpp
     search/guide.cpp search/hunt.cpp search/keep.cpp search/minimise.cpp search/packing.cpp search/replay_file.cpp search/slim.cpp
-    workload/registers.cpp
+    workload/generated.cpp workload/registers.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     checkers/cap.hpp checkers/task_checks.hpp checkers/task_sockets.hpp checkers/task_starts.hpp checkers/task_volumes.hpp checkers/changes.hpp checkers/checker.hpp checkers/collected.hpp checkers/complete.hpp checkers/drained.hpp checkers/durable.hpp checkers/durable_log.hpp checkers/elect.hpp
     checkers/electable.hpp checkers/leftovers.hpp checkers/ending.hpp checkers/enough_healthy.hpp checkers/health.hpp checkers/history.hpp checkers/immutable.hpp checkers/linear.hpp
     checkers/launched_once.hpp checkers/level.hpp checkers/linear_search.hpp checkers/log_match.hpp checkers/mono.hpp checkers/no_false.hpp checkers/node_identities.hpp checkers/node_state.hpp checkers/overdue.hpp
-    checkers/prefix.hpp checkers/quorum.hpp checkers/rate.hpp checkers/reach.hpp checkers/readable.hpp checkers/rollout.hpp checkers/room.hpp checkers/shared.hpp checkers/single_writer.hpp checkers/sound.hpp checkers/state_hash.hpp checkers/steady.hpp
+    checkers/prefix.hpp checkers/promise_watch.hpp checkers/quorum.hpp checkers/rate.hpp checkers/reach.hpp checkers/readable.hpp checkers/rollout.hpp checkers/room.hpp checkers/shared.hpp checkers/single_writer.hpp checkers/sound.hpp checkers/state_hash.hpp checkers/steady.hpp
     checkers/placements.hpp checkers/trust.hpp checkers/unplaced.hpp checkers/watch.hpp checkers/woken.hpp
     cluster/cluster.hpp cluster/command_line.hpp cluster/fiber.hpp cluster/links.hpp cluster/operator.hpp cluster/terminal.hpp
     cluster/topology.hpp commands/commands.hpp commands/interrupt.hpp commands/mutant_option.hpp
@@ -49,14 +49,17 @@ target_sources(simulator
     run/difference.hpp run/run.hpp run/scripts.hpp
     records/checks.hpp records/files.hpp records/replay.hpp
     search/build_id.hpp search/case.hpp search/ddmin.hpp search/guide.hpp search/hunt.hpp search/keep.hpp search/minimise.hpp
-    search/packing.hpp search/points.hpp search/purposes.hpp search/replay_file.hpp search/slim.hpp workload/own_jobs.hpp workload/registers.hpp)
+    search/packing.hpp search/points.hpp search/purposes.hpp search/replay_file.hpp search/slim.hpp workload/generated.hpp workload/own_jobs.hpp workload/registers.hpp)
 target_link_libraries(simulator PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state
-  core_wire_protobuf simulator_mutants PRIVATE agent_cli simulator_explore fmt::fmt Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
+  core_wire_protobuf simulator_generated simulator_mutants simulator_promises PRIVATE agent_cli simulator_quick simulator_explore fmt::fmt Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION}
     -DOUT=${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp -P ${CMAKE_CURRENT_SOURCE_DIR}/search/build_id.cmake)
 add_dependencies(simulator simulator_build_id)
 
+add_subdirectory(generated)
+add_subdirectory(promises)
+add_subdirectory(quick)
 add_subdirectory(mutants)
 add_subdirectory(report)
 

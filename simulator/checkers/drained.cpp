@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/scheduler/reconcile.hpp"
+#include "simulator/promises/fit.hpp"
 
 namespace simulator::checkers {
 
@@ -12,15 +13,22 @@ namespace model = core::model;
 
 namespace {
 
-// Whether the scheduler knew of no client, other than this one, that takes work.
-bool is_alone(const core::state::State& state, const model::Node& node, core::WallTime now) {
+// Whether the scheduler knew of no client, other than this one, that could take the allocation if it had room.
+bool is_alone(const core::state::State& state, const model::Node& node, const model::Allocation& alloc,
+              core::WallTime now) {
+  const promises::Group group = promises::group_in(state, alloc);
+  if (group.spec == nullptr || promises::wants_distinct(*group.job, *group.spec)) return true;
+  const auto is_ruled_out = [&](const model::Node& other) {
+    return promises::may_run_on(*group.job, *group.spec, other) == false ||
+           promises::may_run_on(*alloc.job, promises::spec_of(alloc), other) == false;
+  };
   constexpr std::int64_t age_of_plans = 10;  // seconds
   const std::int64_t known = now.unix_ns / 1'000'000'000 - age_of_plans;
   bool alone = true;
   state.nodes("", [&](const core::state::Ref<model::Node>& other) {
     const bool is_known = other->status_updated_at < known && !other->events.empty() &&
                           other->events.back().timestamp.unix_ns / 1'000'000'000 < known;
-    alone = other->id == node.id || !other->ready() || !is_known;
+    alone = other->id == node.id || !other->ready() || !is_known || is_ruled_out(*other);
     return alone;
   });
   return alone;
@@ -34,11 +42,11 @@ std::optional<std::string> stops_without_replacement(const Commit& commit, const
     const auto node = commit.before->node(stop.node_id);
     if (node == nullptr || !node->drain_strategy || node->drain_strategy->is_over(plan.time)) continue;
     const auto alloc = commit.before->alloc(stop.alloc_id);
-    if (alloc != nullptr && alloc->deployment_status && alloc->deployment_status->canary) continue;
+    if (alloc == nullptr || promises::is_canary(*alloc)) continue;
     const bool is_needed = std::ranges::none_of(plan.placements, [&](const model::Allocation& placement) {
       return placement.previous_allocation == stop.alloc_id || placement.node_id == stop.node_id;
     });
-    if (is_needed && !is_alone(*commit.before, *node, plan.time))
+    if (is_needed && !is_alone(*commit.before, *node, *alloc, plan.time))
       return fmt::format("the drain of {} stops allocation {}, whose time is not up, and nothing takes its place",
                          node->name, stop.alloc_id.substr(0, 8));
   }

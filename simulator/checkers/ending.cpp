@@ -9,6 +9,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/checkers/leftovers.hpp"
 #include "simulator/checkers/room.hpp"
+#include "simulator/workload/own_jobs.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -116,6 +117,7 @@ class Ending {
     now.jobs("*", "", [&](const state::Ref<model::Job>& job) {
       if ((job->type != "service" && job->type != "batch") || job->is_periodic() || job->is_parameterized())
         return true;
+      if (is_generated(scenario_, job->id)) return true;
       bool blocked = false;
       now.evals_of_job(job->namespace_, job->id, [&](const state::Ref<model::Evaluation>& eval) {
         if (eval->status == model::EvalStatus::blocked) {
@@ -222,8 +224,13 @@ class Ending {
     for (const auto& [name, alloc] : listed)
       if (!take_offer(offered, alloc, name))
         say("CATALOG", fmt::format("{} is listed under {}, and does not run", now.alloc(alloc)->name, name));
-    for (const auto& [alloc, name] : offered)
-      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", now.alloc(alloc)->name, name));
+    for (const auto& [id, name] : offered) {
+      // A group's services are listed only while all its tasks run, and a generated task may crash for ever.
+      const Alloc alloc = now.alloc(id);
+      const auto waits = [](const auto& task) { return task.second.state == model::TaskRunState::pending; };
+      if (is_generated(scenario_, alloc->job_id) && std::ranges::any_of(alloc->task_states, waits)) continue;
+      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", alloc->name, name));
+    }
   }
 
   // What is made for an allocation's network is there as long as that runs, and no longer.

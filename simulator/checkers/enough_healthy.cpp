@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/scheduler/reconcile.hpp"
+#include "simulator/promises/rows.hpp"
 
 namespace simulator::checkers {
 
@@ -41,6 +42,8 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
     if (alloc->modify_time > known) return true;   // the plan may rest on what it was before
     if (surplus.contains(alloc->id)) return true;  // the count has gone down: it is not missing
+    // A system job wants nothing on a node that is silent.
+    if (plan->job->type == "system" && !promises::is_on_ready_node(*commit.before, *alloc)) return true;
     Group& group = groups[alloc->task_group];
     if (!core::scheduler::is_well(*alloc))
       ++group.unhealthy;

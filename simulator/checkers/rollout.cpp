@@ -1,5 +1,6 @@
 #include "simulator/checkers/rollout.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 
@@ -14,12 +15,14 @@ namespace model = core::model;
 namespace state = core::state;
 
 /// Allocations of the deployment that are not known to be healthy yet, where the scheduler could know it.
-std::int32_t unsure_of(const state::State& state, const model::Deployment& deployment, const std::string& group) {
+std::int32_t unsure_of(const state::State& state, const model::Deployment& deployment, const std::string& group,
+                       const std::vector<model::AllocStop>& stops) {
   std::int32_t count = 0;
   state.allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->deployment_id != deployment.id || alloc->task_group != group || alloc->terminal()) return true;
     if (alloc->deployment_status && (alloc->deployment_status->healthy || alloc->deployment_status->canary))
       return true;
+    if (std::ranges::find(stops, alloc->id, &model::AllocStop::alloc_id) != stops.end()) return true;
     const auto node = state.node(alloc->node_id);
     count += node != nullptr && node->status == model::NodeStatus::ready && !node->drain_strategy ? 1 : 0;
     return true;
@@ -43,7 +46,7 @@ std::optional<std::string> Rollout::committed(const Commit& commit) {
   for (const auto& [name, count] : replaced) {
     const model::TaskGroup* const group = plan->job->find_group(name);
     if (group == nullptr || !group->update || group->update->max_parallel <= 0) continue;
-    const std::int32_t unsure = goes_on ? unsure_of(*commit.before, *deployment, name) : 0;
+    const std::int32_t unsure = goes_on ? unsure_of(*commit.before, *deployment, name, plan->stops) : 0;
     if (count + unsure > group->update->max_parallel)
       return fmt::format(
           "{} of group {} of job {} are replaced while {} of the new version are not known to be healthy; "

@@ -11,6 +11,7 @@
 #include "core/scheduler/scheduler.hpp"
 #include "simulator/cluster/cluster.hpp"
 #include "simulator/report/job_words.hpp"
+#include "simulator/workload/own_jobs.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -96,6 +97,7 @@ void UnplacedJobs::committed(const Commit& commit) {
 }
 
 void UnplacedJobs::registered(std::size_t region, const model::Job& job) {
+  if (is_generated(scenario_, job.id)) return;
   const Name name{region, job.namespace_, job.id};
   for (const model::TaskGroup& group : job.task_groups)
     if (wants_group(job, &group)) jobs_[name].groups.try_emplace(group.name);

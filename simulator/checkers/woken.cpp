@@ -19,6 +19,16 @@ bool is_idle(const core::server::Server& server) {
 
 }  // namespace
 
+std::optional<std::string> Woken::committed(const Commit& commit) {
+  const auto* const garbage =
+      commit.command == nullptr ? nullptr : std::get_if<core::state::DeleteEvals>(commit.command);
+  if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
+  for (const std::string& id : garbage->alloc_ids)
+    if (const auto alloc = commit.before->alloc(id); alloc && alloc->client_status == core::model::ClientStatus::failed)
+      collected_at_[alloc->job_id] = commit.entry.index.value;
+  return std::nullopt;
+}
+
 std::optional<std::string> Woken::at_intervals(const Round& round) {
   const auto leader = round.cluster.established_leader(region_);
   const core::server::Server* const server = leader ? round.cluster.server(*leader) : nullptr;
@@ -36,6 +46,8 @@ std::optional<std::string> Woken::at_intervals(const Round& round) {
   std::size_t looked_at = 0;
   server->state().evals("", [&](const core::state::Ref<core::model::Evaluation>& eval) {
     if (eval->status != core::model::EvalStatus::blocked) return true;
+    const auto collected = collected_at_.find(eval->job_id);
+    if (collected != collected_at_.end() && collected->second > eval->snapshot_index) return true;
     if (++looked_at > max_looked_at) return false;
     if (!would_be_placed(server->state(), *eval, wall)) return true;
     const auto before = since_.find(eval->id);

@@ -15,6 +15,7 @@ class Woken final : public Checker {
   /// Of one region.
   explicit Woken(std::size_t region) : region_(region) {}
   std::string_view invariant() const override { return "EVALEND"; }
+  std::optional<std::string> committed(const Commit& commit) override;
   std::optional<std::string> at_intervals(const Round& round) override;
 
   /// How long a leader may be idle beside an evaluation that would be placed.
@@ -29,6 +30,8 @@ class Woken final : public Checker {
   core::raft::Term term_;
   std::uint64_t index_ = 0;                // of the state that was looked at last
   std::map<std::string, TrueTime> since_;  // evaluations: the leader idle, and room for them, at each look since then
+  // By job: when a failed allocation of it was last collected. Its instance is then empty, which wakes nothing.
+  std::map<std::string, std::uint64_t> collected_at_;
 };
 
 }  // namespace simulator::checkers

@@ -25,6 +25,21 @@ void Operator::request(std::string method, std::string target, std::string body,
       std::move(method), std::move(target), std::move(body), std::move(done), region, 0, 0, {}, std::move(failed)}));
 }
 
+std::map<std::string, std::string> Operator::headers() const {
+  std::map<std::string, std::string> out;
+  if (std::string token = cluster_.operator_token(); !token.empty()) out["x-nomad-token"] = std::move(token);
+  return out;
+}
+
+void Operator::request_once(std::string method, std::string target, std::string body, Done done) {
+  const auto server = some_server(0);
+  if (!server) return done(Answer{});
+  cluster_.world().ask(*server, {{}, std::move(method), std::move(target), headers(), std::move(body)},
+                       [done = std::move(done)](std::optional<core::world::ApiAnswered> answer) {
+                         done(answer ? Answer{answer->status, std::move(answer->body)} : Answer{});
+                       });
+}
+
 void Operator::attempt(std::shared_ptr<Request> request) {
   io_sim::World& world = cluster_.world();
   if (++request->attempts > max_attempts) return request->done(Answer{});
@@ -37,9 +52,7 @@ void Operator::attempt(std::shared_ptr<Request> request) {
   world.at(world.now() + answer_patience, [this, request, ask] {
     if (request->ask == ask) attempt(request);
   });
-  std::map<std::string, std::string> headers;
-  if (std::string token = cluster_.operator_token(); !token.empty()) headers["x-nomad-token"] = std::move(token);
-  world.ask(*server, {{}, request->method, request->target, std::move(headers), request->body},
+  world.ask(*server, {{}, request->method, request->target, headers(), request->body},
             [request, ask, again](std::optional<core::world::ApiAnswered> answer) {
               if (request->ask != ask) return;
               // 5xx: no leader, or the way to it is cut. That may change; what the job file says will not.

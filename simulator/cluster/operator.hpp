@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,9 @@ class Operator {
   void request(std::string method, std::string target, std::string body, Done done, std::size_t region = 0,
                Done failed = nullptr);
 
+  /// Asks one server of the first region, and takes whatever it answers. `done` may never be called.
+  void request_once(std::string method, std::string target, std::string body, Done done);
+
   static constexpr core::Duration answer_patience{30'000'000'000};
   static constexpr core::Duration retry_interval{1'000'000'000};
   static constexpr int max_attempts = 120;
@@ -43,6 +47,7 @@ class Operator {
     Done failed;
   };
   void attempt(std::shared_ptr<Request> request);
+  std::map<std::string, std::string> headers() const;
   std::optional<NodeId> some_server(std::size_t region);
 
   Cluster& cluster_;

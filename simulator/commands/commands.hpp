@@ -44,6 +44,7 @@ int shrink(const Invocation& invocation);
 int debug(const Invocation& invocation);
 int explore(const Invocation& invocation);
 int gossip(const Invocation& invocation);
+int jobs(const Invocation& invocation);
 int mutants(const Invocation& invocation);
 
 }  // namespace simulator::commands

@@ -35,7 +35,7 @@ std::string names_what_nobody_draws(const search::ReplayFile& file) {
 
 // Empty, or which operation or how many nodes the scenario does not have.
 std::string names_what_is_not_there(const search::ReplayFile& file, const Scenario& scenario) {
-  const std::size_t entries = scenario.timeline.size() + scenario.nemeses.size();
+  const std::size_t entries = scenario.timeline.size() + scenario.nemeses.size() + (scenario.workload ? 1 : 0);
   for (const Operation& operation : file.played.only.value_or(Operations{}))
     if (operation.entry >= entries)
       return fmt::format("line {}: found the operation {}, wanted one of the {} entries of its scenario, from 0",

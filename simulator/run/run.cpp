@@ -18,6 +18,7 @@
 #include "simulator/report/trace.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/scenario/swarm.hpp"
+#include "simulator/workload/generated.hpp"
 #include "simulator/workload/own_jobs.hpp"
 #include "simulator/workload/registers.hpp"
 
@@ -105,6 +106,9 @@ class Run {
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
+    if (!scenario_.workload) return;
+    promise_watch_.emplace(cluster_, scenario_, faults_);
+    generated_.emplace(cluster_, scenario_, operator_, story_, *promise_watch_, faults_, choices_, options.only);
   }
 
   RunResult carry_out() {
@@ -139,6 +143,7 @@ class Run {
     result.coverage = coverage_so_far();
     result.coverage_until = coverage_until_.value_or(result.coverage);
     result.operations = director_->carried_out();
+    if (generated_) std::ranges::copy(generated_->carried_out(), std::back_inserter(result.operations));
     result.unasked = choices_.unasked();
     if (options_.record) {
       result.choices = choices_.recorded();
@@ -157,6 +162,7 @@ class Run {
     }
     watch_.on_command = [this](const checkers::Commit& commit) { committed(commit); };
     world_.watch(&watch_);
+    if (promise_watch_) world_.watch(&*promise_watch_);
     world_.watch(&happenings_);
     world_.watch(&expectations_);
     if (options_.timeline != nullptr) world_.watch(&recorder_.emplace(cluster_));
@@ -167,6 +173,7 @@ class Run {
 
   void committed(const checkers::Commit& commit) {
     unplaced_.committed(commit);
+    if (promise_watch_) promise_watch_->committed(commit);
     if (!narrator_) return;
     const std::vector<report::ClusterEvent> events = cluster_events_->read(commit);
     narrator_->tell(commit.sight.at, events);
@@ -212,6 +219,11 @@ class Run {
         result.violations.push_back(*watch_.violation());
         return false;
       }
+      if (promise_watch_ && promise_watch_->promises().broken()) {
+        const promises::Broken& broken = *promise_watch_->promises().broken();
+        result.violations.push_back({broken.invariant, world_.now(), broken.what});
+        return false;
+      }
       if (registers_ && registers_->fallen()) {
         result.violations.push_back({"LIN", world_.now(), *registers_->fallen()});
         return false;
@@ -254,17 +266,22 @@ class Run {
     cluster_.start_all();
     director_->begin();
     if (registers_) registers_->begin();
+    if (promise_watch_) promise_watch_->begin();
+    if (generated_) generated_->begin();
     const core::Duration until = std::min(scenario_.until, options_.stop_at.value_or(scenario_.until));
     if (!play_until(TrueTime{} + until, result)) return;
     stopped_ = until < scenario_.until;
     if (stopped_) return;
     coverage_until_ = coverage_so_far();
+    if (generated_) generated_->end();
     director_->end_faults();
     if (registers_) registers_->end();
     std::vector<bool> written(cluster_.regions().size());
     for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
-    const TrueTime patience = world_.now() + scenario_.settle;
+    const TrueTime rested = world_.now() + (scenario_.workload ? scenario_.workload->rest : core::Duration{});
+    const TrueTime patience = rested + scenario_.settle;
     const TrueTime end = std::min(patience, TrueTime{} + options_.stop_at.value_or(patience - TrueTime{}));
+    if (scenario_.workload && !play_until(std::min(rested, end), result)) return;
     std::vector<checkers::Unwell> unwell = not_yet_well(written);
     // Only in the first half of the time, so that what a late client gets has time to start.
     const auto awaits_clients = [&] {
@@ -274,7 +291,7 @@ class Run {
       if (!play_until(world_.now() + ending_interval, result)) return;
       unwell = not_yet_well(written);
     }
-    stopped_ = end < patience && !unwell.empty();
+    stopped_ = end < rested || (end < patience && !unwell.empty());
     if (stopped_) return;
     for (const checkers::Unwell& one : unwell) {
       if (result.violations.size() == most_violations) break;
@@ -290,6 +307,9 @@ class Run {
     std::vector<checkers::Unwell> out = checkers::not_yet_well(cluster_, scenario_, written);
     if (registers_ && scenario_.converges)
       if (auto unread = registers_->unread()) out.push_back({"HEAL", std::move(*unread)});
+    if (promise_watch_ && scenario_.converges && !scenario_.liveness)
+      for (promises::Broken& debt : promise_watch_->promises().debts())
+        out.push_back({std::move(debt.invariant), std::move(debt.what)});
     for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", std::move(missing)});
     return out;
   }
@@ -322,6 +342,8 @@ class Run {
   Scripts scripts_{cluster_, scenario_, choices_};
   std::optional<Director> director_;
   std::optional<Registers> registers_;
+  std::optional<checkers::PromiseWatch> promise_watch_;
+  std::optional<GeneratedSteps> generated_;
   std::uint64_t steps_ = 0;
   TrueTime moment_;
   std::uint64_t steps_at_moment_ = 0;

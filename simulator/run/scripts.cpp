@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/base/glob.hpp"
+#include "simulator/generated/behaviour.hpp"
+#include "simulator/workload/own_jobs.hpp"
 
 namespace simulator {
 namespace {
@@ -53,6 +55,14 @@ void draw_life(io_sim::TaskLife& life, const TaskPlan& plan, io_sim::Stream& cha
   life.prints = plan.prints;
   life.prints_every = plan.prints_every;
   life.writes = plan.writes;
+}
+
+void behave(io_sim::TaskLife& life, const generated::Behaviour& behaviour) {
+  life.runs = behaviour.ends_after;
+  life.exit_code = behaviour.exit_code;
+  life.stops_in = std::max(life.stops_in, behaviour.stops_in);
+  life.fails_to_start = life.fails_to_start || behaviour.fails_to_start;
+  if (behaviour.never_healthy) life.healthy_for = core::Duration{};
 }
 
 }  // namespace
@@ -114,6 +124,7 @@ io_sim::TaskLife Scripts::life_of(NodeId node, const io_sim::Launch& launch) {
   io_sim::TaskLife life;
   life.survives &= ~bits_of({task.kill_signal});
   if (const TaskPlan* const plan = plan_of(task)) draw_life(life, *plan, chances_[node], starts_[{node, launch.key}]++);
+  if (is_generated(scenario_, task.job)) behave(life, generated::behaviour_of(launch.env));
   return life;
 }
 

@@ -226,6 +226,21 @@ void describe(Keys<RegisterPlan>& keys) {
       .check(check_registers);
 }
 
+void describe(Keys<WorkloadPlan>& keys) {
+  keys.named("the workload")
+      .key("jobs", &WorkloadPlan::jobs, "how many jobs are drawn: gen-1 and so on")
+      .key("steps", &WorkloadPlan::steps,
+           "how many steps are taken before `until`; 0 only checks the scenario's own jobs")
+      .key("pause", &WorkloadPlan::pause, "the time between two steps")
+      .key("from", &WorkloadPlan::from, "when the first step is taken")
+      .key("rest", &WorkloadPlan::rest, "how long the promises are watched after `until`, at least")
+      .key("types", &WorkloadPlan::types,
+           "the types of jobs, of service, batch, system, sysbatch, periodic and parameterized; none: all")
+      .key("drivers", &WorkloadPlan::drivers, "the drivers of tasks, of raw_exec, exec and docker; none: raw_exec")
+      .key("without", &WorkloadPlan::without, "kinds of steps that are not taken, such as drain or power_loss")
+      .check(check_workload);
+}
+
 void describe(Keys<LivenessPlan>& keys) {
   keys.named("liveness")
       .key("clients", &LivenessPlan::clients, "the share of clients in the core, beside a majority of the servers")
@@ -317,6 +332,8 @@ void describe(Keys<Scenario>& keys) {
       .key("timeline", &Scenario::timeline, "what happens when")
       .key("nemeses", &Scenario::nemeses, "faults that come by chance")
       .key("registers", &Scenario::registers, "clients whose writes and reads must be linearizable (LIN)")
+      .key("workload", &Scenario::workload,
+           "generated jobs and operators; the promises of the job reference are checked for all jobs")
       .key("swarm", &Scenario::swarm, "what each seed draws anew")
       .key("until", &Scenario::until, "when all faults end")
       .key("settle", &Scenario::settle, "how long it may then take until all is well")

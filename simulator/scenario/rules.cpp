@@ -4,10 +4,12 @@
 #include <array>
 #include <filesystem>
 #include <map>
+#include <span>
 #include <string>
 
 #include <fmt/format.h>
 
+#include "simulator/generated/mix.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/language.hpp"
 #include "simulator/scenario/swarm.hpp"
@@ -148,6 +150,20 @@ void check_network(NetworkPlan& network, const yaml::Value& value, Reading& read
 void check_disks(DiskPlan& disks, const yaml::Value& value, Reading& reading) {
   if (disks.capacity && disks.capacity->bytes == 0)
     reading.fail(place_of(value, "capacity"), "disks that hold nothing", "a size of 1 or more");
+}
+
+void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& reading) {
+  if (workload.jobs.low < 1) reading.fail(place_of(value, "jobs"), "no job", "1 or more");
+  const auto check_names = [&](std::string_view key, const std::vector<std::string>& names,
+                               std::span<const std::string_view> known) {
+    for (const std::string& name : names)
+      if (std::ranges::find(known, name) == known.end())
+        reading.fail(place_of(value, key), fmt::format("\"{}\"", name), one_of({known.begin(), known.end()}));
+  };
+  check_names("types", workload.types, generated::job_types);
+  check_names("drivers", workload.drivers, generated::task_drivers);
+  // Without changes there would be no job.
+  check_names("without", workload.without, std::span(generated::step_kinds).subspan(1));
 }
 
 void check_registers(RegisterPlan& registers, const yaml::Value& value, Reading& reading) {

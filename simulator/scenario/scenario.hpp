@@ -241,6 +241,18 @@ struct RegisterPlan {
   Duration from{3'000'000'000};
 };
 
+/// Generated jobs and operators (generated/steps.hpp). With it the promises of the job reference are checked.
+struct WorkloadPlan {
+  Count jobs{1, 3};
+  Count steps{4, 20};
+  Span pause{Duration{1'000'000'000}, Duration{20'000'000'000}};
+  Duration from{10'000'000'000};
+  Duration rest{60'000'000'000};  // the run goes on at least so long after `until`
+  std::vector<std::string> types;
+  std::vector<std::string> drivers;
+  std::vector<std::string> without;
+};
+
 /// Liveness of a core: at the end a drawn majority of the servers is healed, and so many of the clients; what is wrong
 /// with the others stays.
 struct LivenessPlan {
@@ -320,6 +332,7 @@ struct Scenario {
   std::vector<Entry> timeline;
   std::vector<Nemesis> nemeses;
   std::optional<RegisterPlan> registers;
+  std::optional<WorkloadPlan> workload;
   std::optional<LivenessPlan> liveness;
   std::optional<Swarm> swarm;
   Duration until{};                  // when all faults end

@@ -1,0 +1,22 @@
+# Generated jobs and operators while servers, agents, disks and the network fail.
+name: generated-faults
+about: >
+  A deployment, a drain or a launch is in the middle of its work when the leader changes or a client's agent restarts.
+  What must never happen is checked throughout, progress when the faults are over.
+include: parts/generated.yaml
+cluster: {servers: 3, config: {heartbeat_grace: 10s, failover_heartbeat_ttl: 20s}}
+clocks: {drift: 0.1%, offset: 1s}
+nemeses:
+  - {rate: 2/m, crash: 1 random server, for: 100ms..10s, from: 25s}
+  - {rate: 2/m, power_loss: leader, for: 100ms..10s, from: 25s}
+  - {rate: 2/m, partition: "leader | rest", for: 1s..12s, from: 25s}
+  - {rate: 2/m, partition: 30% of links of servers, for: 1s..10s, from: 25s}
+  - {rate: 2/m, pause: 1 random server, for: 100ms..10s, from: 25s}
+  - {rate: 1/m, disk_slow: 1 random server, by: 50ms..2s, for: 1s..10s, from: 25s}
+  - {rate: 4/m, crash: 1 random client, for: 100ms..12s, from: 25s}
+  - {rate: 1/m, pause: 1 random client, for: 1s..20s, from: 25s}
+  - {rate: 1/m, reboot: 1 random client, for: 1s..20s, from: 25s}
+  - {rate: 1/m, engine_restart: 1 random client, for: 100ms..10s, from: 25s}
+  - {rate: 1/m, disk_slow: 1 random client, by: 50ms..2s, for: 1s..10s, from: 25s}
+swarm: {nemeses: 50%, faults: 1..4}
+require: [an allocation was placed, a job was changed, a server restarted]

@@ -1,0 +1,44 @@
+// The promises of the job reference (promises/) in a whole run. They see the first region.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "simulator/checkers/checker.hpp"
+#include "simulator/cluster/cluster.hpp"
+#include "simulator/faults/fault_times.hpp"
+#include "simulator/promises/promises.hpp"
+
+namespace simulator::checkers {
+
+/// Tells the promises of commits, requests and processes, and lets them look every few seconds.
+class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
+ public:
+  PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
+
+  void begin() { look(); }
+  /// `commit.command` is not null.
+  void committed(const Commit& commit);
+  void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
+  void launching(NodeId node, TrueTime at, const io_sim::Launch& launch) override;
+  void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) override;
+  void task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) override;
+
+  promises::Promises& promises() { return promises_; }
+  core::WallTime wall() const;
+
+ private:
+  bool works(const core::model::Node& node) const override;
+  std::optional<std::vector<promises::Process>> processes() const override;
+  promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
+  void look();
+
+  Cluster& cluster_;
+  const FaultTimes& faults_;
+  promises::Promises promises_;
+  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // at the last look
+};
+
+}  // namespace simulator::checkers

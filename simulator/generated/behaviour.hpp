@@ -1,0 +1,31 @@
+// How the tasks of a generated job behave. It stands in the task's environment, so that each version of a job has its
+// own, and a revert brings the old one back.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "core/base/time.hpp"
+
+namespace simulator::generated {
+
+// The names in the environment. Times are whole seconds.
+inline constexpr const char* ends_after_name = "ENDS_AFTER";
+inline constexpr const char* exit_code_name = "EXIT_CODE";
+inline constexpr const char* stops_in_name = "STOPS_IN";
+inline constexpr const char* fault_name = "FAULT";
+inline constexpr const char* fails_to_start_value = "start";
+inline constexpr const char* never_healthy_value = "checks";
+
+struct Behaviour {
+  std::optional<core::Duration> ends_after;  // nothing: it runs until it is stopped
+  int exit_code = 0;
+  core::Duration stops_in{};  // after a signal
+  bool fails_to_start = false;
+  bool never_healthy = false;  // its service's checks fail
+};
+
+Behaviour behaviour_of(const std::map<std::string, std::string>& env);
+
+}  // namespace simulator::generated

@@ -1,0 +1,211 @@
+#include "simulator/generated/job_blocks.hpp"
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "simulator/generated/behaviour.hpp"
+
+namespace simulator::generated {
+namespace {
+
+namespace json = boost::json;
+
+// Lists of braces are evaluated from left to right, so the order of the draws in them is the same in every build.
+
+constexpr std::int64_t seconds(std::int64_t count) { return count * 1'000'000'000; }
+
+bool ends(const Drawing& drawing) { return drawing.type.ends_with("batch"); }
+
+json::object draw_main_behaviour(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  json::object env;
+  if (ends(drawing)) env[ends_after_name] = dice.one_of({"2", "8", "25", "90"});
+  if (dice.chance(30)) {
+    const std::size_t fault = dice.below(4);
+    if (fault == 0) env[fault_name] = fails_to_start_value;
+    if (fault == 1 && !ends(drawing)) env[fault_name] = never_healthy_value;
+    if (fault >= 2 || (fault == 1 && ends(drawing))) {
+      env[ends_after_name] = dice.one_of({"1", "6", "30"});
+      env[exit_code_name] = "1";
+    }
+  }
+  if (dice.chance(30)) env[stops_in_name] = dice.one_of({"3", "60"});
+  return env;
+}
+
+json::object task_of(const Drawing& drawing, const char* name, std::int64_t memory_mb, json::object env) {
+  const std::string driver = drawing.mix.drivers.empty() ? "raw_exec" : drawing.dice.pick(drawing.mix.drivers);
+  return {{"Name", name},
+          {"Driver", driver},
+          {"Config", driver == "docker" ? json::object{{"image", "app:1"}} : json::object{{"command", "/bin/sleep"}}},
+          {"Resources", json::object{{"CPU", 20}, {"MemoryMB", memory_mb}}},
+          {"Env", std::move(env)}};
+}
+
+json::value draw_tasks(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  constexpr std::int64_t least_memory = 10;
+  const std::int64_t whole = drawing.nodes.front()->node_resources.memory.memory_mb;
+  const std::int64_t memory = std::max(least_memory, whole * dice.one_of({5, 5, 5, 10, 30, 45, 60}) / 100);
+  json::object env = draw_main_behaviour(drawing);
+  env["BUILD"] = std::to_string(dice.below(1000));
+  json::object main = task_of(drawing, "main", memory, std::move(env));
+  if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
+  json::array tasks{std::move(main)};
+  if (!dice.chance(25)) return tasks;
+  for (const char* const hook : {"prestart", "poststart", "poststop"}) {
+    if (!dice.chance(45)) continue;
+    const bool sidecar = hook != std::string_view("poststop") && dice.chance(40);
+    json::object behaviour;
+    if (!sidecar) behaviour[ends_after_name] = "1";
+    if (!sidecar && dice.chance(15)) behaviour[exit_code_name] = "1";
+    json::object task = task_of(drawing, hook, least_memory, std::move(behaviour));
+    task["Lifecycle"] = json::object{{"Hook", hook}, {"Sidecar", sidecar}};
+    tasks.push_back(std::move(task));
+  }
+  if (dice.chance(30)) tasks.front().as_object()["Leader"] = true;
+  return tasks;
+}
+
+json::value draw_count(const Drawing& drawing) { return drawing.dice.one_of({1, 2, 2, 3, 3, 3, 4, 5, 0}); }
+
+json::value draw_update(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  json::object out{{"MaxParallel", dice.one_of({1, 1, 1, 2, 2, 3, 0})},
+                   {"MinHealthyTime", seconds(dice.one_of({1, 3}))},
+                   {"HealthyDeadline", seconds(12)},
+                   {"ProgressDeadline", seconds(dice.one_of({20, 45, 45, 0}))}};
+  if (dice.chance(40)) out["AutoRevert"] = true;
+  if (dice.chance(20)) out["HealthCheck"] = "task_states";
+  if (!dice.chance(45)) return out;
+  out["Canary"] = drawing.type == "system" ? dice.one_of({30, 100}) : dice.one_of({1, 1, 2, 3});
+  if (dice.chance(35)) out["AutoPromote"] = true;
+  return out;
+}
+
+json::value draw_migrate(const Drawing& drawing) {
+  return json::object{{"MaxParallel", drawing.dice.one_of({1, 1, 2})},
+                      {"MinHealthyTime", seconds(drawing.dice.one_of({1, 4}))},
+                      {"HealthyDeadline", seconds(12)}};
+}
+
+json::value draw_restart(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  const int attempts = dice.one_of({0, 0, 1, 2});
+  return json::object{{"Attempts", attempts},
+                      {"Interval", seconds(dice.one_of({40, 120}))},
+                      {"Delay", seconds(dice.one_of({1, 4}))},
+                      {"Mode", attempts > 0 && dice.chance(30) ? "delay" : "fail"}};
+}
+
+json::value draw_reschedule(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  const std::size_t kind = dice.below(5);
+  if (kind == 4) return json::object{{"Attempts", 0}, {"Unlimited", false}};
+  json::object out{{"Unlimited", kind < 2},
+                   {"Attempts", kind < 2 ? 0 : dice.one_of({1, 2})},
+                   {"Delay", seconds(dice.one_of({5, 5, 12}))},
+                   {"DelayFunction", dice.one_of({"constant", "exponential", "fibonacci"})},
+                   {"MaxDelay", seconds(30)}};
+  if (kind >= 2) out["Interval"] = seconds(dice.one_of({300, 60}));
+  return out;
+}
+
+json::value draw_disconnect(const Drawing& drawing) {
+  Dice& dice = drawing.dice;
+  if (!drawing.type.starts_with("sys") && dice.chance(30)) return json::object{{"StopOnClientAfter", seconds(45)}};
+  json::object out{{"LostAfter", seconds(dice.one_of({20, 60, 3600}))}};
+  if (dice.chance(30)) out["Replace"] = false;
+  if (out.contains("Replace") && dice.chance(30)) out.erase("LostAfter");
+  if (dice.chance(60)) out["Reconcile"] = dice.one_of({"keep_original", "keep_replacement", "longest_running"});
+  return out;
+}
+
+// A property that some node has, and its value there.
+std::pair<std::string, std::string> draw_property(const Drawing& drawing) {
+  const core::model::Node& node = *drawing.dice.pick(drawing.nodes);
+  const std::size_t kind = drawing.dice.below(3);
+  if (const auto rack = node.meta.find("rack"); kind == 2 && rack != node.meta.end())
+    return {"${meta.rack}", rack->second};
+  if (kind == 1) return {"${node.datacenter}", node.datacenter};
+  return {"${node.unique.name}", node.name};
+}
+
+json::value draw_constraints(const Drawing& drawing) {
+  const std::size_t kind = drawing.dice.below(drawing.type.starts_with("sys") ? 5 : 8);
+  if (kind == 5 || kind == 6) return json::array{json::object{{"Operand", "distinct_hosts"}}};
+  const auto [target, value] = draw_property(drawing);
+  if (kind == 7)
+    return json::array{json::object{{"LTarget", target}, {"Operand", "distinct_property"}, {"RTarget", "2"}}};
+  return json::array{
+      json::object{{"LTarget", target}, {"Operand", kind < 2 ? "!=" : "="}, {"RTarget", kind == 4 ? "none" : value}}};
+}
+
+json::value draw_affinities(const Drawing& drawing) {
+  const auto [target, value] = draw_property(drawing);
+  return json::array{json::object{
+      {"LTarget", target}, {"Operand", "="}, {"RTarget", value}, {"Weight", drawing.dice.one_of({50, 100, -50})}}};
+}
+
+json::value draw_spreads(const Drawing& drawing) {
+  const auto [target, value] = draw_property(drawing);
+  json::object spread{{"Attribute", target}, {"Weight", drawing.dice.one_of({50, 100})}};
+  if (drawing.dice.chance(40)) spread["SpreadTarget"] = json::array{json::object{{"Value", value}, {"Percent", 70}}};
+  return json::array{std::move(spread)};
+}
+
+// job_files.cpp gives a group with a port a service, whose check asks there.
+json::value draw_networks(const Drawing& drawing) {
+  if (drawing.dice.chance(35))
+    return json::array{json::object{{"ReservedPorts", json::array{json::object{{"Label", "http"}, {"Value", 8080}}}}}};
+  return json::array{json::object{{"DynamicPorts", json::array{json::object{{"Label", "http"}}}}}};
+}
+
+json::value draw_disk(const Drawing& drawing) {
+  return json::object{{"Sticky", true}, {"Migrate", drawing.dice.chance(40)}, {"SizeMB", 300}};
+}
+
+json::value draw_shutdown_delay(const Drawing& drawing) { return seconds(drawing.dice.one_of({1, 4})); }
+json::value draw_scaling(const Drawing&) { return json::object{{"Min", 0}, {"Max", 5}, {"Enabled", true}}; }
+json::value draw_priority(const Drawing& drawing) { return drawing.dice.one_of({20, 80, 55}); }
+json::value draw_all_at_once(const Drawing&) { return true; }
+json::value draw_meta(const Drawing& drawing) { return json::object{{"tag", std::to_string(drawing.dice.below(9))}}; }
+
+json::value draw_datacenters(const Drawing& drawing) {
+  return json::array{json::value(drawing.dice.pick(drawing.nodes)->datacenter)};
+}
+
+using enum Block::Of;
+constexpr std::array blocks{
+    Block{group, "Tasks", "", 100, 50, draw_tasks},
+    Block{group, "Count", "service batch ", 100, 8, draw_count},
+    Block{group, "Update", "service system ", 92, 6, draw_update},
+    Block{group, "Migrate", "service ", 85, 1, draw_migrate},
+    Block{group, "RestartPolicy", "", 100, 2, draw_restart},
+    Block{group, "ReschedulePolicy", "service batch ", 92, 2, draw_reschedule},
+    Block{group, "Disconnect", "", 25, 2, draw_disconnect},
+    Block{group, "Constraints", "", 20, 8, draw_constraints},
+    Block{group, "Affinities", "service batch ", 12, 3, draw_affinities},
+    Block{group, "Spreads", "service batch ", 12, 3, draw_spreads},
+    Block{group, "Networks", "service system ", 25, 2, draw_networks},
+    Block{group, "EphemeralDisk", "service batch ", 10, 1, draw_disk},
+    Block{group, "ShutdownDelay", "", 10, 1, draw_shutdown_delay},
+    Block{group, "Scaling", "service ", 10, 1, draw_scaling},
+    Block{job, "Priority", "", 35, 2, draw_priority},
+    Block{job, "Datacenters", "", 8, 4, draw_datacenters},
+    Block{job, "AllAtOnce", "service batch ", 4, 0, draw_all_at_once},
+    Block{job, "Meta", "", 0, 2, draw_meta},
+};
+
+}  // namespace
+
+bool Block::is_for(std::string_view type) const {
+  const std::string word = std::string(type) + ' ';
+  return types.empty() || types.starts_with(word) || types.find(' ' + word) != std::string_view::npos;
+}
+
+std::span<const Block> job_blocks() { return blocks; }
+
+}  // namespace simulator::generated

@@ -1,0 +1,30 @@
+// What a generated workload is made of. The names are those of the scenario key `workload`.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace simulator::generated {
+
+/// Generated jobs are called this and a number, from 1 on.
+inline constexpr std::string_view job_prefix = "gen-";
+
+inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
+                                                           "sysbatch", "periodic", "parameterized"};
+inline constexpr std::array<std::string_view, 3> task_drivers{"raw_exec", "exec", "docker"};
+inline constexpr std::array<std::string_view, 25> step_kinds{
+    "change",     "scale", "promote", "pause",   "fail",       "revert",     "stop",      "start", "purge",
+    "dispatch",   "drain", "undrain", "exclude", "stop_alloc", "evaluate",   "collect",   "lock",  "end_task",
+    "power_loss", "cut",   "leave",   "return",  "purge_node", "preemption", "new_leader"};
+
+struct Mix {
+  std::size_t jobs = 2;
+  std::vector<std::string> types;    // empty: all
+  std::vector<std::string> drivers;  // empty: raw_exec
+  std::vector<std::string> without;  // kinds of steps
+};
+
+}  // namespace simulator::generated

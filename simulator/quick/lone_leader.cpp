@@ -1,0 +1,182 @@
+#include "simulator/quick/lone_leader.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "core/server/collection.hpp"
+#include "core/server/deployments.hpp"
+#include "core/server/drains.hpp"
+#include "core/server/launches.hpp"
+#include "core/server/missed_evaluations.hpp"
+#include "core/server/nodes.hpp"
+#include "core/server/scheduling.hpp"
+#include "core/server/variable_locks.hpp"
+#include "simulator/quick/leader_view.hpp"
+
+namespace simulator::quick {
+
+namespace rpc = core::wire::rpc;
+namespace server = core::server;
+namespace state = core::state;
+
+// Those of server::Leadership that need neither Raft, keys nor other regions, in its order.
+struct LoneLeader::Duties {
+  explicit Duties(server::Leader& leader) : all(leader, leader, leader, leader, leader, leader, leader, leader) {}
+  template <class Act>
+  void each(const Act& act) {
+    std::apply([&](auto&... duty) { (act(duty), ...); }, all);
+  }
+  server::Scheduling& scheduling() { return std::get<server::Scheduling>(all); }
+
+  std::tuple<server::Nodes, server::Drains, server::Deployments, server::Launches, server::Collection,
+             server::VariableLocks, server::Scheduling, server::MissedEvaluations>
+      all;
+};
+
+LoneLeader::LoneLeader(Agenda& agenda, server::Config config, core::Rng rng, core::Duration slowness, Applied applied)
+    : agenda_(agenda),
+      config_(std::move(config)),
+      rng_(rng),
+      chances_{rng_.fork(), rng_.fork(), rng_.fork()},
+      slowness_(slowness),
+      on_applied_(std::move(applied)) {
+  begin();
+}
+
+LoneLeader::~LoneLeader() = default;
+
+void LoneLeader::turn(core::base::FunctionRef<void(core::Now, server::Effects&)> act) {
+  core::world::Effects world;
+  std::vector<server::Output> outputs;
+  std::vector<state::Touched> touched;
+  server::Effects effects{world, outputs, touched};
+  act(agenda_.now(), effects);
+  duties_->scheduling().schedule(agenda_.now(), effects);
+  for (const core::world::Effect& effect : world) {
+    const auto* const compute = std::get_if<core::world::Compute>(&effect);
+    if (compute == nullptr) continue;
+    compute->work->run();
+    agenda_.after(rng_.between(core::Duration{1}, 4 * slowness_), [this, token = compute->token] {
+      turn([&](core::Now now, server::Effects& next) { duties_->scheduling().computed(now, token, next); });
+    });
+  }
+  for (server::Output& output : outputs)
+    if (auto* const reply = std::get_if<server::Reply>(&output))
+      if (const auto call = calls_.extract(reply->call.value)) call.mapped()(reply->body);
+}
+
+void LoneLeader::begin() {
+  duties_ = std::make_unique<Duties>(static_cast<server::Leader&>(*this));
+  turn([&](core::Now now, server::Effects& effects) {
+    duties_->each([&](auto& duty) {
+      if constexpr (requires { duty.begin(now, effects); }) duty.begin(now, effects);
+    });
+  });
+}
+
+void LoneLeader::change_leader() {
+  ++term_;
+  const std::deque<Entry> open = std::exchange(log_, {});
+  const std::size_t committed = rng_.below(open.size() + 1);
+  for (std::size_t i = 0; i < committed; ++i) apply(open[i].command);
+  const auto calls = std::exchange(calls_, {});
+  begin();
+  for (const auto& [id, answered] : calls) answered(rpc::Failure{"No cluster leader", rpc::FailureCode::no_leader});
+}
+
+core::Instant LoneLeader::deadline() const {
+  core::Instant next = core::Instant::never();
+  duties_->each([&](const auto& duty) {
+    if constexpr (requires { duty.deadline(); }) next = std::min(next, duty.deadline());
+  });
+  return next;
+}
+
+void LoneLeader::wake() {
+  turn([&](core::Now now, server::Effects& effects) {
+    duties_->each([&](auto& duty) {
+      if constexpr (requires { duty.wake(now, effects); }) duty.wake(now, effects);
+    });
+  });
+}
+
+void LoneLeader::request(core::api::Request request, std::function<void(const core::api::Answer&)> answered) {
+  request.verified = true;
+  core::api::Outcome outcome =
+      core::api::route(LeaderView(state_), request, agenda_.now(), agenda_.instant(), false, rng_);
+  if (const auto* const answer = std::get_if<core::api::Answer>(&outcome)) return answered(*answer);
+  auto* const write = std::get_if<core::api::Write>(&outcome);
+  core::check(write != nullptr && write->next == nullptr, "a generated request is answered or writes one command");
+  auto applied = [this, request = std::move(request), answered = std::move(answered), answer = std::move(write->answer),
+                  always = write->then_again, when_refused = write->again_when_refused](const state::Applied& result) {
+    if (always || (when_refused && !result.error.empty())) return this->request(request, answered);
+    answered(answer(state_.index(), result, state_));
+  };
+  append({std::move(write->command), {}, std::move(applied)});
+}
+
+void LoneLeader::call(const Body& body, std::function<void(const Body&)> answered) {
+  const server::Caller caller{{}, rpc::CallId{++last_token_}};
+  calls_.emplace(caller.call.value, std::move(answered));
+  turn([&](core::Now now, server::Effects& effects) {
+    server::Nodes& nodes = std::get<server::Nodes>(duties_->all);
+    std::visit(
+        [&](const auto& one) {
+          if constexpr (requires { nodes.serve(now, caller, one, effects); }) nodes.serve(now, caller, one, effects);
+        },
+        body);
+  });
+}
+
+void LoneLeader::propose(core::Now, state::Command command, server::Proposal proposal, server::Effects&) {
+  append({std::move(command), std::move(proposal), nullptr});
+}
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is that of Leader
+void LoneLeader::ask_region(std::string, rpc::ApiForward, RegionAnswer, server::Effects&) {
+  core::check(false, "none of these duties asks another region");
+}
+
+void LoneLeader::append(Entry entry) {
+  log_.push_back(std::move(entry));
+  commit_soon();
+}
+
+// Each entry has a timer, and each timer commits the oldest entry.
+void LoneLeader::commit_soon() {
+  agenda_.after(rng_.between(core::Duration{1}, slowness_), [this, term = term_] {
+    if (term == term_) commit();
+  });
+}
+
+state::Applied LoneLeader::apply(const state::Command& command) {
+  state::Applied result = state_.apply(state_.log_index() + 1, command);
+  on_applied_(command, result);
+  return result;
+}
+
+void LoneLeader::commit() {
+  const Entry entry = std::move(log_.front());
+  log_.pop_front();
+  const state::Applied result = apply(entry.command);
+  turn([&](core::Now now, server::Effects& effects) {
+    duties_->each([&](auto& duty) {
+      if constexpr (requires { duty.applied(now, entry.command, result, effects); })
+        duty.applied(now, entry.command, result, effects);
+    });
+    const server::Outcome outcome{state_.index(), result.error};
+    for (const server::Caller& caller : entry.proposal.owed) {
+      if (!outcome.is_applied())
+        server::refuse(
+            caller, result.code == state::ErrorCode::node_not_found ? rpc::FailureCode::node_not_found : outcome.code,
+            outcome.error, effects);
+      else if (!entry.proposal.then)
+        server::reply(caller, rpc::Done{outcome.index}, effects);
+    }
+    if (entry.proposal.then) entry.proposal.then(now, outcome, effects);
+  });
+  if (entry.applied) entry.applied(result);
+}
+
+}  // namespace simulator::quick

@@ -1,0 +1,68 @@
+// A client as the servers see it: it registers, sends heartbeats, and reports what becomes of its allocations. It reads
+// those from the leader's state, a moment after they have changed.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "simulator/quick/lone_leader.hpp"
+#include "simulator/quick/model_alloc.hpp"
+
+namespace simulator::quick {
+
+class ModelClient {
+ public:
+  /// It starts at once. `node` has no IDs yet.
+  ModelClient(Agenda& agenda, LoneLeader& leader, core::model::Node node, core::Rng rng);
+
+  /// Some allocation has changed; `is_own` if it is of this node.
+  void allocs_changed(bool is_own);
+  void lose_power();
+  void cut_off();
+  void leave();
+  /// From any of those three.
+  void come_back();
+  /// It comes back with an empty disk.
+  void become_new_node();
+  void crash_task(const std::string& alloc_id);
+
+  const core::model::Node& node() const { return *node_; }
+  bool works() const { return is_up_ && !is_cut_off_ && !is_leaving_; }
+
+ private:
+  using Body = LoneLeader::Body;
+
+  /// `what` is dropped if the agent has ended or was cut off meanwhile.
+  template <class What>
+  void after(core::Duration delay, What what);
+  template <class Answered>
+  void call(const Body& body, Answered answered);
+  void register_node();
+  void heartbeat();
+  void look_after(core::Duration delay);
+  void look();
+  void read_allocs();
+  bool must_wait(const core::model::Allocation& alloc) const;
+  void report();
+
+  Agenda& agenda_;
+  LoneLeader& leader_;
+  core::Rng rng_;
+  std::shared_ptr<const core::model::Node> node_;
+  bool is_up_ = true;
+  bool is_cut_off_ = false;
+  bool is_leaving_ = false;
+  std::uint64_t life_ = 1;        // of the agent
+  std::uint64_t connection_ = 0;  // another number whenever it ends or is cut off
+  bool is_heard_ = false;         // a heartbeat of this connection was answered
+  core::Instant last_heard_;
+  std::uint64_t stamp_ = 0;
+  std::uint64_t reports_ = 0;
+  bool is_reporting_ = false;
+  core::Instant look_at_ = core::Instant::never();
+  std::map<std::string, ModelAlloc> allocs_;
+};
+
+}  // namespace simulator::quick

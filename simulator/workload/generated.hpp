@@ -1,0 +1,58 @@
+// The scenario key `workload` in a whole run: takes generated steps (generated/steps.hpp) on real agents of the first
+// region.
+//
+// Each step is an operation with a stream of its own, so that a failing run can leave steps out and make them simpler.
+// What the steps do to clients is no fault: progress is still asked of the rest of the cluster.
+#pragma once
+
+#include <array>
+#include <map>
+#include <vector>
+
+#include "simulator/checkers/promise_watch.hpp"
+#include "simulator/cluster/cluster.hpp"
+#include "simulator/cluster/operator.hpp"
+#include "simulator/faults/fault_times.hpp"
+#include "simulator/faults/operation.hpp"
+#include "simulator/generated/steps.hpp"
+#include "simulator/report/story.hpp"
+
+namespace simulator {
+
+class GeneratedSteps {
+ public:
+  /// `only`: the operations that are carried out; null: all.
+  GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story, checkers::PromiseWatch& watch,
+                 FaultTimes& faults, io_sim::Choices& choices, const Operations* only);
+
+  /// Puts the steps into the world's queue.
+  void begin();
+  /// No more steps are taken, and clients that have left start again.
+  void end();
+  const std::vector<Operation>& carried_out() const { return carried_out_; }
+
+ private:
+  void take_step(Operation operation);
+  void carry_out(std::monostate) {}
+  void carry_out(const generated::Requests& requests);
+  void carry_out(const generated::NodeEvent& event);
+  void carry_out(const generated::EndTask& end);
+  void carry_out(generated::NewLeader);
+  void bring_back(NodeId node);
+
+  Cluster& cluster_;
+  const Scenario& scenario_;
+  Operator& api_;
+  Story& story_;
+  checkers::PromiseWatch& watch_;
+  FaultTimes& faults_;
+  io_sim::Choices& choices_;
+  const Operations* only_;
+  generated::Mix mix_;
+  generated::Desk desk_;
+  std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // one each way
+  std::vector<Operation> carried_out_;
+  bool is_over_ = false;
+};
+
+}  // namespace simulator

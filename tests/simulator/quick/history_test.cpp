@@ -1,0 +1,114 @@
+// Generated workloads on the servers' logic: the promises hold, and the workloads are worth playing.
+#include <gtest/gtest.h>
+#include <rapidcheck.h>
+#include <rapidcheck/gtest.h>
+
+#include "simulator/quick/history.hpp"
+
+namespace simulator::quick {
+namespace {
+
+constexpr std::size_t most_steps = 16;
+
+std::string failure_of(const History& history, const generated::Mix& mix = {}) {
+  return play(history, mix).broken ? play(history, mix, Telling::everything).story : "";
+}
+
+// RapidCheck takes numbers and steps away, and makes numbers 0, which is the simplest choice.
+rc::Gen<Numbers> some_numbers() {
+  constexpr int enough = 120;
+  return rc::gen::resize(enough, rc::gen::container<Numbers>(rc::gen::inRange<std::uint32_t>(0, 1U << 20)));
+}
+
+RC_GTEST_PROP(Histories, KeepEveryPromise, ()) {
+  const History history{*some_numbers(),
+                        *rc::gen::scale(0.2, rc::gen::container<std::vector<Numbers>>(some_numbers()))};
+  RC_ASSERT(failure_of(history) == "");
+}
+
+TEST(Histories, KeepEveryPromiseInASeededCampaign) {
+  Played sum;
+  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
+    const History history = draw_history(seed, most_steps);
+    const Played played = play(history, {});
+    ASSERT_FALSE(played.broken) << "seed " << seed << "\n" << failure_of(cut_down(history, {}));
+    sum.requests += played.requests;
+    sum.refused += played.refused;
+    sum.placed += played.placed;
+  }
+  // Jobs that are refused, or never run, would prove nothing.
+  EXPECT_LT(sum.refused * 20, sum.requests);
+  EXPECT_GT(sum.placed, sum.requests);
+}
+
+TEST(Histories, ASeedIsOneRun) {
+  const Played first = play(draw_history(7, most_steps), {}, Telling::everything);
+  EXPECT_EQ(first.story, play(draw_history(7, most_steps), {}, Telling::everything).story);
+  EXPECT_EQ(first.hash, play(draw_history(7, most_steps), {}).hash) << "telling changes nothing";
+  EXPECT_NE(first.hash, play(draw_history(8, most_steps), {}).hash);
+}
+
+TEST(Histories, TheSimplestStepRunsOneSmallService) {
+  const Played played = play({{}, {{}}}, {}, Telling::steps);
+  EXPECT_NE(played.story.find("run gen-1: {Type=service"), std::string::npos) << played.story;
+  EXPECT_EQ(played.placed, 1U);
+  EXPECT_EQ(played.refused, 0U);
+}
+
+TEST(Histories, EveryKindOfStepAndBlockIsDrawn) {
+  std::string stories;
+  for (std::uint64_t seed = 1; seed <= 500; ++seed)
+    stories += play(draw_history(seed, most_steps), {}, Telling::steps).story;
+  for (const char* text : {"  change ",
+                           "  scale ",
+                           "  promote ",
+                           "  pause ",
+                           "  resume ",
+                           "  fail ",
+                           "  revert ",
+                           "  stop gen",
+                           "  start ",
+                           "  purge gen",
+                           "  dispatch ",
+                           "  force a launch",
+                           "  drain ",
+                           "  end the drain",
+                           " ineligible",
+                           "  stop allocation",
+                           "  evaluate ",
+                           "  collect garbage",
+                           "take the lock",
+                           "renew the lock",
+                           "release the lock",
+                           " crashes",
+                           " loses power",
+                           " is cut off",
+                           " asked to leave",
+                           " is back",
+                           " as a new node",
+                           "turn preemption on",
+                           "the leader changes",
+                           "Type=sysbatch",
+                           "Canary=",
+                           "AutoRevert",
+                           "StopOnClientAfter",
+                           "distinct_hosts",
+                           "Spreads",
+                           "Lifecycle",
+                           "ProhibitOverlap=true",
+                           "FAULT=checks"})
+    EXPECT_NE(stories.find(text), std::string::npos) << text;
+}
+
+TEST(Histories, AMixLeavesOutWhatItDoesNotName) {
+  const generated::Mix mix{.types = {"system"}, .drivers = {}, .without = {"drain", "power_loss"}};
+  std::string stories;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed)
+    stories += play(draw_history(seed, most_steps), mix, Telling::steps).story;
+  EXPECT_NE(stories.find("Type=system"), std::string::npos);
+  for (const char* text : {"Type=service", "Type=batch", "Type=sysbatch", "  drain ", " loses power"})
+    EXPECT_EQ(stories.find(text), std::string::npos) << text;
+}
+
+}  // namespace
+}  // namespace simulator::quick

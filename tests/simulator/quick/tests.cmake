@@ -1,0 +1,1 @@
+nomad_test(tests_simulator_quick simulator/quick LINK simulator_quick)
