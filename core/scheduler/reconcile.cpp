@@ -1,6 +1,7 @@
 #include "core/scheduler/reconcile.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/scheduler/canaries.hpp"
@@ -38,6 +39,17 @@ void stop_all(const state::State& snapshot, const Allocs& allocs, Reconciled& ou
       out.stops.push_back({alloc, lost_with_node, ClientStatus::lost});
     else
       out.stops.push_back({alloc, not_needed});
+    ++out.updates[alloc->task_group].stop;
+  }
+}
+
+/// A group that is removed or scaled to zero starts fresh if it returns: what has ended holds no instance any more.
+void retire_ended(const Allocs& allocs, Reconciled& out) {
+  std::set<std::string_view> stopped;
+  for (const Stop& stop : out.stops) stopped.insert(stop.alloc->id);
+  for (const Allocation* alloc : allocs) {
+    if (alloc->server_terminal() || !alloc->client_terminal() || stopped.contains(alloc->id)) continue;
+    out.stops.push_back({alloc, not_needed});
     ++out.updates[alloc->task_group].stop;
   }
 }
@@ -155,6 +167,10 @@ Reconciled reconcile(const state::State& snapshot, const model::Job& job, const 
   for (const Stop& stop : out.stops) rule.discount(*stop.alloc);
   for (const model::TaskGroup& group : job.task_groups)
     GroupPass(snapshot, job, group, by_group[group.name], now, rollout, out).run(eval, rule);
+  for (const auto& [name, allocs] : by_group) {
+    const model::TaskGroup* const group = job.find_group(name);
+    if (group == nullptr || group->count == 0) retire_ended(allocs, out);
+  }
   out.rollout = rollout.finish();
   return out;
 }

@@ -39,6 +39,13 @@ TEST_F(BatchWork, IsNotPlacedAgainAfterADrain) {
   EXPECT_EQ(job_status(), model::JobStatus::dead);
 }
 
+TEST_F(BatchWork, ThatHasEndedIsMarkedToStopWhenItsGroupIsScaledToZero) {
+  world.report(first->id, ClientStatus::complete);
+  world.run(batch(0));
+  EXPECT_EQ(world.state.alloc(first->id)->desired_status, model::DesiredStatus::stop);
+  EXPECT_EQ(world.state.alloc(first->id)->client_status, ClientStatus::complete);
+}
+
 TEST_F(BatchWork, RunsElsewhereWhenItsAgentLeaves) {
   state::DrainNode leave;
   leave.node_id = first->node_id;

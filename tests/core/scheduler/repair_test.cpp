@@ -26,6 +26,21 @@ struct ServiceRepair : testing::Test, WebJob {
   }
 };
 
+TEST_F(ServiceRepair, StartsAGroupThatWasRemovedWithAllItsInstances) {
+  model::Job job = service(1, "a", 0);
+  job.task_groups[0].reschedule_policy = model::ReschedulePolicy{};
+  world.run(job);
+  const std::string failed = of_release("a").at(0)->id;
+  crash(failed);
+  model::Job renamed = job;
+  renamed.task_groups[0].name = "other";
+  world.run(renamed);
+  EXPECT_EQ(world.state.alloc(failed)->desired_status, model::DesiredStatus::stop);
+  world.run(job);
+  ASSERT_EQ(live(), "0:a");
+  EXPECT_EQ(of_release("a").at(0)->task_group, "web");
+}
+
 TEST_F(ServiceRepair, ReschedulesOldAllocationsWhileTheDeploymentIsHeld) {
   int number = 0;
   for (const auto status : {DeploymentStatus::running, DeploymentStatus::paused, DeploymentStatus::failed}) {
