@@ -104,7 +104,11 @@ class SystemGroupPass {
     for (const auto& [slot, previous] : found_.vacancies) {
       const bool as_canary = is_canarying() && canaries_ < part_.state.desired_canaries && previous != nullptr &&
                              rollout_.is_canary(*previous);
-      if (place(slot, previous, as_canary)) ++updates_.place;
+      if (!place(slot, previous, as_canary)) continue;
+      ++updates_.place;
+      // An earlier version's run is marked as replaced, although it has ended.
+      if (job_.type == "sysbatch" && previous != nullptr && !previous->server_terminal())
+        pass_.stop({previous, being_updated});
     }
   }
 

@@ -291,6 +291,19 @@ TEST_F(OnAllNodes, ASysbatchVersionIsPlacedOnceOnANodeHoweverItEnds) {
   EXPECT_EQ(of_release("2").size(), 4U);
 }
 
+TEST_F(OnAllNodes, ASysbatchRunThatANewVersionReplacesIsMarkedToStop) {
+  world.add_nodes(1);
+  world.run(sysbatch("1"));
+  const std::string done = on("n0")->id;
+  world.report(done, ClientStatus::complete);
+  evaluate();
+  EXPECT_EQ(world.state.alloc(done)->desired_status, model::DesiredStatus::run);
+  world.run(sysbatch("2"));
+  EXPECT_EQ(world.state.alloc(done)->desired_status, model::DesiredStatus::stop);
+  EXPECT_EQ(world.state.alloc(done)->client_status, ClientStatus::complete);
+  EXPECT_EQ(of_release("2").size(), 1U);
+}
+
 TEST_F(OnAllNodes, ASysbatchJobThatIsPurgedAndRegisteredAgainRunsAgain) {
   world.add_nodes(1);
   world.run(sysbatch("1"));
