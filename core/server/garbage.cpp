@@ -20,6 +20,7 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
   if (!alloc.client_terminal() || alloc.modify_time > until.unix_ns) return false;
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
   if (alloc.server_terminal() || alloc.client_status != model::ClientStatus::failed) return true;
+  if (job->type == "batch" && scheduler::is_older(alloc, *job)) return true;  // its version is never rescheduled
   const model::ReschedulePolicy* const policy = scheduler::reschedule_policy(alloc);
   if (policy == nullptr || (!policy->unlimited && policy->attempts <= 0) || !alloc.next_allocation.empty()) return true;
   if (policy->unlimited || !alloc.reschedule_tracker || alloc.reschedule_tracker->events.empty()) return false;

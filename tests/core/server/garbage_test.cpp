@@ -102,6 +102,20 @@ TEST_F(Garbage, KeepsWhatABatchJobHasDoneAfterAnUpdateInPlace) {
   EXPECT_EQ(world.live("job").size(), 1U);
 }
 
+TEST_F(Garbage, TakesAFailedBatchAllocationOfAnOlderVersion) {
+  model::Job job = job_of("batch", 1);
+  job.task_groups[0].reschedule_policy =
+      model::ReschedulePolicy{.attempts = 1, .interval = 24h, .delay = 1h, .delay_function = "constant"};
+  world.run(job);
+  const std::string failed = world.live("job")[0]->id;
+  world.report(failed, ClientStatus::failed);
+  evaluate();
+  EXPECT_TRUE(all().alloc_ids.empty()) << "it waits to be rescheduled";
+  job.priority = 60;
+  world.run(job);
+  EXPECT_EQ(all().alloc_ids, std::vector{failed});
+}
+
 TEST_F(Garbage, KeepsWhatASysbatchJobHasDoneUntilItsNextVersion) {
   model::Job job = job_of("sysbatch", 1);
   world.run(job);
