@@ -63,6 +63,11 @@ Outcome job_deregister(Call& call) {
                }};
 }
 
+bool allows_rescheduling(const model::TaskGroup* group) {
+  return group != nullptr && group->reschedule_policy &&
+         (group->reschedule_policy->unlimited || group->reschedule_policy->attempts > 0);
+}
+
 Outcome job_evaluate(Call& call) {
   const auto body = body_object(call.request, true);
   if (!body) return body.error();
@@ -82,11 +87,11 @@ Outcome job_evaluate(Call& call) {
   const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::job_register);
   auto answer = registered(eval.id, "", call.query.pretty());
   if (!force) return Write{state::UpdateEvals{{eval}, call.now.wall}, std::move(answer)};
-  // Failed allocations that nothing has replaced are placed again at once, whatever their policy says.
+  // Failed allocations that nothing has replaced are placed again at once, also without attempts left.
   state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
     if (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal() &&
-        alloc->next_allocation.empty()) {
+        alloc->next_allocation.empty() && allows_rescheduling(job->find_group(alloc->task_group))) {
       model::DesiredTransition transition = alloc->desired_transition;
       transition.force_reschedule = true;
       command.transitions.emplace(alloc->id, transition);

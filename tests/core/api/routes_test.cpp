@@ -294,6 +294,25 @@ TEST_F(Routes, StoppingAJobKeepsItAndPurgingDoesNot) {
   EXPECT_EQ(json::parse(gone.body).at("EvalID").as_string(), "");
 }
 
+TEST_F(Routes, ForcedReschedulingSparesAGroupThatIsNeverRescheduled) {
+  fill();
+  model::Allocation failed;
+  view.held.allocs_of_job("default", "web", [&](const auto& alloc) {
+    failed = *alloc;
+    return alloc->terminal() || !alloc->next_allocation.empty();
+  });
+  failed.client_status = model::ClientStatus::failed;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{failed}, {}, now.wall}).error, "");
+  for (const std::int32_t attempts : {0, 1}) {
+    model::Job job = *view.held.job("default", "web");
+    for (model::TaskGroup& group : job.task_groups)
+      group.reschedule_policy = model::ReschedulePolicy{.attempts = attempts, .delay_function = "constant"};
+    ASSERT_EQ(apply(state::RegisterJob{job, {}, {}, now.wall}).error, "");
+    EXPECT_EQ(write("PUT", "/v1/job/web/evaluate", R"({"EvalOptions": {"ForceReschedule": true}})").status, 200);
+    EXPECT_EQ(view.held.alloc(failed.id)->desired_transition.force_reschedule.value_or(false), attempts > 0);
+  }
+}
+
 TEST_F(Routes, EvaluatingAndScalingAJob) {
   write("PUT", "/v1/jobs", job_body);
   EXPECT_EQ(write("PUT", "/v1/job/hello/evaluate").status, 200);
