@@ -25,7 +25,7 @@ def _arguments() -> argparse.Namespace:
     play = commands.add_parser("play", help="play histories on a program, and write a record")
     play.add_argument("program", help="an absolute path")
     play.add_argument("record")
-    play.add_argument("seeds", type=_seeds, help="for example 0-215 or 7,12")
+    play.add_argument("seeds", type=_seeds, help="for example 0-287 or 7,12")
     play.add_argument("--clusters", type=int, default=2, help="how many run at a time")
     compare = commands.add_parser("compare", help="compare a record of this program with records of HashiCorp's Nomad")
     compare.add_argument("ours")

@@ -104,11 +104,13 @@ def _joins_sysbatch(case: Case) -> Case:
 def _sysbatch_changed_in_place(case: Case) -> Case:
     if case.type != "sysbatch" or case.action not in ("run", "revert", "start"):
         return case
-    done = {(one.group, one.zone) for one in case.theirs.allocs if one.ended and one.desired == "run" and not one.new}
+    done = {(one.group, one.zone) for one in case.their_points[-1].allocs if one.client in ("complete", "failed")}
     again = {(one.group, one.zone) for one in case.theirs.allocs if one.new}
     rerun = [one for one in case.only_ours if one.new and (one.group, one.zone) in done - again]
+    if not rerun:
+        return case
     places = {(one.group, one.zone) for one in rerun}
-    return case.dropping(ours=rerun).pairing(
+    return case.dropping(ours=rerun).allowing_status("running/dead").pairing(
         lambda mine, other: (mine.group, mine.zone) in places and other.ended and mine == other._replace(desired="stop"))
 
 
