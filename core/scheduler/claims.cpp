@@ -13,16 +13,6 @@ namespace core::scheduler {
 using model::Allocation;
 using model::ClientStatus;
 
-namespace {
-
-// Until its node is back or purged, or an operator or a drain stops it.
-bool is_kept_without_limit(const state::State& snapshot, const Allocation& alloc, const model::TaskGroup& group) {
-  return !replaces_the_away(group) && alloc.client_status != ClientStatus::pending &&
-         !alloc.desired_transition.migrate.value_or(false) && snapshot.node(alloc.node_id) != nullptr;
-}
-
-}  // namespace
-
 bool is_node_gone(const state::State& snapshot, const Allocation& alloc) {
   const auto node = snapshot.node(alloc.node_id);
   return node == nullptr || node->status == model::NodeStatus::down;
@@ -69,10 +59,6 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
     return;
   }
   const auto patience = lost_after(*group);
-  if (!patience && is_kept_without_limit(snapshot_, alloc, *group)) {
-    claim.standing = Standing::away;
-    return;
-  }
   if (node_is_gone || !patience || alloc.client_status == ClientStatus::pending) return;
   claim.lost_at = since + *patience;
   if (claim.lost_at <= now_for(alloc)) return;

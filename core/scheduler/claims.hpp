@@ -29,7 +29,7 @@ struct Claim {
   /// Failed or away: when the reschedule policy replaces it. Empty: never, or not before its deployment allows it.
   std::optional<WallTime> replace_at{};
   bool is_due = false;  // `replace_at` has come
-  WallTime lost_at{};   // away or cut off: when it counts as lost. Unset: never
+  WallTime lost_at{};   // away or cut off: when it counts as lost
 };
 
 /// Whether the node is down or no longer known.

@@ -28,13 +28,10 @@ void FollowUps::arrange(std::vector<Later> later, const model::Job& job, Rng& rn
   });
   for (const Later& one : later) {
     if (one.reason != Later::Reason::stopped && is_stopped(*one.alloc)) continue;
-    if (!one.at.is_set()) {
-      if (one.alloc->client_status != model::ClientStatus::unknown) note(one, "");
-    } else if (has_follow_up(one)) {
+    if (has_follow_up(one))
       needed_.insert(one.alloc->followup_eval_id);
-    } else {
+    else
       note(one, evaluation_for(one, job, rng));
-    }
   }
 }
 

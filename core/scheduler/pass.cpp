@@ -4,7 +4,6 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
-#include "core/scheduler/claims.hpp"
 #include "core/scheduler/preemption.hpp"
 #include "core/scheduler/reschedule.hpp"
 
@@ -72,10 +71,8 @@ std::string Pass::deployment_id_of(const model::TaskGroup& group) const {
 
 void Pass::stop(const Stop& stop) {
   selector_->stop(*stop.alloc);
-  // Nobody will report the end of one whose node is gone.
-  const bool is_lost = !stop.alloc->client_terminal() && is_node_gone(snapshot_, *stop.alloc);
-  out_.plan.stops.push_back({stop.alloc->id, stop.alloc->node_id, std::string(stop.description),
-                             is_lost ? model::ClientStatus::lost : stop.client_status, ""});
+  out_.plan.stops.push_back(
+      {stop.alloc->id, stop.alloc->node_id, std::string(stop.description), stop.client_status, ""});
 }
 
 void Pass::unstop(const model::Allocation& alloc) {

@@ -70,7 +70,7 @@ struct Later {
     silent,   // its node is silent: it is `unknown` meanwhile, and is replaced or given up then
   };
   const model::Allocation* alloc = nullptr;
-  WallTime at;  // unset: a silent one is waited for without a limit
+  WallTime at;
   Reason reason = Reason::failed;
 };
 

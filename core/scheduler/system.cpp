@@ -209,9 +209,12 @@ class SystemGroupPass {
 };
 
 /// Whoever submits a job is told why a group can run nowhere. Nothing is queued for it.
-void explain_no_node(Pass& pass, const model::TaskGroup& group) {
+void explain_no_node(Pass& pass, const model::Job& job, const model::TaskGroup& group) {
+  // The selector of the pass remembers only that a class of nodes is ineligible, not why.
+  Rng order(0);
+  Selector selector(pass.cluster(), job, Algorithm::binpack, 1, order);
   pass.cluster().look_for_volumes(group, "");
-  if (!pass.selector().select(group, {})) pass.out().eval.failed_tg_allocs[group.name] = pass.selector().metrics();
+  if (!selector.select(group, {})) pass.out().eval.failed_tg_allocs[group.name] = selector.metrics();
 }
 
 void keep_the_rest(Pass& pass, const model::TaskGroup& group, const SystemGroup& found) {
@@ -243,7 +246,7 @@ void plan_system(Pass& pass, const state::State& snapshot, const model::Evaluati
     if (found == groups.end()) continue;
     const auto placed = SystemGroupPass(pass, snapshot, job, group, found->second, rollout).run(deployment.get());
     deployed.insert(deployed.end(), placed.begin(), placed.end());
-    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, group);
+    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, job, group);
   }
   pass.begin(rollout.finish());
   for (const auto& [index, is_canary] : deployed) {

@@ -170,32 +170,10 @@ TEST_F(SilentNode, IsNotMarkedUnknownByAPlanThatIsCheckedAfterItsNodeIsBack) {
   EXPECT_EQ(status(), ClientStatus::failed);
 }
 
-TEST_F(SilentNode, IsNeverReplacedWithReplaceFalseAndNoLostAfter) {
+TEST_F(SilentNode, IsLostAndReplacedWithReplaceFalseButNoLostAfter) {
   disconnect().replace = false;
   start(NodeStatus::down);
-  pass_time(48h);
-  EXPECT_EQ(replacement(), nullptr);
-  EXPECT_EQ(status(), ClientStatus::unknown);
-  EXPECT_TRUE(world.evals(model::EvalStatus::pending).empty());
-  come_back();
-  EXPECT_EQ(live(), "0:a");
-  EXPECT_EQ(status(), ClientStatus::running);
-}
-
-TEST_F(SilentNode, WithReplaceFalseIsReplacedWhenAnOperatorStopsIt) {
-  disconnect().replace = false;
-  start(NodeStatus::down);
-  world.apply(state::UpdateDesiredTransition{{{original->id, {.migrate = true}}}, {}, world.now});
-  evaluate();
   EXPECT_NE(replacement(), nullptr);
-  EXPECT_EQ(status(), ClientStatus::lost);
-}
-
-TEST_F(SilentNode, WithReplaceFalseIsLostWhenItIsScaledAway) {
-  disconnect().replace = false;
-  start(NodeStatus::down);
-  job.task_groups[0].count = 0;
-  world.run(job);
   EXPECT_EQ(status(), ClientStatus::lost);
 }
 

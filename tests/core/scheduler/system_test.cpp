@@ -212,6 +212,13 @@ TEST_F(OnAllNodes, AnUpdateWaitsWhileAnUpdatedNodeStartsItsTaskAgain) {
   EXPECT_EQ(of_release("1").size(), 1U);
 }
 
+TEST_F(OnAllNodes, NamesTheConstraintThatNoNodeMeets) {
+  world.add_nodes(2);
+  model::Job job = version("1");
+  job.constraints.push_back({"${meta.rack}", "none", "="});
+  EXPECT_TRUE(world.run(job).failed_tg_allocs.at("web").constraint_filtered.contains("${meta.rack} = none"));
+}
+
 TEST_F(OnAllNodes, StaysOnANodeWhoseDriverIsAway) {
   run_first(1, version("1", 1, 0));
   model::Node node = *world.state.node("n0");
