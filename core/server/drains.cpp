@@ -47,7 +47,7 @@ void Drains::applied(Now now, const state::Command&, const state::Applied& resul
         draining_.insert(row.key);
       else if (draining_.erase(row.key) == 0)
         continue;
-    } else if (row.table != state::Table::allocs || draining_.empty()) {
+    } else if ((row.table != state::Table::allocs && row.table != state::Table::jobs) || draining_.empty()) {
       continue;
     }
     look_at_ = std::min(look_at_, now.instant + gathering_window);

@@ -52,6 +52,19 @@ TEST_F(Draining, MovesTheNextOneWhenTheReplacementIsHealthy) {
   EXPECT_EQ(marked("web"), 2);
 }
 
+TEST_F(Draining, GoesOnWhenALowerCountAllowsIt) {
+  model::Job job = make_job("web", 2);
+  run_healthy(job);
+  world.report(world.live("web").at(0)->id, model::ClientStatus::failed);
+  drain();
+  look();
+  ASSERT_EQ(marked("web"), 0);
+  job.task_groups[0].count = 1;
+  bench.apply(state::RegisterJob{job, {}, {}, world.now});
+  look();
+  EXPECT_EQ(marked("web"), 1);
+}
+
 TEST_F(Draining, DoesNotMoveMoreBecauseCanariesRun) {
   model::Job job = make_job("web", 3);
   job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1, .canary = 2};
