@@ -136,6 +136,8 @@ std::string format_next_launch(const Json& job, std::int64_t now) {
   const Json& periodic = at(job, "Periodic");
   const auto zone = core::cron::Zone::find(text(periodic, "TimeZone"));
   if (!periodic.is_object() || !truth(periodic, "Enabled") || !zone) return {};
+  // Only the jobs that are dispatched from it are launched.
+  if (at(job, "ParameterizedJob").is_object() && !truth(job, "Dispatched")) return {};
   std::vector<std::string> specs{text(periodic, "Spec")};
   for (const auto& spec : items(periodic, "Specs")) specs.push_back(text(spec));
   std::optional<std::int64_t> next;
