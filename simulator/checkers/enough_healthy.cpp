@@ -40,8 +40,9 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
   commit.before->allocs_of_job(plan->job->namespace_, plan->job->id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool canary = alloc->deployment_status && alloc->deployment_status->canary;
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
-    if (alloc->modify_time > known) return true;   // the plan may rest on what it was before
-    if (surplus.contains(alloc->id)) return true;  // the count has gone down: it is not missing
+    if (alloc->modify_time > known) return true;       // the plan may rest on what it was before
+    if (surplus.contains(alloc->id)) return true;      // the count has gone down: it is not missing
+    if (!alloc->next_allocation.empty()) return true;  // it is unknown, and another has its place
     // A system job wants nothing on a node that is silent.
     if (plan->job->type == "system" && !promises::is_on_ready_node(*commit.before, *alloc)) return true;
     Group& group = groups[alloc->task_group];

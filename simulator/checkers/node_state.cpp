@@ -1,6 +1,7 @@
 #include "simulator/checkers/node_state.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -38,6 +39,8 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
     const NodeId node = client.node;
     // A client may speak to any server, and that one to the leader: well is who has no faults around.
     const bool reachable = world.network().cuts() == 0 && !world.is_paused(node) && world.lag(node) == core::Duration{};
+    // It may have been up between two looks.
+    if (std::exchange(client.life, world.life(node)) != world.life(node) && !world.is_up(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);
     if (leader && !wrong) wrong = judge(round, client, cluster.server(*leader)->state());
   }

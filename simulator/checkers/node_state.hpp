@@ -23,6 +23,7 @@ class NodeState final : public Checker {
     NodeId node;
     enum class Is { unknown, well, gone } is = Is::unknown;
     TrueTime since;
+    std::uint64_t life = 0;  // at the last look
   };
   void note(Client& client, Client::Is is, TrueTime at) const;
   std::optional<std::string> judge(const Round& round, const Client& client, const core::state::State& state) const;

@@ -28,6 +28,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
 
   promises::Promises& promises() { return promises_; }
   core::WallTime wall() const;
+  bool has_seen_a_placement() const { return promises_.state().table_index(core::state::Table::allocs) > 0; }
 
  private:
   bool works(const core::model::Node& node) const override;

@@ -51,6 +51,7 @@ class Deployments final : public Promise {
              const auto was = before.task_groups.find(entry.first);
              return was == before.task_groups.end() || was->second.promoted != entry.second.promoted ||
                     was->second.healthy_allocs < entry.second.healthy_allocs ||
+                    was->second.desired_total != entry.second.desired_total ||
                     (was->second.placed_allocs == 0 && entry.second.placed_allocs > 0);
            });
   }

@@ -70,8 +70,8 @@ class Disconnects final : public Promise {
       const auto wait = stop_on_client_after(group);
       const auto since = past_.silent_since(node->id);
       const auto limit = lost_after(group);
-      const bool is_waited_for = !limit || (since && node->status == model::NodeStatus::disconnected &&
-                                            !may_be_over(change.now, *since, *limit));
+      const bool is_waited_for =
+          limit && since && node->status == model::NodeStatus::disconnected && !may_be_over(change.now, *since, *limit);
       if (!replaces_disconnected(group) && is_waited_for && previous->client_status != model::ClientStatus::pending &&
           !previous->server_terminal())
         wrong = "replaces an allocation of a silent node, and its group says replace = false";

@@ -24,7 +24,22 @@ std::vector<const model::Constraint*> constraints_of(const model::Job& job, cons
 
 bool is_distinct(const model::Constraint& constraint) { return constraint.operand.starts_with("distinct_"); }
 
-// Nothing: the node does not have it.
+// Memory and static ports are the only resources that run out in generated jobs.
+bool needs_only_memory(const model::TaskGroup& group) {
+  constexpr std::int32_t little_cpu = 100;
+  const auto is_plain = [](const model::Task& task) {
+    return task.resources && task.resources->cores == 0 && task.resources->devices.empty() &&
+           task.resources->networks.empty() && task.resources->cpu <= little_cpu;
+  };
+  const auto is_of_host = [](const model::NetworkResource& network) {
+    return network.mode.empty() || network.mode == "host";
+  };
+  return group.volumes.empty() && std::ranges::all_of(group.tasks, is_plain) &&
+         std::ranges::all_of(group.networks, is_of_host);
+}
+
+}  // namespace
+
 std::optional<std::string> value_of(const std::string& target, const model::Node& node) {
   if (!target.starts_with("${") || !target.ends_with('}')) return target;
   const std::string name = target.substr(2, target.size() - 3);
@@ -50,22 +65,6 @@ std::optional<bool> holds(const model::Constraint& constraint, const model::Node
   if (constraint.l_target == "${attr.nomad.version}") return true;
   return std::nullopt;
 }
-
-// Memory and static ports are the only resources that run out in generated jobs.
-bool needs_only_memory(const model::TaskGroup& group) {
-  constexpr std::int32_t little_cpu = 100;
-  const auto is_plain = [](const model::Task& task) {
-    return task.resources && task.resources->cores == 0 && task.resources->devices.empty() &&
-           task.resources->networks.empty() && task.resources->cpu <= little_cpu;
-  };
-  const auto is_of_host = [](const model::NetworkResource& network) {
-    return network.mode.empty() || network.mode == "host";
-  };
-  return group.volumes.empty() && std::ranges::all_of(group.tasks, is_plain) &&
-         std::ranges::all_of(group.networks, is_of_host);
-}
-
-}  // namespace
 
 std::optional<bool> may_run_on(const model::Job& job, const model::TaskGroup& group, const model::Node& node) {
   const auto has_node = [&](const std::string& pattern) { return core::base::matches_glob(pattern, node.datacenter); };

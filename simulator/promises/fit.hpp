@@ -10,6 +10,10 @@
 
 namespace simulator::promises {
 
+/// Of "${meta.rack}" and the like. Nothing: the node does not have it.
+std::optional<std::string> value_of(const std::string& target, const model::Node& node);
+/// Nothing: open.
+std::optional<bool> holds(const model::Constraint& constraint, const model::Node& node);
 /// By datacenter, node pool, drivers and constraints, without `distinct_hosts` and `distinct_property`. Nothing: open.
 std::optional<bool> may_run_on(const model::Job& job, const model::TaskGroup& group, const model::Node& node);
 /// Whether the group or its job has `distinct_hosts` or `distinct_property`.

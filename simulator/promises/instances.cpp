@@ -34,7 +34,7 @@ class Instances final : public Promise {
       std::set<std::string_view> names;
       std::int64_t settled = 0;
       for (const Alloc& alloc : group.allocs) {
-        if (is_canary(*alloc) || !is_settled(moment.state, *alloc)) continue;
+        if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
         ++settled;
         if (!names.insert(alloc->name).second) debts.push_back(fmt::format("{} is there twice", alloc->name));
         if (alloc->index() >= group.count() && has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
@@ -54,7 +54,8 @@ class Instances final : public Promise {
     const Group group = group_in(state, placed);
     if (group.spec == nullptr) return false;
     const auto counts = [&](const model::Allocation& alloc) {
-      return is_live(alloc) && is_canary(alloc) == is_canary(placed);
+      return is_live(alloc) &&
+             (alloc.create_index > state.index() ? is_canary(alloc) : is_on_trial(state, alloc)) == is_canary(placed);
     };
     std::int64_t live = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
       const Alloc later = change.after.alloc(alloc->id);
@@ -71,7 +72,8 @@ class Instances final : public Promise {
     return std::ranges::any_of(std::array{group.spec, &spec_of(alloc)}, [&](const model::TaskGroup* spec) {
       const auto wait = stop_on_client_after(*spec);
       const WallTime from = std::max(since.value_or(WallTime{}), WallTime{alloc.modify_time});
-      return !replaces_disconnected(*spec) || (wait && !is_over(moment.now, from, *wait + terms_.silence));
+      return (!replaces_disconnected(*spec) && lost_after(*spec)) ||
+             (wait && !is_over(moment.now, from, *wait + terms_.silence));
     });
   }
 
@@ -86,7 +88,7 @@ class Instances final : public Promise {
   void owe_repairs(const Moment& moment, const Group& group, Debts& debts) const {
     if (places_taken(moment, group) > group.count()) return;
     for (const Alloc& alloc : group.allocs) {
-      if (alloc->terminal() || is_canary(*alloc) || !alloc->next_allocation.empty()) continue;
+      if (alloc->terminal() || is_on_trial(moment.state, *alloc) || !alloc->next_allocation.empty()) continue;
       const auto node = moment.state.node(alloc->node_id);
       const bool is_silent =
           node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
@@ -104,7 +106,7 @@ class Instances final : public Promise {
     std::set<std::string_view> names;
     const bool ends = is_batch(*group.job);
     for (const Alloc& alloc : group.allocs) {
-      if (is_canary(*alloc) || (alloc->terminal() && !alloc->next_allocation.empty())) continue;
+      if (is_on_trial(moment.state, *alloc) || (alloc->terminal() && !alloc->next_allocation.empty())) continue;
       const bool is_done = ends && alloc->client_status == model::ClientStatus::complete;
       const bool is_lost = alloc->client_status == model::ClientStatus::lost || !alloc->alloc_states.empty();
       if (!alloc->terminal() || (is_done && has_version(*alloc, *group.job)) ||

@@ -52,7 +52,7 @@ class Launches final : public Promise {
 
   static bool has_open_child(const State& state, const model::Job& parent) {
     bool found = false;
-    state.jobs(parent.namespace_, parent.id + "/", [&](const Ref<model::Job>& child) {
+    state.jobs(parent.namespace_, parent.id + "/periodic-", [&](const Ref<model::Job>& child) {
       found = child->parent_id == parent.id && child->status != model::JobStatus::dead;
       return !found;
     });

@@ -1,5 +1,5 @@
 // PLACE: an allocation is placed only for a job that wants it, on a ready and eligible node that meets its constraints
-// and has room for it. Of the nodes that were scored it gets the best.
+// and has room for it.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -38,8 +38,6 @@ class Placement final : public Promise {
       return "which does not meet its constraints";
     if (wants_distinct(*alloc.job, group) && !is_per_node(*alloc.job) && is_not_distinct(change.after, alloc))
       return "against distinct_hosts or distinct_property";
-    if (alloc.metrics != nullptr && alloc.preempted_allocations.empty() && !has_best_score(alloc))
-      return "though another node has a higher score";
     return overcommitment(change.after, alloc);
   }
 
@@ -52,15 +50,6 @@ class Placement final : public Promise {
       return other->create_index == alloc.create_index && !has_version(*other, *alloc.job);
     });
     return node != nullptr && breaks_distinct(state, *alloc.job, spec_of(alloc), *node, others);
-  }
-
-  static bool has_best_score(const model::Allocation& alloc) {
-    const auto& scores = alloc.metrics->score_meta_data;
-    const auto own = std::ranges::find(scores, alloc.node_id, &model::NodeScore::node_id);
-    // Nodes with a score of 0 or less may be passed over.
-    return own == scores.end() || std::ranges::none_of(scores, [&](const model::NodeScore& one) {
-             return one.norm_score > std::max(0.0, own->norm_score);
-           });
   }
 
   static Wrong overcommitment(const State& state, const model::Allocation& alloc) {

@@ -29,7 +29,8 @@ constexpr std::array listed{
     Listed{"STATUS", make_statuses},    Listed{"GARBAGE", make_garbage},
     Listed{"LOCK", make_locks},         Listed{"HANDOVER", make_handover},
     Listed{"RESTART", make_restarts},   Listed{"KILL", make_kills},
-    Listed{"VERDICT", make_health},
+    Listed{"VERDICT", make_health},     Listed{"LIFECYCLE", make_lifecycle},
+    Listed{"RANK", make_ranking},
 };
 
 constexpr std::size_t most_earlier_states = 2000;

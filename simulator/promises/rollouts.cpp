@@ -89,9 +89,9 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
     const auto is_behind = [&](const Alloc& alloc) {
       if (!is_settled(state, *alloc) || !state.node(alloc->node_id)->ready()) return false;
       if (proven.contains(Past::place_of(*alloc))) return false;
-      // A node without room for the new version of a system job keeps the old one.
+      // A node without room for the new version of a system job keeps the old one. Another group may take the room.
       if (is_per_node(*job) && !has_version(*alloc, *job))
-        return has_room(state, *job, *group.spec, *state.node(alloc->node_id));
+        return job->task_groups.size() == 1 && has_room(state, *job, *group.spec, *state.node(alloc->node_id));
       return !has_version(*alloc, *job) || (alloc->deployment_id == deployment.id && health_of(*alloc) != true);
     };
     const auto is_good = [&](const Alloc& alloc) { return is_settled(state, *alloc) && !is_behind(alloc); };

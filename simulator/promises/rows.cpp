@@ -106,6 +106,11 @@ bool is_live(const model::Allocation& alloc) {
 bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool is_on_trial(const State& state, const model::Allocation& alloc) {
+  const auto deployment = is_canary(alloc) ? state.deployment(alloc.deployment_id) : nullptr;
+  return is_canary(alloc) && (deployment == nullptr || awaits_promotion(*deployment, alloc.task_group));
+}
+
 std::optional<bool> health_of(const model::Allocation& alloc) {
   return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
 }

@@ -50,6 +50,8 @@ const model::TaskGroup& spec_of(const model::Allocation& alloc);
 /// It is to run, has not ended, and its client is not known to be silent.
 bool is_live(const model::Allocation& alloc);
 bool is_canary(const model::Allocation& alloc);
+/// It is a canary, and not promoted. A promotion leaves the mark on one that was not healthy at that moment.
+bool is_on_trial(const State& state, const model::Allocation& alloc);
 bool is_migrating(const model::Allocation& alloc);
 std::optional<bool> health_of(const model::Allocation& alloc);
 bool has_version(const model::Allocation& alloc, const model::Job& job);

@@ -73,10 +73,10 @@ class Updates final : public Promise {
       if (group.spec == nullptr) return false;
       auto deployment = past_.deployment_of(state, *group.job);
       if (deployment == nullptr) deployment = past_.deployment_of(change.after, *group.job);
-      const bool is_on_trial = deployment != nullptr && awaits_promotion(*deployment, alloc.task_group);
-      if (!has_version(alloc, *group.job)) return is_on_trial || past_.is_held(state, group);
+      const bool has_canaries = deployment != nullptr && awaits_promotion(*deployment, alloc.task_group);
+      if (!has_version(alloc, *group.job)) return has_canaries || past_.is_held(state, group);
       const Alloc previous = state.alloc(alloc.previous_allocation);
-      return !is_on_trial || is_canary(alloc) || is_per_node(*group.job) ||
+      return !has_canaries || is_canary(alloc) || is_per_node(*group.job) ||
              (previous != nullptr && has_version(*previous, *group.job));
     };
     if (change.was_right(is_allowed)) return std::nullopt;

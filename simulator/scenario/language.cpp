@@ -230,7 +230,7 @@ void describe(Keys<WorkloadPlan>& keys) {
   keys.named("the workload")
       .key("jobs", &WorkloadPlan::jobs, "how many jobs are drawn: gen-1 and so on")
       .key("steps", &WorkloadPlan::steps,
-           "how many steps are taken before `until`; 0 only checks the scenario's own jobs")
+           "how many steps are taken, as far as they fit before `until`; 0 only checks the scenario's own jobs")
       .key("pause", &WorkloadPlan::pause, "the time between two steps")
       .key("from", &WorkloadPlan::from, "when the first step is taken")
       .key("rest", &WorkloadPlan::rest, "how long the promises are watched after `until`, at least")

@@ -246,7 +246,7 @@ struct WorkloadPlan {
   Count jobs{1, 3};
   Count steps{4, 20};
   Span pause{Duration{1'000'000'000}, Duration{20'000'000'000}};
-  Duration from{10'000'000'000};
+  Duration from{45'000'000'000};  // by then clients with the default heartbeat are ready
   Duration rest{60'000'000'000};  // the run goes on at least so long after `until`
   std::vector<std::string> types;
   std::vector<std::string> drivers;

@@ -10,9 +10,11 @@
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "simulator/mutants/known_bugs.hpp"
+#include "simulator/promises/promises.hpp"
 #include "simulator/run/difference.hpp"
 #include "simulator/search/hunt.hpp"
 #include "tests/simulator/program.hpp"
@@ -257,6 +259,27 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
   for (const char* invariant : {"MONO", "COMPLETE", "ELECT", "STEADY", "HEAL", "SMSAFE", "IMMUTABLE", "QUORUM", "LIN",
                                 "STATEHASH", "LOGMATCH", "CAP", "EVALEND", "DURABLE"})
     EXPECT_NE(bench.text.find(invariant), std::string::npos) << "nothing made " << invariant << " fall\n" << bench.text;
+}
+
+// P01 breaks the first rule of the list, and so on.
+TEST(KnownBugs, EachPromiseIsBrokenByOne) {
+  const std::vector<std::string_view> rules = promises::invariants();
+  const auto first_of_clients = std::ranges::find(rules, "HANDOVER");
+  for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
+    const std::string bug = fmt::format(" --mutant P{:02}", rule - rules.begin() + 1);
+    const std::string campaign = rule < first_of_clients
+                                     ? " jobs --seeds 3000 --no-shrink"
+                                     : " run " + scenario_path("generated") + " --seeds 100 --shrink-time 0";
+    const Output found = run_program(NOMAD_SIM_MUTANTS + campaign + bug);
+    EXPECT_EQ(found.code, 1) << bug;
+    EXPECT_NE(found.text.find(std::string(*rule) + " f"), std::string::npos) << bug << "\n" << found.text;
+  }
+}
+
+TEST(KnownBugs, AGeneratedFailureIsCutDownToAFewSteps) {
+  const Output found = run_program(std::string(NOMAD_SIM_MUTANTS) + " jobs --mutant P07");
+  EXPECT_NE(found.text.find("\n2 of its "), std::string::npos) << found.text;
+  EXPECT_NE(found.text.find("  drain client-"), std::string::npos) << found.text;
 }
 
 TEST(KnownBugs, NothingFallsWithoutThem) {

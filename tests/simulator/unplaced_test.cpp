@@ -166,5 +166,17 @@ TEST_F(Unproven, RequireIsNotMetAfterTheFaultsHaveEnded) {
   EXPECT_TRUE(ends(sim(quiet + "until: 25s\n", "--seeds 2"), 0, "a: 2 held, 0 fell;"));
 }
 
+TEST(Unplaced, AWorkloadThatPlacesNothingProvesNothing) {
+  const auto run_with = [](const std::string& workload) {
+    const auto scenario =
+        read_scenario("test.yaml", "cluster: {servers: 1, clients: 2}\nuntil: 3m\nworkload: " + workload);
+    EXPECT_TRUE(scenario.has_value()) << scenario.error();
+    return run_once(*scenario, {});
+  };
+  EXPECT_TRUE(run_with("{from: 10m}").unproven());
+  EXPECT_FALSE(run_with("{steps: 10}").unproven());
+  EXPECT_FALSE(run_with("{steps: 0}").unproven());
+}
+
 }  // namespace
 }  // namespace simulator
