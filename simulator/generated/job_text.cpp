@@ -36,7 +36,7 @@ std::string text_of(const boost::json::value& value) {
 }
 
 std::string text_of(std::string_view key, const boost::json::value& value) {
-  const std::string text = text_of(value);
+  std::string text = text_of(value);
   if (key == "TaskGroups" || key == "Tasks") return text;
   return std::string(key) + (text.starts_with('{') ? "" : "=") + text;
 }

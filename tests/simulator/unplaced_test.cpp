@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "simulator/run/run.hpp"
 #include "tests/simulator/program.hpp"
 
 namespace simulator {
