@@ -278,6 +278,8 @@ struct ReadFile {
 struct ListFiles {
   world::ListAllocDir list;  // without token
   std::function<Answer(const world::AllocDirListed&)> answer;
+  /// Asked before `answer`. If it gives a read, that is made next and answers the request.
+  std::function<std::optional<ReadFile>(const world::AllocDirListed&)> then_read{};
 };
 /// Tasks of an allocation on this client are to start again, or to get a signal.
 struct TellTasks {
@@ -350,6 +352,7 @@ struct FollowLog {
   bool from_end = false;
   bool follow = true;
   bool plain = false;
+  bool until_task_ends = false;  // the stream closes once the task is dead and its log is read
 };
 /// Stream this agent's log lines at `level` and above until the caller hangs up.
 struct MonitorLogs {

@@ -2,5 +2,5 @@
 add_library(core_cron STATIC)
 target_sources(core_cron
   PRIVATE cron.cpp zone.cpp zones.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES cron.hpp zone.hpp)
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES cron.hpp time_zones.hpp zone.hpp)
 target_link_libraries(core_cron PRIVATE fmt::fmt)

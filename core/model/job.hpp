@@ -312,6 +312,10 @@ struct JsonRules<model::Job> {
   static constexpr std::array rules{JsonRule{"ui", "UI"}};
 };
 template <>
+struct JsonRules<model::JobUiLink> {
+  static constexpr std::array rules{JsonRule{"url", "Url"}};
+};
+template <>
 struct JsonRules<model::VolumeMountOptions> {
   static constexpr std::array rules{JsonRule{"fs_type", "FSType"}};
 };

@@ -28,7 +28,8 @@ struct ClientTls {
   bool skip_verify = false;
   std::string ca_pem;  // authorities themselves, beside those of the files
 };
-/// Effect: one HTTP request over a connection of its own. Redirects are answers like others. Answered by HttpAnswered.
+/// Effect: one HTTP request over a connection of its own. Redirects are answers like others, unless `to_service`.
+/// Answered by HttpAnswered.
 struct CallHttp {
   WorkToken token;
   std::string method = "GET";
@@ -39,6 +40,8 @@ struct CallHttp {
   ClientTls tls;
   Duration timeout{};              // for all of it
   std::uint64_t answer_limit = 0;  // bytes of the answer's body; the rest is neither waited for nor told
+  /// It goes to Consul, Vault or an identity provider: redirects are followed, and the environment's proxy is used.
+  bool to_service = false;
 };
 /// Event: the answer, or why there is none.
 struct HttpAnswered {
@@ -61,7 +64,8 @@ struct TcpConnected {
 };
 
 BOOST_DESCRIBE_STRUCT(ClientTls, (), (ca_file, ca_path, cert_file, key_file, server_name, skip_verify, ca_pem))
-BOOST_DESCRIBE_STRUCT(CallHttp, (), (token, method, url, unix_socket, headers, body, tls, timeout, answer_limit))
+BOOST_DESCRIBE_STRUCT(CallHttp, (),
+                      (token, method, url, unix_socket, headers, body, tls, timeout, answer_limit, to_service))
 BOOST_DESCRIBE_STRUCT(HttpAnswered, (), (token, status, headers, body, error, code))
 BOOST_DESCRIBE_STRUCT(ConnectTcp, (), (token, address, timeout))
 BOOST_DESCRIBE_STRUCT(TcpConnected, (), (token, error))

@@ -1,0 +1,32 @@
+// Time zones as a machine's tzdata has them, as plain data.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+
+namespace core::cron {
+
+/// Clocks are `offset` seconds ahead of UTC before `until`, in seconds since 1970.
+struct ZonePeriod {
+  std::int64_t until = 0;
+  std::int64_t offset = 0;
+};
+BOOST_DESCRIBE_STRUCT(ZonePeriod, (), (until, offset))
+
+struct ZoneData {
+  std::vector<ZonePeriod> periods;  // in order of time
+  std::string rule;                 // holds after the last period: "CET-1CEST,M3.5.0,M10.5.0/3"
+};
+BOOST_DESCRIBE_STRUCT(ZoneData, (), (periods, rule))
+
+/// The zones that differ from the built-in table (zones.cpp) or are not in it.
+struct TimeZones {
+  std::map<std::string, ZoneData> by_name;
+};
+BOOST_DESCRIBE_STRUCT(TimeZones, (), (by_name))
+
+}  // namespace core::cron
