@@ -188,6 +188,11 @@ struct Allocation {
 
   /// It runs and is to run: what it offers may be used.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
+  /// Its `services` are in the catalog. A client marks all of a pending allocation's instances, or none.
+  bool lists_services() const {
+    return serves() || (desired_status == DesiredStatus::run && client_status == ClientStatus::pending &&
+                        !services.empty() && services.front().while_pending);
+  }
   /// The servers want it stopped.
   bool server_terminal() const { return desired_status != DesiredStatus::run; }
   /// The client says it has ended (or is gone with its node).

@@ -117,9 +117,10 @@ struct ServiceInstance {
   std::vector<std::string> tags;
   std::string address;
   std::int32_t port = 0;
+  bool while_pending = false;  // it is listed although no task of its allocation runs; level 3
   friend bool operator==(const ServiceInstance&, const ServiceInstance&) = default;
 };
-BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port))
+BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while_pending))
 
 }  // namespace core::model
 
