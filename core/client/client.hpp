@@ -44,8 +44,9 @@ struct BridgeSettings {
   std::string name = "nomad";
   std::string subnet = "172.26.64.0/20";
   bool hairpin_mode = false;  // an allocation reaches its own ports by the host's address
+  std::string subnet_ipv6{};  // empty: the bridge has IPv4 only
 };
-BOOST_DESCRIBE_STRUCT(BridgeSettings, (), (name, subnet, hairpin_mode))
+BOOST_DESCRIBE_STRUCT(BridgeSettings, (), (name, subnet, hairpin_mode, subnet_ipv6))
 
 /// What the operator allows the templates of tasks.
 struct TemplateSettings {

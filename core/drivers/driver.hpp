@@ -41,6 +41,18 @@ struct Abilities {
   bool group_networks = false;
   /// Without `kill_signal` it asks tasks to end in its own way: signal() is given no name.
   bool own_stop_signal = false;
+  /// Who a task without `user` runs as. Empty: the agent's user, or the image's.
+  std::string_view default_user{};
+};
+
+/// What a task's `config` says of names and addresses. The client acts on these in one way for all drivers.
+struct NetworkOptions {
+  bool leaves_group_network = false;  // it names a network of the driver's own
+  std::string hostname{};
+  std::vector<std::string> extra_hosts{};  // "name:address"
+  model::DnsConfig dns{};
+  std::map<std::string, std::int32_t> port_map{};  // by label: the port inside the task
+  bool advertises_ipv6 = false;
 };
 
 /// What the agent's configuration says to all drivers.
@@ -178,6 +190,8 @@ struct Row {
   const describe::Type& (*task_config)();    // what `config` of a task may hold
   const describe::Type& (*plugin_config)();  // what `plugin "NAME" { config { } }` may hold
   std::unique_ptr<Driver> (*make)(const Setup& setup);
+  /// Of an interpolated `config`. Null: the driver has no such options.
+  NetworkOptions (*network_options)(const boost::json::value& config) = nullptr;
 };
 
 /// All there are, by name.

@@ -76,6 +76,10 @@ struct TaskHandle {
   std::uint64_t start_ticks = 0;
   std::string boot_id;
   std::string container;  // the engine's id of it; such a task has no process that the host started
+  // Where the engine has put the container. Empty: it shares the network of the host, or of its allocation.
+  std::string address{};
+  std::string address_ipv6{};
+  bool in_named_network = false;  // one that an operator has made, not the engine's default bridge
   friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 /// A task's `secrets`, which lies in memory where the agent may mount that.
@@ -228,7 +232,7 @@ BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                       (token, hostname, attributes, cpu_mhz, cpu_cores, memory_mb, disk_mb, interfaces,
                        default_interface, is_root, environment, probes, files, network_namespaces, usable_cores))
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
-BOOST_DESCRIBE_STRUCT(TaskHandle, (), (pid, start_ticks, boot_id, container))
+BOOST_DESCRIBE_STRUCT(TaskHandle, (), (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
 BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets))
 BOOST_DESCRIBE_STRUCT(AllocDirMade, (), (alloc_id, error))

@@ -77,7 +77,8 @@ struct WriteTaskFile {
   std::uint32_t mode = 0644;
   std::optional<std::int64_t> uid;
   std::optional<std::int64_t> gid;
-  std::string owner{};  // a user who alone is to read it; where that cannot be, it is as `mode` says
+  /// A user who gets the file, and alone keeps the rights of `mode`. If the host cannot do that, `mode` holds whole.
+  std::string owner{};
 };
 struct TaskFileWritten {
   WorkToken token;
@@ -94,8 +95,9 @@ struct AllocFileChange {
     set_mode,      // `mode`, of a file or a folder
     empty_folder,  // removes all that is in it; no error if there is no such folder
     sync,          // all that was written below this folder survives a power loss
+    make_file,     // with `bytes` and `mode`; a file that exists and is not empty stays as it is
   };
-  BOOST_DESCRIBE_NESTED_ENUM(Kind, make_folder, write, make_link, set_owner, set_mode, empty_folder, sync)
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, make_folder, write, make_link, set_owner, set_mode, empty_folder, sync, make_file)
   Kind kind = Kind::make_folder;
   std::string path;
   std::string bytes{};

@@ -27,6 +27,13 @@ bool write_piece(const Folder& parent, const std::string& name, const AllocFileC
          write_all(file.get(), change.bytes);
 }
 
+bool make_missing_file(const Folder& parent, const std::string& name, const AllocFileChange& change) {
+  const Fd file(::openat(parent.get(), name.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
+  struct stat status{};
+  if (!file || ::fstat(file.get(), &status) != 0) return false;
+  return status.st_size > 0 || (::fchmod(file.get(), change.mode & 0777) == 0 && write_all(file.get(), change.bytes));
+}
+
 bool set_exact_mode(const Folder& parent, const std::string& name, mode_t mode) {
   const Fd file = parent.open_exact(name);
   return file && ::chmod(link_to(file).c_str(), mode) == 0;
@@ -62,6 +69,8 @@ bool apply_change(const Folder& root, const AllocFileChange& change) {
       return ::mkdirat(parent.get(), name.c_str(), 0700) == 0 || (errno == EEXIST && parent.exact_folder(name));
     case write:
       return write_piece(parent, name, change);
+    case make_file:
+      return make_missing_file(parent, name, change);
     case make_link:
       return ::symlinkat(change.bytes.c_str(), parent.get(), name.c_str()) == 0 || errno == EEXIST;
     case set_owner:

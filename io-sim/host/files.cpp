@@ -144,6 +144,10 @@ std::string AllocFiles::apply(const std::string& alloc_id, const world::AllocFil
   if (std::string error = why_not_writable(name); !error.empty()) return error;
   if (change.kind == Kind::make_folder && contents_.emplace(name, "").second) details_[name] = {'d', 0700};
   if (change.kind == Kind::make_link && contents_.emplace(name, change.bytes).second) details_[name] = {'L', 0777};
+  if (change.kind == Kind::make_file && contents_[name].empty()) {
+    contents_[name] = change.bytes;
+    details_[name] = {'-', change.mode};
+  }
   if (change.kind == Kind::write) {
     std::string& bytes = contents_[name];
     bytes.resize(change.offset);
