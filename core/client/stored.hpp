@@ -24,6 +24,10 @@ enum class StoredRun {
 };
 BOOST_DESCRIBE_ENUM(StoredRun, none, starting, running)
 
+/// A restart that was ordered, and whose process has not ended yet: how the task goes on then.
+enum class StoredRestart { none, at_once, by_policy, in_turn };
+BOOST_DESCRIBE_ENUM(StoredRestart, none, at_once, by_policy, in_turn)
+
 struct StoredTask {
   model::TaskState state;
   StoredRun run = StoredRun::none;
@@ -31,8 +35,11 @@ struct StoredTask {
   std::int32_t restart_count = 0;
   WallTime restart_interval_start;
   std::vector<std::string> steps;  // what need not be done again: Preparation::stored()
+  StoredRestart restart = StoredRestart::none;
+  bool restarts_with_group = false;
 };
-BOOST_DESCRIBE_STRUCT(StoredTask, (), (state, run, handle, restart_count, restart_interval_start, steps))
+BOOST_DESCRIBE_STRUCT(StoredTask, (),
+                      (state, run, handle, restart_count, restart_interval_start, steps, restart, restarts_with_group))
 
 /// The allocation's own network: there is one, or there may be parts of one.
 struct StoredNetwork {
