@@ -169,6 +169,7 @@ class World {
   const Consul* consul(NodeId node) const { return nodes_[node]->consul.get(); }
   /// The keys that all of them share.
   std::map<std::string, std::string> consul_keys;
+  std::uint64_t consul_key_changes = 0;
   /// There is no Vault before it is opened.
   Vault& open_vault();
   Vault* vault() { return vault_.get(); }

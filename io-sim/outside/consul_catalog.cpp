@@ -61,7 +61,7 @@ json::value catalog_at(World& all, const std::string& what) {
 }  // namespace
 
 std::uint64_t catalog_index(World& all) {
-  std::uint64_t index = 1;
+  std::uint64_t index = 1 + all.consul_key_changes;
   for (NodeId node = 0; node < all.node_count(); ++node)
     if (Consul* const consul = all.consul(node)) index += consul->changes();
   return index;

@@ -121,6 +121,7 @@ class Director {
   void act(const Doing& doing, const RemoveData& removal);
   void act(const Doing& doing, const Backup& backup);
   void act(const Doing& doing, const ConsulAway& away);
+  void act(const Doing& doing, const ConsulKey& change);
   void act(const Doing& doing, const VaultTrouble& trouble);
   void act(const Doing& doing, const Clone& clone);
   void act(const Doing& doing, const Replace& replace);

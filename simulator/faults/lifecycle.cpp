@@ -105,6 +105,18 @@ void Director::act(const Doing& doing, const ConsulAway& away) {
   });
 }
 
+void Director::act(const Doing&, const ConsulKey& change) {
+  io_sim::World& world = cluster_.world();
+  const std::uint64_t number = ++world.consul_key_changes;
+  if (change.deleted) {
+    world.consul_keys.erase(change.key);
+    return tell(fmt::format("Consul's key {} is deleted", change.key));
+  }
+  const std::string value = change.value.empty() ? fmt::format("v{}", number) : change.value;
+  world.consul_keys[change.key] = value;
+  tell(fmt::format("Consul's key {} is set to {}", change.key, value));
+}
+
 void Director::act(const Doing& doing, const VaultTrouble& trouble) {
   using Trouble = io_sim::Vault::Trouble;
   io_sim::Vault* const vault = cluster_.world().vault();

@@ -82,6 +82,13 @@ void describe(Keys<ConsulAway>& keys) {
            "the Consul beside them ends; it comes back after \"for\", every other time with nothing that it knew")
       .required();
 }
+void describe(Keys<ConsulKey>& keys) {
+  keys.named("the action consul_key")
+      .key("consul_key", &ConsulKey::key, "a key of Consul's that is set or deleted")
+      .required()
+      .key("value", &ConsulKey::value, "its new value; without it: one that it has not had before")
+      .key("deleted", &ConsulKey::deleted, "the key is deleted");
+}
 void describe(Keys<VaultTrouble>& keys) {
   keys.named("the action vault")
       .key("vault", &VaultTrouble::what,

@@ -19,6 +19,7 @@ void describe(Keys<Clone>& keys);
 void describe(Keys<RemoveData>& keys);
 void describe(Keys<Backup>& keys);
 void describe(Keys<ConsulAway>& keys);
+void describe(Keys<ConsulKey>& keys);
 void describe(Keys<VaultTrouble>& keys);
 void describe(Keys<Replace>& keys);
 void describe(Keys<Pause>& keys);

@@ -61,6 +61,12 @@ struct Start {
 struct ConsulAway {
   Selectors who;
 };
+/// A key of Consul's is set or deleted.
+struct ConsulKey {
+  std::string key;
+  std::string value;  // empty: one that it has not had before
+  bool deleted = false;
+};
 /// Vault does not answer, is sealed, or takes long.
 struct VaultTrouble {
   std::string what;  // away, sealed, slow
@@ -214,7 +220,7 @@ using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, 
                             Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
                             ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
                             RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest, Reboot,
-                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble>;
+                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble, ConsulKey>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

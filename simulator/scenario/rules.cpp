@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
     "loss",        "flaky",         "clock",       "disk_full", "disk_slow",   "disk_corrupt",
     "disk_torn",   "sync_error",    "read_error",  "clone",     "remove_data", "consul_away",
     "drain",       "intrude",       "vault",       "expensive", "reboot",      "engine_restart",
-    "engine_hang", "out_of_memory", "backup",      "trouble"};
+    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 

@@ -21,7 +21,7 @@ bool is_fault(const Scenario& scenario, const Operation& operation) {
   if (operation.entry >= scenario.timeline.size()) return true;
   const Action& action = scenario.timeline[operation.entry].action;
   return !std::holds_alternative<RunJob>(action) && !std::holds_alternative<StopJob>(action) &&
-         !std::holds_alternative<OperatorCommand>(action);
+         !std::holds_alternative<OperatorCommand>(action) && !std::holds_alternative<ConsulKey>(action);
 }
 
 class Minimiser {
