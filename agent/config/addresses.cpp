@@ -39,7 +39,7 @@ Resolved advertise_address(std::string_view key, const std::string& given, const
   }
   // A server on a public address is a choice that its operator has to make. Nobody has to reach a client.
   for (const bool wants_private : {true, false}) {
-    const Interfaces found = routable_interfaces({host.begin(), host.end()}, wants_private);
+    const Interfaces found = core::templates::routable_interfaces({host.begin(), host.end()}, wants_private);
     if (!found.empty() && (wants_private || !config.server.enabled))
       return Address{found.front().address.ip, static_cast<std::uint16_t>(port)};
   }

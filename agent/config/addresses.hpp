@@ -7,10 +7,13 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
-#include "agent/config/sockaddr/interfaces.hpp"
 #include "core/base/address.hpp"
+#include "core/template/sockaddr/interfaces.hpp"
 
 namespace agent::config {
+
+using core::templates::InterfaceAddress;
+using core::templates::Interfaces;
 
 struct Addresses {
   std::vector<core::Address> bind_http;  // one at least

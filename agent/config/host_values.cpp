@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "agent/config/sockaddr/address_template.hpp"
 #include "core/template/regex.hpp"
+#include "core/template/sockaddr/address_template.hpp"
 #include "core/template/text.hpp"
 
 namespace agent::config {
@@ -60,8 +60,8 @@ std::string check_addresses(const HostValue& one) {
 
 // No address is an error, where Nomad goes on with the default: whoever names an interface does not want all of them.
 std::string fill_in_template(const HostValue& one, const Interfaces& host) {
-  if (!is_address_template(one.value)) return "";
-  const auto text = render_address_template(one.value, host);
+  if (!core::templates::is_address_template(one.value)) return "";
+  const auto text = core::templates::render_address_template(one.value, host);
   if (!text) return text.error();
   if (*core::templates::regex_match(R"(^(:\d+)?$)", *text)) {
     std::vector<std::string> has;
@@ -112,7 +112,9 @@ Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const 
 std::vector<std::string> check_host_values(AgentConfig config) {
   std::vector<std::string> out;
   for (const HostValue& one : host_values(config)) {
-    const std::string error = is_address_template(one.value) ? check_address_template(one.value) : check_addresses(one);
+    const std::string error = core::templates::is_address_template(one.value)
+                                  ? core::templates::check_address_template(one.value)
+                                  : check_addresses(one);
     if (!error.empty()) out.push_back(one.key + ": " + error);
   }
   return out;

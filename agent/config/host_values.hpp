@@ -4,11 +4,14 @@
 #include <functional>
 #include <string>
 
-#include "agent/config/sockaddr/interfaces.hpp"
 #include "agent/config/validate.hpp"
+#include "core/template/sockaddr/interfaces.hpp"
 #include "io-real/net/lookup.hpp"
 
 namespace agent::config {
+
+using core::templates::InterfaceAddress;
+using core::templates::Interfaces;
 
 using LookUp = std::function<io_real::net::Addresses(const std::string& name)>;
 

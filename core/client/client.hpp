@@ -23,6 +23,7 @@
 #include "core/client/counts.hpp"
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
+#include "core/describe/type.hpp"
 #include "core/model/node.hpp"
 #include "core/parts/call_table.hpp"
 #include "core/vault/config.hpp"
@@ -56,9 +57,11 @@ struct TemplateSettings {
   Duration max_wait = 4min;
   Duration least_wait{};  // these two bound what a job asks for; zero: no bound
   Duration most_wait{};
+  /// Keys and salts that templates generate are derived from it. Empty is good enough for a simulation only.
+  describe::Bytes secret{};
 };
 BOOST_DESCRIBE_STRUCT(TemplateSettings, (),
-                      (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait))
+                      (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait, secret))
 
 /// What the operator lets schedulers place on this node.
 struct PlacementSettings {

@@ -7,9 +7,9 @@ target_sources(core_template
     functions/arithmetic.cpp functions/collections.cpp functions/comparisons.cpp functions/debug.cpp functions/encoders.cpp
     functions/go.cpp functions/parsers.cpp functions/sources.cpp functions/sprig.cpp functions/sprig_cases.cpp
     functions/sprig_lists.cpp functions/sprig_maps.cpp functions/sprig_numbers.cpp functions/sprig_texts.cpp
-    functions/sprig_values.cpp functions/text.cpp
+    functions/sprig_values.cpp functions/text.cpp sockaddr/address_template.cpp sockaddr/interfaces.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES base64.hpp containers.hpp digest.hpp elements.hpp env_file.hpp evaluator.hpp
     function.hpp functions/sprig.hpp go_time.hpp go_values.hpp json.hpp lexer.hpp literal.hpp parser.hpp print.hpp records.hpp regex.hpp
-    source.hpp template.hpp text.hpp toml.hpp tree.hpp unicode.hpp value.hpp yaml.hpp)
+    sockaddr/address_template.hpp sockaddr/interfaces.hpp source.hpp template.hpp text.hpp toml.hpp tree.hpp unicode.hpp value.hpp yaml.hpp)
 target_link_libraries(core_template PUBLIC core_base Boost::json
   PRIVATE core_describe fmt::fmt PkgConfig::fyaml PkgConfig::re2 OpenSSL::Crypto)

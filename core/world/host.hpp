@@ -44,6 +44,8 @@ struct NetworkInterface {
   std::string mac_address;
   std::uint32_t speed_mbits = 0;       // 0: the interface does not tell
   std::vector<std::string> addresses;  // "10.0.0.7/24"
+  std::uint32_t index = 0;             // the kernel's number
+  std::string flags{};                 // "up|broadcast|multicast|running"; empty: not known
 };
 /// Event: what the machine is (client-internals.md §2).
 struct HostFingerprinted {
@@ -227,7 +229,7 @@ struct AllocDirListed {
 BOOST_DESCRIBE_STRUCT(Probe, (), (name, argv))
 BOOST_DESCRIBE_STRUCT(ProbeResult, (), (exit_code, output, error, path))
 BOOST_DESCRIBE_STRUCT(FingerprintHost, (), (token, probes, folders))
-BOOST_DESCRIBE_STRUCT(NetworkInterface, (), (device, mac_address, speed_mbits, addresses))
+BOOST_DESCRIBE_STRUCT(NetworkInterface, (), (device, mac_address, speed_mbits, addresses, index, flags))
 BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                       (token, hostname, attributes, cpu_mhz, cpu_cores, memory_mb, disk_mb, interfaces,
                        default_interface, is_root, environment, probes, files, network_namespaces, usable_cores))

@@ -170,7 +170,8 @@ void Task::with_steps(Turn& turn, Work work) {
                  .catalogue = facilities_.catalogue,
                  .consul = consul_agent == nullptr ? nullptr : &consul_agent->questions(),
                  .volumes = facilities_.volumes,
-                 .counts = facilities_.step_counts};
+                 .counts = facilities_.step_counts,
+                 .is_running = is_running()};
   const StoredStep before = preparation_.stored();
   work(steps);
   // A step may have something else to store without an event of the task's.

@@ -1,4 +1,4 @@
-#include "agent/config/sockaddr/address_template.hpp"
+#include "core/template/sockaddr/address_template.hpp"
 
 #include <gtest/gtest.h>
 
@@ -44,7 +44,7 @@ TEST(AddressTemplates, ChooseAsGoSockaddrDoes) {
       {"range GetPublicInterfaces }}{{ .Name }}={{ attr `last_usable` . }}{{ end", "eth0=11.2.3.254"},
   };
   for (const auto& [text, wanted] : cases) {
-    const auto found = render_address_template("{{ " + text + " }}", example_host());
+    const auto found = core::templates::render_address_template("{{ " + text + " }}", example_host());
     EXPECT_EQ(found ? *found : found.error(), wanted) << text;
   }
 }
@@ -53,7 +53,7 @@ TEST(AddressTemplates, MistakesAreErrors) {
   for (const std::string text : {"env `HOME`", "GetInterfaceIP `(`", "attr `address` 1", "attr `address` nil",
                                  ". | attr `colour`", ". | offset 8", ". | sort `age`", ". | include `flags` `fast`",
                                  ". | include `network` `10/8`", ". | math `mask` `33`"})
-    EXPECT_FALSE(render_address_template("{{ " + text + " }}", example_host())) << text;
+    EXPECT_FALSE(core::templates::render_address_template("{{ " + text + " }}", example_host())) << text;
 }
 
 TEST(HostValues, ATemplateThatFindsNothingDoesNotOpenAllInterfaces) {

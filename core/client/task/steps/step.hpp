@@ -107,6 +107,8 @@ struct StepTurn {
   consul::Questions* consul;  // null: there is no Consul
   Volumes& volumes;
   StepCounts& counts;
+  /// The task has started, and has not been seen to end since.
+  bool is_running = false;
   /// In begin(): an earlier life of the agent has started the task. Nothing waits for the step.
   bool task_runs = false;
   Now now = client.now;

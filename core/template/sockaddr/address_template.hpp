@@ -1,13 +1,13 @@
-// Templates in settings that are addresses, with the functions of go-sockaddr: `{{ GetInterfaceIP "eth1" }}`.
+// Templates that choose addresses, with the functions of go-sockaddr: `{{ GetInterfaceIP "eth1" }}`.
 #pragma once
 
 #include <expected>
 #include <string>
 #include <string_view>
 
-#include "agent/config/sockaddr/interfaces.hpp"
+#include "core/template/sockaddr/interfaces.hpp"
 
-namespace agent::config {
+namespace core::templates {
 
 inline bool is_address_template(std::string_view text) { return text.contains("{{"); }
 
@@ -17,4 +17,4 @@ std::expected<std::string, std::string> render_address_template(std::string_view
 /// Why it is no template on any host; empty: it is one.
 std::string check_address_template(std::string_view text);
 
-}  // namespace agent::config
+}  // namespace core::templates

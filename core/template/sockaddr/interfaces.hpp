@@ -9,17 +9,17 @@
 
 #include "core/base/subnet.hpp"
 
-namespace agent::config {
+namespace core::templates {
 
 /// One address of an interface of the host; its port is 0.
 struct InterfaceAddress {
   std::string interface;
-  core::Address address;
+  Address address;
   std::size_t prefix = 0;
   std::string flags = "up";  // of "up|broadcast|loopback|pointtopoint|multicast|running"
   bool has_default_route = false;
 
-  core::base::Subnet subnet() const { return {address, prefix}; }
+  base::Subnet subnet() const { return {address, prefix}; }
 };
 using Interfaces = std::vector<InterfaceAddress>;
 
@@ -39,4 +39,4 @@ std::expected<InterfaceAddress, std::string> interface_math(InterfaceAddress one
 /// IPv6, then larger networks first.
 Interfaces routable_interfaces(const Interfaces& all, bool is_private);
 
-}  // namespace agent::config
+}  // namespace core::templates

@@ -1,4 +1,4 @@
-#include "agent/config/sockaddr/address_template.hpp"
+#include "core/template/sockaddr/address_template.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,13 +6,10 @@
 #include "core/template/function.hpp"
 #include "core/template/text.hpp"
 
-namespace agent::config {
+namespace core::templates {
 namespace sockaddr_functions {
 namespace {
 
-using namespace core::templates;
-using core::templates::Result;
-using core::templates::Type;
 using Chosen = std::expected<Interfaces, std::string>;
 
 constexpr Type one_type{Type::Kind::record, "sockaddr.IfAddr"};
@@ -33,7 +30,7 @@ Interfaces unpacked(const Value& value) {
   Interfaces out;
   for (const Value& one : value.is_list() ? value.list() : std::vector{value}) {
     const Record& record = one.record();
-    const auto subnet = core::base::Subnet::parse(record.find("SockAddr")->text()).value_or(core::base::Subnet{});
+    const auto subnet = base::Subnet::parse(record.find("SockAddr")->text()).value_or(base::Subnet{});
     out.push_back({record.find("Name")->text(), subnet.address, subnet.prefix, record.find("Flags")->text(),
                    record.find("Default")->boolean()});
   }
@@ -167,13 +164,12 @@ auto render_for(std::string_view text, const Interfaces& host) {
 std::expected<std::string, std::string> render_address_template(std::string_view text, const Interfaces& host) {
   const auto outcome = sockaddr_functions::render_for(text, host);
   if (!outcome) return std::unexpected(outcome.error().message);
-  return std::string(
-      core::templates::trim_any(std::get<core::templates::Rendered>(*outcome).text, " \t\r\n", true, true));
+  return std::string(trim_any(std::get<Rendered>(*outcome).text, " \t\r\n", true, true));
 }
 
 std::string check_address_template(std::string_view text) {
   const auto outcome = sockaddr_functions::render_for(text, {});
-  return !outcome && outcome.error().stage == core::templates::Error::Stage::parse ? outcome.error().message : "";
+  return !outcome && outcome.error().stage == Error::Stage::parse ? outcome.error().message : "";
 }
 
-}  // namespace agent::config
+}  // namespace core::templates

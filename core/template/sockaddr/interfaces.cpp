@@ -1,4 +1,4 @@
-#include "agent/config/sockaddr/interfaces.hpp"
+#include "core/template/sockaddr/interfaces.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -12,11 +12,10 @@
 #include "core/template/text.hpp"
 #include "core/template/unicode.hpp"
 
-namespace agent::config {
+namespace core::templates {
 namespace {
 
-using core::base::Subnet;
-using core::templates::split;
+using base::Subnet;
 using Matches = std::expected<bool, std::string>;
 
 struct NamedNetworks {
@@ -75,7 +74,7 @@ bool is_ipv4(const InterfaceAddress& one) { return one.address.ip.size() == 4; }
 Matches has_flags(const InterfaceAddress& one, const std::string& names) {
   std::optional<bool> by_interface;
   bool by_address = false;
-  for (const std::string& name : split(core::templates::lower(names), "|")) {
+  for (const std::string& name : split(lower(names), "|")) {
     const NamedNetworks* const row = std::ranges::find(address_flags, name, &NamedNetworks::name);
     if (row != std::end(address_flags))
       by_address |= lies_in(one, row->networks);
@@ -110,11 +109,11 @@ Matches matches_alternative(const InterfaceAddress& one, const std::string& sele
 }
 
 Matches matches_selector(const InterfaceAddress& one, const std::string& selector, const std::string& value) {
-  if (selector == "name") return core::templates::regex_match(value, one.interface);
-  if (selector == "address") return core::templates::regex_match(value, one.subnet().text());
-  if (selector == "port") return core::templates::regex_match(value, "0");
+  if (selector == "name") return regex_match(value, one.interface);
+  if (selector == "address") return regex_match(value, one.subnet().text());
+  if (selector == "port") return regex_match(value, "0");
   if (selector == "flag" || selector == "flags") return has_flags(one, value);
-  for (const std::string& alternative : split(core::templates::lower(value), "|"))
+  for (const std::string& alternative : split(lower(value), "|"))
     if (Matches found = matches_alternative(one, selector, alternative); !found || *found) return found;
   return false;
 }
@@ -134,7 +133,7 @@ std::optional<std::pair<int, std::string>> sort_key(const InterfaceAddress& one,
 }
 
 // Wraps around at both ends.
-core::Address moved_by(core::Address address, std::int64_t distance) {
+Address moved_by(Address address, std::int64_t distance) {
   int carry = 0;
   for (std::size_t i = address.ip.size(); i-- > 0; distance >>= 8, carry >>= 8) {
     carry += static_cast<unsigned char>(address.ip[i]) + static_cast<int>(distance & 0xff);
@@ -149,7 +148,7 @@ std::expected<Interfaces, std::string> select_interfaces(const Interfaces& all, 
                                                          const std::string& value, bool wanted) {
   Interfaces out;
   for (const InterfaceAddress& one : all) {
-    const Matches found = matches_selector(one, core::templates::lower(selector), value);
+    const Matches found = matches_selector(one, lower(selector), value);
     if (!found) return std::unexpected(found.error());
     if (*found == wanted) out.push_back(one);
   }
@@ -157,10 +156,10 @@ std::expected<Interfaces, std::string> select_interfaces(const Interfaces& all, 
 }
 
 std::expected<Interfaces, std::string> sort_interfaces(Interfaces all, std::string_view keys) {
-  std::vector<std::string> clauses = split(core::templates::lower(keys), ",");
+  std::vector<std::string> clauses = split(lower(keys), ",");
   std::ranges::reverse(clauses);  // stable sorts, the least important first
   for (const std::string& clause : clauses) {
-    const std::string_view key = core::templates::trim_any(clause, " +-", true, true);
+    const std::string_view key = trim_any(clause, " +-", true, true);
     const bool descending = clause.contains('-');
     if (!sort_key({}, key, descending)) return std::unexpected(fmt::format("cannot sort by \"{}\"", clause));
     std::ranges::stable_sort(all, [&](const InterfaceAddress& a, const InterfaceAddress& b) {
@@ -189,7 +188,7 @@ std::expected<std::string, std::string> interface_attribute(const InterfaceAddre
       {"last_usable", moved_by(subnet.last(), -edge).ip_text()},
   };
   for (const auto& [key, value] : attributes)
-    if (key == core::templates::lower(name)) return value;
+    if (key == lower(name)) return value;
   return std::unexpected(fmt::format("unknown attribute \"{}\"", name));
 }
 
@@ -202,8 +201,8 @@ std::expected<InterfaceAddress, std::string> interface_math(InterfaceAddress one
   if (operation == "address") {
     one.address = moved_by(one.address, number);
   } else if (operation == "network") {  // counts from the network's first address, and stays within it
-    const core::Address mask = one.subnet().mask();
-    const core::Address moved = moved_by(one.subnet().first(), number);
+    const Address mask = one.subnet().mask();
+    const Address moved = moved_by(one.subnet().first(), number);
     for (std::size_t i = 0; i < mask.ip.size(); ++i)
       one.address.ip[i] = static_cast<char>((one.address.ip[i] & mask.ip[i]) | (moved.ip[i] & ~mask.ip[i]));
   } else if (operation == "mask" && number >= 0 && number <= std::ssize(one.address.ip) * 8) {
@@ -224,4 +223,4 @@ Interfaces routable_interfaces(const Interfaces& all, bool is_private) {
   return *sort_interfaces(std::move(out), "default,type,size");
 }
 
-}  // namespace agent::config
+}  // namespace core::templates
