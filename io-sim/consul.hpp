@@ -3,6 +3,8 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 
 #include <boost/json/object.hpp>
@@ -33,10 +35,16 @@ class Consul {
   const boost::json::object& checks() const { return checks_; }
   /// How often its services or their health have changed.
   std::uint64_t changes() const { return changes_; }
-  /// Runs the HTTP and TCP checks. `passes` gets "10.1.0.1:8080".
-  void run_checks(const std::function<bool(const std::string&)>& passes);
+  /// Runs the HTTP and TCP checks that are due. One keeps its initial status for half an interval, and each result for
+  /// a whole one. `passes` gets "10.1.0.1:8080".
+  void run_checks(core::Instant now, const std::function<bool(const std::string&)>& passes);
 
  private:
+  struct Schedule {
+    core::Duration interval{};
+    std::optional<core::Instant> due{};  // nothing: it has just been registered
+  };
+
   void register_service(const boost::json::object& asked);
   void remove_checks(const std::string& service_id);
 
@@ -46,6 +54,7 @@ class Consul {
   std::uint64_t changes_ = 0;
   boost::json::object services_;
   boost::json::object checks_;
+  std::map<std::string, Schedule> schedules_;  // by check
 };
 
 }  // namespace io_sim

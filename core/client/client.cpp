@@ -76,8 +76,8 @@ using ClientParts = parts::Parts<
     Wired<StrayNetworks, Calls, CniHost>,
     Wired<TaskSessions, Drivers, Allocations>,
     // services
-    Wired<HealthWatch, Config, Calls, Allocations>,
     Wired<ConsulSync, Calls, ConsulLink, Drivers, Allocations>,
+    Wired<HealthWatch, Config, Calls, Allocations, ConsulSync>,
     Wired<VaultPresence, Config, Calls, LocalNode>,
     // the servers
     Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Allocations>,

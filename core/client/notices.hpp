@@ -75,7 +75,7 @@ struct VolumesChanged {
   bool host_volumes = false;
   std::set<std::string> csi_mounts_of;  // allocation IDs
 };
-/// Consul has told the results of its checks.
+/// Consul has told the status of its checks, or has stopped answering. Without a Consul: a script check has run.
 struct ConsulChecksRead {};
 
 /// With what drivers tell (drivers::News).

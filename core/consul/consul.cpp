@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration round_period = 15s;   // Consul may have forgotten what it was told
 constexpr Duration idle_period = 5min;   // where it has been told nothing
-constexpr Duration watched_period = 1s;  // where checks restart tasks
+constexpr Duration watched_period = 1s;  // where health or a restart depends on checks
 constexpr Duration first_retry = 1s;     // longer with each failure
 constexpr Duration longest_retry = 15s;  // where something waits for it, or somebody has set it up
 constexpr Duration longest_quiet_retry = 60s;
@@ -18,6 +18,11 @@ constexpr Duration longest_quiet_retry = 60s;
 
 void Consul::want(Now now, const std::string& owner, std::vector<Registration> services) {
   if (registry_.want(owner, std::move(services)) && is_there_ && !registry_.under_way()) ask_at_ = now.instant;
+}
+
+void Consul::watch_results(Now now, bool watched) {
+  if (watched && is_there_) ask_at_ = std::min(ask_at_, now.instant + watched_period);
+  watched_ = watched;
 }
 
 void Consul::wake(Now now, world::Effects& effects) {

@@ -44,7 +44,7 @@ class Consul {
   Connection& connection() { return connection_; }
 
   /// Somebody acts upon the results of checks, so they are looked at often.
-  void watch_results(bool watched) { watched_ = watched; }
+  void watch_results(Now now, bool watched);
   /// It answered when it was asked last.
   bool is_there() const { return is_there_; }
   /// It is there, and has yet to be told something.

@@ -114,7 +114,7 @@ void EventLog::before(const state::Command& command, const state::State& state) 
   offering_.clear();
   before_volumes(command, state);
   const auto remember = [&](const std::string& id) {
-    if (auto alloc = state.alloc(id); alloc != nullptr && alloc->serves() && !alloc->services.empty())
+    if (auto alloc = state.alloc(id); alloc != nullptr && alloc->lists_services() && !alloc->services.empty())
       offering_.emplace(id, std::move(alloc));
   };
   if (const auto* reported = std::get_if<state::UpdateAllocsFromClient>(&command))
@@ -173,7 +173,7 @@ void EventLog::add_volumes(Changes& changes, const state::Applied& result, const
 void EventLog::add_services(Changes& changes, const std::string& alloc_id, const state::State& state) const {
   const auto before = offering_.find(alloc_id);
   const auto after = state.alloc(alloc_id);
-  const bool serves = after != nullptr && after->serves();
+  const bool serves = after != nullptr && after->lists_services();
   const auto add = [&](const state::Ref<model::Allocation>& alloc, const model::ServiceInstance& instance,
                        std::string_view type) {
     const auto node = state.node(alloc->node_id);
@@ -187,10 +187,14 @@ void EventLog::add_services(Changes& changes, const std::string& alloc_id, const
           std::ranges::find(after->services, instance.id, &model::ServiceInstance::id) == after->services.end())
         add(before->second, instance, "ServiceDeregistration");
   if (!serves) return;
-  for (const model::ServiceInstance& instance : after->services)
-    if (before == offering_.end() ||
-        std::ranges::find(before->second->services, instance) == before->second->services.end())
+  for (const model::ServiceInstance& instance : after->services) {
+    const auto is_same = [&](model::ServiceInstance old) {
+      old.while_pending = instance.while_pending;
+      return old == instance;
+    };
+    if (before == offering_.end() || std::ranges::none_of(before->second->services, is_same))
       add(after, instance, "ServiceRegistration");
+  }
 }
 
 void EventLog::applied(std::uint64_t index, const state::Command& command, const state::Applied& result,

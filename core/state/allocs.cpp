@@ -129,7 +129,7 @@ void Apply::erase_alloc(const Ref<model::Allocation>& alloc) {
 void Apply::touch_services(const model::Allocation* before, const model::Allocation* after) {
   static const std::vector<model::ServiceInstance> nothing;
   const auto offered = [](const model::Allocation* alloc) -> const std::vector<model::ServiceInstance>& {
-    return alloc != nullptr && alloc->serves() ? alloc->services : nothing;
+    return alloc != nullptr && alloc->lists_services() ? alloc->services : nothing;
   };
   if (offered(before) == offered(after)) return;
   touch_table(Table::services);

@@ -142,13 +142,13 @@ void Tables::unindex(const model::Allocation& alloc) {
 }
 
 void Tables::index_services(const Ref<model::Allocation>& alloc) {
-  if (!alloc->serves()) return;
+  if (!alloc->lists_services()) return;
   for (const model::ServiceInstance& service : alloc->services)
     allocs_by_service_.insert_or_assign(pair_key(service_key(alloc->namespace_, service.name), alloc->id), alloc);
 }
 
 void Tables::unindex_services(const model::Allocation& alloc) {
-  if (!alloc.serves()) return;
+  if (!alloc.lists_services()) return;
   for (const model::ServiceInstance& service : alloc.services)
     allocs_by_service_.erase(pair_key(service_key(alloc.namespace_, service.name), alloc.id));
 }

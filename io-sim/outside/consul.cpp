@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/describe/text.hpp"
 #include "io-sim/outside/consul_catalog.hpp"
 #include "io-sim/world.hpp"
 
@@ -39,6 +40,7 @@ void Consul::forget() {
   ++changes_;
   services_.clear();
   checks_.clear();
+  schedules_.clear();
 }
 
 world::HttpAnswered Consul::answer(const world::CallHttp& call) {
@@ -88,6 +90,8 @@ void Consul::register_service(const json::object& asked) {
   const json::value checks = member(asked, "Checks", json::array{});
   for (const json::value& check : checks.as_array()) {
     const json::object& one = check.as_object();
+    const auto interval = core::describe::parse_duration(member(one, "Interval", "0s").as_string());
+    schedules_[std::string(one.at("CheckID").as_string())] = {interval.value_or(core::Duration{})};
     checks_[one.at("CheckID").as_string()] = json::object{{"CheckID", one.at("CheckID")},
                                                           {"ServiceID", id},
                                                           {"Status", member(one, "Status", "critical")},
@@ -96,11 +100,15 @@ void Consul::register_service(const json::object& asked) {
   }
 }
 
-void Consul::run_checks(const std::function<bool(const std::string&)>& passes) {
+void Consul::run_checks(core::Instant now, const std::function<bool(const std::string&)>& passes) {
   for (auto& each : checks_) {
     json::object& check = each.value().as_object();
     const std::string target(check.at("Target").as_string());
     if (target.empty()) continue;
+    Schedule& schedule = schedules_.at(std::string(each.key()));
+    if (!schedule.due) schedule.due = now + schedule.interval / 2;
+    if (now < *schedule.due) continue;
+    schedule.due = now + schedule.interval;
     const char* const status = passes(host_and_target(target).first) ? "passing" : "critical";
     if (check.at("Status").as_string() != status) ++changes_;
     check["Status"] = status;
@@ -111,7 +119,10 @@ void Consul::remove_checks(const std::string& service_id) {
   std::vector<std::string> gone;
   for (const auto& [id, check] : checks_)
     if (check.as_object().at("ServiceID").as_string() == service_id) gone.emplace_back(id);
-  for (const std::string& id : gone) checks_.erase(id);
+  for (const std::string& id : gone) {
+    checks_.erase(id);
+    schedules_.erase(id);
+  }
 }
 
 Consul& World::give_consul(NodeId id) {
@@ -122,18 +133,20 @@ Consul& World::give_consul(NodeId id) {
 
 namespace {
 
-// A simulated Consul runs its checks whenever somebody looks at them.
+// A simulated Consul runs the checks that are due whenever somebody calls it.
 void run_all_checks(World& all) {
   for (NodeId node = 0; node < all.node_count(); ++node)
     if (Consul* const consul = all.consul(node); consul != nullptr && consul->is_up())
-      consul->run_checks([&](const std::string& address) { return is_healthy_at(all.host(node).link(), address); });
+      consul->run_checks(all.now(),
+                         [&](const std::string& address) { return is_healthy_at(all.host(node).link(), address); });
 }
 
 world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
   if (call.method == "GET") run_all_checks(all);
   world::HttpAnswered answer = read_catalog(all, host_and_target(call.url).second).value_or(world::HttpAnswered{});
-  if (answer.status == 0) return consul.answer(call);
+  if (answer.status == 0) answer = consul.answer(call);
   answer.token = call.token;
+  if (call.method != "GET") run_all_checks(all);
   return answer;
 }
 

@@ -34,6 +34,16 @@ bool take_offer(std::set<std::pair<std::string, std::string>>& offered, const st
   return false;
 }
 
+// By allocation and the service's name.
+struct Offers {
+  std::set<std::pair<std::string, std::string>> must;
+  std::set<std::pair<std::string, std::string>> may;
+
+  bool take(const std::string& alloc_id, const std::string& name) {
+    return take_offer(must, alloc_id, name) || take_offer(may, alloc_id, name);
+  }
+};
+
 class Ending {
  public:
   Ending(const Cluster& cluster, const Scenario& scenario) : cluster_(cluster), scenario_(scenario) {}
@@ -201,36 +211,51 @@ class Ending {
     }
   }
 
-  // Who is listed under a service's name against who runs and offers it.
+  // The services of one provider that the allocations of a node have to list, and those that they may.
+  void add_offers(const state::State& now, NodeId node, bool of_nomad, Offers& offers) const {
+    const auto& processes = cluster_.world().host(node).tasks();
+    now.allocs_of_node(cluster_.agent(node)->client()->node().id, [&](const Alloc& alloc) {
+      const model::TaskGroup* const group = alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
+      if (group == nullptr || alloc->terminal()) return true;
+      const auto add = [&](const std::vector<model::Service>& services, bool must) {
+        for (const model::Service& service : services)
+          if ((service.provider == "nomad") == of_nomad)
+            (must ? offers.must : offers.may).emplace(alloc->id, service.name);
+      };
+      for (const model::Task& task : group->tasks)
+        if (const auto found = processes.find({alloc->id, task.name}); found != processes.end() && !found->second.ended)
+          add(task.services, alloc->serves());
+      // Whatever its tasks wait for. Older servers list nothing of an allocation that is pending.
+      const bool has_begun = std::ranges::any_of(alloc->task_states, [](const auto& task) {
+        return task.second.started_at.is_set() || task.second.restarts > 0;
+      });
+      const bool is_pending = alloc->client_status == model::ClientStatus::pending;
+      add(group->services, alloc->serves() || (is_pending && has_begun && (!of_nomad || !has_older_servers())));
+      return true;
+    });
+  }
+
+  bool has_older_servers() const {
+    for (NodeId node = 0; node < cluster_.servers(); ++node)
+      if (cluster_.level(node) != 0) return true;
+    return false;
+  }
+
+  // Who is listed under a service's name against who offers it.
   void catalogue(const state::State& now) {
-    std::set<std::pair<std::string, std::string>> offered;  // allocation and service
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
-      if (!counts_here(node)) continue;
-      for (const auto& [key, task] : cluster_.world().host(node).tasks()) {
-        const auto alloc = task.ended ? nullptr : now.alloc(key.alloc_id);
-        const model::TaskGroup* const group = alloc && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
-        const model::Task* const spec = group != nullptr ? group->find_task(key.task) : nullptr;
-        if (spec == nullptr || !alloc->serves()) continue;
-        for (const auto& services : {group->services, spec->services})
-          for (const model::Service& service : services)
-            if (service.provider == "nomad") offered.emplace(alloc->id, service.name);
-      }
-    }
+    Offers offers;
+    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node)
+      if (counts_here(node)) add_offers(now, node, true, offers);
     std::set<std::pair<std::string, std::string>> listed;
     now.allocs_with_services("*", [&](const Alloc& alloc) {
       for (const model::ServiceInstance& instance : alloc->services) listed.emplace(instance.name, alloc->id);
       return true;
     });
     for (const auto& [name, alloc] : listed)
-      if (!take_offer(offered, alloc, name))
+      if (!offers.take(alloc, name))
         say("CATALOG", fmt::format("{} is listed under {}, and does not run", now.alloc(alloc)->name, name));
-    for (const auto& [id, name] : offered) {
-      // A group's services are listed only while all its tasks run, and a generated task may crash for ever.
-      const Alloc alloc = now.alloc(id);
-      const auto waits = [](const auto& task) { return task.second.state == model::TaskRunState::pending; };
-      if (is_generated(scenario_, alloc->job_id) && std::ranges::any_of(alloc->task_states, waits)) continue;
-      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", alloc->name, name));
-    }
+    for (const auto& [id, name] : offers.must)
+      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", now.alloc(id)->name, name));
   }
 
   // What is made for an allocation's network is there as long as that runs, and no longer.
@@ -260,24 +285,16 @@ class Ending {
     for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
       const io_sim::Consul* const there = cluster_.world().consul(node);
       if (there == nullptr || !there->is_up() || !counts_here(node)) continue;
-      std::set<std::pair<std::string, std::string>> offered;  // allocation and service
-      for (const auto& [key, task] : cluster_.world().host(node).tasks()) {
-        const auto alloc = task.ended ? nullptr : now.alloc(key.alloc_id);
-        const model::TaskGroup* const group = alloc && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
-        if (group == nullptr || !alloc->serves()) continue;
-        const model::Task* const spec = group->find_task(key.task);
-        for (const auto& services : {group->services, spec == nullptr ? group->services : spec->services})
-          for (const model::Service& service : services)
-            if (service.provider != "nomad") offered.emplace(alloc->id, service.name);
-      }
+      Offers offers;
+      add_offers(now, node, false, offers);
       for (const auto& [id, entry] : there->services()) {
         const std::string alloc_id(std::string_view(id).substr(consul_prefix.size(), alloc_id_length));
         const std::string name(entry.as_object().at("Service").as_string());
-        if (!take_offer(offered, alloc_id, name))
+        if (!offers.take(alloc_id, name))
           say("CATALOG", fmt::format("the Consul of {} lists {} of {}, which does not run there", cluster_.name(node),
                                      name, alloc_id));
       }
-      for (const auto& [alloc_id, name] : offered)
+      for (const auto& [alloc_id, name] : offers.must)
         say("CATALOG", fmt::format("the Consul of {} does not list {} of {}, which runs there", cluster_.name(node),
                                    name, alloc_id));
     }

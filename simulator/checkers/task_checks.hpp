@@ -1,34 +1,48 @@
-// CHECKS: a task whose service fails its checks is started again in time, if its job says so; and no healthy one is.
+// Shows each allocation of a client to the checkers of services, after each event of that client: CHECKS
+// (check_restarts.hpp), HEALTHY (check_verdicts.hpp) and LISTED (listings.hpp).
 #pragma once
 
 #include <map>
 #include <optional>
 #include <string>
 
+#include "simulator/checkers/check_restarts.hpp"
+#include "simulator/checkers/check_verdicts.hpp"
 #include "simulator/checkers/checker.hpp"
-#include "simulator/coverage/coverage.hpp"
+#include "simulator/checkers/listings.hpp"
 
 namespace simulator::checkers {
 
 class TaskChecks {
  public:
-  /// `on`: tasks of this run may turn unhealthy.
-  TaskChecks(const Cluster& cluster, coverage::Coverage& coverage, bool on)
+  /// `on`: checks of this run may fail, or its clients have a Consul.
+  TaskChecks(Cluster& cluster, coverage::Coverage& coverage, bool on)
       : cluster_(cluster), coverage_(coverage), on_(on) {}
 
-  std::optional<Violation> look(NodeId node, TrueTime at) const;
+  std::optional<Violation> look(NodeId node, TrueTime at);
   std::optional<Violation> signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
 
  private:
-  std::optional<Violation> violation(NodeId node, TrueTime at, const std::optional<std::string>& wrong) const;
-  std::optional<std::string> told_to_end(NodeId node, TrueTime at, const core::world::TaskKey& key);
-  std::optional<std::string> overdue(NodeId node, TrueTime at) const;
+  struct OfAlloc {
+    CheckRestarts restarts;
+    CheckVerdicts verdicts;
+    Listings listings;
+  };
+  struct OfNode {
+    TrueTime agent_calm;
+    TrueTime consul_calm;
+    std::uint64_t consul_life = 0;
+    std::map<std::string, OfAlloc> allocs;
+  };
 
-  const Cluster& cluster_;
+  void note_faults(NodeId node, TrueTime at);
+  std::optional<AllocSight> sight_of(NodeId node, TrueTime at, const core::model::Allocation* alloc);
+  Violation violation(const char* invariant, NodeId node, TrueTime at, const std::string& wrong) const;
+
+  Cluster& cluster_;
   coverage::Coverage& coverage_;
   bool on_;
-  // The run of each task that was last told to end: one that is told so ends.
-  std::map<NodeId, std::map<core::world::TaskKey, std::uint64_t>> told_;
+  std::map<NodeId, OfNode> nodes_;
 };
 
 }  // namespace simulator::checkers

@@ -65,7 +65,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       task_starts_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
       single_writer_(cluster, coverage_),
-      task_checks_(cluster, coverage_, may_turn_unhealthy(scenario)),
+      task_checks_(cluster, coverage_, may_turn_unhealthy(scenario) || scenario.cluster.consul),
       hand_overs_(cluster.servers()),
       disks_(cluster.servers()),
       briefs_(cluster.servers()),

@@ -237,6 +237,35 @@ class RealTest(Matters):
         self.real()
         self.templates_read()
 
+    def test_a_version_whose_check_fails_is_rolled_back(self) -> None:
+        agent = self.dev_agent(settings(self.real()))
+        group = """update {
+          min_healthy_time  = "1s"
+          healthy_deadline  = "8s"
+          progress_deadline = "9s"
+          auto_revert       = true
+        }
+        network {
+          port "http" {}
+        }
+        service {
+          name = "web"
+          port = "http"
+          check {
+            type     = "tcp"
+            interval = "1s"
+            timeout  = "1s"
+          }
+        }"""
+
+        def deployments() -> list[str]:
+            return [one["Status"] for one in sorted(agent.read("/v1/job/web/deployments"), key=lambda one: one["JobVersion"])]
+
+        self.run_job(agent, "web", group=group, script="exec busybox httpd -f -p $NOMAD_ADDR_http")
+        wait_until(lambda: deployments() == ["successful"], "the version that listens is healthy")
+        self.run_job(agent, "web", group=group)
+        wait_until(lambda: deployments() == ["successful", "failed", "successful"], "the other is rolled back", 60)
+
     def test_kills_leave_nothing_stale_and_nothing_missing(self) -> None:
         """Agent and Consul are killed at random moments, while the job changes."""
         kills = int(os.environ.get("CONSUL_KILLS", "6"))

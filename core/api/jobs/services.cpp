@@ -1,5 +1,5 @@
 // Services that jobs offer each other (provider "nomad"). There is no book of them that could be wrong: an instance is
-// what the client of a running allocation tells of it.
+// what the client of a live allocation tells of it.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -36,7 +36,7 @@ json::value registration(const Call& call, const model::Allocation& alloc, const
 }
 
 void add_all(const Call& call, const state::Ref<model::Allocation>& alloc, const std::string& name, Page& page) {
-  if (!alloc->serves()) return;
+  if (!alloc->lists_services()) return;
   for (const model::ServiceInstance& instance : alloc->services)
     if (name.empty() || instance.name == name)
       page.add(*alloc, instance.id, alloc->create_index,

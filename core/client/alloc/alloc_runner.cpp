@@ -159,7 +159,9 @@ void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
                                           : task.is_running() && (request.task.empty() || request.task == name);
     if (!is_meant) continue;
     if (request.in_turn || request.signal.empty())
-      task.feed(turn, TaskRunner::RestartRequested{.event = restart, .in_turn = request.in_turn});
+      task.feed(turn, TaskRunner::RestartRequested{.event = restart,
+                                                   .in_turn = request.in_turn,
+                                                   .with_group = request.in_turn || request.task.empty()});
     else
       task.signal(turn, request.signal, task_event::signaling(request.signal, ""));
   }
@@ -168,9 +170,11 @@ void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
 
 void AllocRunner::check_failed(Turn& turn, const std::string& task, const std::string& check) {
   const model::TaskEvent why = task_event::restart_signaled(fmt::format("healthcheck: check \"{}\" unhealthy", check));
-  for (auto& [name, one] : tasks_.all())
-    if ((task.empty() || task == name) && one.is_running())
-      one.feed(turn, TaskRunner::RestartRequested{.event = why, .by_policy = true});
+  for (auto& [name, one] : tasks_.all()) {
+    const bool prepares = has_hook(one.spec(), "prestart") && !is_sidecar(one.spec());
+    if (one.is_running() && (task.empty() ? !prepares : task == name))
+      one.feed(turn, TaskRunner::RestartRequested{.event = why, .by_policy = true, .with_group = task.empty()});
+  }
   advance(turn);
 }
 
@@ -204,6 +208,7 @@ Instant AllocRunner::deadline() const {
   if (const auto* const running = std::get_if<Running>(&life_);
       running && running->delay_ends && !running->is_delay_over)
     earliest = std::min(earliest, *running->delay_ends);
+  if (const auto* const stopping = std::get_if<Stopping>(&life_)) earliest = std::min(earliest, stopping->delay_ends);
   for (const auto& [name, task] : tasks_.all()) earliest = std::min(earliest, task.deadline());
   return earliest;
 }
@@ -238,7 +243,10 @@ bool AllocRunner::hear_record(Turn& turn) {
 
 bool AllocRunner::advance_life(Turn& turn) {
   if (ended()) return false;
-  if (const auto* const stopping = std::get_if<Stopping>(&life_)) {
+  if (auto* const stopping = std::get_if<Stopping>(&life_)) {
+    if (stopping->delay_ends <= turn.now.instant || skips_shutdown_delay() || !tasks_.is_any_running())
+      stopping->delay_ends = Instant::never();
+    if (stopping->delay_ends != Instant::never()) return false;
     if (!tasks_.have_ended())
       return tasks_.kill_next(turn, is_destroyed_ || stopping->ran_too_long || !tasks_.has_any_started(),
                               skips_shutdown_delay());
@@ -252,7 +260,9 @@ bool AllocRunner::advance_life(Turn& turn) {
   } else if (has_run_too_long(turn)) {
     life_ = Stopping{.ran_too_long = true};
   } else if (tasks_.note_reason_to_stop(turn)) {
-    life_ = Stopping{};
+    const Instant delay_ends = turn.now.instant + placement_.group->shutdown_delay.value_or(Duration{});
+    const auto* const running = std::get_if<Running>(&life_);
+    life_ = Stopping{.delay_ends = running == nullptr ? delay_ends : running->delay_ends.value_or(delay_ends)};
   } else if (is<Preparing>() && folder_.is_present()) {
     life_ = Running{};
   } else if (is<Preparing>() && folder_.is_absent() && record_.exists()) {
@@ -310,7 +320,7 @@ bool AllocRunner::advance_network(Turn& turn) {
 }
 
 bool AllocRunner::start_tasks(Turn& turn) {
-  if (ended() || !folder_.is_present() || !network_.is_ready() || network_.waits_for_plugins()) return false;
+  if (ended() || !folder_.is_present() || !has_network()) return false;
   return tasks_.start_next(turn, is<Stopping>());
 }
 

@@ -48,7 +48,8 @@ class AllocRunner {
   void volumes_changed(Turn& turn, bool are_its_own);
   /// An operator's request to restart or signal tasks.
   void tell_tasks(Turn& turn, const TasksTold& request);
-  /// A check has failed too often: the task restarts as its policy allows. Empty: all that run.
+  /// A check has failed too often: the task restarts as its policy allows. Empty: the check is the group's, and all
+  /// that run restart, except prestart tasks that are still at their work.
   void check_failed(Turn& turn, const std::string& task, const std::string& check);
   /// `reasons` say by task why it is not healthy.
   void set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons);
@@ -67,6 +68,8 @@ class AllocRunner {
   const AllocFolder& folder() const { return folder_; }
   bool is_waiting() const { return is<Waiting>(); }
   bool is_running() const { return is<Running>(); }
+  /// It is whole, or the group needs none of its own.
+  bool has_network() const { return network_.is_ready() && !network_.waits_for_plugins(); }
   bool is_told_to_stop() const { return is_destroyed_ || alloc().server_terminal(); }
   /// No task runs, and none will; nor has it a network any more.
   bool ended() const { return is<Ended>() || is<Refused>(); }
@@ -90,6 +93,7 @@ class AllocRunner {
   };
   struct Stopping {  // its tasks are killed, poststop tasks run, and the network is removed
     bool ran_too_long = false;
+    Instant delay_ends = Instant::never();  // the end of a task stops the others after the group's shutdown delay
   };
   struct Ended {
     bool ran_too_long = false;

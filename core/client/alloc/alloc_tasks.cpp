@@ -47,7 +47,9 @@ void AllocTasks::leave_lost_network(Turn& turn) {
   if (std::ranges::none_of(tasks_, needs_it)) return;
   for (auto& [name, task] : tasks_)
     if (task.is_running() && task.runner().awaited() == TaskRunner::Awaited::nothing)
-      task.feed(turn, TaskRunner::RestartRequested{task_event::restart_signaled("The network of the group is gone")});
+      task.feed(turn,
+                TaskRunner::RestartRequested{.event = task_event::restart_signaled("The network of the group is gone"),
+                                             .no_shutdown_delay = true});
 }
 
 bool AllocTasks::start_next(Turn& turn, bool is_stopping) {
@@ -73,7 +75,8 @@ bool AllocTasks::may_start(const Task& task, bool is_stopping) const {
   if (is_poststop(task.spec()))
     return each([](const Task& other) { return is_poststop(other.spec()) || other.is_dead(); });
   if (is_stopping) return false;
-  if (has_hook(task.spec(), "prestart")) return true;
+  if (has_hook(task.spec(), "prestart"))
+    return each([](const Task& other) { return !other.runner().restarts_with_group(); });
   if (has_hook(task.spec(), "poststart"))
     return each([](const Task& other) { return other.spec().lifecycle || other.runner().has_started(); });
   return each([](const Task& other) {
@@ -141,6 +144,10 @@ bool AllocTasks::have_ended() const {
 bool AllocTasks::has_any_started() const {
   return std::ranges::any_of(tasks_,
                              [](const auto& entry) { return entry.second.runner().state().started_at.is_set(); });
+}
+
+bool AllocTasks::is_any_running() const {
+  return std::ranges::any_of(tasks_, [](const auto& entry) { return entry.second.is_running(); });
 }
 
 bool AllocTasks::are_idle() const {

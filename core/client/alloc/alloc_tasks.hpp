@@ -38,6 +38,7 @@ class AllocTasks {
 
   bool have_ended() const;
   bool has_any_started() const;
+  bool is_any_running() const;
   bool are_idle() const;
   bool have_changes() const;
   /// Sets the task states and the client status of `alloc`.

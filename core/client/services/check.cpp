@@ -122,8 +122,14 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                 .no_address = reached ? "" : reached.error(),
                 .interval = std::max(check.interval, least_time),
                 .timeout = std::max(check.timeout, least_time),
-                .restart = check.check_restart,
-                .restarts = task};
+                .watched = {}};
+      one.watched = {.name = check.name,
+                     .service = one.stub.service,
+                     .owner = task,
+                     .subject = task.empty() ? service.task_name : task,
+                     .on_update = check.on_update,
+                     .interval = one.interval,
+                     .restart = check.check_restart};
       if (check.type == "http") one.question = http_question(check, address, agent_version);
       out.push_back(std::move(one));
     }

@@ -1,4 +1,4 @@
-// One health check of a service of the provider "nomad": what is asked, and what the answer means.
+// One health check that this client runs itself: what is asked, and what the answer means.
 #pragma once
 
 #include <array>
@@ -11,6 +11,7 @@
 #include <boost/describe/class.hpp>
 
 #include "core/base/time.hpp"
+#include "core/client/services/watched_check.hpp"
 #include "core/client/task/task_env.hpp"
 #include "core/describe/type.hpp"
 #include "core/model/service.hpp"
@@ -30,10 +31,6 @@ struct CheckResult {
   std::string task;            // empty: a service of the group
   std::string service;
   std::string check;
-
-  bool failed() const { return status == "failure"; }
-  /// Is it no reason to hold the allocation for unhealthy? One that has not run yet is.
-  bool allows_health() const { return status == "success" || (failed() && mode == "readiness"); }
 };
 BOOST_DESCRIBE_STRUCT(CheckResult, (), (id, mode, status, status_code, output, timestamp, group, task, service, check))
 
@@ -45,13 +42,10 @@ struct Check {
   std::string no_address;  // why there is nobody to ask: each try fails with it
   Duration interval{};
   Duration timeout{};
-  std::optional<model::CheckRestart> restart;
-  std::string restarts;  // the task that is started again; empty: all that run
-  /// When the last of the tasks that it would start again was started. Nothing while none runs.
-  std::optional<WallTime> runs_since;
+  WatchedCheck watched;  // without its ID, which is that of `stub`
 };
 
-/// The checks of `services`, added to `out`. `task` offers them; empty: its group.
+/// The checks of those `services` whose provider is "nomad", added to `out`. `task` offers them; empty: its group.
 void add_checks(const TaskPlace& place, const std::vector<model::Service>& services, const std::string& task,
                 const std::string& agent_version, std::vector<Check>& out);
 

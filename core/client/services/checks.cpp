@@ -17,6 +17,15 @@ Instant next_tick(Instant when) {
   return since == 0 ? when : when + (one_wake - Duration{since});
 }
 
+bool asks_the_same(const Check& one, const Check& other) {
+  if (one.no_address != other.no_address || one.question.index() != other.question.index()) return false;
+  if (const auto* const tcp = std::get_if<world::ConnectTcp>(&one.question))
+    return tcp->address == std::get<world::ConnectTcp>(other.question).address;
+  const auto& left = std::get<world::CallHttp>(one.question);
+  const auto& right = std::get<world::CallHttp>(other.question);
+  return left.url == right.url && left.headers == right.headers && left.body == right.body;
+}
+
 }  // namespace
 
 void Checks::set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks) {
@@ -34,7 +43,7 @@ void Checks::set(Turn& turn, const std::string& alloc_id, std::vector<Check> che
     if (mine == allocs_.end() || found == mine->second.end())
       add(turn, alloc_id, std::move(check));
     else
-      replace(turn.now, found->second, std::move(check));
+      replace(turn, found->second, std::move(check));
   }
 }
 
@@ -46,29 +55,29 @@ void Checks::add(Turn& turn, const std::string& alloc_id, Check check) {
   const Duration quarter = check.interval / 4;
   CheckResult result = check.stub;
   result.timestamp = turn.now.wall.unix_ns / ns_a_second;
-  One& one = all_.emplace(number, One{.alloc_id = alloc_id, .check = std::move(check), .result = std::move(result)})
-                 .first->second;
-  const auto since = std::exchange(one.check.runs_since, std::nullopt);
-  watch_run(turn.now, one, since);
+  all_.emplace(number, One{.alloc_id = alloc_id, .check = std::move(check), .result = std::move(result)});
   put_due(turn.now.instant + quarter + turn.rng.between(Duration{}, 2 * quarter), number);
 }
 
-void Checks::replace(Now now, Number number, Check check) {
+// A check's ID leaves out its address, its headers and its body, which an update in place can change.
+void Checks::replace(Turn& turn, Number number, Check check) {
   One& one = all_.at(number);
-  const auto since = std::exchange(check.runs_since, one.check.runs_since);
-  one.check = std::move(check);
-  watch_run(now, one, since);
+  if (asks_the_same(one.check, check)) {
+    one.check = std::move(check);
+    return;
+  }
+  const std::string alloc_id = one.alloc_id;
+  outcomes_.push_back({alloc_id, check.stub.id, CheckStatus::unknown, turn.now.instant});
+  remove(number);
+  add(turn, alloc_id, std::move(check));
 }
 
-// Each run of the tasks has a grace, in which failures do not count.
-void Checks::watch_run(Now now, One& one, std::optional<WallTime> runs_since) {
-  if (one.check.runs_since == runs_since) return;
-  one.check.runs_since = runs_since;
-  one.failures = 0;
-  one.restarting = false;
-  one.grace_ends = runs_since && one.check.restart && one.check.restart->limit > 0
-                       ? now.instant + one.check.restart->grace
-                       : Instant::never();
+void Checks::ask_by(const std::string& alloc_id, const std::string& check_id, Instant when) {
+  const auto alloc = allocs_.find(alloc_id);
+  if (alloc == allocs_.end() || !alloc->second.contains(check_id)) return;
+  const Number number = alloc->second.at(check_id);
+  const One& one = all_.at(number);
+  if (when < one.due && due_[one.silent].erase({one.due, number}) != 0) put_due(when, number);
 }
 
 void Checks::remove(Number number) {
@@ -126,7 +135,6 @@ template <class Answer>
 void Checks::answered(Turn& turn, Number number, const Answer& answer) {
   One& one = all_.at(number);
   one.asked.reset();
-  answered_.insert(one.alloc_id);
   const bool late = turn.now.instant - one.asked_at >= one.check.timeout;
   Finding finding;
   if constexpr (std::same_as<Answer, world::HttpAnswered>) {
@@ -155,21 +163,9 @@ void Checks::found(Now now, Number number, const Finding& finding) {
   one.result.status_code = finding.status_code;
   one.result.output = finding.output;
   one.result.timestamp = now.wall.unix_ns / ns_a_second;
-  Instant next = now.instant + one.check.interval;
-  // What was asked in the grace does not count, so whether it still fails is asked right after.
-  const bool in_grace = one.asked_at < one.grace_ends;
-  if (!finding.success && in_grace) next = std::min(next, std::max(one.grace_ends, now.instant));
-  put_due(next, number);
-  if (finding.success)
-    one.failures = 0;
-  else if (!in_grace && !one.restarting)
-    count_failure(one);
-}
-
-void Checks::count_failure(One& one) {
-  if (++one.failures < one.check.restart->limit) return;
-  one.restarting = true;
-  restarts_.push_back({one.alloc_id, one.check.restarts, one.result.check});
+  put_due(now.instant + one.check.interval, number);
+  outcomes_.push_back(
+      {one.alloc_id, one.result.id, finding.success ? CheckStatus::passing : CheckStatus::critical, one.asked_at});
 }
 
 Instant Checks::deadline() const {

@@ -1,5 +1,4 @@
-// The health checks of all allocations of one client: when each is due, what came of it, and whose task has to start
-// again because of it (`check_restart`).
+// The checks that a client runs itself, of all its allocations: when each is due, and what came of it.
 //
 // A check is asked once at a time, and again an interval after its answer. The first tries of checks that begin
 // together are spread. Those whose last answer did not come in time have places of their own, so that however many of
@@ -30,19 +29,20 @@ class Checks {
 
   explicit Checks(Calls& calls) : calls_(calls) {}
 
-  /// A check has failed as often as its job allows.
-  struct RestartWanted {
+  struct Outcome {
     std::string alloc_id;
-    std::string task;  // empty: all that run
-    std::string check;
+    std::string check_id;
+    CheckStatus status = CheckStatus::unknown;  // unknown: it asks something else now, and its result is void
+    Instant asked_at{};
   };
 
   /// These are the checks of an allocation from now on; what was known of them stays known. None: it is not checked.
   void set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks);
   void wake(Turn& turn);
-  /// The allocations of which a check has a new result.
-  std::set<std::string> take_answered() { return std::exchange(answered_, {}); }
-  std::vector<RestartWanted> take_restarts() { return std::exchange(restarts_, {}); }
+  /// The next try of a check that is not under way comes no later than `when`.
+  void ask_by(const std::string& alloc_id, const std::string& check_id, Instant when);
+  /// Since the last call, in their order.
+  std::vector<Outcome> take_outcomes() { return std::exchange(outcomes_, {}); }
   Instant deadline() const;
 
   bool has(const std::string& alloc_id) const { return allocs_.contains(alloc_id); }
@@ -60,34 +60,28 @@ class Checks {
     CheckQuestion question{};              // ... as it was asked: a redirect's may be another
     Instant asked_at{};
     std::uint32_t redirects = 0;
-    bool silent = false;                    // the last answer did not come in time
-    std::int32_t failures = 0;              // in a row, since the grace of the task's run
-    bool restarting = false;                // ... which were too many
-    Instant grace_ends = Instant::never();  // never: nothing runs that could be started again
+    bool silent = false;  // the last answer did not come in time
   };
   /// What is due, the earliest first.
   using Queue = std::set<std::pair<Instant, Number>>;
 
   void add(Turn& turn, const std::string& alloc_id, Check check);
   void remove(Number number);
-  void replace(Now now, Number number, Check check);
-  void watch_run(Now now, One& one, std::optional<WallTime> runs_since);
+  void replace(Turn& turn, Number number, Check check);
   void ask(Turn& turn, Number number);
   void send(Turn& turn, Number number, One& one);
   template <class Answer>
   void answered(Turn& turn, Number number, const Answer& answer);
   void found(Now now, Number number, const Finding& finding);
-  void count_failure(One& one);
   bool has_place(bool silent) const { return under_way_[silent] < (silent ? max_silent_under_way : max_under_way); }
   void put_due(Instant when, Number number);
 
   Calls::Owner calls_;
   std::map<Number, One> all_;
   std::map<std::string, std::map<std::string, Number>> allocs_;  // by allocation and the check's id
-  std::set<std::string> answered_;
+  std::vector<Outcome> outcomes_;
   std::array<Queue, 2> due_;  // the second: of those that were silent
   std::array<std::size_t, 2> under_way_{};
-  std::vector<RestartWanted> restarts_;
   Number last_ = 0;
 };
 

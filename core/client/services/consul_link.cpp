@@ -44,10 +44,12 @@ void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> ma
 
 void ConsulLink::answered(Turn& turn, const world::HttpAnswered& answer) {
   consul::Consul::News news;
+  const bool was_there = consul_->is_there();
   request(turn, [&](world::Effects& effects) { news = consul_->handle(turn.now, answer, effects); });
   if (news.attributes) node_.change(turn, [&](model::Node& node) { set_consul(node, *news.attributes); });
   for (world::TaskKey& task : news.heard) turn.tell(TaskDataChanged{std::move(task)});
-  if (news.results) turn.tell(ConsulChecksRead{});
+  has_answered_ = has_answered_ || consul_->is_there();
+  if (news.results || (was_there && !consul_->is_there())) turn.tell(ConsulChecksRead{});
 }
 
 }  // namespace core::client

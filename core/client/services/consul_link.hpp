@@ -1,5 +1,5 @@
 // This client's connection to its Consul agent (core/consul). It sets the node's Consul attributes, and tells
-// TaskDataChanged for templates and ConsulChecksRead for check restarts.
+// TaskDataChanged for templates and ConsulChecksRead for checks.
 //
 // core/consul numbers its requests itself; here each gets a ticket, and the answer goes back under its own number.
 #pragma once
@@ -23,6 +23,8 @@ class ConsulLink {
 
   /// Null: no Consul is configured, or the client has not started.
   consul::Consul* get() const { return consul_.get(); }
+  /// The operator has set a Consul up, or one has answered since the agent started. It may be away now.
+  bool has_consul() const { return consul_ && (config_.consul->expected || has_answered_); }
   /// Sends the requests that `make` appends to its argument. Only where get() is not null.
   void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);
   /// Consul is there, and has yet to be told of a change.
@@ -35,6 +37,7 @@ class ConsulLink {
   LocalNode& node_;
   Calls::Owner calls_;
   std::unique_ptr<consul::Consul> consul_;
+  bool has_answered_ = false;
 };
 
 }  // namespace core::client

@@ -74,6 +74,47 @@ void add_script(const Offering& at, const model::ServiceCheck& check, const cons
   at.out.scripts.push_back(std::move(script));
 }
 
+WatchedCheck watched_of(const Offering& at, const model::ServiceCheck& check, std::string id) {
+  return {.id = std::move(id),
+          .name = at.env.interpolate(check.name),
+          .service = at.registration.name,
+          .owner = at.task,
+          .subject = at.task.empty() ? task_of(at, check) : at.task,
+          // An exposed check asks Connect's proxy, which is never started.
+          .on_update = check.expose ? "ignore" : check.on_update,
+          .interval = check.interval,
+          .restart = check.check_restart,
+          .is_in_consul = true,
+          .lag = check.interval + check.timeout};
+}
+
+void leave_out(const Offering& at, const model::ServiceCheck& check) {
+  if (check.expose) return;
+  at.out.checks.push_back({watched_of(at, check, fmt::format("{} {}", at.registration.id, check.name))});
+}
+
+// Of a gRPC check only the connection is tried.
+Check direct_check(const consul::Check& check) {
+  const auto with_host = [](std::string text, std::size_t at) {
+    if (text.compare(at, 1, ":") == 0) text.insert(at, "127.0.0.1");
+    return text;
+  };
+  Check out{.stub = {.id = check.id, .check = check.name},
+            .question =
+                world::ConnectTcp{.address = with_host(
+                                      check.grpc.empty() ? check.tcp : check.grpc.substr(0, check.grpc.find('/')), 0)},
+            .interval = std::max<Duration>(check.interval, 1s),
+            .timeout = std::max<Duration>(check.timeout, 1s)};
+  if (check.http.empty()) return out;
+  out.question = world::CallHttp{.method = check.method.empty() ? "GET" : check.method,
+                                 .url = with_host(check.http, check.http.find("://") + 3),
+                                 .headers = check.header,
+                                 .body = check.body,
+                                 .tls = {.server_name = check.tls_server_name, .skip_verify = check.tls_skip_verify},
+                                 .answer_limit = 1};
+  return out;
+}
+
 void add_check(const Offering& at, const model::ServiceCheck& check) {
   consul::Check made;
   made.name = at.env.interpolate(check.name);
@@ -92,19 +133,15 @@ void add_check(const Offering& at, const model::ServiceCheck& check) {
     made.tls_skip_verify = check.tls_skip_verify;
     if (const auto set = set_target(at, check, made); !set) {
       at.out.errors.push_back(error_of(at, check, set.error()));
-      return;
+      return leave_out(at, check);
     }
   }
   made.id = consul::check_id(at.registration.id, made);
-  if (check.type == "script") add_script(at, check, made);
-  if (check.check_restart && check.check_restart->limit > 0)
-    at.out.restarts.push_back({.check_id = made.id,
-                               .check_name = made.name,
-                               .task = at.task.empty() ? check.task_name : at.task,
-                               .interval = check.interval,
-                               .grace = check.check_restart->grace,
-                               .limit = check.check_restart->limit,
-                               .ignore_warnings = check.check_restart->ignore_warnings});
+  at.out.checks.push_back({watched_of(at, check, made.id)});
+  if (check.type == "script")
+    add_script(at, check, made);
+  else
+    at.out.checks.back().direct = direct_check(made);
   at.registration.checks.push_back(std::move(made));
 }
 
@@ -139,9 +176,12 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
     consul::Registration made;
     made.name = env.interpolate(service.name);
     made.id = fmt::format("_nomad-task-{}-{}-{}-{}", place.alloc.id, workload, made.name, port);
+    const bool of_task = workload == place.task.name;
+    const Offering offering{place, env, of_task ? place.task.name : "", service, made, out};
     const auto where = service_address(place, env.interpolate(service.address), service.address_mode, port);
     if (!where) {
       out.errors.push_back(fmt::format("service \"{}\": {}", made.name, where.error()));
+      for (const model::ServiceCheck& check : service.checks) leave_out(offering, check);
       continue;
     }
     made.address = where->host;
@@ -158,8 +198,6 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
     const auto* const connect = service.connect.if_object();
     const auto* const native = connect == nullptr ? nullptr : connect->if_contains("Native");
     made.speaks_connect = native != nullptr && *native == boost::json::value(true);
-    const bool of_task = workload == place.task.name;
-    const Offering offering{place, env, of_task ? place.task.name : "", service, made, out};
     for (const model::ServiceCheck& check : service.checks) add_check(offering, check);
     out.services.push_back(std::move(made));
   }

@@ -1,11 +1,12 @@
 // The services that an allocation registers with Consul, and those of their checks that this client runs itself.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "core/client/services/restarts.hpp"
+#include "core/client/services/check.hpp"
 #include "core/client/services/script_checks.hpp"
 #include "core/client/task/task_env.hpp"
 #include "core/consul/registration.hpp"
@@ -13,10 +14,15 @@
 
 namespace core::client {
 
+struct ConsulCheck {
+  WatchedCheck watched;
+  std::optional<Check> direct{};  // how a client without a Consul asks the same; nothing for a script
+};
+
 struct ConsulOffer {
   std::vector<consul::Registration> services;
   std::vector<ScriptChecks::Script> scripts;
-  std::vector<Restarts::Rule> restarts;
+  std::vector<ConsulCheck> checks;  // also those that are left out: they never get a status
   /// Why some are left out: "service \"web\": invalid port ...".
   std::vector<std::string> errors;
 };

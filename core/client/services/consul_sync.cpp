@@ -3,43 +3,65 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/client/services/consul_services.hpp"
 #include "core/client/services/offers.hpp"
 
 namespace core::client {
 
-void ConsulSync::note(const std::string& alloc_id) {
-  if (link_.get() != nullptr) changed_.insert(alloc_id);
-}
-
 void ConsulSync::on(Turn& turn, const ConsulChecksRead&) {
-  consul::Consul& agent = *link_.get();
+  consul::Consul* const agent = link_.get();
+  if (agent == nullptr) return;
   link_.request(turn, [&](world::Effects& effects) {
-    scripts_.report_again(agent.registry().take_registered(), agent.connection(), effects);
+    scripts_.report_again(agent->registry().take_registered(), agent->connection(), effects);
   });
-  for (const Restarts::Wanted& wanted : restarts_.look(turn.now, agent.registry().results()))
-    if (AllocRunner* const runner = allocs_.find(wanted.alloc_id))
-      runner->check_failed(turn, wanted.task, wanted.check_name);
 }
 
 void ConsulSync::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
   for (const std::string& id : std::exchange(changed_, {})) offer(turn, id);
-  link_.get()->watch_results(!restarts_.empty());
   for (world::RunProgram& program : scripts_.take_due(turn.now)) run_script(turn, std::move(program));
+}
+
+std::span<const ConsulCheck> ConsulSync::checks_of(const std::string& alloc_id) const {
+  const auto found = checks_.find(alloc_id);
+  if (found == checks_.end()) return {};
+  return found->second;
+}
+
+CheckStatus ConsulSync::status_of(const std::string& check_id) const {
+  if (!has_consul()) return scripts_.status_of(check_id);
+  if (!link_.get()->is_there()) return CheckStatus::unknown;
+  const auto& results = link_.get()->registry().results();
+  const auto found = results.find(check_id);
+  if (found == results.end()) return CheckStatus::unknown;
+  if (found->second.status == "passing") return CheckStatus::passing;
+  return found->second.status == "warning" ? CheckStatus::warning : CheckStatus::critical;
+}
+
+void ConsulSync::read_often(Turn& turn, bool often) {
+  if (link_.get() != nullptr) link_.get()->watch_results(turn.now, often);
 }
 
 void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
   ConsulOffer offered;
-  const std::string mark = link_.get()->registry().mark();
-  if (const AllocRunner* const runner = allocs_.find(alloc_id))
+  consul::Consul* const agent = link_.get();
+  const std::string mark = agent == nullptr ? "" : agent->registry().mark();
+  if (const AllocRunner* const runner = allocs_.find(alloc_id)) {
     for_each_offer(
         *runner, [&](const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload) {
           add_consul_services(place, services, workload, mark, offered);
         });
-  link_.get()->want(turn.now, alloc_id, std::move(offered.services));
+    // A group's service is registered while the task of its script may still wait.
+    std::erase_if(offered.scripts, [&](const ScriptChecks::Script& script) {
+      const auto task = runner->tasks().all().find(script.program.inside->task);
+      return task != runner->tasks().all().end() && !is_up(task->second);
+    });
+  }
+  if (agent != nullptr) agent->want(turn.now, alloc_id, std::move(offered.services));
   scripts_.set(turn.now, alloc_id, std::move(offered.scripts));
-  restarts_.set(turn.now, alloc_id, std::move(offered.restarts));
+  if (offered.checks.empty())
+    checks_.erase(alloc_id);
+  else
+    checks_[alloc_id] = std::move(offered.checks);
   const std::string why = fmt::format("{}", fmt::join(offered.errors, "; "));
   if (why.empty())
     errors_.erase(alloc_id);
@@ -63,8 +85,10 @@ void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
 }
 
 void ConsulSync::script_ran(Turn& turn, const world::ProgramRan& ran) {
-  link_.request(turn,
-                [&](world::Effects& effects) { scripts_.ran(turn.now, ran, link_.get()->connection(), effects); });
+  const auto check_id = scripts_.ran(turn.now, ran);
+  if (!check_id) return;
+  if (!has_consul()) return turn.tell(ConsulChecksRead{});
+  link_.request(turn, [&](world::Effects& effects) { scripts_.report(*check_id, link_.get()->connection(), effects); });
 }
 
 }  // namespace core::client

@@ -1,14 +1,16 @@
-// Keeps the services of this client's allocations registered with Consul, runs their script checks, and restarts tasks
-// whose checks fail there (`check_restart`).
+// Keeps the services of this client's allocations registered with Consul, runs their script checks, and knows the
+// status of their checks.
 #pragma once
 
 #include <map>
 #include <set>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "core/client/alloc/allocations.hpp"
 #include "core/client/services/consul_link.hpp"
-#include "core/client/services/restarts.hpp"
+#include "core/client/services/consul_services.hpp"
 #include "core/client/services/script_checks.hpp"
 
 namespace core::client {
@@ -18,14 +20,21 @@ class ConsulSync {
   ConsulSync(Calls& calls, ConsulLink& link, Drivers& drivers, Allocations& allocs)
       : link_(link), drivers_(drivers), allocs_(allocs), calls_(calls) {}
 
-  void on(Turn&, const AllocChanged& changed) { note(changed.alloc_id); }
-  void on(Turn&, const AllocRemoved& removed) { note(removed.alloc_id); }
+  void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
+  void on(Turn&, const AllocRemoved& removed) { changed_.insert(removed.alloc_id); }
   void on(Turn& turn, const ConsulChecksRead&);
   void wake(Turn& turn);
   Instant deadline() const { return changed_.empty() ? scripts_.deadline() : at_once; }
 
+  bool has_consul() const { return link_.has_consul(); }
+  /// Of the services that the allocation offers, as of the last wake().
+  std::span<const ConsulCheck> checks_of(const std::string& alloc_id) const;
+  /// As of the last ConsulChecksRead. Without a Consul only scripts have one.
+  CheckStatus status_of(const std::string& check_id) const;
+  /// Something waits for the status of checks, so Consul is asked every second.
+  void read_often(Turn& turn, bool often);
+
  private:
-  void note(const std::string& alloc_id);
   void offer(Turn& turn, const std::string& alloc_id);
   void run_script(Turn& turn, world::RunProgram program);
   void script_ran(Turn& turn, const world::ProgramRan& ran);
@@ -35,9 +44,9 @@ class ConsulSync {
   Allocations& allocs_;
   Calls::Owner calls_;
   ScriptChecks scripts_;
-  Restarts restarts_;
-  std::set<std::string> changed_;              // allocations that may offer something else than before
-  std::map<std::string, std::string> errors_;  // by allocation: each is logged once
+  std::map<std::string, std::vector<ConsulCheck>> checks_;  // by allocation
+  std::set<std::string> changed_;                           // allocations that may offer something else than before
+  std::map<std::string, std::string> errors_;               // by allocation: each is logged once
 };
 
 }  // namespace core::client

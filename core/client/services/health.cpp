@@ -36,26 +36,32 @@ std::optional<Health::Rules> Health::rules_of(const model::Allocation& alloc) {
                group->update->health_check == "checks", alloc.deployment_id};
 }
 
-std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& alloc,
-                                            const std::vector<const CheckResult*>& checks) {
+std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& alloc, const Evidence& evidence) {
   const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr) return std::nullopt;
   WallTime last_start;
   const Tasks tasks = tasks_of(alloc, *group, last_start);
   if (tasks == Tasks::ended || alloc.client_status == model::ClientStatus::failed)
-    return unhealthy(now, alloc, *group, checks);
-  if (tasks != Tasks::run)
+    return unhealthy(now, alloc, *group, evidence);
+  if (tasks != Tasks::run || evidence.is_withdrawn)
     tasks_since_ = Instant::never();
   else if (tasks_since_ == Instant::never() || last_start != last_start_)
     tasks_since_ = now.instant;
   last_start_ = last_start;
-  if (rules_.use_checks && !std::ranges::all_of(checks, [](const auto* check) { return check->allows_health(); }))
+  if (rules_.use_checks && !std::ranges::all_of(evidence.checks, &WatchedCheck::allows_health))
     checks_since_ = Instant::never();
   else if (checks_since_ == Instant::never())
     checks_since_ = now.instant;
   healthy_at_ = std::max(tasks_since_, checks_since_) + rules_.min_healthy_time;
-  if (healthy_at_ <= now.instant) return Verdict{.healthy = true};
-  if (deadline_ <= now.instant) return unhealthy(now, alloc, *group, checks);
+  if (healthy_at_ <= now.instant) {
+    // Consul may have stopped answering, so its next reading has to confirm that the checks still pass.
+    const auto is_confirmed = [&](const WatchedCheck* check) {
+      return !check->is_in_consul || check->seen_at >= healthy_at_;
+    };
+    if (!rules_.use_checks || std::ranges::all_of(evidence.checks, is_confirmed)) return Verdict{.healthy = true};
+    healthy_at_ = Instant::never();
+  }
+  if (deadline_ <= now.instant) return unhealthy(now, alloc, *group, evidence);
   return std::nullopt;
 }
 
@@ -80,20 +86,20 @@ Health::Tasks Health::tasks_of(const model::Allocation& alloc, const model::Task
 }
 
 Health::Verdict Health::unhealthy(Now now, const model::Allocation& alloc, const model::TaskGroup& group,
-                                  const std::vector<const CheckResult*>& checks) const {
+                                  const Evidence& evidence) const {
   Verdict out;
   if (rules_.deployment.empty()) return out;
   for (const model::Task& task : group.tasks) {
     const auto state = alloc.task_states.find(task.name);
     if (state == alloc.task_states.end()) continue;
-    if (std::string why = reason(now, task, state->second, checks); !why.empty())
+    if (std::string why = reason(now, task, state->second, evidence); !why.empty())
       out.reasons.emplace(task.name, std::move(why));
   }
   return out;
 }
 
 std::string Health::reason(Now now, const model::Task& task, const model::TaskState& state,
-                           const std::vector<const CheckResult*>& checks) const {
+                           const Evidence& evidence) const {
   const std::string deadline = describe::duration_text(rules_.healthy_deadline);
   if (state.failed) return "Unhealthy because of failed task";
   if (state.state == TaskRunState::pending)
@@ -104,10 +110,12 @@ std::string Health::reason(Now now, const model::Task& task, const model::TaskSt
     return fmt::format("Task not running for min_healthy_time of {} by healthy_deadline of {}",
                        describe::duration_text(rules_.min_healthy_time), deadline);
   std::vector<std::string> failing;
-  for (const CheckResult* check : checks)
-    if (!check->allows_health() && (check->task.empty() || check->task == task.name) &&
-        std::ranges::find(failing, check->service) == failing.end())
-      failing.push_back(check->service);
+  for (const WatchedCheck* check : evidence.checks) {
+    if (check->allows_health() || (!check->subject.empty() && check->subject != task.name)) continue;
+    const bool is_unread = check->is_in_consul && check->status == CheckStatus::unknown;
+    const std::string service = check->service + (is_unread ? " (no status from Consul)" : "");
+    if (std::ranges::find(failing, service) == failing.end()) failing.push_back(service);
+  }
   if (!rules_.use_checks || failing.empty()) return "";
   return fmt::format("Services not healthy by deadline: {}", fmt::join(failing, ", "));
 }

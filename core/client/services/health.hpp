@@ -1,7 +1,8 @@
 // Is an allocation healthy? Deployments, and drains of other nodes, go on when enough are.
 //
-// It is healthy once its tasks have run, and its checks have passed, for `min_healthy_time` without a break; it is not
-// when one of its tasks has ended, or when `healthy_deadline` is over. That is said once, and then nobody looks again.
+// It is healthy once its tasks have run, and its checks of both providers have passed, for `min_healthy_time` without a
+// break; it is not when one of its tasks has ended, or when `healthy_deadline` is over. That is said once, and then
+// nobody looks again.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/client/services/check.hpp"
+#include "core/client/services/watched_check.hpp"
 #include "core/model/allocation.hpp"
 
 namespace core::client {
@@ -28,6 +29,11 @@ class Health {
     bool healthy = false;
     std::map<std::string, std::string> reasons{};  // why not, by task; of deployments only
   };
+  /// What counts beside the states of the tasks.
+  struct Evidence {
+    std::vector<const WatchedCheck*> checks{};
+    bool is_withdrawn = false;  // services are not registered, for a task is about to end: `checks` may lack some
+  };
 
   /// How the allocation's health is found out. Nothing: it is known, people say it, or nobody wants to know.
   static std::optional<Rules> rules_of(const model::Allocation& alloc);
@@ -35,17 +41,16 @@ class Health {
   Health(Now now, Rules rules) : rules_(std::move(rules)), deadline_(now.instant + rules_.healthy_deadline) {}
   const Rules& rules() const { return rules_; }
 
-  /// How the tasks are, and what has come of the checks. Nothing: it is not clear yet.
-  std::optional<Verdict> look(Now now, const model::Allocation& alloc, const std::vector<const CheckResult*>& checks);
+  /// Nothing: it is not clear yet. Look again at the deadline, and whenever a task or a check has news.
+  std::optional<Verdict> look(Now now, const model::Allocation& alloc, const Evidence& evidence);
   Instant deadline() const { return std::min(deadline_, healthy_at_); }
 
  private:
   enum class Tasks { ended, starting, run };
   Tasks tasks_of(const model::Allocation& alloc, const model::TaskGroup& group, WallTime& last_start) const;
   Verdict unhealthy(Now now, const model::Allocation& alloc, const model::TaskGroup& group,
-                    const std::vector<const CheckResult*>& checks) const;
-  std::string reason(Now now, const model::Task& task, const model::TaskState& state,
-                     const std::vector<const CheckResult*>& checks) const;
+                    const Evidence& evidence) const;
+  std::string reason(Now now, const model::Task& task, const model::TaskState& state, const Evidence& evidence) const;
 
   Rules rules_;
   Instant deadline_;

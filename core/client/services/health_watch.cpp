@@ -6,14 +6,23 @@
 
 namespace core::client {
 
+void HealthWatch::on(Turn&, const ConsulChecksRead&) {
+  has_consul_news_ = true;
+  if (had_consul_ || !consul_.has_consul()) return;
+  had_consul_ = true;
+  for (const auto& [id, runner] : allocs_.all()) changed_.insert(id);
+}
+
 void HealthWatch::wake(Turn& turn) {
   std::set<std::string> to_judge = std::exchange(changed_, {});
   for (const std::string& id : to_judge) follow(turn, id);
+  if (!to_judge.empty()) consul_.read_often(turn, acts_on_consul());
   checks_.wake(turn);
-  for (const Checks::RestartWanted& wanted : checks_.take_restarts())
-    if (AllocRunner* const runner = allocs_.find(wanted.alloc_id))
-      runner->check_failed(turn, wanted.task, wanted.check);
-  to_judge.merge(checks_.take_answered());
+  for (const Checks::Outcome& outcome : checks_.take_outcomes()) {
+    take_outcome(turn, outcome);
+    to_judge.insert(outcome.alloc_id);
+  }
+  if (std::exchange(has_consul_news_, false)) read_consul(turn, to_judge);
   for (const auto& [id, health] : undecided_)
     if (health.deadline() <= turn.now.instant) to_judge.insert(id);
   for (const std::string& id : to_judge) judge_health(turn, id);
@@ -21,9 +30,38 @@ void HealthWatch::wake(Turn& turn) {
 
 void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
   const AllocRunner* const runner = allocs_.find(alloc_id);
-  std::vector<Check> checks;
-  if (runner != nullptr) checks = checks_of(*runner, config_.version);
-  if (!checks.empty() || checks_.has(alloc_id)) checks_.set(turn, alloc_id, std::move(checks));
+  follow_health(turn, alloc_id, runner);
+  std::vector<Check> own;
+  if (runner != nullptr) own = checks_of(*runner, config_.version);
+  std::vector<WatchedCheck> all;
+  for (const Check& check : own) all.emplace_back(check.watched).id = check.stub.id;
+  for (const ConsulCheck& check : consul_.checks_of(alloc_id)) {
+    if (consul_.has_consul()) {
+      all.push_back(check.watched);
+    } else if (health_needs_checks(alloc_id)) {
+      WatchedCheck& watched = all.emplace_back(check.watched);
+      watched.is_in_consul = false;
+      watched.restart.reset();
+      if (check.direct) own.push_back(*check.direct);
+    }
+  }
+  if (!own.empty() || checks_.has(alloc_id)) checks_.set(turn, alloc_id, std::move(own));
+
+  auto before = followed_.extract(alloc_id);
+  if (runner == nullptr) return;
+  for (WatchedCheck& check : all) {
+    Followed& one = followed_[alloc_id][check.id];
+    if (!before.empty() && before.mapped().contains(check.id)) one = before.mapped().at(check.id);
+    if (one.check.is_in_consul == check.is_in_consul) {
+      check.status = one.check.status;
+      check.seen_at = one.check.seen_at;
+    }
+    one.check = std::move(check);
+    one.failures.set_run(turn.now.instant, run_of(*runner, one.check.subject));
+  }
+}
+
+void HealthWatch::follow_health(Turn& turn, const std::string& alloc_id, const AllocRunner* runner) {
   // The time that it waits for others to end does not count against `healthy_deadline`.
   const auto rules = runner == nullptr || runner->is_waiting() ? std::nullopt : Health::rules_of(runner->alloc());
   const auto known = undecided_.find(alloc_id);
@@ -33,25 +71,71 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
     undecided_.insert_or_assign(alloc_id, Health(turn.now, *rules));
 }
 
+bool HealthWatch::health_needs_checks(const std::string& alloc_id) const {
+  const auto health = undecided_.find(alloc_id);
+  return health != undecided_.end() && health->second.rules().use_checks;
+}
+
+bool HealthWatch::acts_on_consul() const {
+  for (const auto& [alloc_id, checks] : followed_)
+    for (const auto& [id, one] : checks)
+      if (one.check.is_in_consul && (one.check.restarts() || health_needs_checks(alloc_id))) return true;
+  return false;
+}
+
+void HealthWatch::read_consul(Turn& turn, std::set<std::string>& to_judge) {
+  for (auto& [alloc_id, checks] : followed_)
+    for (const ConsulCheck& check : consul_.checks_of(alloc_id)) {
+      const auto one = checks.find(check.watched.id);
+      if (one == checks.end() || (!one->second.check.is_in_consul && check.direct)) continue;
+      take_status(turn, alloc_id, one->second, consul_.status_of(one->first), turn.now.instant);
+      to_judge.insert(alloc_id);
+    }
+}
+
+void HealthWatch::take_outcome(Turn& turn, const Checks::Outcome& outcome) {
+  const auto alloc = followed_.find(outcome.alloc_id);
+  if (alloc == followed_.end() || !alloc->second.contains(outcome.check_id)) return;
+  Followed& one = alloc->second.at(outcome.check_id);
+  if (one.check.is_in_consul) return;
+  take_status(turn, outcome.alloc_id, one, outcome.status, outcome.asked_at);
+  // What was asked in the grace does not count, so whether it still fails is asked right after.
+  const Instant grace_ends = one.failures.grace_ends(one.check);
+  if (outcome.status == CheckStatus::critical && outcome.asked_at < grace_ends)
+    checks_.ask_by(outcome.alloc_id, outcome.check_id, std::max(grace_ends, turn.now.instant));
+}
+
+void HealthWatch::take_status(Turn& turn, const std::string& alloc_id, Followed& one, CheckStatus status,
+                              Instant seen_at) {
+  one.check.status = status;
+  one.check.seen_at = seen_at;
+  if (!one.failures.add(one.check)) return;
+  if (AllocRunner* const runner = allocs_.find(alloc_id)) runner->check_failed(turn, one.check.owner, one.check.name);
+}
+
 void HealthWatch::judge_health(Turn& turn, const std::string& alloc_id) {
   const auto health = undecided_.find(alloc_id);
   AllocRunner* const runner = allocs_.find(alloc_id);
   if (health == undecided_.end() || runner == nullptr) return;
-  const auto verdict = health->second.look(turn.now, runner->alloc(), checks_.results(alloc_id));
+  Health::Evidence evidence{.is_withdrawn = !offers_all(*runner)};
+  if (const auto checks = followed_.find(alloc_id); checks != followed_.end())
+    for (const auto& [id, one] : checks->second) evidence.checks.push_back(&one.check);
+  const auto verdict = health->second.look(turn.now, runner->alloc(), evidence);
   if (!verdict) return;
   undecided_.erase(health);
   runner->set_health(turn, verdict->healthy, verdict->reasons);
 }
 
 Instant HealthWatch::deadline() const {
-  Instant earliest = changed_.empty() ? checks_.deadline() : at_once;
+  Instant earliest = changed_.empty() && !has_consul_news_ ? checks_.deadline() : at_once;
   for (const auto& [id, health] : undecided_) earliest = std::min(earliest, health.deadline());
   return earliest;
 }
 
 std::vector<CheckResult> HealthWatch::results(const std::string& alloc_id) const {
   std::vector<CheckResult> out;
-  for (const CheckResult* result : checks_.results(alloc_id)) out.push_back(*result);
+  for (const CheckResult* result : checks_.results(alloc_id))
+    if (!result->id.starts_with(consul::check_prefix)) out.push_back(*result);
   return out;
 }
 

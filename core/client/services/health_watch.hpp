@@ -1,5 +1,8 @@
-// Runs the checks of the allocations' services (checks.hpp), and acts on them: it restarts tasks whose checks fail, and
-// decides whether each allocation is healthy (health.hpp).
+// Follows the checks of the allocations' services, whoever runs them, and acts on them: it restarts tasks whose checks
+// fail (failure_count.hpp), and decides whether each allocation is healthy (health.hpp).
+//
+// The client runs the checks of the provider "nomad" (checks.hpp), and reads the status of the others from Consul. A
+// client that has no Consul runs those itself too, but only until the allocation's health is decided.
 #pragma once
 
 #include <map>
@@ -9,32 +12,50 @@
 
 #include "core/client/alloc/allocations.hpp"
 #include "core/client/services/checks.hpp"
+#include "core/client/services/consul_sync.hpp"
+#include "core/client/services/failure_count.hpp"
 #include "core/client/services/health.hpp"
 
 namespace core::client {
 
 class HealthWatch {
  public:
-  HealthWatch(const Config& config, Calls& calls, Allocations& allocs)
-      : config_(config), allocs_(allocs), checks_(calls) {}
+  HealthWatch(const Config& config, Calls& calls, Allocations& allocs, ConsulSync& consul)
+      : config_(config), allocs_(allocs), consul_(consul), checks_(calls) {}
 
   void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { changed_.insert(removed.alloc_id); }
+  void on(Turn&, const ConsulChecksRead&);
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// By the checks' IDs.
+  /// Of the provider "nomad", by the checks' IDs.
   std::vector<CheckResult> results(const std::string& alloc_id) const;
 
  private:
+  struct Followed {
+    WatchedCheck check;
+    FailureCount failures;
+  };
+
   void follow(Turn& turn, const std::string& alloc_id);
+  void follow_health(Turn& turn, const std::string& alloc_id, const AllocRunner* runner);
+  bool health_needs_checks(const std::string& alloc_id) const;
+  void read_consul(Turn& turn, std::set<std::string>& to_judge);
+  void take_outcome(Turn& turn, const Checks::Outcome& outcome);
+  void take_status(Turn& turn, const std::string& alloc_id, Followed& one, CheckStatus status, Instant seen_at);
   void judge_health(Turn& turn, const std::string& alloc_id);
+  bool acts_on_consul() const;
 
   const Config& config_;
   Allocations& allocs_;
+  ConsulSync& consul_;
   Checks checks_;
-  std::map<std::string, Health> undecided_;  // the allocations whose health is not known yet
-  std::set<std::string> changed_;            // allocations that may have other checks now
+  std::map<std::string, std::map<std::string, Followed>> followed_;  // by allocation and check ID
+  std::map<std::string, Health> undecided_;                          // the allocations whose health is not known yet
+  std::set<std::string> changed_;                                    // allocations that may have other checks now
+  bool had_consul_ = false;
+  bool has_consul_news_ = false;
 };
 
 }  // namespace core::client

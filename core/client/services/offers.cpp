@@ -6,28 +6,63 @@
 #include "core/client/services/services.hpp"
 
 namespace core::client {
+namespace {
 
-// What is on its way to an end is offered no more, so that nobody who asks is sent to it.
-void for_each_offer(const AllocRunner& runner, Offer offer) {
-  if (!runner.is_running() || !runner.alloc().serves()) return;
-  const Task* speaker = nullptr;  // whose variables the group's services may name
-  bool all_run = true;
+bool offers_any(const AllocRunner& runner) {
+  return runner.is_running() && !runner.is_told_to_stop() && !runner.alloc().client_terminal();
+}
+
+bool offers_group(const AllocRunner& runner) {
+  bool any_lives = false;
+  bool waits_for_servers = false;
   for (const auto& [name, task] : runner.tasks().all()) {
-    if (!has_hook(task.spec(), "") && !is_sidecar(task.spec())) continue;  // it prepares something, or cleans up
-    const bool runs = task.is_running() && !task.runner().being_killed();
-    all_run = all_run && runs;
-    if (speaker == nullptr) speaker = &task;
-    if (runs) offer(task.service_place(), task.spec().services, name);
+    if (task.runner().restarts_with_group()) return false;
+    any_lives = any_lives || (!task.is_dead() && !is_poststop(task.spec()));
+    waits_for_servers = waits_for_servers || task.runner().waits_for_servers();
   }
-  if (!all_run || speaker == nullptr) return;
-  const TaskPlace place = speaker->service_place();
+  // After a reboot it may have been replaced, and then nothing of it starts again.
+  return any_lives && (runner.tasks().is_any_running() || (runner.has_network() && !waits_for_servers));
+}
+
+}  // namespace
+
+bool is_up(const Task& task) { return task.is_running() && !task.runner().is_ending(); }
+
+void for_each_offer(const AllocRunner& runner, Offer offer) {
+  if (!offers_any(runner)) return;
+  const Task* speaker = nullptr;  // whose variables the group's services may name
+  for (const auto& [name, task] : runner.tasks().all()) {
+    if (speaker == nullptr && (has_hook(task.spec(), "") || is_sidecar(task.spec()))) speaker = &task;
+    if (is_up(task)) offer(task.service_place(), task.spec().services, name);
+  }
+  if (!offers_group(runner)) return;
+  const TaskPlace place = (speaker == nullptr ? runner.tasks().all().begin()->second : *speaker).service_place();
   offer(place, place.group.services, "group-" + place.group.name);
+}
+
+bool offers_all(const AllocRunner& runner) {
+  return offers_any(runner) && offers_group(runner) && std::ranges::all_of(runner.tasks().all(), [](const auto& entry) {
+           return entry.second.is_running() == is_up(entry.second);
+         });
+}
+
+std::optional<WallTime> run_of(const AllocRunner& runner, const std::string& task) {
+  const bool is_named = runner.tasks().all().contains(task);
+  std::optional<WallTime> out;
+  for (const auto& [name, one] : runner.tasks().all()) {
+    if ((is_named ? name != task : !has_hook(one.spec(), "")) || one.is_dead()) continue;
+    if (!is_up(one)) return std::nullopt;
+    out = std::max(out.value_or(WallTime{}), one.runner().state().started_at);
+  }
+  return out;
 }
 
 std::vector<model::ServiceInstance> service_instances_of(const AllocRunner& runner) {
   std::vector<model::ServiceInstance> out;
   for_each_offer(runner, [&](const TaskPlace& place, const std::vector<model::Service>& services,
                              const std::string& workload) { add_instances(place, services, workload, out); });
+  for (model::ServiceInstance& instance : out)
+    instance.while_pending = runner.alloc().client_status == model::ClientStatus::pending;
   return out;
 }
 
@@ -39,14 +74,9 @@ std::vector<Check> checks_of(const AllocRunner& runner, const std::string& agent
   const TaskPlace first = tasks.begin()->second.service_place();
   add_checks(first, first.group.services, "", agent_version, out);
   for (const auto& [name, task] : tasks)
-    add_checks(task.service_place(), task.spec().services, name, agent_version, out);
+    if (!task.is_dead() && !is_poststop(task.spec()))
+      add_checks(task.service_place(), task.spec().services, name, agent_version, out);
   tell_apart(out);
-  for (Check& check : out)
-    for (const auto& [name, task] : tasks) {
-      const WallTime started_at = task.runner().state().started_at;
-      if ((check.restarts.empty() || check.restarts == name) && task.is_running())
-        check.runs_since = std::max(check.runs_since.value_or(started_at), started_at);
-    }
   return out;
 }
 

@@ -11,12 +11,10 @@ namespace {
 constexpr std::uint64_t longest_output = 4096;  // as much as Consul keeps
 constexpr std::int32_t warning_code = 1;
 
-std::string body_of(const world::ProgramRan& answer) {
-  const char* status = "critical";
-  if (answer.error.empty() && answer.exit_code == 0) status = "passing";
-  if (answer.error.empty() && answer.exit_code == warning_code) status = "warning";
-  const std::string output = answer.error.empty() ? answer.output + answer.errors : answer.error;
-  return boost::json::serialize(boost::json::object{{"Status", status}, {"Output", output.substr(0, longest_output)}});
+CheckStatus status_by(const world::ProgramRan& answer) {
+  if (!answer.error.empty()) return CheckStatus::critical;
+  if (answer.exit_code == 0) return CheckStatus::passing;
+  return answer.exit_code == warning_code ? CheckStatus::warning : CheckStatus::critical;
 }
 
 }  // namespace
@@ -48,26 +46,35 @@ std::vector<world::RunProgram> ScriptChecks::take_due(Now now) {
   return out;
 }
 
-void ScriptChecks::ran(Now now, const world::ProgramRan& answer, consul::Connection& connection,
-                       world::Effects& effects) {
+std::optional<std::string> ScriptChecks::ran(Now now, const world::ProgramRan& answer) {
   const auto found = std::ranges::find_if(all_, [&](const auto& one) { return one.second.running == answer.token; });
-  if (found == all_.end()) return;  // of a task that has ended meanwhile
+  if (found == all_.end()) return std::nullopt;  // of a task that has ended meanwhile
   One& one = found->second;
   one.running.reset();
   one.due = now.instant + one.script.interval;
-  one.report = body_of(answer);
-  report(found->first, one, connection, effects);
+  one.status = status_by(answer);
+  one.output = (answer.error.empty() ? answer.output + answer.errors : answer.error).substr(0, longest_output);
+  return found->first;
 }
 
 void ScriptChecks::report_again(const std::set<std::string>& services, consul::Connection& connection,
                                 world::Effects& effects) {
   for (const auto& [id, one] : all_)
-    if (!one.report.empty() && services.contains(one.script.service_id)) report(id, one, connection, effects);
+    if (one.status != CheckStatus::unknown && services.contains(one.script.service_id)) report(id, connection, effects);
 }
 
-void ScriptChecks::report(const std::string& check_id, const One& one, consul::Connection& connection,
-                          world::Effects& effects) {
-  connection.put("/v1/agent/check/update/" + consul::escaped(check_id), one.report, effects);
+void ScriptChecks::report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const {
+  const One& one = all_.at(check_id);
+  const char* const status = one.status == CheckStatus::passing   ? "passing"
+                             : one.status == CheckStatus::warning ? "warning"
+                                                                  : "critical";
+  connection.put("/v1/agent/check/update/" + consul::escaped(check_id),
+                 boost::json::serialize(boost::json::object{{"Status", status}, {"Output", one.output}}), effects);
+}
+
+CheckStatus ScriptChecks::status_of(const std::string& check_id) const {
+  const auto found = all_.find(check_id);
+  return found == all_.end() ? CheckStatus::unknown : found->second.status;
 }
 
 Instant ScriptChecks::deadline() const {

@@ -1,6 +1,6 @@
 // Checks of Consul's that are programs in tasks: this client runs them, and reports to Consul.
 //
-// One that Consul has forgotten is reported again with its last result as soon as it is registered anew.
+// One that Consul has forgotten is reported again with its last result as soon as it is registered again.
 #pragma once
 
 #include <map>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/client/services/watched_check.hpp"
 #include "core/consul/connection.hpp"
 #include "core/world/work.hpp"
 
@@ -26,9 +27,12 @@ class ScriptChecks {
   void set(Now now, const std::string& alloc_id, std::vector<Script> scripts);
   /// Programs that are due, to be run by the drivers of their tasks. Their tokens count from 1 here.
   std::vector<world::RunProgram> take_due(Now now);
-  /// Reports to Consul, unless the check is gone by now.
-  void ran(Now now, const world::ProgramRan& answer, consul::Connection& connection, world::Effects& effects);
-  /// Consul knows the checks of these services anew.
+  /// Returns the check's ID, unless the check is gone by now.
+  std::optional<std::string> ran(Now now, const world::ProgramRan& answer);
+  /// Tells Consul the last result of a check that has one.
+  void report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const;
+  CheckStatus status_of(const std::string& check_id) const;
+  /// These services have just been registered.
   void report_again(const std::set<std::string>& services, consul::Connection& connection, world::Effects& effects);
   Instant deadline() const;
 
@@ -38,10 +42,9 @@ class ScriptChecks {
     Script script;
     Instant due{};
     std::optional<world::WorkToken> running{};
-    std::string report{};  // the last; empty: there is none
+    CheckStatus status = CheckStatus::unknown;  // of the last run
+    std::string output{};
   };
-  static void report(const std::string& check_id, const One& one, consul::Connection& connection,
-                     world::Effects& effects);
 
   std::map<std::string, One> all_;  // by the check's id
   world::WorkToken last_run_;

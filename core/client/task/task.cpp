@@ -30,6 +30,7 @@ TaskRunner::Config runner_config(const Config& client, const Placement& placemen
   if (!task.kill_signal.empty())
     config.kill_signal = task.kill_signal.starts_with("SIG") ? task.kill_signal : "SIG" + task.kill_signal;
   config.shutdown_delay = task.shutdown_delay;
+  config.group_shutdown_delay = placement.group->shutdown_delay.value_or(Duration{});
   return config;
 }
 

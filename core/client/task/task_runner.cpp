@@ -14,12 +14,15 @@ TaskRunner::TaskRunner(Config config, Rng rng, const StoredTask& stored, bool wa
       restarts_(config_.restart, config_.restart_on_success, {stored.restart_count, stored.restart_interval_start}),
       state_(stored.state),
       waits_for_servers_(waits_for_servers) {
-  if (state_.state == TaskRunState::dead)
+  if (state_.state == TaskRunState::dead) {
     life_ = Dead{};
-  else if (stored.run != StoredRun::none)
-    life_ = Recovering{stored.handle, stored.run == StoredRun::running, {}};
-  else
+  } else if (stored.run != StoredRun::none) {
+    life_ =
+        Recovering{stored.handle, stored.run == StoredRun::running, {}, {stored.restart, stored.restarts_with_group}};
+    awaits_turn_ = stored.restart == StoredRestart::in_turn;
+  } else {
     awaits_turn_ = state_.started_at.is_set();
+  }
 }
 
 // Without a handle the host takes up whatever its own record tells of: the agent may have died after the process was
@@ -57,6 +60,8 @@ StoredTask TaskRunner::stored() const {
     out.run = StoredRun::running;
     out.handle = is<Running>() ? std::get<Running>(life_).handle : std::get<Stopping>(life_).handle;
   }
+  out.restart = ordered_restart().restart;
+  out.restarts_with_group = ordered_restart().with_group;
   out.restart_count = restarts_.count().count;
   out.restart_interval_start = restarts_.count().interval_start;
   return out;
@@ -66,8 +71,18 @@ bool TaskRunner::being_killed() const {
   if (const auto* const starting = std::get_if<Starting>(&life_)) return starting->deferred.kill.has_value();
   if (const auto* const recovering = std::get_if<Recovering>(&life_)) return recovering->deferred.kill.has_value();
   const auto* const stopping = std::get_if<Stopping>(&life_);
-  return stopping != nullptr && stopping->then == AfterExit::die;
+  return stopping != nullptr && stopping->then.restart == StoredRestart::none;
 }
+
+TaskRunner::Ending TaskRunner::ordered_restart() const {
+  if (const auto* const stopping = std::get_if<Stopping>(&life_)) return stopping->then;
+  const auto* const recovering = std::get_if<Recovering>(&life_);
+  return recovering == nullptr || being_killed() ? Ending{} : recovering->ordered;
+}
+
+bool TaskRunner::is_ending() const { return being_killed() || ordered_restart().restart != StoredRestart::none; }
+
+bool TaskRunner::restarts_with_group() const { return ordered_restart().with_group; }
 
 TaskRunner::Awaited TaskRunner::awaited() const {
   if (is<Starting>()) return Awaited::start;
@@ -113,9 +128,10 @@ void TaskRunner::on(Now now, const PersistFailed& event, Effects& effects) {
 
 void TaskRunner::on(Now now, const Started& event, Effects& effects) {
   if (deferred() == nullptr) return;
+  const Ending ordered = ordered_restart();
   const Deferred wanted = std::move(*deferred());
   life_ = Running{event.handle};
-  awaits_turn_ = false;
+  awaits_turn_ = ordered.restart == StoredRestart::in_turn;
   // A task that was seen to run before the agent restarted goes on as if nothing had been.
   if (state_.state != TaskRunState::running) {
     state_.state = TaskRunState::running;
@@ -126,7 +142,9 @@ void TaskRunner::on(Now now, const Started& event, Effects& effects) {
     effects.push_back(Persist{});
   }
   if (wanted.kill)
-    begin_kill(now, *wanted.kill, effects);
+    begin_stop(now, {}, wanted.kill->no_shutdown_delay, effects);
+  else if (ordered.restart != StoredRestart::none)
+    begin_stop(now, ordered, false, effects);
   else if (wanted.restart)
     on(now, *wanted.restart, effects);
 }
@@ -162,9 +180,10 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
   if (dead() || being_killed()) return;
   emit(now, task_event::killing(config_.kill_timeout), effects);
   if (auto* const stopping = std::get_if<Stopping>(&life_)) {
-    stopping->then = AfterExit::die;  // a restart that is under way becomes the end
+    stopping->then = {};  // a restart that is under way becomes the end
+    if (event.no_shutdown_delay && stopping->stage == Stopping::Stage::delayed) signal(now, effects);
   } else if (is<Running>()) {
-    begin_kill(now, event, effects);
+    begin_stop(now, {}, event.no_shutdown_delay, effects);
   } else if (deferred() != nullptr) {
     deferred()->kill = event;
   } else {
@@ -181,14 +200,18 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
     wait_for_turn(now, effects);
   } else if (deferred() != nullptr) {
     deferred()->restart = event;  // the host may have been told already what it starts with
-  } else if (const auto* const running = std::get_if<Running>(&life_)) {
+  } else if (is<Running>()) {
     emit(now, event.event, effects);
     awaits_turn_ = event.in_turn;
-    const AfterExit then = event.in_turn     ? AfterExit::wait_for_turn
-                           : event.by_policy ? AfterExit::ask_policy
-                                             : AfterExit::restart;
-    life_ = Stopping{running->handle, then};
-    signal(now, effects);
+    const StoredRestart restart = event.in_turn     ? StoredRestart::in_turn
+                                  : event.by_policy ? StoredRestart::by_policy
+                                                    : StoredRestart::at_once;
+    begin_stop(now, {restart, event.with_group}, event.no_shutdown_delay, effects);
+  } else if (auto* const stopping = std::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
+    // It would otherwise start again before the prestart tasks, which run again too.
+    emit(now, event.event, effects);
+    awaits_turn_ = true;
+    stopping->then = {StoredRestart::in_turn, event.with_group};
   }
 }
 
@@ -232,10 +255,10 @@ void TaskRunner::ended(Now now, const task_event::Exit& exit, bool success, Effe
   check(may_have_process(), "only a task that was started ends");
   emit(now, task_event::terminated(exit), effects);
   if (being_killed()) return die_killed(now, effects);
-  const AfterExit then = is<Stopping>() ? std::get<Stopping>(life_).then : AfterExit::ask_policy;
-  if (then == AfterExit::wait_for_turn)
+  const StoredRestart then = ordered_restart().restart;
+  if (then == StoredRestart::in_turn)
     wait_for_turn(now, effects);
-  else if (then == AfterExit::restart)
+  else if (then == StoredRestart::at_once)
     start_again(now, "", {}, effects);
   else
     decide(now, {.success = success}, effects);
@@ -273,16 +296,17 @@ void TaskRunner::wait_for_turn(Now now, Effects& effects) {
   life_ = Waiting{};
 }
 
-void TaskRunner::begin_kill(Now now, const KillRequested& request, Effects& effects) {
+void TaskRunner::begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects) {
   check(is<Running>(), "only a task that runs is signalled");
-  life_ = Stopping{std::get<Running>(life_).handle, AfterExit::die};
-  if (config_.shutdown_delay <= Duration{}) return signal(now, effects);
-  if (request.no_shutdown_delay) {
-    emit(now, task_event::skipping_shutdown_delay(config_.shutdown_delay), effects);
+  life_ = Stopping{std::get<Running>(life_).handle, then};
+  const Duration delay = config_.shutdown_delay + (then.with_group ? config_.group_shutdown_delay : Duration{});
+  if (delay <= Duration{}) return signal(now, effects);
+  if (no_shutdown_delay) {
+    emit(now, task_event::skipping_shutdown_delay(delay), effects);
     return signal(now, effects);
   }
-  std::get<Stopping>(life_).next_stage_at = now.instant + config_.shutdown_delay;
-  emit(now, task_event::waiting_for_shutdown_delay(config_.shutdown_delay), effects);
+  std::get<Stopping>(life_).next_stage_at = now.instant + delay;
+  emit(now, task_event::waiting_for_shutdown_delay(delay), effects);
 }
 
 void TaskRunner::signal(Now now, Effects& effects) {

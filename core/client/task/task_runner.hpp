@@ -35,6 +35,7 @@ class TaskRunner {
     Duration kill_timeout = 5s;  // capped already
     std::string kill_signal = "SIGINT";
     Duration shutdown_delay{};
+    Duration group_shutdown_delay{};  // comes before its own, at a restart of the whole group
   };
 
   /// Its directory is there, and all that has to run before it has.
@@ -72,10 +73,13 @@ class TaskRunner {
   };
   /// It shall end and start again: at once, or, `by_policy`, as if it had ended by itself. `event` says why.
   /// `in_turn`: with all others of its group, even if it has ended; it waits for Begin, as at first.
+  /// The signal comes after the shutdown delay, in which its services are withdrawn; `with_group`: the group's too.
   struct RestartRequested {
     model::TaskEvent event;
     bool by_policy = false;
     bool in_turn = false;
+    bool with_group = false;
+    bool no_shutdown_delay = false;
   };
   /// Something that it cannot go on without has failed: it shall end, and has failed. `event` says what.
   struct FailRequested {
@@ -150,6 +154,10 @@ class TaskRunner {
   bool rests() const { return is<Resting>(); }
   /// It has not ended yet, and will not start again.
   bool being_killed() const;
+  /// Its process is about to end, for good or for a restart.
+  bool is_ending() const;
+  /// ... for a restart of its whole group.
+  bool restarts_with_group() const;
   /// What only its driver can tell, and for which no timeout is safe.
   enum class Awaited { nothing, start, recovery, exit };
   Awaited awaited() const;
@@ -160,7 +168,11 @@ class TaskRunner {
     std::optional<KillRequested> kill;
     std::optional<RestartRequested> restart;
   };
-  enum class AfterExit { die, restart, ask_policy, wait_for_turn };
+  /// Why a process is stopped.
+  struct Ending {
+    StoredRestart restart = StoredRestart::none;  // none: the task dies
+    bool with_group = false;
+  };
 
   struct Waiting {};    // for Begin
   struct Preparing {};  // the steps are under way
@@ -172,6 +184,7 @@ class TaskRunner {
     world::TaskHandle handle;
     bool was_running;  // an earlier life of the agent saw it run
     Deferred deferred;
+    Ending ordered;  // a restart that the earlier life did not finish
   };
   struct Running {
     world::TaskHandle handle;
@@ -183,7 +196,7 @@ class TaskRunner {
       forced,
     };
     world::TaskHandle handle;
-    AfterExit then;
+    Ending then;
     Stage stage = Stage::delayed;
     Instant next_stage_at = Instant::never();
   };
@@ -201,6 +214,8 @@ class TaskRunner {
   bool may_have_process() const { return is<Starting>() || is<Recovering>() || is<Running>() || is<Stopping>(); }
   /// Null unless it is Starting or Recovering.
   Deferred* deferred();
+  /// The restart that is under way, if any.
+  Ending ordered_restart() const;
 
   void on(Now now, const Begin&, Effects& effects);
   void on(Now now, const Persisted&, Effects& effects);
@@ -224,7 +239,7 @@ class TaskRunner {
   void wait_for_turn(Now now, Effects& effects);
   void ended(Now now, const task_event::Exit& exit, bool success, Effects& effects);
   void decide(Now now, const RunEnd& end, Effects& effects);
-  void begin_kill(Now now, const KillRequested& request, Effects& effects);
+  void begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects);
   void signal(Now now, Effects& effects);
   void die_killed(Now now, Effects& effects);
   void die(Now now, Dead how, Effects& effects);

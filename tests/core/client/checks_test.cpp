@@ -13,8 +13,9 @@ namespace {
 
 using namespace core;
 using core::client::Check;
-using core::client::CheckResult;
 using core::client::Checks;
+using core::client::CheckStatus;
+using core::client::WatchedCheck;
 using Lines = std::vector<std::string>;
 
 const std::string checked = "11111111-aaaa-bbbb-cccc-000000000001";
@@ -150,49 +151,32 @@ TEST(Checks, OfAnAllocationThatIsToEndAreGivenUp) {
   EXPECT_FALSE(client::deliver(at, bench.calls, world::TcpConnected{asked[0].token, ""}));
 }
 
-TEST(Checks, FailuresCountFromTheEndOfTheGraceOn) {
+TEST(Checks, CanBeAskedEarlier) {
   Bench bench;
-  Check check = tcp_check("one", 10s);
-  check.restart = model::CheckRestart{.limit = 2, .grace = 15s};
-  check.runs_since = bench.now.wall;
-  check.restarts = "web";
-  const Instant begun = bench.now.instant;
-  bench.set({check});
-  std::vector<Duration> asked;
-  while (true) {
-    const auto questions = bench.next();
-    asked.push_back(bench.now.instant - begun);
-    bench.answer(questions.at(0), "refused");
-    const auto restarts = bench.checks.take_restarts();
-    if (restarts.empty()) continue;
-    EXPECT_EQ(restarts[0].task, "web");
-    EXPECT_EQ(restarts[0].check, "one");
-    break;
-  }
-  // Within the grace once, or twice; right after it; and an interval later.
-  EXPECT_EQ(asked[asked.size() - 2], 15s);
-  EXPECT_EQ(asked.back(), 25s);
-  // It is asked for once, until the task runs anew.
+  bench.set({tcp_check("one")});
   bench.answer(bench.next().at(0), "refused");
-  EXPECT_TRUE(bench.checks.take_restarts().empty());
+  const Instant asked_at = bench.now.instant;
+  bench.checks.ask_by("a", "one", asked_at + 1min);
+  EXPECT_EQ(bench.checks.deadline(), asked_at + 10s);
+  bench.checks.ask_by("a", "one", asked_at + 2s);
+  EXPECT_EQ(bench.checks.deadline(), asked_at + 2s);
+  const auto outcomes = bench.checks.take_outcomes();
+  ASSERT_EQ(outcomes.size(), 1U);
+  EXPECT_EQ(outcomes[0].status, CheckStatus::critical);
+  EXPECT_EQ(outcomes[0].asked_at, asked_at);
 }
 
-// An answer that belongs to the run before says nothing about this one.
-TEST(Checks, WhatWasAskedBeforeTheTaskStartedDoesNotCountAgainstIt) {
+TEST(Checks, ForgetTheirResultWhenTheyAskElsewhere) {
   Bench bench;
   Check check = tcp_check("one");
-  check.restart = model::CheckRestart{.limit = 1, .grace = {}};
   bench.set({check});
-  const auto asked = bench.next();
-  bench.pass(100ms);
-  check.runs_since = bench.now.wall;
+  bench.answer(bench.next().at(0));
   bench.set({check});
-  bench.pass(100ms);
-  bench.answer(asked.at(0), "refused");
-  EXPECT_TRUE(bench.checks.take_restarts().empty());
-  const auto again = bench.next();  // at once
-  bench.answer(again.at(0), "refused");
-  EXPECT_EQ(bench.checks.take_restarts().size(), 1U);
+  EXPECT_EQ(bench.checks.results("a")[0]->status, "success");
+  check.question = world::ConnectTcp{.address = "127.0.0.1:81"};
+  bench.set({check});
+  EXPECT_EQ(bench.checks.results("a")[0]->status, "pending");
+  EXPECT_EQ(bench.checks.take_outcomes().back().status, CheckStatus::unknown);
 }
 
 TEST(CheckAnswers, MeanWhatNomadTakesThemFor) {
@@ -346,23 +330,22 @@ TEST(AllocHealth, WantsTasksAndChecksWellForAWhile) {
   Now now{{1}, {1'700'000'000'000'000'000}};
   model::Allocation alloc = deployed("checks");
   client::Health health(now, *client::Health::rules_of(alloc));
-  CheckResult check{.id = "c", .mode = "healthiness", .status = "pending"};
-  const std::vector<const CheckResult*> checks{&check};
+  WatchedCheck check;
   const auto look = [&](Duration later) {
     now.instant += later;
     now.wall.unix_ns += later.count();
-    return health.look(now, alloc, checks);
+    return health.look(now, alloc, {{&check}});
   };
   EXPECT_FALSE(look(1s));
   alloc.task_states["t"].state = model::TaskRunState::running;
   alloc.task_states["t"].started_at = now.wall;
   EXPECT_FALSE(look(20s));
-  check.status = "success";
+  check.status = CheckStatus::passing;
   EXPECT_FALSE(look(1s));
   EXPECT_EQ(health.deadline() - now.instant, 10s);
-  check.status = "failure";
+  check.status = CheckStatus::critical;
   EXPECT_FALSE(look(5s));
-  check.status = "success";
+  check.status = CheckStatus::passing;
   EXPECT_FALSE(look(1s));
   const auto verdict = look(10s);
   ASSERT_TRUE(verdict);
@@ -370,21 +353,21 @@ TEST(AllocHealth, WantsTasksAndChecksWellForAWhile) {
 }
 
 TEST(AllocHealth, SaysWhyNot) {
-  const auto reason = [](model::TaskState state, const std::string& status, const std::string& mode) {
+  const auto reason = [](model::TaskState state, CheckStatus status, const std::string& on_update) {
     Now now{{1}, {1'700'000'000'000'000'000}};
     model::Allocation alloc = deployed("checks");
     state.started_at = now.wall + 55s;
-    if (state.state == model::TaskRunState::running && status == "failure") state.started_at = now.wall;
+    if (state.state == model::TaskRunState::running && status == CheckStatus::critical) state.started_at = now.wall;
     alloc.task_states["t"] = state;
     client::Health health(now, *client::Health::rules_of(alloc));
-    CheckResult check{.id = "c", .mode = mode, .status = status, .service = "web"};
+    const WatchedCheck check{.service = "web", .on_update = on_update, .status = status};
     now.instant += 1s;
     now.wall.unix_ns += 1'000'000'000;
-    auto verdict = health.look(now, alloc, {&check});
+    auto verdict = health.look(now, alloc, {{&check}});
     if (!verdict) {
       now.instant += 59s;
       now.wall.unix_ns += 59'000'000'000;
-      verdict = health.look(now, alloc, {&check});
+      verdict = health.look(now, alloc, {{&check}});
     }
     if (!verdict || verdict->healthy) return std::string(verdict ? "healthy" : "unclear");
     return verdict->reasons.at("t");
@@ -396,13 +379,14 @@ TEST(AllocHealth, SaysWhyNot) {
     return out;
   };
   using enum model::TaskRunState;
-  EXPECT_EQ(reason(state_of(dead, true), "success", ""), "Unhealthy because of failed task");
-  EXPECT_EQ(reason(state_of(dead), "success", ""), "Unhealthy because of dead task");
-  EXPECT_EQ(reason(state_of(pending), "success", ""), "Task not running by healthy_deadline of 1m0s");
-  EXPECT_EQ(reason(state_of(running), "pending", ""),
+  EXPECT_EQ(reason(state_of(dead, true), CheckStatus::passing, ""), "Unhealthy because of failed task");
+  EXPECT_EQ(reason(state_of(dead), CheckStatus::passing, ""), "Unhealthy because of dead task");
+  EXPECT_EQ(reason(state_of(pending), CheckStatus::passing, ""), "Task not running by healthy_deadline of 1m0s");
+  EXPECT_EQ(reason(state_of(running), CheckStatus::unknown, ""),
             "Task not running for min_healthy_time of 10s by healthy_deadline of 1m0s");
-  EXPECT_EQ(reason(state_of(running), "failure", "healthiness"), "Services not healthy by deadline: web");
-  EXPECT_EQ(reason(state_of(running), "failure", "readiness"), "healthy");
+  EXPECT_EQ(reason(state_of(running), CheckStatus::critical, "require_healthy"),
+            "Services not healthy by deadline: web");
+  EXPECT_EQ(reason(state_of(running), CheckStatus::critical, "ignore"), "healthy");
 }
 
 TEST(AllocHealth, IsNotLookedAtWherePeopleSayIt) {

@@ -47,18 +47,138 @@ TEST(ClientServices, AreToldWhileTheTaskRuns) {
   EXPECT_EQ(told[1].port, 8080);
 }
 
-TEST(ClientServices, AreToldNoMoreWhileTheTaskWaitsToStartAgain) {
+std::vector<std::string> names_told(const Rig& rig) {
+  std::vector<std::string> out;
+  if (!rig.told(offerer).lists_services()) return out;
+  for (const model::ServiceInstance& instance : rig.told(offerer).services) out.push_back(instance.name);
+  return out;
+}
+using Names = std::vector<std::string>;
+
+model::Job job_with_both() { return job_with({nomad_service("group", "8080")}, {nomad_service("task", "9100")}); }
+
+model::Task task_with_hook(const std::string& name, const std::string& hook, bool sidecar = false) {
+  model::Task out = Rig::task(name);
+  out.lifecycle = {.hook = hook, .sidecar = sidecar};
+  return out;
+}
+
+TEST(ClientServices, OfTheGroupStayWhileItsTaskWaitsToStartAgain) {
   Rig rig;
   rig.run(1s);
-  rig.place(offerer, job_with({nomad_service("api", "8080")}, {}));
+  rig.place(offerer, job_with_both());
   rig.run(1s);
-  ASSERT_EQ(rig.told(offerer).services.size(), 1U);
+  ASSERT_EQ(names_told(rig), (Names{"task", "group"}));
+  EXPECT_FALSE(rig.told(offerer).services[1].while_pending);  // older servers can store this
   rig.exit_task(offerer, "t", 1);
   rig.run(1s);
-  EXPECT_TRUE(rig.told(offerer).services.empty());
+  EXPECT_EQ(rig.told(offerer).client_status, model::ClientStatus::pending);
+  EXPECT_EQ(names_told(rig), Names{"group"});
   rig.run(1min);
+  EXPECT_EQ(names_told(rig), (Names{"task", "group"}));
+}
+
+TEST(ClientServices, OfTheGroupAreThereFromBeforeItsTasksUntilItsPoststopTask) {
+  Rig rig;
+  rig.run(1s);
+  model::Job job = job_with_both();
+  job.type = "batch";
+  job.task_groups[0].tasks.push_back(task_with_hook("before", "prestart"));
+  job.task_groups[0].tasks.back().services = {nomad_service("before", "7000")};
+  job.task_groups[0].tasks.push_back(task_with_hook("after", "poststop"));
+  rig.place(offerer, job);
+  rig.run(1s);
+  EXPECT_EQ(names_told(rig), (Names{"before", "group"}));
+  rig.exit_task(offerer, "before", 0);
+  rig.run(1s);
+  EXPECT_EQ(names_told(rig), (Names{"task", "group"}));
+  rig.exit_task(offerer, "t", 0);
+  rig.run(1s);
+  ASSERT_EQ(rig.running(offerer, "after"), 1);
+  EXPECT_EQ(names_told(rig), Names{});
+}
+
+TEST(ClientServices, AreWithdrawnForTheShutdownDelayOfARestart) {
+  for (const bool of_group : {false, true}) {
+    Rig rig;
+    rig.run(1s);
+    model::Job job = job_with_both();
+    job.task_groups[0].shutdown_delay = 20s;
+    job.task_groups[0].tasks[0].shutdown_delay = 10s;
+    rig.place(offerer, job);
+    rig.run(1s);
+    rig.tell(client::TasksTold{.alloc_id = offerer, .task = of_group ? "" : "t"});
+    rig.run(of_group ? 29s : 9s);
+    EXPECT_EQ(names_told(rig), of_group ? Names{} : Names{"group"});
+    EXPECT_EQ(rig.processes_.at({offerer, "t"}).size(), 1U);
+    rig.run(2s);
+    EXPECT_EQ(rig.processes_.at({offerer, "t"}).size(), 2U);
+    EXPECT_EQ(names_told(rig), (Names{"task", "group"}));
+  }
+}
+
+TEST(ClientServices, StayWithdrawnWhenTheAgentRestartsDuringTheDelay) {
+  Rig rig;
+  rig.run(1s);
+  model::Job job = job_with_both();
+  job.task_groups[0].shutdown_delay = 10s;
+  job.task_groups[0].tasks.push_back(task_with_hook("before", "prestart"));
+  rig.place(offerer, job);
+  rig.run(1s);
+  rig.exit_task(offerer, "before", 0);
+  rig.run(1s);
+  rig.tell(client::TasksTold{.alloc_id = offerer, .in_turn = true});
+  rig.run(5s);
+  rig.crash();
+  rig.boot();
+  rig.run(9s);
+  EXPECT_EQ(names_told(rig), Names{});
+  EXPECT_EQ(std::pair(rig.running(offerer, "before"), rig.running(offerer)), std::pair(0, 1));
+  rig.run(2s);
+  EXPECT_EQ(std::pair(rig.running(offerer, "before"), rig.running(offerer)), std::pair(1, 0));
+}
+
+TEST(ClientServices, AreWithdrawnForTheGroupsDelayWhenItsLeaderEnds) {
+  Rig rig;
+  rig.run(1s);
+  model::Job job = job_with_both();
+  job.type = "batch";
+  job.task_groups[0].shutdown_delay = 10s;
+  job.task_groups[0].tasks.push_back(Rig::task("leader"));
+  job.task_groups[0].tasks.back().leader = true;
+  rig.place(offerer, job);
+  rig.run(1s);
+  rig.exit_task(offerer, "leader", 0);
+  rig.run(9s);
+  EXPECT_EQ(names_told(rig), Names{});
   EXPECT_EQ(rig.running(offerer), 1);
-  EXPECT_EQ(rig.told(offerer).services.size(), 1U);
+  rig.run(2s);
+  EXPECT_EQ(rig.running(offerer), 0);
+}
+
+// The grace begins with the main task, and a sidecar that restarts all the time does not prolong it.
+TEST(ClientServices, OfTheGroupRestartItOnlyOnceItsMainTaskRuns) {
+  Rig rig;
+  rig.run(1s);
+  model::Job job = job_with_both();
+  model::ServiceCheck& check = job.task_groups[0].services[0].checks.emplace_back();
+  check.type = "http";
+  check.path = "/health";
+  check.interval = check.timeout = 1s;
+  check.check_restart = {.limit = 2, .grace = 10s};
+  job.task_groups[0].restart_policy = {.attempts = 50, .interval = 10min, .delay = 1s, .mode = "fail"};
+  job.task_groups[0].tasks.push_back(task_with_hook("migrate", "prestart"));
+  job.task_groups[0].tasks.push_back(task_with_hook("proxy", "prestart", true));
+  rig.http_answers_["/health"] = 500;
+  rig.place(offerer, job);
+  rig.run(1min);
+  EXPECT_EQ(rig.processes_.at({offerer, "migrate"}).size(), 1U);
+  rig.exit_task(offerer, "migrate", 0);
+  for (int i = 0; i < 5; ++i) {
+    EXPECT_EQ(rig.told(offerer).task_states.at("t").restarts, i < 4 ? 0U : 1U);
+    rig.run(3s);
+    rig.exit_task(offerer, "proxy", 1);
+  }
 }
 
 // Who still asks for it during the delay is sent elsewhere.

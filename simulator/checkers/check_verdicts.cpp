@@ -1,0 +1,93 @@
+#include "simulator/checkers/check_verdicts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace simulator::checkers {
+namespace {
+
+struct HealthTerms {
+  core::Duration min_healthy_time{};
+  std::vector<JobCheck> checks{};  // that count
+};
+
+std::optional<HealthTerms> health_terms_of(const AllocSight& sight) {
+  const auto terms = [&](const auto& block) {
+    return HealthTerms{block.min_healthy_time,
+                       block.health_check == "checks" ? checks_in(sight.group) : std::vector<JobCheck>{}};
+  };
+  if (sight.alloc.job->type != "service" && sight.alloc.job->type != "system") return std::nullopt;
+  if (sight.alloc.deployment_id.empty())
+    return sight.group.migrate ? std::optional(terms(*sight.group.migrate)) : std::nullopt;
+  const auto& update = sight.group.update;
+  if (!update || update->max_parallel == 0 || update->health_check == "manual") return std::nullopt;
+  return terms(*update);
+}
+
+// Its main tasks and sidecars run, and its other tasks have done their work.
+bool is_at_work(const AllocSight& sight) {
+  return std::ranges::all_of(sight.group.tasks, [&](const core::model::Task& task) {
+    if (!task.lifecycle || (task.lifecycle->sidecar && task.lifecycle->hook != "poststop"))
+      return sight.runs(task.name) && !sight.is_ending(task.name);
+    const auto state = sight.alloc.task_states.find(task.name);
+    return task.lifecycle->hook == "poststop" ||
+           (state != sight.alloc.task_states.end() && state->second.state == core::model::TaskRunState::dead);
+  });
+}
+
+// It has just been found healthy.
+std::optional<std::string> why_not_healthy(const AllocSight& sight, const HealthTerms& terms) {
+  for (const JobCheck& one : terms.checks) {
+    const auto truth = truth_of(sight, one);
+    if (!truth || one.check.on_update == "ignore" || !one.check.initial_status.empty()) continue;
+    const io_sim::HostTask* const only = sight.is_only_run() ? sight.process(sight.group.tasks[0].name) : nullptr;
+    if (!truth->passes && only != nullptr && truth->since == only->runs_since)
+      return fmt::format("its check {} has never passed", one.check.name);
+    // The answer of a Consul in trouble may be a few seconds old.
+    const core::Duration late = one.lag() + (one.is_consuls() ? std::chrono::seconds(5) : core::Duration{});
+    if (!truth->passes && sight.at - late > std::max(truth->since, sight.agent_calm))
+      return fmt::format("its check {} has failed for {} s", one.check.name,
+                         (sight.at - truth->since).count() / 1'000'000'000);
+    if (truth->passes && only != nullptr && sight.at - truth->since < at_least(terms.min_healthy_time))
+      return fmt::format("its check {} has not passed for min_healthy_time", one.check.name);
+  }
+  return std::nullopt;
+}
+
+bool should_be_healthy(const AllocSight& sight, const HealthTerms& terms, io_sim::TrueTime running_since) {
+  const io_sim::TrueTime latest = sight.at - at_most(terms.min_healthy_time) - std::chrono::seconds(2);
+  if (std::max(running_since, sight.agent_calm) >= latest) return false;
+  return std::ranges::all_of(terms.checks, [&](const JobCheck& one) {
+    const auto truth = truth_of(sight, one);
+    const io_sim::TrueTime calm = sight.consul == nullptr ? sight.agent_calm : one.calm(sight);
+    return truth && truth->passes && std::max({truth->since, running_since, calm}) < latest - one.lag();
+  });
+}
+
+}  // namespace
+
+std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
+  const auto& status = sight.alloc.deployment_status;
+  const bool is_undecided = !status || !status->healthy;
+  const bool was_undecided = std::exchange(was_undecided_, is_undecided);
+  const bool is_same = std::exchange(modify_index_, sight.alloc.alloc_modify_index) == sight.alloc.alloc_modify_index;
+  if (!is_undecided && !was_undecided) return std::nullopt;
+  const auto terms = sight.alloc.terminal() ? std::nullopt : health_terms_of(sight);
+  if (!terms || !is_same || !was_undecided || !is_at_work(sight))
+    running_since_ = io_sim::TrueTime::never();
+  else
+    running_since_ = std::min(running_since_, sight.at);
+  if (!terms) return std::nullopt;
+  if (is_undecided || !*status->healthy) {
+    if (!should_be_healthy(sight, *terms, running_since_)) return std::nullopt;
+    return fmt::format("{} is not healthy, although its checks have passed for min_healthy_time", sight.alloc.name);
+  }
+  if (status->timestamp != sight.wall) return std::nullopt;  // it is not this client's verdict
+  const auto why = why_not_healthy(sight, *terms);
+  if (!why) return std::nullopt;
+  return fmt::format("{} is healthy, although {}", sight.alloc.name, *why);
+}
+
+}  // namespace simulator::checkers

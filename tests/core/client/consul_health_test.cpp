@@ -1,0 +1,176 @@
+// Whether an allocation is healthy, by the checks of Consul's.
+#include <algorithm>
+
+#include <gtest/gtest.h>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "tests/core/client/rig.hpp"
+
+namespace tests {
+namespace {
+
+using namespace core;
+
+const std::string listed_alloc = "11111111-aaaa-bbbb-cccc-000000000001";
+
+client::Config config_with_consul(bool expected) {
+  client::Config config = Rig::default_config();
+  config.consul = consul::Config{.expected = expected};
+  return config;
+}
+
+model::Job job_with_consul_check(const std::string& on_update = "require_healthy", const std::string& type = "http") {
+  model::Job job = Rig::job_of({Rig::task("t")});
+  model::Service& service = job.task_groups[0].services.emplace_back();
+  service.name = "web";
+  service.provider = "consul";
+  service.port_label = "8080";
+  model::ServiceCheck& check = service.checks.emplace_back();
+  check.name = "alive";
+  check.type = type;
+  check.path = "/health";
+  check.command = "/bin/probe";
+  check.task_name = "t";
+  check.interval = 2s;
+  check.timeout = 1s;
+  check.on_update = on_update;
+  job.task_groups[0].update = {
+      .max_parallel = 1, .health_check = "checks", .min_healthy_time = 10s, .healthy_deadline = 1min};
+  return job;
+}
+
+/// A client whose Consul tells of the check that was registered last what the test says.
+struct BesideConsul : Rig {
+  explicit BesideConsul(bool is_there = true, bool expected = false) : Rig(config_with_consul(expected)) {
+    http_bodies_["/v1/agent/self"] = R"({"Config": {"Datacenter": "dc1", "NodeName": "box", "Version": "1.20.0"}})";
+    http_bodies_["/v1/agent/services"] = http_bodies_["/v1/agent/checks"] = "{}";
+    set_there(is_there);
+    run(1s);
+  }
+  void set_there(bool is_there) {
+    for (const char* const path : {"/v1/agent/self", "/v1/agent/services", "/v1/agent/checks"})
+      http_answers_[path] = is_there ? 200 : 503;
+  }
+  void deploy(model::Job job) {
+    place(listed_alloc, std::move(job));
+    placed(listed_alloc).deployment_id = "d1";
+    run(1s);
+  }
+  void set_status(const std::string& status) {
+    for (const world::Effect& effect : effects_seen_) {
+      const auto* const call = std::get_if<world::CallHttp>(&effect);
+      if (call == nullptr || !call->url.contains("/service/register")) continue;
+      const boost::json::value service = boost::json::parse(call->body);
+      boost::json::object checks;
+      checks[service.at("Checks").at(0).at("CheckID").as_string()] = {{"ServiceID", service.at("ID")},
+                                                                      {"Status", status}};
+      http_bodies_["/v1/agent/checks"] = boost::json::serialize(checks);
+    }
+  }
+  std::optional<bool> healthy() const {
+    const auto& status = told(listed_alloc).deployment_status;
+    return status ? status->healthy : std::nullopt;
+  }
+};
+
+TEST(ConsulHealth, WaitsUntilTheCheckHasPassedForMinHealthyTime) {
+  BesideConsul rig;
+  rig.deploy(job_with_consul_check());
+  rig.set_status("critical");
+  rig.run(30s);
+  rig.set_status("passing");
+  rig.run(9s);
+  EXPECT_EQ(rig.healthy(), std::nullopt);
+  rig.run(4s);
+  EXPECT_EQ(rig.healthy(), true);
+}
+
+TEST(ConsulHealth, GoesByOnUpdate) {
+  const auto verdict = [](const std::string& on_update, const std::string& status) {
+    BesideConsul rig;
+    rig.deploy(job_with_consul_check(on_update));
+    if (!status.empty()) rig.set_status(status);
+    rig.run(61s);
+    return rig.healthy();
+  };
+  EXPECT_EQ(verdict("require_healthy", "critical"), false);
+  EXPECT_EQ(verdict("require_healthy", "warning"), false);
+  EXPECT_EQ(verdict("ignore_warnings", "warning"), true);
+  EXPECT_EQ(verdict("ignore_warnings", "critical"), false);
+  EXPECT_EQ(verdict("ignore", "critical"), true);
+  EXPECT_EQ(verdict("ignore", ""), false);  // Consul does not have it
+}
+
+TEST(ConsulHealth, CountsForDrainsToo) {
+  BesideConsul rig;
+  rig.place(listed_alloc, job_with_consul_check());
+  rig.run(1s);
+  rig.set_status("critical");
+  rig.run(1min);
+  EXPECT_EQ(rig.healthy(), std::nullopt);
+  rig.set_status("passing");
+  rig.run(13s);
+  EXPECT_EQ(rig.healthy(), true);
+}
+
+TEST(ConsulHealth, IsNotKnownWhileConsulIsAway) {
+  BesideConsul rig;
+  rig.deploy(job_with_consul_check());
+  rig.set_status("passing");
+  rig.run(8s);
+  rig.set_there(false);
+  rig.run(1min);
+  EXPECT_EQ(rig.healthy(), false);
+  EXPECT_EQ(rig.events(listed_alloc).back(),
+            "Alloc Unhealthy: Services not healthy by deadline: web (no status from Consul)");
+}
+
+TEST(ConsulHealth, WaitsForAConsulThatWasSetUp) {
+  BesideConsul rig(false, true);
+  rig.deploy(job_with_consul_check());
+  rig.run(61s);
+  EXPECT_EQ(rig.healthy(), false);
+}
+
+TEST(ConsulHealth, IsFoundByTheClientWhereThereIsNoConsul) {
+  for (const char* const type : {"http", "script"})
+    for (const bool passes : {false, true}) {
+      BesideConsul rig(false);
+      rig.http_answers_["/health"] = passes ? 200 : 500;
+      rig.program_exit_code_ = passes ? 0 : 2;
+      rig.deploy(job_with_consul_check("require_healthy", type));
+      EXPECT_TRUE(rig.client_->check_results(listed_alloc).empty());
+      rig.run(61s);
+      EXPECT_EQ(rig.healthy(), passes) << type;
+    }
+}
+
+TEST(ConsulHealth, IsLeftToAConsulThatComesLate) {
+  BesideConsul rig(false);
+  rig.http_answers_["/health"] = 500;
+  rig.deploy(job_with_consul_check());
+  rig.set_there(true);
+  rig.run(20s);
+  rig.set_status("passing");
+  rig.run(13s);
+  EXPECT_EQ(rig.healthy(), true);
+}
+
+TEST(ConsulHealth, IsAskedNoMoreOnceItIsKnown) {
+  BesideConsul rig;
+  rig.deploy(job_with_consul_check());
+  rig.set_status("passing");
+  rig.run(15s);
+  ASSERT_EQ(rig.healthy(), true);
+  rig.effects_seen_.clear();
+  rig.run(1min);
+  const auto reads_checks = [](const world::Effect& effect) {
+    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    return call != nullptr && call->url.ends_with("/v1/agent/checks");
+  };
+  EXPECT_LE(std::ranges::count_if(rig.effects_seen_, reads_checks), 5);
+}
+
+}  // namespace
+}  // namespace tests
