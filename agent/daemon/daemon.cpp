@@ -62,7 +62,8 @@ int fail(const std::string& text) {
 
 struct Chance {
   std::uint64_t seed = 0;  // ids and election timeouts come from it: two agents with one seed would make the same ones
-  std::array<char, 32> secret{};  // root keys are made of it, and nothing that anybody is shown
+  std::array<char, 32> secret{};         // root keys are made of it, and nothing that anybody is shown
+  std::array<char, 32> for_templates{};  // the keys and salts that templates generate
 };
 
 std::expected<Chance, std::string> chance_from_system() {
@@ -73,7 +74,8 @@ std::expected<Chance, std::string> chance_from_system() {
     while (got < 0 && errno == EINTR);
     return got == static_cast<ssize_t>(size);
   };
-  if (!fill(&out.seed, sizeof out.seed) || !fill(out.secret.data(), out.secret.size()))
+  if (!fill(&out.seed, sizeof out.seed) || !fill(out.secret.data(), out.secret.size()) ||
+      !fill(out.for_templates.data(), out.for_templates.size()))
     return std::unexpected(std::string("getrandom: ") + std::strerror(errno));
   return out;
 }
@@ -289,6 +291,9 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
     return fail("Error loading configuration: " + error);
   if (core_config.server)
     core_config.server->keyring.secret = {std::string(plan.chance.secret.data(), plan.chance.secret.size())};
+  if (core_config.client)
+    core_config.client->templates.secret = {
+        std::string(plan.chance.for_templates.data(), plan.chance.for_templates.size())};
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);
   core_config.discovery_environment = discovery_environment(core_config.retry_join);

@@ -36,19 +36,6 @@ std::string_view ip_bytes(const sockaddr* address) {
   return {};
 }
 
-std::string flag_names(unsigned flags) {
-  constexpr std::pair<unsigned, const char*> names[] = {{IFF_UP, "up"},
-                                                        {IFF_BROADCAST, "broadcast"},
-                                                        {IFF_LOOPBACK, "loopback"},
-                                                        {IFF_POINTOPOINT, "pointtopoint"},
-                                                        {IFF_MULTICAST, "multicast"},
-                                                        {IFF_RUNNING, "running"}};
-  std::string out;
-  for (const auto& [flag, name] : names)
-    if ((flags & flag) != 0) out.append(out.empty() ? "" : "|").append(name);
-  return out;
-}
-
 // IPv4 first, each family in the order of the interfaces.
 config::Interfaces host_interfaces() {
   config::Interfaces out;
@@ -62,8 +49,8 @@ config::Interfaces host_interfaces() {
     for (const char byte : ip_bytes(one->ifa_netmask)) prefix += std::popcount(static_cast<unsigned char>(byte));
     const std::string label = one->ifa_name;  // "eth0:1" for a further address
     const std::string name = label.substr(0, label.find(':'));
-    out.push_back({name, *address, std::min(prefix, address->ip.size() * 8), flag_names(one->ifa_flags),
-                   name == default_interface});
+    out.push_back({name, *address, std::min(prefix, address->ip.size() * 8),
+                   io_real::host::interface_flag_names(one->ifa_flags), name == default_interface});
   }
   freeifaddrs(all);
   return out;

@@ -38,7 +38,9 @@
 #include "core/client/task/steps/name_files.hpp"
 #include "core/client/task/steps/payload.hpp"
 #include "core/client/task/steps/step.hpp"
+#include "core/client/task/steps/template_addresses.hpp"
 #include "core/client/task/steps/template_consul.hpp"
+#include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_services.hpp"
 #include "core/client/task/steps/template_variables.hpp"
 #include "core/client/task/steps/template_vault.hpp"
@@ -130,8 +132,8 @@ std::span<const StepRow> step_rows() {
 }
 
 std::span<const MakeTemplateSource> template_source_rows() {
-  static constexpr std::array rows{&make_services_source, &make_variables_source, &make_consul_source,
-                                   &make_vault_source};
+  static constexpr std::array rows{&make_files_source,     &make_addresses_source, &make_services_source,
+                                   &make_variables_source, &make_consul_source,    &make_vault_source};
   return rows;
 }
 

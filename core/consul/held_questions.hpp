@@ -33,6 +33,13 @@ class HeldQuestions {
     asked.askers.insert(who);
     return asked.answer;
   }
+  /// `who` no longer wants to know this. The question ends with its last asker; its open call is returned then.
+  std::optional<Call> forget(const std::string& question, const world::TaskKey& who) {
+    const auto found = questions_.find(question);
+    if (found == questions_.end()) return std::nullopt;
+    found->second.askers.erase(who);
+    return found->second.askers.empty() ? questions_.extract(found).mapped().call : std::nullopt;
+  }
   /// `who` wants to know nothing any more.
   void forget(const world::TaskKey& who) {
     for (auto& [text, question] : questions_) question.askers.erase(who);

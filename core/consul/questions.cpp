@@ -13,13 +13,14 @@ namespace json = boost::json;
 constexpr Duration held_back = 60s;      // by Consul, while nothing changes; it adds up to a sixteenth
 constexpr Duration patience = 75s;       // with its answer
 constexpr Duration between_asking = 1s;  // however fast the answers come
-constexpr Duration without_index = 60s;  // between questions that Consul answers at once
+constexpr Duration without_index = 15s;  // between questions that Consul answers at once
 constexpr Duration retry = 3s;
 constexpr std::uint16_t not_there = 404;
 
-// What the answer says; nothing: it is none.
-std::optional<json::value> value_of(const world::HttpAnswered& answer) {
-  if (answer.error.empty() && answer.status == not_there) return json::value(nullptr);
+// What the answer says; nothing: it is none. Consul says 404 of keys only: any other comes from a proxy.
+std::optional<json::value> value_of(const std::string& question, const world::HttpAnswered& answer) {
+  if (answer.error.empty() && answer.status == not_there && question.starts_with("/v1/kv/"))
+    return json::value(nullptr);
   if (!failure_of(answer).empty()) return std::nullopt;
   json::error_code error;
   json::value value = json::parse(answer.body, error);
@@ -29,10 +30,15 @@ std::optional<json::value> value_of(const world::HttpAnswered& answer) {
 
 }  // namespace
 
+void Questions::forget(const std::string& question, const world::TaskKey& who) {
+  if (const auto call = HeldQuestions::forget(question, who)) abandoned_.push_back(*call);
+}
+
 void Questions::put_due(Now now, Connection& connection, world::Effects& effects) {
+  for (const world::WorkToken call : std::exchange(abandoned_, {})) effects.push_back(world::EndWork{call});
   for (auto& [text, question] : questions_) {
     if (question.call || question.due > now.instant) continue;
-    question.call = connection.send("GET", target(text, question, held_back), "", patience, effects);
+    question.call = connection.send("GET", target(text, question, held_back) + "&stale", "", patience, effects);
   }
 }
 
@@ -42,7 +48,7 @@ std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const wo
   if (found == questions_.end()) return std::nullopt;
   auto& [text, question] = *found;
   question.call.reset();
-  auto value = value_of(answer);
+  auto value = value_of(text, answer);
   if (!value) {
     question.due = now.instant + rng.between(retry, 2 * retry);
     question.index = 0;
@@ -59,7 +65,7 @@ std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const wo
 }
 
 Instant Questions::deadline() const {
-  Instant out = Instant::never();
+  Instant out = abandoned_.empty() ? Instant::never() : Instant{};
   for (const auto& [text, question] : questions_)
     if (!question.call) out = std::min(out, question.due);
   return out;

@@ -28,7 +28,6 @@ struct Free {
 using BigNumber = std::unique_ptr<BIGNUM, Free>;
 using Scratch = std::unique_ptr<BN_CTX, Free>;
 
-constexpr std::size_t prime_bytes = 128;
 constexpr std::uint32_t exponent = 65537;
 // Of numbers of this size that nobody has chosen, fewer than one in 2^100 passes so many rounds and is no prime (FIPS
 // 186-5, table B.1).
@@ -62,6 +61,7 @@ const std::vector<std::uint32_t>& small_primes() {
 
 // Miller and Rabin's test, with bases that come of the secret.
 bool is_prime(const BIGNUM* candidate, std::string_view secret, BN_CTX* scratch) {
+  const auto prime_bytes = static_cast<std::size_t>(BN_num_bytes(candidate));
   const BigNumber less_one(BN_dup(candidate));
   BN_sub_word(less_one.get(), 1);
   int twos = 0;
@@ -84,7 +84,7 @@ bool is_prime(const BIGNUM* candidate, std::string_view secret, BN_CTX* scratch)
 }
 
 // The first one from a number that the secret gives, with both upper bits set, so that a product has all its bits.
-BigNumber prime_of(std::string_view secret, BN_CTX* scratch) {
+BigNumber prime_of(std::string_view secret, std::size_t prime_bytes, BN_CTX* scratch) {
   std::string start = derive(secret, "prime", "", prime_bytes);
   start.front() = static_cast<char>(start.front() | '\xc0');
   start.back() = static_cast<char>(start.back() | '\x01');
@@ -125,10 +125,10 @@ std::string to_der(const std::array<std::pair<const char*, const BIGNUM*>, 8>& p
 
 }  // namespace
 
-std::string rsa_key(std::string_view secret) {
+std::string rsa_key(std::string_view secret, std::size_t bits) {
   const Scratch scratch(BN_CTX_new());
-  BigNumber p = prime_of(derive(secret, "rsa", "p", key_bytes), scratch.get());
-  BigNumber q = prime_of(derive(secret, "rsa", "q", key_bytes), scratch.get());
+  BigNumber p = prime_of(derive(secret, "rsa", "p", key_bytes), bits / 16, scratch.get());
+  BigNumber q = prime_of(derive(secret, "rsa", "q", key_bytes), bits / 16, scratch.get());
   if (BN_cmp(p.get(), q.get()) < 0) p.swap(q);
   const BigNumber e = number(exponent);
   const BigNumber n = number();

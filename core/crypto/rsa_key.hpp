@@ -1,12 +1,13 @@
 // RSA keys of a secret: the same 32 bytes give the same key. Takes a tenth of a second and more.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
 namespace core::crypto {
 
-/// A private key of 2048 bits, in DER.
-std::string rsa_key(std::string_view secret);
+/// A private key in DER. `bits` is 2048 or 4096.
+std::string rsa_key(std::string_view secret, std::size_t bits = 2048);
 
 }  // namespace core::crypto

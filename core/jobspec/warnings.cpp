@@ -7,6 +7,7 @@
 #include "core/hcl/body.hpp"
 #include "core/jobspec/checks.hpp"
 #include "core/jobspec/support.hpp"
+#include "core/template/template.hpp"
 
 namespace core::jobspec::checks {
 namespace {
@@ -53,6 +54,18 @@ void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   }
 }
 
+// Otherwise the task fails only when it is about to start.
+void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
+  for (const model::Task& task : group.tasks)
+    for (const model::Template& one : task.templates)
+      if (const auto names = templates::lacking_functions(one.embedded_tmpl, one.left_delim, one.right_delim);
+          !names.empty())
+        out.push_back(
+            fmt::format("Template \"{}\" of task \"{}\" in group \"{}\" calls functions that clients of this version "
+                        "do not have: {}",
+                        one.dest_path, task.name, group.name, fmt::join(names, ", ")));
+}
+
 // Not of the default one, which is for Nomad itself.
 void warn_of_identities(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
@@ -86,6 +99,7 @@ void warnings(const model::Job& job, Errors& out) {
     warn_of_update(group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);
+    warn_of_template_functions(group, out);
     warn_of_identities(group, out);
     service_warnings(group, out);
   }

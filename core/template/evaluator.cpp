@@ -115,7 +115,7 @@ class Evaluator {
   void write_value(const Statement& statement, const Value& value) {
     if (failed()) return;
     at_ = &statement;
-    if (value.is_nil()) return write_out("<no value>");
+    if (value.is_nil()) return write_out(value.is_typed_nil() ? "<nil>" : "<no value>");
     if (value.is_text()) return write_out(value.text());
     if (value.kind() == Type::Kind::channel || value.kind() == Type::Kind::scratch) {
       fail(fmt::format("can't print {} of type {}", write(statement), value.type().name));
@@ -316,6 +316,7 @@ class Evaluator {
   Value field(const Operand& operand, const Value& from, const std::string& name, const Value& dot,
               std::span<const Operand> arguments, const std::optional<Value>& piped) {
     const auto missing = context_.request.missing_key;
+    if (from.is_nil() && from.is_typed_nil()) return fail("nil pointer evaluating field " + name);
     if (from.is_nil() && !from.is_boxed()) {
       return missing == MissingKey::error ? fail("nil data; no entry for key " + quote(name)) : Value();
     }

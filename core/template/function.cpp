@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/crypto/seal.hpp"
+
 namespace core::templates {
 namespace {
 
@@ -15,6 +17,7 @@ Functions make_functions() {
   add_arithmetic(out);
   add_collections(out);
   add_sources(out);
+  add_services(out);
   add_debug_functions(out);
   add_sprig_functions(out);
   return out;
@@ -75,6 +78,18 @@ std::expected<std::optional<Value>, std::string> Context::find(const Dependency&
       add_secret_texts(**found, secrets_);
   }
   return found;
+}
+
+Result Context::read(const Dependency& wanted, const Value& otherwise) {
+  auto found = find(wanted);
+  if (!found) return Fault(found.error());
+  return *found && !(*found)->is_nil() ? std::move(**found) : otherwise;
+}
+
+std::string Context::draw(std::size_t size, std::string_view purpose) {
+  constexpr std::uint64_t steps_a_draw = 20;
+  spend(steps_a_draw + purpose.size() / bytes_a_step);
+  return crypto::derive(crypto::sha256(request.secret), crypto::sha256(purpose), std::to_string(draws_++), size);
 }
 
 void Context::note_missing(const Dependency& wanted) {

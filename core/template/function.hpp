@@ -43,7 +43,11 @@ class Context {
 
   /// What the source knows. A dependency that is missing is noted, and reads as nothing.
   std::expected<std::optional<Value>, std::string> find(const Dependency& wanted);
+  /// As find(), with `otherwise` for what is missing or does not exist.
+  Result read(const Dependency& wanted, const Value& otherwise);
   void note_missing(const Dependency& wanted);
+  /// Bytes that nobody can guess without Request::secret. Each call gives others, and so does another `purpose`.
+  std::string draw(std::size_t size, std::string_view purpose);
   /// `words` without the values of Nomad's variables and Vault's secrets: messages are read by more people than secrets
   /// are.
   std::string redacted(std::string words) const;
@@ -54,6 +58,7 @@ class Context {
   std::set<std::string> used_names_;
   std::set<std::string> missing_names_;
   std::uint64_t steps_;
+  std::uint64_t draws_ = 0;
   bool hopeless_ = false;
 };
 
@@ -77,6 +82,7 @@ void add_encoders(Functions& out);
 void add_arithmetic(Functions& out);
 void add_collections(Functions& out);
 void add_sources(Functions& out);
+void add_services(Functions& out);
 void add_debug_functions(Functions& out);
 void add_sprig_functions(Functions& out);
 

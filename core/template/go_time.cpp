@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <optional>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -94,6 +95,16 @@ std::string fraction(std::string_view format, std::int64_t nanoseconds) {
   return digits.empty() ? digits : format[0] + digits;
 }
 
+/// The element that `layout` begins with; empty: its first character is plain text.
+std::string_view first_element(std::string_view layout) {
+  const auto* found = std::ranges::find_if(elements, [&](std::string_view name) { return layout.starts_with(name); });
+  if (found == elements.end() || layout.starts_with("_2006")) return "";
+  // "Jan" and "Mon" within a word are text, as in "Month".
+  const bool in_word =
+      (*found == "Jan" || *found == "Mon") && layout.size() > 3 && layout[3] >= 'a' && layout[3] <= 'z';
+  return in_word ? "" : *found;
+}
+
 std::string format_clock_fields(const ClockFields& at, std::string_view layout) {
   std::string out;
   while (!layout.empty()) {
@@ -102,26 +113,132 @@ std::string format_clock_fields(const ClockFields& at, std::string_view layout) 
       layout.remove_prefix(*length);
       continue;
     }
-    const auto* found = std::ranges::find_if(elements, [&](std::string_view name) { return layout.starts_with(name); });
-    // "Jan" and "Mon" within a word are text, as in "Month".
-    const bool in_word = found != elements.end() && (*found == "Jan" || *found == "Mon") && layout.size() > 3 &&
-                         layout[3] >= 'a' && layout[3] <= 'z';
-    const bool year_follows = layout.starts_with("_2006");
-    if (found == elements.end() || in_word || year_follows) {
-      out += layout[0];
-      layout.remove_prefix(1);
-    } else {
-      out += *element(*found, at);
-      layout.remove_prefix(found->size());
-    }
+    const std::string_view name = first_element(layout);
+    out += name.empty() ? std::string(1, layout[0]) : *element(name, at);
+    layout.remove_prefix(std::max<std::size_t>(name.size(), 1));
   }
   return out;
 }
+
+class TimeReader {
+ public:
+  explicit TimeReader(std::string_view text) : rest_(text) {}
+
+  std::optional<WallTime> run(std::string_view layout) {
+    while (!layout.empty() && fits_) {
+      const std::string_view name = first_element(layout);
+      const std::size_t length = fraction_length(layout).value_or(std::max<std::size_t>(name.size(), 1));
+      // A fraction may follow the seconds whatever the layout says, and has been read with them.
+      if (!fraction_length(layout)) name.empty() ? expect(layout.substr(0, 1)) : read(name);
+      layout.remove_prefix(length);
+    }
+    using namespace std::chrono;
+    const year_month_day date{year(at_.year), month(static_cast<unsigned>(at_.month)),
+                              day(static_cast<unsigned>(at_.day))};
+    if (!fits_ || !rest_.empty() || !date.ok() || at_.year < 1678 || at_.year > 2261) return std::nullopt;
+    const int hour = is_pm_ ? at_.hour % 12 + (*is_pm_ ? 12 : 0) : at_.hour;
+    const auto moment =
+        sys_days(date) + days(at_.day_of_year - 1) + hours(hour) + minutes(at_.minute) + seconds(at_.second - offset_);
+    return WallTime{nanoseconds(moment.time_since_epoch()).count() + at_.nanoseconds};
+  }
+
+ private:
+  bool take(std::string_view word) {
+    if (!rest_.starts_with(word)) return false;
+    rest_.remove_prefix(word.size());
+    return true;
+  }
+  void expect(std::string_view word) { fits_ = take(word) && fits_; }
+  bool has_digit(std::size_t at) const { return at < rest_.size() && rest_[at] >= '0' && rest_[at] <= '9'; }
+
+  int number(std::size_t least_digits, std::size_t most_digits, int highest) {
+    int out = 0;
+    std::size_t count = 0;
+    for (; count < most_digits && has_digit(0); ++count, rest_.remove_prefix(1)) out = out * 10 + (rest_[0] - '0');
+    fits_ = fits_ && count >= least_digits && out <= highest;
+    return out;
+  }
+
+  int word_among(std::span<const std::string_view> words, std::size_t letters) {
+    for (std::size_t i = 0; i < words.size(); ++i)
+      if (take(words[i].substr(0, letters))) return static_cast<int>(i) + 1;
+    fits_ = false;
+    return 1;
+  }
+
+  void read_seconds(std::size_t least_digits) {
+    at_.second = number(least_digits, 2, 59);
+    if (!has_digit(1) || !(take(".") || take(","))) return;
+    for (std::int64_t worth = 100'000'000; has_digit(0); worth /= 10, rest_.remove_prefix(1))
+      at_.nanoseconds += worth * (rest_[0] - '0');
+  }
+
+  // "Z07:00", "-0700" and their like.
+  void read_offset(std::string_view name) {
+    if (name.starts_with('Z') && take("Z")) return;
+    const int sign = take("-") ? -1 : 1;
+    if (sign > 0) expect("+");
+    name.remove_prefix(1);
+    for (int worth = 3600; !name.empty(); worth /= 60, name.remove_prefix(2)) {
+      if (name.starts_with(':')) {
+        expect(":");
+        name.remove_prefix(1);
+      }
+      offset_ += sign * worth * number(2, 2, 60);
+    }
+  }
+
+  void read(std::string_view name) {
+    const std::size_t least = name.starts_with('0') ? 2 : 1;
+    while (name.starts_with('_') && take(" ")) {
+    }
+    if (name == "January" || name == "Jan")
+      at_.month = word_among(months, name == "Jan" ? 3 : 9);
+    else if (name == "Monday" || name == "Mon")
+      word_among(weekdays, name == "Mon" ? 3 : 9);
+    else if (name == "MST")
+      rest_.remove_prefix(std::min(rest_.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ"), rest_.size()));
+    else if (name == "PM" || name == "pm")
+      is_pm_ = word_among(name == "PM" ? upper_halves : lower_halves, 2) == 2;
+    else if (name.starts_with('Z') || name.starts_with('-'))
+      read_offset(name);
+    else if (name == "2006")
+      at_.year = number(4, 4, 9999);
+    else if (name == "06")
+      at_.year = 1969 + (number(2, 2, 99) + 31) % 100;
+    else if (name == "002" || name == "__2")
+      at_.day_of_year = number(1, 3, 366);
+    else if (name == "15")
+      at_.hour = number(1, 2, 23);
+    else if (name.ends_with('1'))
+      at_.month = number(least, 2, 12);
+    else if (name.ends_with('2'))
+      at_.day = number(least, 2, 31);
+    else if (name.ends_with('3'))
+      at_.hour = number(least, 2, 12);
+    else if (name.ends_with('4'))
+      at_.minute = number(least, 2, 59);
+    else
+      read_seconds(least);
+  }
+
+  static constexpr std::array<std::string_view, 2> upper_halves{"AM", "PM"}, lower_halves{"am", "pm"};
+
+  std::string_view rest_;
+  ClockFields at_{0, 1, 1, 1, 0, 0, 0, 0, 0};
+  std::optional<bool> is_pm_;
+  int offset_ = 0;  // seconds east of UTC
+  bool fits_ = true;
+};
 
 }  // namespace
 
 std::string format_time(WallTime time, std::string_view layout) {
   return format_clock_fields(clock_fields(time), layout);
+}
+
+std::optional<WallTime> parse_time(std::string_view text, std::string_view layout) {
+  return TimeReader(text).run(layout);
 }
 
 std::string format_zero_time(std::string_view layout) {

@@ -22,6 +22,7 @@ inline constexpr Type go_time{Type::Kind::record, "time.Time"};
 
 /// A time that is not set is Go's zero time.
 Value go_time_of(WallTime time);
+WallTime wall_time_in(const Value& time);
 /// A value of the type go_time, as `layout` shows the reference time.
 std::string format_go_time(const Value& time, std::string_view layout);
 

@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "core/template/functions/sprig.hpp"
 #include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
+#include "core/template/records.hpp"
 #include "core/template/unicode.hpp"
 
 namespace core::templates {
@@ -30,7 +32,7 @@ class JsonWriter {
       error_ = "json: the value is nested too deeply";
       return;
     }
-    switch (value.kind()) {
+    switch (value.is_typed_nil() && !truth(value) ? Type::Kind::any : value.kind()) {
       case Type::Kind::any:
         out_ += "null";
         break;
@@ -47,7 +49,10 @@ class JsonWriter {
         write_real(value.real());
         break;
       case Type::Kind::text:
-        write_text(value.text());
+        if (&value.type() == &types::json_number)
+          out_ += value.text();
+        else
+          write_text(value.text());
         break;
       case Type::Kind::list:
         write_all('[', ']', value.list(), depth, [&](const Value& element) { write(element, depth + 1); });
@@ -85,10 +90,18 @@ class JsonWriter {
   void write_record(const Value& value, std::size_t depth) {
     const auto& record = value.record();
     // A variable's item is its value, as NomadVarItem says.
-    if (value.type().name == "dependency.NomadVarItem") return write_text(*record.printed);
+    if (&value.type() == &types::variable_item || &value.type() == &sprig::semver_type)
+      return write_text(*record.printed);
+    if (&value.type() == &types::nano_time)
+      return write(Value(wall_time_in(record.methods.front().second).unix_ns), depth);
     if (&value.type() == &types::go_time)
       return write_text(format_go_time(value, "2006-01-02T15:04:05.999999999Z07:00"));
-    write_all('{', '}', record.fields, depth, [&](const auto& field) {
+    auto fields = record.fields;
+    for (const auto& [name, in_json] : record.json_names)
+      for (auto& field : fields)
+        if (field.first == name) field.first = in_json;
+    std::erase_if(fields, [](const auto& field) { return field.first.empty(); });
+    write_all('{', '}', fields, depth, [&](const auto& field) {
       write_text(field.first);
       out_ += style_.indent.empty() ? ":" : ": ";
       write(field.second, depth + 1);

@@ -15,8 +15,12 @@ namespace core::templates {
 /// Numbers stay whole where they are.
 Value from_json(const boost::json::value& json);
 
-/// What Go's encoding/json makes of a text: every number a float64. Errors are in its words.
-std::expected<Value, std::string> parse_json(std::string_view text);
+enum class JsonNumbers { float64, as_written };
+
+/// What Go's encoding/json makes of a text. Errors are in its words.
+std::expected<Value, std::string> parse_json(std::string_view text, JsonNumbers numbers = JsonNumbers::float64);
+/// An int64 or a float64 for a value of the type json_number that fits one; any other value as it is.
+Value resolved_number(const Value& value);
 
 struct JsonStyle {
   std::string_view indent = "";  // empty: all on one line

@@ -12,7 +12,7 @@ namespace {
 
 class JsonReader {
  public:
-  explicit JsonReader(std::string_view text) : text_(text) {}
+  JsonReader(std::string_view text, JsonNumbers numbers) : text_(text), numbers_(numbers) {}
 
   std::expected<Value, std::string> run() {
     auto out = read(0);
@@ -134,6 +134,7 @@ class JsonReader {
       if (!take_digits()) return fail_in_word("in exponent of numeric literal");
     }
     const auto literal = text_.substr(begin, at_ - begin);
+    if (numbers_ == JsonNumbers::as_written) return Value(std::string(literal), types::json_number);
     const auto number = read_real(literal);
     if (!number) {
       error_ = fmt::format("json: cannot unmarshal number {} into Go value of type float64", literal);
@@ -207,12 +208,22 @@ class JsonReader {
   }
 
   std::string_view text_;
+  JsonNumbers numbers_;
   std::size_t at_ = 0;
   std::string error_;
 };
 
 }  // namespace
 
-std::expected<Value, std::string> parse_json(std::string_view text) { return JsonReader(text).run(); }
+std::expected<Value, std::string> parse_json(std::string_view text, JsonNumbers numbers) {
+  return JsonReader(text, numbers).run();
+}
+
+Value resolved_number(const Value& value) {
+  if (&value.type() != &types::json_number) return value;
+  if (const auto whole = read_integer(value.text(), 10)) return Value(*whole, types::int64);
+  const auto real = read_real(value.text());
+  return real ? Value(*real) : Value(value.text());
+}
 
 }  // namespace core::templates

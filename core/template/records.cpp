@@ -3,20 +3,15 @@
 #include <algorithm>
 
 #include "core/template/go_time.hpp"
+#include "core/template/go_values.hpp"
 
 namespace core::templates {
 namespace {
 
-Value sorted_tags(std::vector<std::string> tags) {
-  std::ranges::sort(tags);
-  std::vector<Value> out;
-  for (auto& tag : tags) out.emplace_back(std::move(tag));
-  return {types::tags, std::move(out)};
-}
-
 Value time_value(WallTime time) {
   Record out;
   out.printed = format_time(time, "2006-01-02 15:04:05.999999999 -0700 MST");
+  out.methods = {{"Time", go_time_of(time)}, {"String", Value(*out.printed)}};
   return {types::nano_time, std::move(out)};
 }
 
@@ -35,12 +30,25 @@ Map items_map(const std::map<std::string, std::string>& items,
               const std::vector<std::pair<std::string, Value>>& methods) {
   Map out;
   for (const auto& [key, value] : items) {
-    out.set(key, Value(types::variable_item, Record{{{"Key", Value(key)}, {"Value", Value(value)}}, value, methods}));
+    Record item{{{"Key", Value(key)}, {"Value", Value(value)}}, value, methods};
+    item.methods.emplace_back("String", Value(value));
+    out.set(key, Value(types::variable_item, std::move(item)));
   }
   return out;
 }
 
 }  // namespace
+
+Value service_tags(std::vector<std::string> tags) {
+  std::ranges::sort(tags);
+  std::vector<Value> out;
+  for (auto& tag : tags) out.emplace_back(std::move(tag));
+  return {types::tags, std::move(out)};
+}
+
+Value empty_variable_item() {
+  return {types::variable_item, Record{{{"Key", Value("")}, {"Value", Value("")}}, "", {{"String", Value("")}}}};
+}
 
 Value service_instances(std::vector<ServiceInstance> instances) {
   std::ranges::stable_sort(instances, {}, &ServiceInstance::name);
@@ -52,7 +60,7 @@ Value service_instances(std::vector<ServiceInstance> instances) {
                                              {"Address", Value(one.address)},
                                              {"Port", Value(one.port)},
                                              {"Datacenter", Value(one.datacenter)},
-                                             {"Tags", sorted_tags(std::move(one.tags))},
+                                             {"Tags", service_tags(std::move(one.tags))},
                                              {"JobID", Value(one.job_id)},
                                              {"AllocID", Value(one.alloc_id)}},
                                             {},
@@ -66,7 +74,7 @@ Value service_names(std::vector<ServiceName> services) {
   std::vector<Value> out;
   for (auto& one : services) {
     out.emplace_back(types::service_name,
-                     Record{{{"Name", Value(one.name)}, {"Tags", sorted_tags(std::move(one.tags))}}, {}, {}});
+                     Record{{{"Name", Value(one.name)}, {"Tags", service_tags(std::move(one.tags))}}, {}, {}});
   }
   return {types::service_names, std::move(out)};
 }

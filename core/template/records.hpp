@@ -39,6 +39,11 @@ Value variable_list(const std::vector<VariableMetadata>& variables);
 /// For nomad_variable: its items by name, each printing as its value; `.Keys`, `.Values`, `.Tuples`, `.Metadata`,
 /// `.Parent`.
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items);
+/// What a variable gives for an item that it lacks. Like any struct, it counts as true.
+Value empty_variable_item();
+
+/// Sorted, with the method `Contains`.
+Value service_tags(std::vector<std::string> tags);
 
 namespace types {
 inline constexpr Type tags{Type::Kind::list, "dependency.ServiceTags", &text};

@@ -10,7 +10,7 @@ namespace core::templates {
 namespace {
 
 /// consul-template's names for what its functions ask of Consul and Vault.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 22> labels{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 23> labels{
     {{"caLeaf", "connect.caleaf"},
      {"caRoots", "connect.caroots"},
      {"connect", "health.connect"},
@@ -22,6 +22,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 22> labels{
      {"keyOrDefault", "kv.get"},
      {"ls", "kv.list"},
      {"node", "catalog.node"},
+     {"nodeName", "catalog.node"},
      {"nodes", "catalog.nodes"},
      {"partitions", "list.partitions"},
      {"peerings", "list.peerings"},
@@ -79,7 +80,7 @@ std::string Dependency::name() const {
     case Kind::nomad_variables:
       return fmt::format("nomad.var.list({})", scope);
     case Kind::addresses:
-      return fmt::format("sockaddr({})", subject);
+      return "sockaddr";
     case Kind::consul:
     case Kind::outside:
       return arguments.empty() ? label_of(*this) : fmt::format("{}({})", label_of(*this), fmt::join(arguments, "|"));
@@ -88,6 +89,8 @@ std::string Dependency::name() const {
 }
 
 std::string Dependency::shown() const {
+  if ((function == "service" || function == "connect") && !arguments.empty() && !arguments.front().contains('|'))
+    return fmt::format("{}({}|passing)", label_of(*this), arguments.front());
   if (service != "Vault" || arguments.size() < 2) return name();
   if (function == "pkiCert") return fmt::format("vault.pki({})", arguments.front());
   // Enough to tell two writes apart, and too little to try passwords against.

@@ -20,8 +20,8 @@ struct Dependency {
     nomad_services,   // the names of all services; with `region`
     nomad_variable,   // the variable at `subject`; with `name_space`, `region`
     nomad_variables,  // those whose path begins with `subject`; with `name_space`, `region`
-    addresses,        // what go-sockaddr's expression `subject` makes of the host's interfaces
-    consul,           // anything of Consul's: `arguments` as given to `function`
+    addresses,        // those of the host's interfaces, as interfaces_value() gives them
+    consul,           // anything of Consul's: `arguments` has the query of `function`, if it takes one
     outside,          // anything of the outside `service`, in the same way. It counts as a secret.
   };
   Kind kind = Kind::file;

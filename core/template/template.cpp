@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
+#include <tuple>
 
 #include "core/template/evaluator.hpp"
 #include "core/template/function.hpp"
@@ -12,6 +14,21 @@ namespace core::templates {
 std::span<const std::string> default_denylist() {
   static const std::array<std::string, 3> names{"executeTemplate", "plugin", "writeToFile"};
   return names;
+}
+
+std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
+                                           std::string_view right_delimiter) {
+  constexpr std::size_t most = 10;
+  std::set<std::string> names;
+  const auto note = [&](std::string_view name) {
+    const bool works =
+        name == "and" || name == "or" || (functions().contains(name) && name != "plugin" && name != "writeToFile");
+    if (!works && names.size() < most) names.emplace(name);
+    return true;
+  };
+  // Up to a syntax error, which is the client's to report.
+  std::ignore = parse({text, "", left_delimiter, right_delimiter, note});
+  return {names.begin(), names.end()};
 }
 
 std::expected<std::variant<Rendered, Missing>, Error> render(const Request& request) {

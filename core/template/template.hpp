@@ -72,6 +72,8 @@ struct Request {
   const Functions* functions = nullptr;
   /// Gets how many of `limits.steps` were used; may be null.
   std::uint64_t* steps_taken = nullptr;
+  /// Random numbers, salts and keys are derived from it, so they stay the same when the template is rendered again.
+  std::string_view secret = "";
 };
 
 struct Rendered {
@@ -94,6 +96,11 @@ struct Error {
   std::string message;
   bool is_over_budget = false;  // it takes more steps or output than `Limits` allow
 };
+
+/// The functions that `text` calls and that fail whatever a client allows: unknown ones, `plugin` and `writeToFile`.
+/// Sorted, and ten at the most.
+std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
+                                           std::string_view right_delimiter);
 
 /// Never throws, reads nothing but its argument, and ends within the limits.
 std::expected<std::variant<Rendered, Missing>, Error> render(const Request& request);

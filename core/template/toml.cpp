@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/template/containers.hpp"
+#include "core/template/json.hpp"
 #include "core/template/literal.hpp"
 
 namespace core::templates {
@@ -123,6 +124,7 @@ class TomlWriter {
   void write_value(const Value& value, std::size_t depth) {
     if (depth > max_value_depth) fail("toml: the value is nested too deeply");
     if (stops()) return;
+    if (&value.type() == &types::json_number) return write_value(resolved_number(value), depth);
     switch (value.kind()) {
       case Type::Kind::boolean:
         out_ += value.boolean() ? "true" : "false";

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/template/consul_records.hpp"
+#include "core/template/records.hpp"
 
 namespace core::templates {
 namespace {
@@ -42,7 +44,8 @@ int rank(const Value& value) {
 
 }  // namespace
 
-Value::Value(std::string value) : type_(&types::text), held_(std::make_shared<const std::string>(std::move(value))) {}
+Value::Value(std::string value, const Type& type)
+    : type_(&type), held_(std::make_shared<const std::string>(std::move(value))) {}
 Value::Value(const Type& type, std::vector<Value> elements)
     : type_(&type), held_(std::make_shared<List>(std::move(elements))) {}
 Value::Value(const Type& type, Map entries) : type_(&type), held_(std::make_shared<Map>(std::move(entries))) {}
@@ -65,9 +68,19 @@ Value Value::zero(const Type& type) {
       return {type, std::vector<Value>()};
     case Type::Kind::map:
       return {type, Map()};
+    case Type::Kind::record:  // these two are elements of maps, and no pointers
+      if (&type == &types::service_address)
+        return {type, Record{{{"Address", Value("")}, {"Port", Value(std::int64_t{0})}}}};
+      return &type == &types::variable_item ? empty_variable_item() : Value();
     default:
       return {};
   }
+}
+
+Value Value::nil_of(const Type& type) {
+  Value out = zero(type);
+  out.typed_nil_ = true;
+  return out;
 }
 
 Value Value::of_texts(const std::vector<std::string>& texts) {
@@ -141,6 +154,8 @@ bool KeyOrder::operator()(std::string_view left, const Value& right) const {
 bool assignable(const Type& from, const Type& to) {
   if (&from == &to || to.kind == Type::Kind::any) return true;
   if (from.kind != to.kind) return false;
+  // Go refuses this, but jobs that were written for earlier releases rely on it.
+  if (&from == &types::json_number) return &to == &types::text;
   if (from.kind == Type::Kind::list) return from.element == to.element;
   if (from.kind == Type::Kind::map) return from.element == to.element && from.key == to.key;
   return from.name == to.name;

@@ -33,6 +33,8 @@ inline constexpr Type uint8{Type::Kind::natural, "uint8"};
 inline constexpr Type uint64{Type::Kind::natural, "uint64"};
 inline constexpr Type float64{Type::Kind::real, "float64"};
 inline constexpr Type text{Type::Kind::text, "string"};
+/// A number of JSON's with its digits as written. It is a text, but to encoders a number.
+inline constexpr Type json_number{Type::Kind::text, "json.Number"};
 inline constexpr Type list{Type::Kind::list, "[]interface {}", &any};
 inline constexpr Type texts{Type::Kind::list, "[]string", &text};
 inline constexpr Type integers{Type::Kind::list, "[]int", &integer};
@@ -57,7 +59,7 @@ class Value {
   explicit Value(std::int64_t value, const Type& type = types::integer) : type_(&type), held_(value) {}
   explicit Value(std::uint64_t value, const Type& type = types::uint64) : type_(&type), held_(value) {}
   explicit Value(double value) : type_(&types::float64), held_(value) {}
-  explicit Value(std::string value);
+  explicit Value(std::string value, const Type& type = types::text);
   explicit Value(std::string_view value) : Value(std::string(value)) {}
   explicit Value(const char* value) : Value(std::string(value)) {}
   Value(const Type& type, std::vector<Value> elements);
@@ -67,10 +69,13 @@ class Value {
 
   /// The zero value of a type: nil, false, 0, "", an empty list or map.
   static Value zero(const Type& type);
+  /// Go's nil of a list, a map or a pointer to a record. It is empty, and null in JSON; the pointer is also is_nil().
+  static Value nil_of(const Type& type);
   static Value of_texts(const std::vector<std::string>& texts);
   static Value scratch();
 
   bool is_nil() const { return type_ == nullptr; }
+  bool is_typed_nil() const { return typed_nil_; }
   Type::Kind kind() const { return type_ ? type_->kind : Type::Kind::any; }
   /// nil has the type `any`.
   const Type& type() const { return type_ ? *type_ : types::any; }
@@ -105,6 +110,7 @@ class Value {
  private:
   const Type* type_ = nullptr;
   bool boxed_ = false;
+  bool typed_nil_ = false;
   std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double, std::shared_ptr<const std::string>,
                std::shared_ptr<List>, std::shared_ptr<Map>, std::shared_ptr<Record>, std::shared_ptr<Counter>>
       held_;
@@ -145,10 +151,12 @@ struct Map {
 
 /// A struct of Go's: what services and variables are.
 struct Record {
-  std::vector<std::pair<std::string, Value>> fields;
+  std::vector<std::pair<std::string, Value>> fields{};
   /// What it prints as; else its fields in braces.
-  std::optional<std::string> printed;
-  std::vector<std::pair<std::string, Value>> methods;
+  std::optional<std::string> printed{};
+  std::vector<std::pair<std::string, Value>> methods{};
+  /// Fields that have another name in JSON; an empty one leaves the field out.
+  std::vector<std::pair<std::string, std::string>> json_names{};
 
   const Value* find(std::string_view field) const;
 };

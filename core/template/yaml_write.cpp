@@ -7,6 +7,7 @@
 
 #include "core/template/base64.hpp"
 #include "core/template/containers.hpp"
+#include "core/template/json.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/unicode.hpp"
 #include "core/template/yaml.hpp"
@@ -139,7 +140,7 @@ class YamlWriter {
       write_map(fields, indent, depth, in_map, after_word);
     } else {
       if (after_word) put(" ");
-      write_scalar(value, indent + (depth == 0 || in_map ? 2 : 0), false);
+      write_scalar(resolved_number(value), indent + (depth == 0 || in_map ? 2 : 0), false);
     }
   }
 

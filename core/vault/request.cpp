@@ -65,6 +65,20 @@ world::CallHttp put(const Config& config, const Access& access, std::string_view
   return call;
 }
 
+std::string cleaned_path(std::string_view path) {
+  std::string out;
+  for (std::size_t from = 0; from <= path.size();) {
+    const std::size_t slash = std::min(path.find('/', from), path.size());
+    const std::string_view part = path.substr(from, slash - from);
+    if (part == "..")
+      out.resize(out.contains('/') ? out.rfind('/') : 0);
+    else if (!part.empty() && part != ".")
+      out.append(out.empty() ? "" : "/").append(part);
+    from = slash + 1;
+  }
+  return out;
+}
+
 std::string escaped_path(std::string_view path) {
   std::string out;
   for (std::size_t from = 0; from <= path.size();) {

@@ -15,6 +15,8 @@ namespace core::vault {
 world::CallHttp get(const Config& config, const Access& access, std::string_view path);
 world::CallHttp put(const Config& config, const Access& access, std::string_view path, const boost::json::object& body);
 
+/// Without empty parts and ".", and with ".." resolved, as Vault's own client sends it.
+std::string cleaned_path(std::string_view path);
 /// A path with what has a meaning in URLs written as %XX; its slashes stay.
 std::string escaped_path(std::string_view path);
 

@@ -1,6 +1,7 @@
 #include "core/vault/secrets.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
@@ -18,6 +19,19 @@ constexpr double late_in_lease = 0.9;     // for what cannot be renewed
 constexpr double spread = 0.05;           // of that, to either side
 constexpr std::uint16_t not_there = 404;
 constexpr std::size_t most_open = 16;  // requests of one task
+
+// Where an answer says how long it is valid, and whether it can be renewed.
+const json::object& terms_in(const json::object& answer) {
+  const json::object& auth = object_in(answer, "auth");
+  return auth.empty() ? answer : auth;
+}
+
+// Each answer has another request ID, and what is left of a lease changes by the second.
+bool says_the_same(const json::object& left, const json::object& right) {
+  return text_in(left, "lease_id") == text_in(right, "lease_id") &&
+         std::ranges::all_of(std::array{"data", "auth", "wrap_info"},
+                             [&](const char* name) { return object_in(left, name) == object_in(right, name); });
+}
 
 // How long an answer that cannot be renewed is good for.
 Duration good_for(const json::object& answer, WallTime now, Rng& rng) {
@@ -55,6 +69,8 @@ Secrets::Answer Secrets::ask(const Question& question) { return all_[question].a
 
 world::CallHttp Secrets::request(const Question& question, const One& one, const Config& config, const Access& access) {
   if (one.step == Step::mount) return get(config, access, "sys/internal/ui/mounts/" + escaped_path(question.path));
+  if (one.step == Step::renewal && !one.token.empty())
+    return put(config, {one.token, access.name_space}, "auth/token/renew-self", {});
   if (one.step == Step::renewal)
     return put(config, access, "sys/leases/renew",
                {{"lease_id", one.lease_id}, {"increment", one.lease / std::chrono::seconds(1)}});
@@ -97,23 +113,27 @@ void Secrets::found_mount(const Question& question, One& one, const json::object
 }
 
 // True: it says something new.
-bool Secrets::take(One& one, json::object answer, Rng& rng) {
+bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) {
+  json::object answer = object_of(http);
   one.lease_id = text_in(answer, "lease_id");
-  one.lease = seconds_of(number_in(answer, "lease_duration"));
-  const bool renews = truth_in(answer, "renewable") && !one.lease_id.empty() && one.lease > Duration{};
+  one.token = text_in(object_in(answer, "auth"), "client_token");
+  one.lease = seconds_of(number_in(terms_in(answer), "lease_duration"));
+  const bool renews =
+      truth_in(terms_in(answer), "renewable") && !(one.lease_id.empty() && one.token.empty()) && one.lease > Duration{};
   one.step = renews ? Step::renewal : Step::read;
   const Duration wait = renews ? one.lease * 2 / 3 : good_for(answer, one.asked_at.wall, rng);
   // What was written without an answer is not written again and again.
   one.due = answer.empty() ? Instant::never() : one.asked_at.instant + std::max(shortest_wait, wait);
-  const bool is_new = one.answer == nullptr || object_in(*one.answer, "data") != object_in(answer, "data");
+  const bool is_new = one.answer == nullptr || !says_the_same(*one.answer, answer);
+  if (is_new) one.text = std::make_shared<const json::value>(json::string(answer.empty() ? "{}" : http.body));
   one.answer = std::make_shared<const json::object>(std::move(answer));
   return is_new;
 }
 
 void Secrets::renewed(One& one, const json::object& answer) {
-  const Duration lease = seconds_of(number_in(answer, "lease_duration"));
+  const Duration lease = seconds_of(number_in(terms_in(answer), "lease_duration"));
   one.due = one.asked_at.instant + std::max(shortest_wait, lease * 2 / 3);
-  const bool goes_on = truth_in(answer, "renewable") && lease >= one.lease / near_its_end;
+  const bool goes_on = truth_in(terms_in(answer), "renewable") && lease >= one.lease / near_its_end;
   one.step = goes_on ? Step::renewal : Step::read;
 }
 
@@ -159,7 +179,7 @@ std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswer
   if (one.step == Step::renewal)
     renewed(one, object_of(answer));
   else
-    heard.is_new = take(one, object_of(answer), rng);
+    heard.is_new = take(one, answer, rng);
   return heard;
 }
 
@@ -173,14 +193,6 @@ Instant Secrets::deadline() const {
   if (count_open() == most_open) return out;  // the next answer lets it go on
   for (const auto& [question, one] : all_)
     if (!one.call) out = std::min(out, one.due);
-  return out;
-}
-
-std::vector<world::WorkToken> Secrets::stop() {
-  std::vector<world::WorkToken> out;
-  for (const auto& [question, one] : all_)
-    if (one.call) out.push_back(*one.call);
-  all_.clear();
   return out;
 }
 

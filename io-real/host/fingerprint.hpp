@@ -54,5 +54,7 @@ std::string os_release_value(std::string_view text, std::string_view key);
 /// The device that holds `path`, of a text like /proc/self/mountinfo's: that of the deepest mount point above it, or
 /// else of any mount of `device` ("98:0", which holds it), or else that.
 std::string parse_volume(std::string_view mountinfo, const std::filesystem::path& path, std::string_view device);
+/// "up|broadcast|running" for the flags that getifaddrs(3) gives.
+std::string interface_flag_names(unsigned flags);
 
 }  // namespace io_real::host

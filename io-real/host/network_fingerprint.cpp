@@ -107,6 +107,19 @@ std::string find_default_interface() {
   return found.empty() ? parse_default_ipv6_route(read_small_file("/proc/self/net/ipv6_route").value_or("")) : found;
 }
 
+std::string interface_flag_names(unsigned flags) {
+  constexpr std::pair<unsigned, const char*> names[] = {{IFF_UP, "up"},
+                                                        {IFF_BROADCAST, "broadcast"},
+                                                        {IFF_LOOPBACK, "loopback"},
+                                                        {IFF_POINTOPOINT, "pointtopoint"},
+                                                        {IFF_MULTICAST, "multicast"},
+                                                        {IFF_RUNNING, "running"}};
+  std::string out;
+  for (const auto& [flag, name] : names)
+    if ((flags & flag) != 0) out.append(out.empty() ? "" : "|").append(name);
+  return out;
+}
+
 std::vector<NetworkInterface> find_interfaces() {
   std::map<std::string, NetworkInterface> found;
   ifaddrs* entries = nullptr;
@@ -114,6 +127,7 @@ std::vector<NetworkInterface> find_interfaces() {
   for (const ifaddrs* entry = entries; entry != nullptr; entry = entry->ifa_next) {
     if (entry->ifa_addr == nullptr || (entry->ifa_flags & IFF_UP) == 0) continue;
     auto& interface = found[entry->ifa_name];
+    interface.flags = interface_flag_names(entry->ifa_flags);
     if (auto address = address_of(*entry); !address.empty()) interface.addresses.push_back(std::move(address));
     if (auto mac = mac_of(*entry); !mac.empty()) interface.mac_address = std::move(mac);
   }
@@ -121,6 +135,7 @@ std::vector<NetworkInterface> find_interfaces() {
   std::vector<NetworkInterface> interfaces;
   for (auto& [device, interface] : found) {
     interface.device = device;
+    interface.index = ::if_nametoindex(device.c_str());
     interface.speed_mbits = speed_of(device);
     interfaces.push_back(std::move(interface));
   }

@@ -81,9 +81,10 @@ std::optional<core::world::HttpAnswered> read_catalog(World& all, const std::str
     found = catalog_at(all, *what);
   else
     return std::nullopt;
-  return core::world::HttpAnswered{.status = std::uint16_t(found.is_null() ? 404 : 200),
+  const bool is_no_key = found.is_null() && path.starts_with("/v1/kv/");
+  return core::world::HttpAnswered{.status = std::uint16_t(is_no_key ? 404 : 200),
                                    .headers = {{"x-consul-index", std::to_string(catalog_index(all))}},
-                                   .body = found.is_null() ? "" : json::serialize(found)};
+                                   .body = is_no_key ? "" : json::serialize(found)};
 }
 
 }  // namespace io_sim

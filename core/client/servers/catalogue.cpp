@@ -22,6 +22,11 @@ std::string identities_question(const world::TaskKey& who) {
   return std::string(of_identities) + who.alloc_id + '/' + who.task;
 }
 
+// What one task may read another may not: each has its own answer.
+std::string own_question(const std::string& question, const world::TaskKey& who) {
+  return question + before_owner + who.alloc_id + '/' + who.task;
+}
+
 // When tokens are to be renewed; never: they have no end.
 Instant renewal_of(Now now, const json::value& tokens) {
   const json::value* const after = tokens.as_object().if_contains("RenewAfter");
@@ -39,10 +44,13 @@ Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
 
 Catalogue::Answer Catalogue::ask_as(const std::string& question, const world::TaskKey& who) {
   identities(who);
-  // What one task may read another may not: each has its own answer.
-  const std::string own = question + before_owner + who.alloc_id + '/' + who.task;
+  const std::string own = own_question(question, who);
   asked_as_[own] = who;
   return ask(own, who);
+}
+
+void Catalogue::forget_as(const std::string& question, const world::TaskKey& who) {
+  forget(own_question(question, who), who);
 }
 
 std::string Catalogue::token_of(const world::TaskKey& who) const {

@@ -26,6 +26,7 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
   Answer identities(const world::TaskKey& who);
   /// As ask(), with the rights of the task. An answer that is JSON's null: there is nothing at that path.
   Answer ask_as(const std::string& question, const world::TaskKey& who);
+  void forget_as(const std::string& question, const world::TaskKey& who);
 
   /// A question that is to be put to a server now, as it is put; nothing: none. `node_secret` shows whose client asks.
   std::optional<std::pair<std::string, wire::rpc::ApiForward>> take_due(Now now, const std::string& node_secret);

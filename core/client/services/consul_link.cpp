@@ -31,13 +31,20 @@ void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> ma
   world::Effects effects;
   make(effects);
   for (world::Effect& effect : effects) {
-    if (auto* const call = std::get_if<world::CallHttp>(&effect))
-      open_call<world::HttpAnswered>(turn, calls_, *call,
-                                     "Consul to answer " + call->method + ' ' + path_in_url(call->url),
-                                     [this, own = call->token](Turn& next, world::HttpAnswered answer) {
-                                       answer.token = own;
-                                       answered(next, answer);
-                                     });
+    if (const auto* const end = std::get_if<world::EndWork>(&effect)) {
+      if (const auto open = tickets_.extract(end->token)) calls_.cancel(open.mapped());
+      continue;
+    }
+    if (auto* const call = std::get_if<world::CallHttp>(&effect)) {
+      const world::WorkToken own = call->token;
+      tickets_[own] = open_call<world::HttpAnswered>(turn, calls_, *call,
+                                                     "Consul to answer " + call->method + ' ' + path_in_url(call->url),
+                                                     [this, own](Turn& next, world::HttpAnswered answer) {
+                                                       tickets_.erase(own);
+                                                       answer.token = own;
+                                                       answered(next, answer);
+                                                     });
+    }
     turn.out.push_back(std::move(effect));
   }
 }

@@ -4,6 +4,7 @@
 // core/consul numbers its requests itself; here each gets a ticket, and the answer goes back under its own number.
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "core/base/function_ref.hpp"
@@ -36,6 +37,7 @@ class ConsulLink {
   const Config& config_;
   LocalNode& node_;
   Calls::Owner calls_;
+  std::map<world::WorkToken, parts::Ticket> tickets_;  // of open requests, by their own numbers
   std::unique_ptr<consul::Consul> consul_;
   bool has_answered_ = false;
 };

@@ -3,9 +3,11 @@
 
 #include <fmt/format.h>
 
+#include "core/template/consul_records.hpp"
 #include "core/template/containers.hpp"
 #include "core/template/evaluator.hpp"
 #include "core/template/function.hpp"
+#include "core/template/functions/sprig.hpp"
 #include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
@@ -284,7 +286,12 @@ const Functions& methods_of(const Type& type) {
   static const Functions none;
   static const Functions of_scratch = scratch_methods();
   static const Functions of_tags{{"Contains", {{&types::text}, nullptr, in}}};
+  static const Functions of_checks{{"AggregatedStatus", {{}, nullptr, [](Arguments given, Context&) -> Result {
+                                                           return Value(aggregated_status(given[0]));
+                                                         }}}};
+  if (&type == &types::health_checks) return of_checks;
   if (&type == &types::go_time) return go_time_methods();
+  if (&type == &sprig::semver_type) return sprig::semver_methods();
   if (&type == &types::go_duration) return go_duration_methods();
   return type.kind == Type::Kind::scratch ? of_scratch : &type == &types::tags ? of_tags : none;
 }
@@ -302,7 +309,7 @@ void add_collections(Functions& out) {
   out["byKey"] = {{&types::pairs}, nullptr, by_key};
   out["byTag"] = {{any}, nullptr, by_tag};
   out["byPort"] = {{any}, nullptr, by_port};
-  out["byMeta"] = {{text, &types::list}, nullptr, by_meta};
+  out["byMeta"] = {{text, &types::health_services}, nullptr, by_meta};
   out["explode"] = {{&types::pairs}, nullptr, explode};
   out["explodeMap"] = {{map}, nullptr, explode_map};
   out["mergeMap"] = {{map, map}, nullptr, merge_maps<false>};

@@ -1,27 +1,22 @@
-// What is read from outside: each call becomes a dependency, and the source tells what is known of it.
+// Files, the host's addresses, and Nomad's services and variables: each call becomes a dependency, and the source tells
+// what is known of it.
 #include <fmt/format.h>
 #include <re2/re2.h>
 
 #include "core/template/function.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/records.hpp"
+#include "core/template/sockaddr/address_template.hpp"
 #include "core/template/text.hpp"
 #include "core/template/unicode.hpp"
 
 namespace core::templates {
 namespace {
 
-Result read(const Dependency& wanted, Value otherwise, Context& context) {
-  auto found = context.find(wanted);
-  if (!found) return Fault(found.error());
-  if (!*found || (*found)->is_nil()) return otherwise;
-  return std::move(**found);
-}
-
 Result file(Arguments arguments, Context& context) {
   const auto path = trim_space(arguments[0].text());
   if (arguments[0].text().empty()) return Value("");
-  return read({.kind = Dependency::Kind::file, .function = "file", .subject = std::string(path)}, Value(""), context);
+  return context.read({.kind = Dependency::Kind::file, .function = "file", .subject = std::string(path)}, Value(""));
 }
 
 /// `TAG.NAME@REGION`
@@ -44,7 +39,7 @@ Result nomad_service(Arguments arguments, Context& context) {
   auto wanted = service_of(arguments.back().text());
   if (!wanted) return Fault(wanted.error());
   if (chooses) wanted->choose = fmt::format("{}|{}", arguments[0].integer(), arguments[1].text());
-  return read(*wanted, Value::zero(types::services), context);
+  return context.read(*wanted, Value::zero(types::services));
 }
 
 std::string joined(Arguments arguments) {
@@ -58,7 +53,7 @@ Result nomad_services(Arguments arguments, Context& context) {
   Dependency wanted{.kind = Dependency::Kind::nomad_services, .function = "nomadServices"};
   static const re2::RE2 form(R"((?:@([\w.\-]+))?)");
   if (!re2::RE2::FullMatch(text, form, &wanted.region)) return Fault("nomad.services: invalid format: " + quote(text));
-  return read(wanted, Value::zero(types::service_names), context);
+  return context.read(wanted, Value::zero(types::service_names));
 }
 
 /// `PATH@NAMESPACE.REGION`
@@ -108,7 +103,7 @@ Result nomad_variable_list(Arguments arguments, Context& context) {
   auto wanted = variable_of(joined(arguments), Dependency::Kind::nomad_variables, context);
   if (!wanted) return Fault(wanted.error());
   wanted->function = safe ? "nomadVarListSafe" : "nomadVarList";
-  auto out = read(*wanted, Value::zero(types::variable_list), context);
+  auto out = context.read(*wanted, Value::zero(types::variable_list));
   if (safe && out && !truth(*out)) context.note_missing(*wanted);
   return out;
 }
@@ -116,53 +111,9 @@ Result nomad_variable_list(Arguments arguments, Context& context) {
 Result sockaddr(Arguments arguments, Context& context) {
   std::string expression;
   for (const auto& one : arguments) expression += (expression.empty() ? "" : " ") + one.text();
-  return read({.kind = Dependency::Kind::addresses, .function = "sockaddr", .subject = expression}, Value(""), context);
-}
-
-struct Named {
-  std::string_view name;
-  Dependency::Kind kind;
-  const Type* value;  // of what is not there
-  std::string_view service{};
-};
-
-/// The functions of Consul and of other outside services. Their arguments go to the source as they are.
-constexpr Named others[] = {{"caLeaf", Dependency::Kind::consul, &types::any},
-                            {"caRoots", Dependency::Kind::consul, &types::list},
-                            {"connect", Dependency::Kind::consul, &types::list},
-                            {"datacenters", Dependency::Kind::consul, &types::texts},
-                            {"exportedServices", Dependency::Kind::consul, &types::list},
-                            {"importedServices", Dependency::Kind::consul, &types::list},
-                            {"key", Dependency::Kind::consul, &types::text},
-                            {"keyExists", Dependency::Kind::consul, &types::boolean},
-                            {"keyOrDefault", Dependency::Kind::consul, &types::text},
-                            {"ls", Dependency::Kind::consul, &types::pairs},
-                            {"node", Dependency::Kind::consul, &types::any},
-                            {"nodes", Dependency::Kind::consul, &types::list},
-                            {"partitions", Dependency::Kind::consul, &types::list},
-                            {"peerings", Dependency::Kind::consul, &types::list},
-                            {"pkiCert", Dependency::Kind::outside, &types::any, "Vault"},
-                            {"safeLs", Dependency::Kind::consul, &types::pairs},
-                            {"safeTree", Dependency::Kind::consul, &types::pairs},
-                            {"secret", Dependency::Kind::outside, &types::any, "Vault"},
-                            {"secrets", Dependency::Kind::outside, &types::texts, "Vault"},
-                            {"service", Dependency::Kind::consul, &types::list},
-                            {"services", Dependency::Kind::consul, &types::list},
-                            {"tree", Dependency::Kind::consul, &types::pairs}};
-
-template <std::size_t index>
-Result other(Arguments arguments, Context& context) {
-  constexpr auto row = others[index];
-  Dependency wanted{.kind = row.kind, .function = std::string(row.name), .service = row.service};
-  for (const auto& one : arguments) {
-    if (one.is_text()) wanted.arguments.push_back(one.text());
-  }
-  return read(wanted, Value::zero(*row.value), context);
-}
-
-template <std::size_t... indexes>
-void add_others(Functions& out, std::index_sequence<indexes...>) {
-  ((out[std::string(others[indexes].name)] = {{}, &types::any, other<indexes>}), ...);
+  Result host = context.read({.kind = Dependency::Kind::addresses, .function = "sockaddr"}, Value(""));
+  if (!host || host->is_text()) return host;
+  return evaluate_addresses(expression, *host, context);
 }
 
 }  // namespace
@@ -177,7 +128,6 @@ void add_sources(Functions& out) {
   out["nomadVarList"] = {{}, text, nomad_variable_list<false>};
   out["nomadVarListSafe"] = {{}, text, nomad_variable_list<true>};
   out["sockaddr"] = {{}, text, sockaddr};
-  add_others(out, std::make_index_sequence<std::size(others)>());
 }
 
 }  // namespace core::templates

@@ -48,48 +48,6 @@ double real_of(const Value& value) {
   return static_cast<double>(integer_of(value));
 }
 
-namespace {
-
-/// Sprig's functions that need chance or keys, or that nobody has asked for: a call tells so.
-void add_refusals(Functions& out) {
-  constexpr std::string_view names[] = {"abbrevboth",
-                                        "ago",
-                                        "b32dec",
-                                        "b32enc",
-                                        "bcrypt",
-                                        "buildCustomCert",
-                                        "decryptAES",
-                                        "derivePassword",
-                                        "duration",
-                                        "durationRound",
-                                        "encryptAES",
-                                        "genCA",
-                                        "genCAWithKey",
-                                        "genPrivateKey",
-                                        "genSelfSignedCert",
-                                        "genSelfSignedCertWithKey",
-                                        "genSignedCert",
-                                        "genSignedCertWithKey",
-                                        "htpasswd",
-                                        "mustDateModify",
-                                        "mustToDate",
-                                        "must_date_modify",
-                                        "randInt",
-                                        "semver",
-                                        "semverCompare",
-                                        "shuffle",
-                                        "toDate",
-                                        "unixEpoch",
-                                        "urlJoin",
-                                        "urlParse"};
-  for (const auto name : names) {
-    add(out, name, {{}, &types::any, [](Arguments, Context&) -> Result {
-                      return Fault("this function of sprig's is not supported in this version");
-                    }});
-  }
-}
-
-}  // namespace
 }  // namespace core::templates::sprig
 
 namespace core::templates {
@@ -101,7 +59,11 @@ void add_sprig_functions(Functions& out) {
   sprig::add_maps(out);
   sprig::add_numbers(out);
   sprig::add_values(out);
-  sprig::add_refusals(out);
+  sprig::add_dates(out);
+  sprig::add_urls(out);
+  sprig::add_versions(out);
+  sprig::add_secrets(out);
+  sprig::add_certificates(out);
 }
 
 }  // namespace core::templates

@@ -42,5 +42,14 @@ void add_lists(Functions& out);
 void add_maps(Functions& out);
 void add_numbers(Functions& out);
 void add_values(Functions& out);
+void add_dates(Functions& out);
+void add_urls(Functions& out);
+void add_versions(Functions& out);
+void add_secrets(Functions& out);
+void add_certificates(Functions& out);
+
+/// What `sprig_semver` gives.
+inline constexpr Type semver_type{Type::Kind::record, "*semver.Version"};
+const Functions& semver_methods();
 
 }  // namespace core::templates::sprig

@@ -18,6 +18,8 @@ std::string_view kind_name(const Value& value) {
   switch (value.kind()) {
     case Type::Kind::any:
       return "invalid";
+    case Type::Kind::text:
+      return "string";
     case Type::Kind::list:
       return "slice";
     case Type::Kind::map:

@@ -55,6 +55,38 @@ Result abbreviate(Arguments arguments, Context&) {
   return Value(all.substr(0, static_cast<std::size_t>(width - 3)) + "...");
 }
 
+// Keeps `width` bytes with the dots, and among them the byte at `offset`.
+Result abbreviate_both(Arguments arguments, Context&) {
+  const std::int64_t width = arguments[1].integer();
+  const std::string& all = arguments[2].text();
+  const std::int64_t size = std::ssize(all);
+  if (width < 4 || (arguments[0].integer() > 0 && width < 7) || size <= width) return arguments[2];
+  const auto part = [&](std::int64_t from, std::int64_t count) {
+    return all.substr(static_cast<std::size_t>(from), static_cast<std::size_t>(count));
+  };
+  const std::int64_t offset = std::min(arguments[0].integer(), size - (width - 3));
+  if (offset <= 4) return Value(part(0, width - 3) + "...");
+  return Value("..." + (offset + width - 3 < size ? part(offset, width - 6) + "..." : part(offset, width - 3)));
+}
+
+// RFC 1950, section 8.2.
+Result adler32(Arguments arguments, Context& context) {
+  constexpr std::uint32_t modulus = 65521;
+  if (!context.spend_bytes(arguments[0].text().size())) return Context::too_much();
+  std::uint32_t low = 1, high = 0;
+  for (const char byte : arguments[0].text()) {
+    low = (low + static_cast<unsigned char>(byte)) % modulus;
+    high = (high + low) % modulus;
+  }
+  return Value(std::to_string(high << 16U | low));
+}
+
+// An expression that cannot be read matches nothing.
+Result matches_if_valid(Arguments arguments, Context& context) {
+  const Result matches = functions().at("regexMatch").call(arguments, context);
+  return matches || context.is_hopeless() ? matches : Result(Value(false));
+}
+
 template <bool begins_line>
 Result indent(Arguments arguments, Context& context) {
   if (arguments[0].integer() < 0) return Fault("strings: negative Repeat count");
@@ -159,6 +191,7 @@ void add_cutting(Functions& out) {
   add(out, "trunc", {{integer, text}, nullptr, trunc});
   add(out, "substr", {{integer, integer, text}, nullptr, substr});
   add(out, "abbrev", {{integer, text}, nullptr, abbreviate});
+  add(out, "abbrevboth", {{integer, integer, text}, nullptr, abbreviate_both});
   add(out, "repeat", {{integer, text}, nullptr, repeat});
   add(out, "indent", {{integer, text}, nullptr, indent<false>});
   add(out, "nindent", {{integer, text}, nullptr, indent<true>});
@@ -207,7 +240,9 @@ void add_encoding(Functions& out) {
   add(out, "sha1sum", {{text}, nullptr, digest<Digest::sha1>});
   add(out, "sha256sum", {{text}, nullptr, digest<Digest::sha256>});
   add(out, "sha512sum", {{text}, nullptr, digest<Digest::sha512>});
-  add_with_must(out, "regexMatch", out.at("regexMatch"));
+  add(out, "adler32sum", {{text}, nullptr, adler32});
+  add(out, "mustRegexMatch", out.at("regexMatch"));
+  add(out, "regexMatch", {{text, text}, nullptr, matches_if_valid});
   add_with_must(out, "regexReplaceAll", {{text, text, text}, nullptr, replace_matches<false>});
   add_with_must(out, "regexReplaceAllLiteral", {{text, text, text}, nullptr, replace_matches<true>});
   add_with_must(out, "regexFindAll", {{text, text, integer}, nullptr, find_texts<regex_find>});

@@ -153,9 +153,13 @@ Functions table() {
   return out;
 }
 
+const Functions& all() {
+  static const Functions made = table();
+  return made;
+}
+
 auto render_for(std::string_view text, const Interfaces& host) {
-  static const Functions all = table();
-  return render({.text = text, .name = "address", .data = *packed(host), .functions = &all});
+  return render({.text = text, .name = "address", .data = *packed(host), .functions = &all()});
 }
 
 }  // namespace
@@ -170,6 +174,26 @@ std::expected<std::string, std::string> render_address_template(std::string_view
 std::string check_address_template(std::string_view text) {
   const auto outcome = sockaddr_functions::render_for(text, {});
   return !outcome && outcome.error().stage == Error::Stage::parse ? outcome.error().message : "";
+}
+
+Value interfaces_value(const Interfaces& host) { return *sockaddr_functions::packed(host); }
+
+// One call may go through all addresses and parse networks for each, so a step costs that much more here.
+Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer) {
+  const std::uint64_t weight = 100 * (1 + host.list().size());
+  const std::string text = "{{ " + std::string(expression) + " }}";
+  if (!outer.spend(text.size())) return Context::too_much();
+  std::uint64_t steps = 0;
+  auto outcome = render({.text = text,
+                         .name = "sockaddr.Parse",
+                         .missing_key = MissingKey::error,
+                         .data = host,
+                         .limits = {.output = outer.room(), .steps = outer.steps_left() / weight},
+                         .functions = &sockaddr_functions::all(),
+                         .steps_taken = &steps});
+  outer.spend(steps * weight);
+  if (!outcome) return Fault(outcome.error().message);
+  return Value(std::move(std::get<Rendered>(*outcome).text));
 }
 
 }  // namespace core::templates

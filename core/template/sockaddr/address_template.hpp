@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/template/function.hpp"
 #include "core/template/sockaddr/interfaces.hpp"
 
 namespace core::templates {
@@ -16,5 +17,9 @@ std::expected<std::string, std::string> render_address_template(std::string_view
 
 /// Why it is no template on any host; empty: it is one.
 std::string check_address_template(std::string_view text);
+
+/// For the function `sockaddr` of task templates: `host` as a value, and what an expression without braces makes of it.
+Value interfaces_value(const Interfaces& host);
+Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer);
 
 }  // namespace core::templates

@@ -156,6 +156,7 @@ world::ProgramRan Rig::run_program(const world::RunProgram& program) {
 }
 
 void Rig::carry_out(const world::Effect& effect) {
+  if (intercept_ && intercept_(effect)) return;
   std::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, world::FingerprintHost>) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -107,6 +108,13 @@ class Rig {
   std::map<std::string, std::string> disk_;  // path to contents, synced
   std::vector<core::world::Effect> effects_seen_;
   std::vector<std::string> violations_;
+  /// Sees each effect first. True: it has taken it, and tells the answer itself.
+  std::function<bool(const core::world::Effect&)> intercept_;
+  /// Of effects and calls, for tests that measure memory.
+  void forget_history() {
+    effects_seen_.clear();
+    said_.clear();
+  }
 
  private:
   void absorb(core::world::Effects& effects, std::vector<core::client::Call>& calls, bool left);

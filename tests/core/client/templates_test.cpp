@@ -190,6 +190,208 @@ TEST(Templates, SeeWhatChangedWhileNoAgentRan) {
   EXPECT_EQ(rig.file("t/local/a.txt"), "two");
 }
 
+model::Template signalling(const std::string& text, const std::string& to) {
+  model::Template out = made_of(text, to);
+  out.change_mode = "signal";
+  out.change_signal = "SIGHUP";
+  return out;
+}
+
+// Its task survives them.
+std::size_t signals_sent(const Templated& rig) {
+  return static_cast<std::size_t>(std::ranges::count_if(rig.effects_seen_, [](const world::Effect& effect) {
+    return std::holds_alternative<world::SignalTask>(effect);
+  }));
+}
+
+void start_with(Templated& rig, const std::map<std::string, std::string>& files) {
+  for (const auto& [name, text] : files) rig.files_[{"a1", "t/local/" + name}] = text;
+  rig.run(seconds(10));
+  ASSERT_EQ(rig.running("a1"), 1);
+}
+
+TEST(Templates, WithTheTimeInThemComeToRestAfterARestartOfTheAgent) {
+  Templated rig({made_of("{{ timestamp }}", "local/a.txt")});
+  rig.run(seconds(10));
+  rig.crash();
+  rig.boot();
+  rig.run(seconds(120));
+  EXPECT_EQ(rig.starts(), 2u);
+}
+
+TEST(Templates, AreRenderedOnlyForTheirOwnInputs) {
+  model::Template quiet = made_of("{{ file \"local/x\" }}", "local/b.txt");
+  quiet.change_mode = "noop";
+  Templated rig({made_of("{{ timestamp }}", "local/a.txt"), quiet});
+  start_with(rig, {{"x", "one"}});
+  rig.files_[{"a1", "t/local/x"}] = "two";
+  rig.run(seconds(30));
+  EXPECT_EQ(rig.file("t/local/b.txt"), "two");
+  EXPECT_EQ(rig.starts(), 1u);
+}
+
+TEST(Templates, GoOnWhileAnotherLacksAnInput) {
+  Templated rig({made_of("{{ file (file \"local/name\") }}", "local/a.txt"),
+                 signalling("{{ file \"local/y\" }}", "local/b.txt")});
+  start_with(rig, {{"name", "local/x"}, {"x", "one"}, {"y", "one"}});
+  rig.processes_.at({"a1", "t"}).back().ignores_signals = true;
+  rig.files_[{"a1", "t/local/name"}] = "local/none";
+  rig.run(seconds(20));
+  EXPECT_EQ(rig.log_lines("a template waits for its inputs").size(), 1u);
+  rig.files_[{"a1", "t/local/y"}] = "two";
+  rig.run(seconds(20));
+  EXPECT_EQ(rig.file("t/local/a.txt"), "one");
+  EXPECT_EQ(signals_sent(rig), 1u);
+}
+
+TEST(Templates, HaveTheirOwnWaits) {
+  model::Template quick = made_of("{{ file \"local/x\" }}", "local/a.txt");
+  quick.change_mode = "noop";
+  model::Template slow = quick;
+  slow.dest_path = "local/b.txt";
+  quick.wait = model::WaitConfig{.min = 1s, .max = 2s};
+  slow.wait = model::WaitConfig{.min = 20s, .max = 50s};
+  Templated rig({quick, slow});
+  start_with(rig, {{"x", "0"}});
+  for (int change = 1; change <= 6; ++change) {
+    rig.files_[{"a1", "t/local/x"}] = std::to_string(change);
+    rig.run(seconds(10));
+    EXPECT_EQ(rig.file("t/local/a.txt"), std::to_string(change));
+    EXPECT_EQ(rig.file("t/local/b.txt") == "0", change < 6) << "it never has 20 s without a change";
+  }
+}
+
+TEST(Templates, ThatChangeTogetherSendOneSignal) {
+  model::Template late = signalling("key {{ file \"local/x\" }}", "local/b.txt");
+  late.splay = 1min;
+  Templated rig({signalling("cert {{ file \"local/x\" }}", "local/a.txt"), late});
+  start_with(rig, {{"x", "one"}});
+  rig.processes_.at({"a1", "t"}).back().ignores_signals = true;
+  rig.files_[{"a1", "t/local/x"}] = "two";
+  rig.run(seconds(120));
+  EXPECT_EQ(signals_sent(rig), 1u);
+  rig.crash();
+  rig.boot();
+  rig.run(seconds(120));
+  EXPECT_EQ(signals_sent(rig), 1u) << "what was acted on is stored";
+}
+
+TEST(Templates, KeepAPendingActionOverARestartOfTheAgent) {
+  for (const bool is_stored : {true, false}) {
+    model::Template one = made_of("{{ file \"local/x\" }}", "local/a.txt");
+    one.splay = 1h;
+    Templated rig({one});
+    start_with(rig, {{"x", "one"}});
+    const auto before = rig.disk_;
+    rig.files_[{"a1", "t/local/x"}] = "two";
+    rig.run(seconds(8));
+    ASSERT_EQ(rig.file("t/local/a.txt"), "two");
+    ASSERT_EQ(rig.starts(), 1u);
+    rig.crash();
+    if (!is_stored) rig.disk_ = before;  // it has ended right after writing the file
+    rig.boot();
+    for (int minute = 0; minute < 61 && rig.starts() == 1; ++minute) rig.run(seconds(60));
+    EXPECT_EQ(rig.starts(), 2u);
+    rig.crash();
+    rig.boot();
+    rig.run(seconds(30));
+    for (const auto& [path, bytes] : rig.disk_) EXPECT_FALSE(bytes.contains("templates:0 pending")) << path;
+  }
+}
+
+TEST(Templates, RunNoScriptBetweenTwoRunsOfTheTask) {
+  model::Template one = made_of("{{ file \"local/x\" }}", "local/a.txt");
+  one.change_mode = "script";
+  one.change_script = model::ChangeScript{.command = "/bin/reload", .args = {}, .fail_on_error = true};
+  one.wait = model::WaitConfig{.min = 0s, .max = 0s};
+  Rig rig;
+  model::Task task = Rig::task("t");
+  task.templates = {one};
+  task.restart_policy = model::RestartPolicy{.attempts = 3, .interval = 1h, .delay = 15s, .mode = "fail"};
+  rig.files_[{"a1", "t/local/x"}] = "one";
+  rig.program_exit_code_ = 1;
+  rig.run(seconds(2));
+  rig.place("a1", Rig::job_of({task}));
+  rig.run(seconds(10));
+  rig.exit_task("a1", "t", 1);
+  rig.files_[{"a1", "t/local/x"}] = "two";
+  rig.run(seconds(5));
+  ASSERT_EQ(rig.running("a1"), 0);
+  ASSERT_EQ((rig.files_[{"a1", "t/local/a.txt"}]), "two");
+  rig.run(seconds(60));
+  EXPECT_EQ(rig.running("a1"), 1);
+  for (const std::string& event : rig.events("a1")) EXPECT_FALSE(event.contains("script")) << event;
+}
+
+TEST(Templates, StartTheTaskWithWhatChangedWhileAnotherWaited) {
+  Templated rig({made_of("{{ file \"local/x\" }}", "local/a.txt"), made_of("{{ file \"local/y\" }}", "local/b.txt")});
+  rig.files_[{"a1", "t/local/x"}] = "one";
+  rig.run(seconds(10));
+  start_with(rig, {{"x", "two"}, {"y", "there"}});
+  rig.run(seconds(30));
+  EXPECT_EQ(rig.file("t/local/a.txt"), "two");
+  EXPECT_EQ(rig.starts(), 1u);
+}
+
+TEST(Templates, ThatOverwriteTheirSourceKeepFollowingIt) {
+  model::Template one = made_of("", "local/a.txt");
+  one.source_path = "local/a.txt";
+  Templated rig({one});
+  start_with(rig, {{"a.txt", "[{{ file \"local/x\" }}]"}, {"x", "one"}});
+  rig.run(seconds(20));
+  rig.files_[{"a1", "t/local/x"}] = "two";
+  rig.run(seconds(20));
+  EXPECT_EQ(rig.file("t/local/a.txt"), "[two]");
+}
+
+TEST(Templates, ThatAreRenderedOnceWatchNothing) {
+  model::Template one = made_of("{{ file \"local/x\" }}", "local/a.txt");
+  one.once = true;
+  Templated rig({one});
+  start_with(rig, {{"x", "one"}});
+  rig.forget_history();
+  rig.files_[{"a1", "t/local/x"}] = "two";
+  rig.run(seconds(20));
+  EXPECT_EQ(rig.file("t/local/a.txt"), "one");
+  for (const world::Effect& effect : rig.effects_seen_)
+    EXPECT_FALSE(std::holds_alternative<world::ReadTaskFile>(effect));
+}
+
+TEST(Templates, ChooseAmongTheAddressesOfTheHost) {
+  Templated rig({made_of(R"({{ sockaddr "GetPrivateIP" }} {{ sockaddr "GetInterfaceIPs \"lo\"" }})", "local/a.txt")});
+  rig.run(seconds(5));
+  EXPECT_EQ(rig.file("t/local/a.txt"), "10.0.0.9 127.0.0.1 ::1");
+}
+
+TEST(Templates, AskTheServersNothingAfterTheirTaskHasEnded) {
+  Templated rig({made_of("{{ nomadVar \"a\" }}{{ nomadServices }}", "local/a.txt")});
+  rig.run(seconds(10));
+  ASSERT_FALSE(rig.calls<wire::rpc::ApiForward>().empty());
+  rig.stop("a1");
+  rig.run(seconds(10));
+  rig.forget_history();
+  rig.run(seconds(300));
+  EXPECT_TRUE(rig.calls<wire::rpc::ApiForward>().empty());
+}
+
+// nomad#19439
+TEST(Templates, ReadVaultWithoutATokenWhereTheTaskHasNoVaultBlock) {
+  for (const bool has_proxy : {true, false}) {
+    client::Config config = Rig::default_config();
+    config.vaults["default"].url = "http://vault";
+    Rig rig(config);
+    rig.http_bodies_["/v1/old/db"] = R"({"data":{"share":0.25}})";
+    if (!has_proxy) rig.http_answers_["/v1/old/db"] = 403;
+    model::Task task = Rig::task("t");
+    task.templates = {made_of("{{ (secret \"old//db\").Data.share }}", "local/a.txt")};
+    rig.run(seconds(2));
+    rig.place("a1", Rig::job_of({task}));
+    rig.run(seconds(10));
+    EXPECT_EQ(rig.told("a1").client_status, has_proxy ? model::ClientStatus::running : model::ClientStatus::failed);
+    EXPECT_EQ((rig.files_[{"a1", "t/local/a.txt"}]), has_proxy ? "0.25" : "");
+  }
+}
+
 TEST(Templates, CannotReadOrWriteElsewhere) {
   model::Template source;
   source.source_path = "/etc/passwd";

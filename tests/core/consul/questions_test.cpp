@@ -40,7 +40,7 @@ TEST(ConsulQuestions, AreAskedOnceForAll) {
   EXPECT_EQ(asking.questions.ask("/v1/kv/a", two), nullptr);
   const auto calls = asking.due();
   ASSERT_EQ(calls.size(), 1U);
-  EXPECT_EQ(calls[0].url, "http://127.0.0.1:8500/v1/kv/a?index=0&wait=60s");
+  EXPECT_EQ(calls[0].url, "http://127.0.0.1:8500/v1/kv/a?index=0&wait=60s&stale");
   EXPECT_TRUE(asking.due().empty());
   EXPECT_EQ(asking.questions.deadline(), Instant::never());
   EXPECT_EQ(asking.answer(calls[0].token, 200, "7", "[1]"), 2U);
@@ -49,7 +49,7 @@ TEST(ConsulQuestions, AreAskedOnceForAll) {
   asking.now.instant = asking.questions.deadline();
   const auto again = asking.due();
   ASSERT_EQ(again.size(), 1U);
-  EXPECT_TRUE(again[0].url.ends_with("?index=7&wait=60s"));
+  EXPECT_TRUE(again[0].url.ends_with("?index=7&wait=60s&stale"));
   EXPECT_EQ(asking.answer(again[0].token, 200, "7", "[1]"), 0U);  // nothing new
 }
 
@@ -66,7 +66,30 @@ TEST(ConsulQuestions, AreAskedAgainAfterAFailureAndNotForNobody) {
   EXPECT_EQ(asking.answer(asking.due().at(0).token, 500, "", "no leader"), 0U);
   EXPECT_GT(asking.questions.deadline(), asking.now.instant);
   EXPECT_LT(asking.questions.deadline(), asking.now.instant + 10s);
-  asking.questions.forget(one);
+  asking.questions.forget("/v1/kv/a", one);
+  EXPECT_EQ(asking.questions.deadline(), Instant::never());
+}
+
+TEST(ConsulQuestions, DoNotTakeTheNotFoundOfAProxyForAnEmptyList) {
+  Asking asking;
+  asking.questions.ask("/v1/health/service/web", one);
+  EXPECT_EQ(asking.answer(asking.due().at(0).token, 404, "", "no route"), 0U);
+  EXPECT_EQ(asking.questions.ask("/v1/health/service/web", one), nullptr);
+}
+
+TEST(ConsulQuestions, EndTheirRequestWithTheLastAsker) {
+  Asking asking;
+  asking.questions.ask("/v1/kv/a", one);
+  asking.questions.ask("/v1/kv/a", two);
+  const world::WorkToken call = asking.due().at(0).token;
+  asking.questions.forget("/v1/kv/a", one);
+  EXPECT_EQ(asking.questions.deadline(), Instant::never());
+  asking.questions.forget("/v1/kv/a", two);
+  ASSERT_LE(asking.questions.deadline(), asking.now.instant);
+  world::Effects effects;
+  asking.questions.put_due(asking.now, asking.connection, effects);
+  ASSERT_EQ(effects.size(), 1U);
+  EXPECT_EQ(std::get<world::EndWork>(effects[0]).token, call);
   EXPECT_EQ(asking.questions.deadline(), Instant::never());
 }
 

@@ -104,6 +104,16 @@ TEST(Validate, WarnsWithoutRefusing) {
   EXPECT_EQ(validation.warnings[0].find("Update max parallel count is greater than task group count (3 > 2)"), 0U);
 }
 
+TEST(Validate, NamesTheTemplateFunctionsThatClientsLack) {
+  Job job =
+      parse_good(small_job("", "", "template {\n destination = \"local/a\"\n data = \"{{ sprig_now | toUpper }}\"\n}"));
+  core::jobspec::canonicalize(job);
+  const auto validation = core::jobspec::validate(job);
+  EXPECT_TRUE(validation.ok());
+  ASSERT_EQ(validation.warnings.size(), 1U);
+  EXPECT_TRUE(validation.warnings[0].ends_with("calls functions that clients of this version do not have: sprig_now"));
+}
+
 TEST(ImpliedConstraints, AreAddedOnce) {
   Job job = parse_good(small_job("", "service { name = \"s\" provider = \"nomad\" }", "kill_signal = \"sigusr1\""));
   core::jobspec::canonicalize(job);

@@ -115,6 +115,42 @@ TEST(VaultSecrets, AreReadAnewWithAnotherToken) {
   EXPECT_FALSE(reading.answer(200, R"({"request_id":"2","data":{"data":{"a":"1"}}})").is_new);
 }
 
+TEST(VaultSecrets, AreNotRenewedOnceTheyAreForgotten) {
+  Reading reading;
+  const Question role{.kind = Question::Kind::read, .path = "database/creds/app", .query = {}, .data = {}};
+  reading.secrets.ask(role);
+  reading.due();
+  reading.answer(200, "{}");
+  reading.due();
+  const char* given = R"({"lease_id":"l1","renewable":true,"lease_duration":90,"data":{"share":0.250}})";
+  reading.answer(200, given);
+  EXPECT_EQ(reading.secrets.text_of(role)->as_string(), given);
+  reading.secrets.forget(role);
+  EXPECT_EQ(reading.secrets.deadline(), Instant::never());
+}
+
+TEST(VaultSecrets, RenewTheTokenOfALoginAndTellOfAnotherOne) {
+  Reading reading;
+  reading.secrets.ask({.kind = Question::Kind::write, .path = "auth/approle/login", .query = {}, .data = {}});
+  reading.due();
+  reading.answer(200, "{}");
+  reading.due();
+  reading.answer(200, R"({"auth":{"client_token":"t1","renewable":true,"lease_duration":90}})");
+  reading.pass(60s);
+  const auto calls = reading.due();
+  ASSERT_EQ(calls.size(), 1U);
+  EXPECT_EQ(calls[0].url, "http://vault/v1/auth/token/renew-self");
+  EXPECT_EQ(calls[0].headers.at("X-Vault-Token").at(0), "t1");
+  reading.answer(403, R"({"errors":["permission denied"]})");
+  EXPECT_EQ(reading.next(), "PUT/v1/auth/approle/login {}");
+  EXPECT_TRUE(reading.answer(200, R"({"auth":{"client_token":"t2","renewable":true,"lease_duration":90}})").is_new);
+}
+
+TEST(VaultPaths, AreCleaned) {
+  EXPECT_EQ(vault::cleaned_path("secret/data//db/"), "secret/data/db");
+  EXPECT_EQ(vault::cleaned_path("../../a/./b/../c"), "a/c");
+}
+
 TEST(VaultSecrets, TellWhyTheyAreMissingOnce) {
   Reading reading;
   const Question question{.kind = Question::Kind::read, .path = "secret/none", .query = {}, .data = {}};

@@ -23,7 +23,8 @@ void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const 
           ? fmt::format("Template ran script {} on change but it exited with code: {}", what, answer.exit_code)
           : fmt::format("Template failed to run script {} on change: {}. Exit code: {}", what, answer.error,
                         answer.exit_code))});
-  if (script.fail_on_error)
+  // A script ends with its task, and the restart policy decides what follows.
+  if (script.fail_on_error && turn.is_running)
     turn.news.emplace_back(FailWanted{task_event::killing_failed("Template script failed, task is being killed")});
 }
 

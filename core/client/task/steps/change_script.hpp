@@ -8,6 +8,8 @@ namespace core::client {
 class ChangeScripts {
  public:
   void run(StepTurn& turn, const model::ChangeScript& script);
+  /// The task is restarted: what becomes of the scripts that run in it no longer counts.
+  void cancel() { calls_.cancel_all(); }
 
  private:
   StepCalls calls_;

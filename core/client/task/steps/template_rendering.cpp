@@ -1,18 +1,17 @@
 #include "core/client/task/steps/template_rendering.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "core/template/digest.hpp"
 #include "core/template/env_file.hpp"
 
 namespace core::client {
 namespace {
 
-// Functions that read the same thing may give it in different forms.
-std::string key_of(const templates::Dependency& dependency) { return dependency.function + ' ' + dependency.name(); }
+std::string digest_of(std::string_view text) { return templates::hex_digest(templates::Digest::sha256, text); }
 
 // consul-template's words: where the template is from, and at which stage it failed.
 std::string failure_text(const model::Template& spec, const templates::Error& error) {
@@ -22,40 +21,41 @@ std::string failure_text(const model::Template& spec, const templates::Error& er
 
 }  // namespace
 
+// Each template has values of its own, because it may change the maps among them.
 class TemplateRendering::Given final : public templates::Source {
  public:
-  Given(TemplateRendering& pass, Result& result) : pass_(pass), result_(result) {}
+  using Found = std::expected<std::optional<templates::Value>, std::string>;
+
+  Given(const Order& order, Result& result, std::size_t& dependencies)
+      : order_(order), result_(result), dependencies_(dependencies) {}
 
   Found find(const templates::Dependency& wanted) const override {
-    const std::string key = key_of(wanted);
-    const auto given = pass_.given_.find(key);
-    const bool is_given = given != pass_.given_.end();
-    if (seen_.insert(key).second) {
-      if (!is_given && pass_.given_.size() + ++pass_.new_dependencies_ > max_template_dependencies) {
-        result_.asked_for_more = false;
-        return std::unexpected(
-            fmt::format("the templates of a task may read {} things at the most", max_template_dependencies));
-      }
-      result_.asked.push_back(wanted);
+    const std::string key = input_key(wanted);
+    if (const auto seen = seen_.find(key); seen != seen_.end()) return seen->second;
+    const auto given = order_.inputs.find(key);
+    const bool is_given = given != order_.inputs.end();
+    if (!is_given && ++dependencies_ > max_template_dependencies) {
+      result_.asked_for_more = false;
+      return std::unexpected(
+          fmt::format("the templates of a task may read {} things at the most", max_template_dependencies));
     }
-    if (is_given) return given->second;
-    result_.asked_for_more = true;
-    return std::nullopt;
+    result_.asked.push_back(wanted);
+    result_.asked_for_more = result_.asked_for_more || !is_given;
+    return seen_[key] = is_given ? value_of(given->second) : Found(std::nullopt);
   }
 
  private:
-  TemplateRendering& pass_;
+  static Found value_of(const TemplateInput& input) {
+    if (!input.query) return std::unexpected(input.query.error());
+    if (input.answer == nullptr) return std::nullopt;
+    return input.query->value_of(*input.answer);
+  }
+
+  const Order& order_;
   Result& result_;
-  mutable std::set<std::string> seen_;
+  std::size_t& dependencies_;
+  mutable std::map<std::string, Found> seen_;
 };
-
-bool TemplateRendering::knows(const templates::Dependency& dependency) const {
-  return given_.contains(key_of(dependency));
-}
-
-void TemplateRendering::give(const templates::Dependency& dependency, Found found) {
-  given_.insert_or_assign(key_of(dependency), std::move(found));
-}
 
 void TemplateRendering::run() {
   templates::Limits left;
@@ -65,17 +65,19 @@ void TemplateRendering::run() {
     if (!result.error.empty() && !result.asked_for_more) break;
   }
   orders_.clear();
-  given_.clear();
 }
 
 TemplateRendering::Result TemplateRendering::render(const Order& order, templates::Limits& left) {
   const model::Template& spec = order.spec;
   Result out;
   out.index = order.index;
-  const Given source(*this, out);
+  if (order.destination != nullptr)
+    out.found = order.destination->is_string() ? digest_of(order.destination->get_string()) : "";
+  const Given source(order, out, setting_.dependencies);
+  const std::string secret = fmt::format("{} {}", setting_.secret, order.index);
   std::uint64_t steps = 0;
   auto outcome = templates::render(
-      {.text = spec.embedded_tmpl,
+      {.text = order.source != nullptr ? std::string_view(order.source->as_string()) : spec.embedded_tmpl,
        .left_delimiter = spec.left_delim,
        .right_delimiter = spec.right_delim,
        .environment = setting_.environment.get(),
@@ -85,7 +87,8 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, template
        .name_space = setting_.name_space,
        .source = &source,
        .limits = left,
-       .steps_taken = &steps});
+       .steps_taken = &steps,
+       .secret = secret});
   steps_ += steps;
   left.steps -= steps;
   if (!outcome) {
@@ -101,6 +104,7 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, template
     return out;
   }
   out.text = std::move(std::get<templates::Rendered>(*outcome).text);
+  out.digest = digest_of(*out.text);
   left.output -= std::min(left.output, out.text->size());
   if (!spec.envvars) return out;
   if (auto read = templates::parse_env_file(*out.text))

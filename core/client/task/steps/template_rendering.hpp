@@ -1,19 +1,18 @@
 // One pass over templates of a task, off the event loop: a job decides how much work that is.
 //
-// The pass reads nothing but what it is given. What a template asks for beyond that reads as missing, and is listed in
-// its result, so that the next pass can be given it. All templates of the pass share one budget.
+// A template reads nothing but what its order gives it. What it asks for beyond that reads as missing, and is listed in
+// its result, so that a later pass can be given it. All templates of the pass share one budget.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
-#include <expected>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/client/task/steps/template_inputs.hpp"
 #include "core/model/task.hpp"
 #include "core/template/template.hpp"
 #include "core/world/process.hpp"
@@ -25,24 +24,29 @@ inline constexpr std::size_t max_template_dependencies = 10'000;
 
 class TemplateRendering final : public world::Work {
  public:
-  using Found = std::expected<std::optional<templates::Value>, std::string>;
-
   struct Order {
     std::size_t index = 0;  // among the task's templates
-    model::Template spec;   // `embedded_tmpl` is the text, also of one that has a source file
+    model::Template spec;
+    std::map<std::string, TemplateInput> inputs;  // by input_key()
+    TemplateSource::Answer source{};              // the text, if it is in a file
+    TemplateSource::Answer destination{};         // what the file holds, if its digest is wanted
   };
   struct Setting {
     std::shared_ptr<const std::map<std::string, std::string>> environment;
     std::vector<std::string> denied;
     std::string name_space;
     WallTime now;
+    std::string secret;            // of this task: see templates::Request
+    std::size_t dependencies = 0;  // that all templates of the task have so far
   };
   struct Result {
     std::size_t index = 0;
     std::vector<templates::Dependency> asked;  // all that it read or tried to
-    bool asked_for_more = false;               // than it was given: the outcome means nothing
+    bool asked_for_more = false;               // than it was given: an error means nothing then
     std::string error;                         // for the task's event
     std::optional<std::string> text;           // nothing: something is missing
+    std::string digest;                        // of `text`
+    std::optional<std::string> found;          // the digest of the order's `destination`; empty: there is no file
     std::vector<std::string> missing;          // as operators are told
     std::map<std::string, std::string> variables;
   };
@@ -51,8 +55,6 @@ class TemplateRendering final : public world::Work {
 
   void add(Order order) { orders_.push_back(std::move(order)); }
   bool empty() const { return orders_.empty(); }
-  bool knows(const templates::Dependency& dependency) const;
-  void give(const templates::Dependency& dependency, Found found);
 
   void run() override;
   std::uint64_t steps() const override { return steps_; }
@@ -67,8 +69,6 @@ class TemplateRendering final : public world::Work {
 
   Setting setting_;
   std::vector<Order> orders_;
-  std::map<std::string, Found> given_;
-  std::size_t new_dependencies_ = 0;
   std::vector<Result> results_;
   std::uint64_t steps_ = 0;
   std::atomic<bool> cancelled_{false};

@@ -66,29 +66,25 @@ templates::Value names(const json::array& list) {
   return templates::service_names(std::move(out));
 }
 
-// `name_space` is the task's.
-std::optional<templates::Value> find_services(Catalogue& catalogue, const templates::Dependency& wanted,
-                                              const std::string& name_space, const world::TaskKey& who) {
-  const bool of_one = wanted.kind == templates::Dependency::Kind::nomad_service;
-  std::string question = (of_one ? "/v1/service/" + base::url_escaped(wanted.subject) : std::string("/v1/services")) +
-                         "?namespace=" + base::url_escaped(wanted.name_space.empty() ? name_space : wanted.name_space);
-  if (!wanted.region.empty()) question += "&region=" + base::url_escaped(wanted.region);
-  if (!wanted.choose.empty()) question += "&choose=" + base::url_escaped(wanted.choose);
-  const Catalogue::Answer answer = catalogue.ask(question, who);
-  if (answer == nullptr) return std::nullopt;
-  return of_one ? instances(answer->as_array(), wanted.tag) : names(answer->as_array());
-}
-
 class ServicesSource final : public TemplateSource {
  public:
   bool serves(const StepTurn&, const templates::Dependency& wanted) const override {
     using enum templates::Dependency::Kind;
     return wanted.kind == nomad_service || wanted.kind == nomad_services;
   }
-  Found find(StepTurn& turn, const templates::Dependency& wanted) override {
-    return find_services(turn.catalogue, wanted, turn.place.alloc.namespace_, turn.key());
+  std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) override {
+    const bool of_one = wanted.kind == templates::Dependency::Kind::nomad_service;
+    std::string question =
+        (of_one ? "/v1/service/" + base::url_escaped(wanted.subject) : std::string("/v1/services")) +
+        "?namespace=" + base::url_escaped(wanted.name_space.empty() ? turn.place.alloc.namespace_ : wanted.name_space);
+    if (!wanted.region.empty()) question += "&region=" + base::url_escaped(wanted.region);
+    if (!wanted.choose.empty()) question += "&choose=" + base::url_escaped(wanted.choose);
+    return Query{std::move(question), [of_one, tag = wanted.tag](const json::value& got) {
+                   return of_one ? instances(got.as_array(), tag) : names(got.as_array());
+                 }};
   }
-  void stop(StepTurn& turn) override { turn.catalogue.forget(turn.key()); }
+  Answer answer(StepTurn& turn, const std::string& id) override { return turn.catalogue.ask(id, turn.key()); }
+  void close(StepTurn& turn, const std::string& id) override { turn.catalogue.forget(id, turn.key()); }
 };
 
 }  // namespace

@@ -1,54 +1,51 @@
-// Where a task's templates read from, beside files: one class, and one row in client.cpp, for each source.
+// Where a task's templates read from: one class, and one row in client.cpp, for each source.
 #pragma once
 
 #include <expected>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
-#include <vector>
+
+#include <boost/json/value.hpp>
 
 #include "core/client/task/steps/step.hpp"
 #include "core/template/source.hpp"
 
 namespace core::client {
 
-/// One source, for one task.
+/// One source, for one task. A query is watched from open() until close().
 class TemplateSource {
  public:
-  /// Nothing while the template has to wait for the value.
-  using Found = std::expected<std::optional<templates::Value>, std::string>;
-  /// For a source with calls of its own: a template may read something else now.
+  /// It never changes: another answer is another object. Null: there is none yet.
+  using Answer = std::shared_ptr<const boost::json::value>;
+  /// For a source with calls of its own: a query may have another answer now.
   using Changed = std::function<void(StepTurn&)>;
+
+  struct Query {
+    /// Dependencies with the same ID share one watch.
+    std::string id;
+    /// It runs off the event loop, so it owns all that it uses.
+    std::function<templates::Value(const boost::json::value&)> value_of;
+    /// JSON's null counts as no answer: templates wait for the first value, and keep the last one after it is deleted.
+    bool waits_for_value = false;
+    /// Whether two answers differ only in what templates cannot see. May be null.
+    bool (*is_same)(const boost::json::value&, const boost::json::value&) = nullptr;
+  };
 
   virtual ~TemplateSource() = default;
   virtual bool serves(const StepTurn& turn, const templates::Dependency& wanted) const = 0;
-  /// What is known by now. The dependency is watched from then on.
-  virtual Found find(StepTurn& turn, const templates::Dependency& wanted) = 0;
-  /// Sends the requests that are due. It is called after find(), at the deadline, and when credentials have changed.
+  /// An error fails the template. The same ID may be opened many times before it is closed once.
+  virtual std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) = 0;
+  /// Of an open query.
+  virtual Answer answer(StepTurn& turn, const std::string& id) = 0;
+  virtual void close(StepTurn& turn, const std::string& id) = 0;
+  /// Sends the requests that are due. It is called after answer(), at the deadline, and when credentials have changed.
   virtual void ask(StepTurn& /*turn*/) {}
   virtual Instant deadline() const { return Instant::never(); }
-  /// Nothing is watched any more.
-  virtual void stop(StepTurn& turn) = 0;
 };
 
 using MakeTemplateSource = std::unique_ptr<TemplateSource> (*)(const TemplateSource::Changed& changed);
 std::span<const MakeTemplateSource> template_source_rows();
-
-/// All sources of one task.
-class TemplateSources {
- public:
-  explicit TemplateSources(const TemplateSource::Changed& changed);
-
-  /// An error if no source serves the dependency.
-  TemplateSource::Found find(StepTurn& turn, const templates::Dependency& wanted);
-  void ask(StepTurn& turn);
-  Instant deadline() const;
-  void stop(StepTurn& turn);
-
- private:
-  std::vector<std::unique_ptr<TemplateSource>> all_;
-};
 
 }  // namespace core::client

@@ -45,27 +45,20 @@ templates::VariableMetadata metadata_of(const json::value& variable) {
           .modify_time = {number_of(field_of(variable, "ModifyTime"))}};
 }
 
-// Nil where there is none. `name_space` is the task's.
-std::optional<templates::Value> find_variables(Catalogue& catalogue, const templates::Dependency& wanted,
-                                               const std::string& name_space, const world::TaskKey& who) {
-  const bool is_one = wanted.kind == templates::Dependency::Kind::nomad_variable;
-  const std::string place = in_url(wanted.name_space.empty() ? name_space : wanted.name_space, false);
-  std::string question = is_one ? "/v1/var/" + in_url(wanted.subject, true) + "?namespace=" + place
-                                : "/v1/vars?prefix=" + in_url(wanted.subject, false) + "&namespace=" + place;
-  if (!wanted.region.empty()) question += "&region=" + in_url(wanted.region, false);
-  const Catalogue::Answer answer = catalogue.ask_as(question, who);
-  if (answer == nullptr) return std::nullopt;
-  if (!is_one) {
-    std::vector<templates::VariableMetadata> list;
-    if (answer->is_array())
-      for (const json::value& one : answer->get_array()) list.push_back(metadata_of(one));
-    return templates::variable_list(list);
-  }
-  if (!answer->is_object()) return templates::Value();
+templates::Value variables_in(const json::value& answer) {
+  std::vector<templates::VariableMetadata> list;
+  if (answer.is_array())
+    for (const json::value& one : answer.get_array()) list.push_back(metadata_of(one));
+  return templates::variable_list(list);
+}
+
+// Nil where there is none.
+templates::Value variable_in(const json::value& answer) {
+  if (!answer.is_object()) return {};
   std::map<std::string, std::string> items;
-  if (const json::object* const all = field_of(*answer, "Items").if_object())
+  if (const json::object* const all = field_of(answer, "Items").if_object())
     for (const auto& [name, value] : *all) items.emplace(name, text_of(value));
-  return templates::variable_items(metadata_of(*answer), items);
+  return templates::variable_items(metadata_of(answer), items);
 }
 
 class VariablesSource final : public TemplateSource {
@@ -74,10 +67,17 @@ class VariablesSource final : public TemplateSource {
     using enum templates::Dependency::Kind;
     return wanted.kind == nomad_variable || wanted.kind == nomad_variables;
   }
-  Found find(StepTurn& turn, const templates::Dependency& wanted) override {
-    return find_variables(turn.catalogue, wanted, turn.place.alloc.namespace_, turn.key());
+  std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) override {
+    const bool is_one = wanted.kind == templates::Dependency::Kind::nomad_variable;
+    const std::string place =
+        in_url(wanted.name_space.empty() ? turn.place.alloc.namespace_ : wanted.name_space, false);
+    std::string question = is_one ? "/v1/var/" + in_url(wanted.subject, true) + "?namespace=" + place
+                                  : "/v1/vars?prefix=" + in_url(wanted.subject, false) + "&namespace=" + place;
+    if (!wanted.region.empty()) question += "&region=" + in_url(wanted.region, false);
+    return Query{std::move(question), is_one ? variable_in : variables_in, is_one && !wanted.may_be_absent};
   }
-  void stop(StepTurn& turn) override { turn.catalogue.forget(turn.key()); }
+  Answer answer(StepTurn& turn, const std::string& id) override { return turn.catalogue.ask_as(id, turn.key()); }
+  void close(StepTurn& turn, const std::string& id) override { turn.catalogue.forget_as(id, turn.key()); }
 };
 
 }  // namespace

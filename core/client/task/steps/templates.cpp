@@ -11,8 +11,9 @@
 
 #include "core/client/task/steps/change_script.hpp"
 #include "core/client/task/steps/template_files.hpp"
+#include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/steps/template_rendering.hpp"
-#include "core/client/task/steps/template_sources.hpp"
+#include "core/client/task/steps/template_state.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/template/template.hpp"
 
@@ -23,239 +24,276 @@ constexpr std::uint32_t default_mode = 0644;
 constexpr std::uint32_t set_id_bits = 06000;
 constexpr Duration missing_told_after = 3s;
 constexpr std::size_t most_missing_named = 3;
-constexpr int most_passes_dropped = 3;  // in a row: what changes all the time must not keep a task from starting
+constexpr int most_passes_to_settle = 3;  // what changes all the time must not keep a task from starting
 
 // "0644", "644": octal, as chmod takes it.
-std::optional<std::uint32_t> mode_of(const std::string& perms) {
+std::expected<std::uint32_t, std::string> mode_of(const std::string& perms) {
   if (perms.empty()) return default_mode;
   std::uint32_t mode = 0;
   const auto read = std::from_chars(perms.data(), perms.data() + perms.size(), mode, 8);
   constexpr std::uint32_t highest = 07777;
-  if (read.ec != std::errc{} || read.ptr != perms.data() + perms.size() || mode > highest) return std::nullopt;
+  if (read.ec != std::errc{} || read.ptr != perms.data() + perms.size() || mode > highest)
+    return std::unexpected(fmt::format("\"{}\" is no file mode", perms));
+  if ((mode & set_id_bits) != 0)
+    return std::unexpected(fmt::format("perms \"{}\": a template cannot be a setuid or setgid file", perms));
   return mode;
+}
+
+TemplateState::Config timing_of(const model::Template& spec, const TemplateSettings& settings) {
+  const auto bounded = [&](Duration asked) {
+    asked = std::max(asked, settings.least_wait);
+    return settings.most_wait > Duration{} ? std::min(asked, settings.most_wait) : asked;
+  };
+  const model::WaitConfig wait = spec.wait.value_or(model::WaitConfig{});
+  return {.min_wait = wait.min ? bounded(*wait.min) : settings.min_wait,
+          .max_wait = wait.max ? bounded(*wait.max) : settings.max_wait,
+          .splay = spec.splay,
+          .acts = spec.change_mode != "noop",
+          .once = spec.once};
+}
+
+bool runs_script(const model::Template& spec) { return spec.change_mode == "script" && spec.change_script; }
+
+// Empty: it sends none.
+std::string signal_of(const model::Template& spec) {
+  if (spec.change_mode != "signal") return "";
+  return spec.change_signal.empty() ? "SIGHUP" : spec.change_signal;
+}
+
+std::string missing_text(const std::set<std::string>& missing) {
+  std::string text;
+  std::size_t named = 0;
+  for (const std::string& one : missing) {
+    if (named++ == most_missing_named) break;
+    text += (text.empty() ? "" : ", ") + one;
+  }
+  if (missing.size() > most_missing_named) text += fmt::format(", and {} more", missing.size() - most_missing_named);
+  return text;
 }
 
 class Templates final : public Step {
  public:
+  // Each entry is the index of a template, a space, and what its state has stored.
+  explicit Templates(StoredStep stored) : stored_(std::move(stored)) {}
+
   void begin(StepTurn& turn) override {
-    if (state_ == State::watching &&
-        !turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates) {
-      // Another run of the task in this life of the agent: what it reads is up to date.
-      add_variables(turn);
-      turn.news.emplace_back(StepDone{});
-      return;
-    }
-    begin_all(turn, turn.task_runs ? State::comparing : State::first);
+    task_waits_ = !turn.task_runs;
+    holds_actions_ = true;
+    passes_to_settle_ = 0;
+    scripts_.cancel();
+    // In another run of the task in this life of the agent, the files are up to date.
+    if (all_.empty() || turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates)
+      if (const auto made = make_all(turn); !made) return fail(turn, made.error());
+    advance(turn);
   }
 
   void input_changed(StepTurn& turn, StepInput input) override {
-    if (state_ == State::stopped) return;  // it was for a step before this one
-    if (input == StepInput::queries) data_came(turn, true);
-    if (input == StepInput::credentials) sources_.ask(turn);
+    if (all_.empty()) return;  // it was for a step before this one
+    if (input == StepInput::queries) refresh(turn);
+    if (input == StepInput::credentials) inputs_.ask(turn);
   }
 
   void wake(StepTurn& turn) override {
     if (tell_missing_at_ <= turn.now.instant) tell_missing(turn);
-    if (files_.deadline() <= turn.now.instant) files_.look_again(turn);
-    if (render_at_ <= turn.now.instant && !pass_) {
-      render_at_ = last_render_at_ = Instant::never();
-      rendering_ = true;
-      for (One& one : all_) one.settled = one.once;
-      go_on(turn);
-    }
-    if (act_at_ <= turn.now.instant) act(turn);
-    if (sources_.deadline() <= turn.now.instant) sources_.ask(turn);
+    advance(turn);
   }
 
   Instant deadline() const override {
-    return std::min(
-        {tell_missing_at_, files_.deadline(), sources_.deadline(), pass_ ? Instant::never() : render_at_, act_at_});
+    Instant earliest = std::min(tell_missing_at_, inputs_.deadline());
+    const bool renders = may_render();
+    const bool acts = may_act();
+    for (const One& one : all_) {
+      if (renders) earliest = std::min(earliest, one.state.render_at());
+      if (acts) earliest = std::min(earliest, one.state.act_at());
+    }
+    return earliest;
   }
 
   void started(StepTurn& turn) override {
+    holds_actions_ = false;
+    if (!std::exchange(is_first_run_, false)) return;
     for (const model::Template& one : turn.place.task.templates)
-      if (one.change_mode == "script" && one.change_script && one.change_script->run_on_first_render && fresh_)
-        scripts_.run(turn, *one.change_script);
-    fresh_ = false;
+      if (runs_script(one) && one.change_script->run_on_first_render) scripts_.run(turn, *one.change_script);
   }
 
   void stop(StepTurn& turn) override {
-    end_pass();
-    files_.stop();
-    sources_.stop(turn);
-    tell_missing_at_ = render_at_ = last_render_at_ = act_at_ = Instant::never();
-    state_ = State::stopped;
+    clear(turn);
+    turn.catalogue.forget(turn.key());  // also the identity with which variables were read
+    task_waits_ = false;
+  }
+
+  StoredStep stored() const override {
+    StoredStep out = stored_;
+    for (const One& one : all_)
+      if (const std::string own = one.state.stored(); !own.empty()) out.insert(fmt::format("{} {}", one.index, own));
+    return out;
   }
 
  private:
-  enum class State {
-    stopped,
-    first,      // the task waits for the templates
-    comparing,  // the task runs already: they are rendered, and compared with its files
-    watching,
-  };
-
   struct One {
     std::size_t index = 0;
     std::string destination;  // within the allocation's folder
     std::uint32_t mode = default_mode;
-    std::optional<std::string> text;  // as last written, or found
-    bool is_being_written = false;
-    bool settled = false;  // rendered from what is known now
-    bool once = false;
-    bool changed = false;                          // since what the task was started with
-    bool follows = false;                          // something that may change while the task runs
-    std::map<std::string, std::string> variables;  // that it gives the task, with `env`
-    std::vector<templates::Dependency> asked;      // in its last pass
-    std::vector<std::string> missing;
+    TemplateState state;
+    bool overwrites_source = false;  // so the source is read once
+    TemplateSource::Answer source{};
+    std::vector<templates::Dependency> used{};       // for its last text
+    std::vector<std::string> missing{};              // in its last rendering
+    std::map<std::string, std::string> variables{};  // that it gives the task, with `env`
 
     const model::Template& spec(const StepTurn& turn) const { return turn.place.task.templates[index]; }
   };
 
-  struct Pass {
-    std::shared_ptr<TemplateRendering> work;
-    bool is_outdated = false;    // something that templates read has come or changed since it began
-    bool is_incomplete = false;  // a template that was not part of it may be ready by now
-  };
+  bool all_have_rendered() const {
+    return std::ranges::all_of(all_, [](const One& one) { return one.state.has_rendered(); });
+  }
+  bool any_is_writing() const {
+    return std::ranges::any_of(all_, [](const One& one) { return one.state.is_writing(); });
+  }
+  bool may_render() const { return pass_ == nullptr && !(task_waits_ && passes_to_settle_ >= most_passes_to_settle); }
+  // Files that change together, such as a certificate and its key, are all written before the task hears of one.
+  bool may_act() const { return !holds_actions_ && !any_is_writing(); }
 
-  void begin_all(StepTurn& turn, State state) {
-    end_pass();
-    ++generation_;
-    has_changed_files_ = false;
+  void clear(StepTurn& turn) {
+    if (pass_ != nullptr) pass_->cancel();
+    pass_.reset();
+    pass_call_.cancel_all();
+    inputs_.clear(turn);
     all_.clear();
-    environment_ = std::make_shared<const std::map<std::string, std::string>>(turn.prepared.env.all());
-    paths_.emplace(turn.place);
-    files_.stop();
-    render_at_ = last_render_at_ = act_at_ = tell_missing_at_ = Instant::never();
-    state_ = state;
-    fresh_ = state == State::first;
-    for (std::size_t i = 0; i < turn.place.task.templates.size(); ++i) {
-      const model::Template& spec = turn.place.task.templates[i];
-      One one{.index = i, .once = spec.once};
-      const auto destination = paths_->in_alloc(spec.dest_path, false);
-      const auto mode = mode_of(spec.perms);
-      if (!destination) return fail(turn, "template destination path escapes alloc directory");
-      if (!mode) return fail(turn, fmt::format("\"{}\" is no file mode", spec.perms));
-      if ((*mode & set_id_bits) != 0)
-        return fail(turn, fmt::format("perms \"{}\": a template cannot be a setuid or setgid file", spec.perms));
-      one.destination = *destination;
-      one.mode = *mode;
-      all_.push_back(std::move(one));
-    }
-    go_on(turn);
+    ++generation_;
+    told_missing_.clear();
+    tell_missing_at_ = Instant::never();
   }
 
-  // Starts a pass over what can be rendered. A pass that is under way goes on from here when it ends.
-  void go_on(StepTurn& turn) {
-    if (pass_) {
-      pass_->is_incomplete = true;
-      return;
+  std::expected<void, std::string> make_all(StepTurn& turn) {
+    clear(turn);
+    const StoredStep stored = std::exchange(stored_, {});
+    environment_ = std::make_shared<const std::map<std::string, std::string>>(turn.prepared.env.all());
+    is_first_run_ = task_waits_;
+    const TaskPaths paths(turn.place);
+    for (const model::Template& spec : turn.place.task.templates) {
+      const auto destination = paths.in_alloc(spec.dest_path, false);
+      if (!destination) return std::unexpected("template destination path escapes alloc directory");
+      const auto mode = mode_of(spec.perms);
+      if (!mode) return std::unexpected(mode.error());
+      const std::string prefix = fmt::format("{} ", all_.size());
+      const auto entry = stored.lower_bound(prefix);
+      const std::string own = entry != stored.end() && entry->starts_with(prefix) ? entry->substr(prefix.size()) : "";
+      const TemplateState::Config timing = timing_of(spec, turn.config.templates);
+      all_.push_back({all_.size(), *destination, *mode,
+                      task_waits_ ? TemplateState(timing) : TemplateState(timing, own, turn.now.instant, turn.rng),
+                      !spec.source_path.empty() && paths.in_alloc(spec.source_path, true) == destination});
+      use(turn, all_.back(), {});
     }
-    const auto& denied = turn.config.templates.denied_functions;
+    return {};
+  }
+
+  // While a template lacks inputs it also keeps those of its last text: a lease is not given up for a moment.
+  bool use(StepTurn& turn, const One& one, std::vector<templates::Dependency> all) {
+    const model::Template& spec = one.spec(turn);
+    if (spec.once && one.state.has_rendered()) return inputs_.use(turn, one.index, {});
+    all.insert(all.end(), one.used.begin(), one.used.end());
+    if (!spec.source_path.empty() && !(one.overwrites_source && one.source != nullptr))
+      all.push_back(source_file(spec.source_path));
+    if (one.state.needs_its_file()) all.push_back(destination_file(one.destination));
+    return inputs_.use(turn, one.index, all);
+  }
+
+  void refresh(StepTurn& turn) {
+    for (const std::size_t index : inputs_.refresh(turn))
+      all_[index].state.input_changed(turn.now.instant, task_waits_);
+    advance(turn);
+  }
+
+  // Does all that is due.
+  void advance(StepTurn& turn) {
+    if (may_render())
+      if (const auto begun = begin_pass(turn); !begun) return fail(turn, begun.error());
+    inputs_.ask(turn);
+    if (may_act()) act(turn);
+    if (task_waits_ && pass_ == nullptr && all_have_rendered() && !any_is_writing()) let_task_start(turn);
+  }
+
+  void let_task_start(StepTurn& turn) {
+    task_waits_ = false;
+    for (One& one : all_) one.state.task_starts();
+    add_variables(turn);
+    turn.news.emplace_back(StepDone{});
+  }
+
+  void add_variables(StepTurn& turn) const {
+    for (const One& one : all_)
+      for (const auto& [name, value] : one.variables) turn.prepared.env.set(name, value);
+  }
+
+  // ---- rendering and writing
+
+  std::expected<void, std::string> begin_pass(StepTurn& turn) {
+    const auto is_due = [&](const One& one) { return one.state.is_due(turn.now.instant); };
+    if (std::ranges::none_of(all_, is_due)) return {};
+    const TemplateSettings& settings = turn.config.templates;
     const auto usual = templates::default_denylist();
-    auto work = std::make_shared<TemplateRendering>(
-        TemplateRendering::Setting{environment_, denied.value_or(std::vector(usual.begin(), usual.end())),
-                                   turn.place.alloc.namespace_, turn.now.wall});
-    for (One& one : all_) {
-      if (one.settled || one.is_being_written) continue;
-      if (auto added = add_to(*work, turn, one); !added) return fail(turn, added.error());
-    }
-    sources_.ask(turn);
-    if (work->empty()) return wait_or_finish(turn);
-    pass_ = Pass{work};
+    auto work = std::make_shared<TemplateRendering>(TemplateRendering::Setting{
+        environment_, settings.denied_functions.value_or(std::vector(usual.begin(), usual.end())),
+        turn.place.alloc.namespace_, turn.now.wall, settings.secret.data + task_label(turn.key()), inputs_.size()});
+    for (One& one : all_)
+      if (is_due(one))
+        if (auto added = add_to(*work, turn, one); !added) return added;
+    if (work->empty()) return {};
+    if (task_waits_ && all_have_rendered()) ++passes_to_settle_;
+    pass_ = work;
     pass_call_.send<world::Computed>(turn, world::Compute{{}, "templates", std::move(work), world::Pool::templates},
                                      "the rendering of templates",
                                      [this](StepTurn& next, const world::Computed&) { take_pass(next); });
+    return {};
   }
 
-  // Something that templates read has come. `has_changed`: it is not what was known of it.
-  void data_came(StepTurn& turn, bool has_changed) {
-    if (state_ == State::watching && has_changed) return render_later(turn);
-    if (pass_) pass_->is_outdated = true;
-    if (state_ != State::watching || rendering_) go_on(turn);
-  }
-
-  // A file that changes before the task starts may have been rendered already. That is made good at the next look.
-  void file_read(StepTurn& turn, bool has_changed) {
-    has_changed_files_ = has_changed_files_ || has_changed;
-    data_came(turn, state_ == State::watching && std::exchange(has_changed_files_, false));
-  }
-
-  TemplateSource::Found find(StepTurn& turn, const templates::Dependency& wanted) {
-    if (wanted.kind != templates::Dependency::Kind::file) return sources_.find(turn, wanted);
-    const auto path = readable_path(turn, *paths_, wanted.subject, false);
-    if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
-    const auto text = files_.find(turn, *path);
-    if (!text || !*text) return std::nullopt;
-    return templates::Value(**text);
-  }
-
-  // With what is known of all that it asked for the last time. Looking for these is what has them fetched.
   std::expected<void, std::string> add_to(TemplateRendering& work, StepTurn& turn, One& one) {
-    model::Template spec = one.spec(turn);
-    // What an earlier life of the agent has written tells whether anything has changed since.
-    if (state_ == State::comparing && !one.text) {
-      const auto found = files_.find(turn, one.destination);
-      if (!found) return {};
-      one.text = found->value_or("");
+    one.state.begin_rendering();
+    TemplateRendering::Order order{one.index, one.spec(turn), inputs_.used_by(one.index)};
+    const std::string& source = order.spec.source_path;
+    if (const auto read = order.inputs.find(input_key(source_file(source))); read != order.inputs.end()) {
+      if (!read->second.query) return std::unexpected(read->second.query.error());
+      one.source = read->second.answer;
     }
-    if (!spec.source_path.empty()) {
-      const auto path = readable_path(turn, *paths_, spec.source_path, true);
-      if (!path) return std::unexpected("template source path escapes alloc directory");
-      const auto read = files_.find(turn, *path);
-      if (read && !*read) one.missing = {fmt::format("file({})", spec.source_path)};
-      if (!read || !*read) return {};
-      spec.embedded_tmpl = **read;
-    }
-    for (const templates::Dependency& dependency : one.asked)
-      if (!work.knows(dependency)) work.give(dependency, find(turn, dependency));
-    work.add({one.index, std::move(spec)});
+    order.source = one.source;
+    if (one.state.needs_its_file())
+      order.destination = order.inputs.at(input_key(destination_file(one.destination))).answer;
+    const bool lacks_source = !source.empty() && order.source == nullptr;
+    if (lacks_source) note_missing(turn, one, {source_file(source).shown()});
+    if (lacks_source || (one.state.needs_its_file() && order.destination == nullptr))
+      one.state.lacks_inputs(turn.now.instant);
+    else
+      work.add(std::move(order));
     return {};
   }
 
   void take_pass(StepTurn& turn) {
-    const Pass pass = *std::exchange(pass_, std::nullopt);
-    // While the task runs, a change has a pass of its own (render_later).
-    const bool drops = pass.is_outdated && state_ != State::watching && dropped_passes_++ < most_passes_dropped;
-    if (!drops) dropped_passes_ = 0;
-    bool again = pass.is_outdated || pass.is_incomplete;
-    std::vector<TemplateRendering::Result> results = pass.work->take();
-    for (TemplateRendering::Result& result : results) {
-      One& one = all_[result.index];
-      one.asked = std::move(result.asked);
-      one.follows = !one.asked.empty() || !one.spec(turn).source_path.empty();
-      again = again || result.asked_for_more;
-      if (result.asked_for_more || (drops && one.follows)) continue;
-      if (!result.error.empty()) return fail(turn, result.error);
-      one.missing = std::move(result.missing);
-      if (!result.text) continue;
-      one.variables = std::move(result.variables);
-      take(turn, one, std::move(*result.text));
+    for (TemplateRendering::Result& result : std::exchange(pass_, nullptr)->take()) {
+      if (!result.error.empty() && !result.asked_for_more) return fail(turn, result.error);
+      take(turn, all_[result.index], std::move(result));
     }
-    again ? go_on(turn) : wait_or_finish(turn);
+    if (!task_waits_) add_variables(turn);
+    advance(turn);
   }
 
-  void end_pass() {
-    if (!pass_) return;
-    pass_->work->cancel();
-    pass_call_.cancel_all();
-    pass_.reset();
+  void take(StepTurn& turn, One& one, TemplateRendering::Result result) {
+    const Instant now = turn.now.instant;
+    if (result.found) one.state.found(*result.found, now, turn.rng);
+    note_missing(turn, one, std::move(result.missing));
+    if (!result.text) {
+      one.state.lacks_inputs(now);
+      if (use(turn, one, std::move(result.asked))) one.state.input_changed(now, true);
+      return;
+    }
+    one.variables = std::move(result.variables);
+    one.used = std::move(result.asked);
+    if (one.state.rendered(result.digest)) write(turn, one, std::move(*result.text));
+    use(turn, one, {});
   }
 
-  void wait_or_finish(StepTurn& turn) {
-    const bool misses = std::ranges::any_of(all_, [](const One& one) { return !one.missing.empty(); });
-    if (misses && tell_missing_at_ == Instant::never() && state_ != State::watching)
-      tell_missing_at_ = turn.now.instant + missing_told_after;
-    if (std::ranges::all_of(all_, [](const One& one) { return one.settled && !one.is_being_written; })) finish(turn);
-  }
-
-  void take(StepTurn& turn, One& one, std::string text) {
+  void write(StepTurn& turn, const One& one, std::string text) {
     const model::Template& spec = one.spec(turn);
-    one.settled = true;
-    if (one.text == text && state_ != State::first) return;
-    one.changed = state_ != State::first;
-    one.text = text;
-    one.is_being_written = true;
     writes_.send<world::TaskFileWritten>(
         turn,
         world::WriteTaskFile{.key = turn.key(),
@@ -266,134 +304,101 @@ class Templates final : public Step {
                              .gid = spec.gid},
         "the disk to write " + one.destination,
         [this, index = one.index, generation = generation_](StepTurn& next, const world::TaskFileWritten& answer) {
-          if (generation == generation_ && state_ != State::stopped) written(next, all_[index], answer.error);
+          if (generation == generation_) written(next, all_[index], answer.error);
         });
   }
 
   void written(StepTurn& turn, One& one, const std::string& error) {
-    one.is_being_written = false;
     if (!error.empty()) return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error));
-    if (state_ != State::watching || rendering_) go_on(turn);
+    one.state.written(turn.now.instant, turn.rng);
+    advance(turn);
   }
 
-  void add_variables(StepTurn& turn) const {
-    for (const One& one : all_)
-      for (const auto& [name, value] : one.variables) turn.prepared.env.set(name, value);
-  }
-
-  void finish(StepTurn& turn) {
-    tell_missing_at_ = Instant::never();
-    rendering_ = false;
-    const State was = std::exchange(state_, State::watching);
-    files_.watch(turn);
-    add_variables(turn);
-    if (was == State::first) {
-      turn.news.emplace_back(StepDone{});
-      return;
-    }
-    const bool asks =
-        std::ranges::any_of(all_, [&](const One& one) { return one.changed && one.spec(turn).change_mode != "noop"; });
-    if (!asks || act_at_ != Instant::never()) return;
-    Duration splay{};
-    for (const One& one : all_)
-      if (one.changed) splay = std::max(splay, one.spec(turn).splay);
-    act_at_ = turn.now.instant + (splay > Duration{} ? turn.rng.between(Duration{}, splay) : Duration{});
-  }
+  // ---- the task
 
   // A restart makes signals and scripts needless: the task begins with what is new.
   void act(StepTurn& turn) {
-    act_at_ = Instant::never();
     std::set<std::string> signals;
-    std::vector<const model::ChangeScript*> scripts;
-    bool restart = false;
+    std::vector<One*> scripted;
     for (One& one : all_) {
-      if (!std::exchange(one.changed, false)) continue;
-      const model::Template& spec = one.spec(turn);
-      if (spec.change_mode == "signal")
-        signals.insert(spec.change_signal.empty() ? "SIGHUP" : spec.change_signal);
-      else if (spec.change_mode == "script" && spec.change_script)
-        scripts.push_back(&*spec.change_script);
-      else if (spec.change_mode != "noop")
-        restart = true;
+      if (one.state.act_at() > turn.now.instant) continue;
+      // Between two runs. The next one begins with the file as it is then.
+      holds_actions_ = !turn.is_running;
+      if (holds_actions_) return;
+      if (const std::string signal = signal_of(one.spec(turn)); !signal.empty())
+        signals.insert(signal);
+      else if (runs_script(one.spec(turn)))
+        scripted.push_back(&one);
+      else
+        return restart(turn);
     }
-    if (restart) {
-      turn.news.emplace_back(
-          RestartWanted{task_event::restart_signaled("Template with change_mode restart re-rendered")});
-      return;
-    }
+    for (One& one : all_)
+      if (one.state.is_pending() && signals.contains(signal_of(one.spec(turn)))) one.state.acted();
     for (const std::string& signal : signals)
       turn.news.emplace_back(SignalWanted{signal, task_event::signaling(signal, "Template re-rendered")});
-    for (const model::ChangeScript* const script : scripts) scripts_.run(turn, *script);
-  }
-
-  // Several changes that come together are rendered once.
-  void render_later(StepTurn& turn) {
-    const TemplateSettings& settings = turn.config.templates;
-    const auto bounded = [&](Duration asked) {
-      asked = std::max(asked, settings.least_wait);
-      return settings.most_wait > Duration{} ? std::min(asked, settings.most_wait) : asked;
-    };
-    Duration quiet{};
-    Duration longest{};
-    for (const One& one : all_) {
-      if (!one.follows) continue;
-      const model::WaitConfig wait = one.spec(turn).wait.value_or(model::WaitConfig{});
-      quiet = std::max(quiet, wait.min ? bounded(*wait.min) : settings.min_wait);
-      longest = std::max(longest, wait.max ? bounded(*wait.max) : settings.max_wait);
+    for (One* const one : scripted) {
+      one->state.acted();
+      scripts_.run(turn, *one->spec(turn).change_script);
     }
-    if (last_render_at_ == Instant::never()) last_render_at_ = turn.now.instant + longest;
-    render_at_ = std::min(turn.now.instant + quiet, last_render_at_);
   }
 
+  void restart(StepTurn& turn) {
+    holds_actions_ = true;
+    scripts_.cancel();
+    for (One& one : all_) one.state.acting();
+    turn.news.emplace_back(
+        RestartWanted{task_event::restart_signaled("Template with change_mode restart re-rendered")});
+  }
+
+  void note_missing(const StepTurn& turn, One& one, std::vector<std::string> missing) {
+    one.missing = std::move(missing);
+    if (!one.missing.empty()) tell_missing_at_ = std::min(tell_missing_at_, turn.now.instant + missing_told_after);
+  }
+
+  // The task's events tell why it does not start. Once it has all its files, the agent's log tells why one stays old.
   void tell_missing(StepTurn& turn) {
     tell_missing_at_ = Instant::never();
     std::set<std::string> missing;
     for (const One& one : all_) missing.insert(one.missing.begin(), one.missing.end());
-    if (missing.empty()) return;
-    std::string text;
-    std::size_t named = 0;
-    for (const std::string& one : missing) {
-      if (named++ == most_missing_named) break;
-      text += (text.empty() ? "" : ", ") + one;
-    }
-    if (missing.size() > most_missing_named) text += fmt::format(", and {} more", missing.size() - most_missing_named);
-    turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
+    const std::string text = missing_text(missing);
+    if (std::exchange(told_missing_, text) == text || text.empty()) return;
+    if (all_have_rendered())
+      turn.client.log(world::LogLevel::warn, "a template waits for its inputs",
+                      {{"alloc_id", turn.place.alloc.id}, {"task", turn.place.task.name}, {"missing", text}});
+    else
+      turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
   }
 
   void fail(StepTurn& turn, const std::string& why) {
-    const State was = state_;
+    const bool waited = task_waits_;
     stop(turn);
     auto event = task_event::killing_failed("Template failed: " + why);
-    if (was == State::first)
+    if (waited)
       turn.news.emplace_back(StepFailed{std::move(event), false});
     else
       turn.news.emplace_back(FailWanted{std::move(event)});
   }
 
-  State state_ = State::stopped;
-  std::vector<One> all_;
+  StoredStep stored_;     // of an earlier life of the agent, until the step begins
+  std::vector<One> all_;  // empty before begin() and after stop()
   // The task's, without what templates add: they do not see each other.
   std::shared_ptr<const std::map<std::string, std::string>> environment_;
-  TemplateFiles files_{[this](StepTurn& turn, bool has_changed) { file_read(turn, has_changed); }};
-  TemplateSources sources_{[this](StepTurn& turn) { data_came(turn, true); }};
+  TemplateInputs inputs_{[this](StepTurn& turn) { refresh(turn); }};
+  std::shared_ptr<TemplateRendering> pass_;  // null: none is under way
   StepCalls pass_call_;
   StepCalls writes_;              // are never cancelled: a poststop task may read the files
   std::uint32_t generation_ = 0;  // of `all_`
   ChangeScripts scripts_;
-  std::optional<TaskPaths> paths_;
-  std::optional<Pass> pass_;
-  int dropped_passes_ = 0;
-  bool has_changed_files_ = false;
-  bool rendering_ = false;  // again, while the task runs
-  bool fresh_ = false;      // the run that is about to start is the first
+  bool task_waits_ = false;
+  bool holds_actions_ = true;  // until the task has started
+  bool is_first_run_ = false;  // with these files
+  int passes_to_settle_ = 0;   // since all were rendered, while the task waits
+  std::string told_missing_;
   Instant tell_missing_at_ = Instant::never();
-  Instant render_at_ = Instant::never();
-  Instant last_render_at_ = Instant::never();  // however much more changes
-  Instant act_at_ = Instant::never();
 };
 
 }  // namespace
 
-std::unique_ptr<Step> make_templates_step(const StoredStep&) { return std::make_unique<Templates>(); }
+std::unique_ptr<Step> make_templates_step(const StoredStep& stored) { return std::make_unique<Templates>(stored); }
 
 }  // namespace core::client

@@ -1,7 +1,8 @@
 // The templates of a task: rendered before it starts, and again when what they read changes while it runs.
 //
-// A change is waited out (`wait`), written, and answered as the templates' `change_mode` says: by a restart, signals or
-// scripts, up to `splay` later, once for all templates that changed meanwhile.
+// Each template has its own waits, missing inputs and pending action (template_state.hpp), so none holds up another.
+// The step joins them where the task is concerned: it starts when all are written, a restart serves all pending
+// changes, and one signal serves all that want the same one.
 #pragma once
 
 #include <memory>

@@ -1,0 +1,85 @@
+#include "core/client/task/steps/template_state.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "core/base/check.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr std::string_view pending_mark = "pending";
+
+}  // namespace
+
+TemplateState::TemplateState(Config config, const std::string& stored, Instant now, Rng& rng)
+    : config_(config), needs_its_file_(true) {
+  if (stored == pending_mark)
+    set_pending(now, rng);
+  else
+    known_digest_ = stored;
+}
+
+void TemplateState::input_changed(Instant now, bool at_once) {
+  if (at_once || lacks_inputs_) latest_render_at_ = now;
+  latest_render_at_ = std::min(latest_render_at_, now + config_.max_wait);
+  render_at_ = std::min(now + config_.min_wait, latest_render_at_);
+}
+
+void TemplateState::begin_rendering() {
+  check(stage_ == Stage::idle, "a template is rendered only when its last text is written");
+  stage_ = Stage::rendering;
+  render_at_ = latest_render_at_ = Instant::never();
+}
+
+// The agent may have ended after it wrote the file and before it stored that an action is pending.
+void TemplateState::found(const std::string& digest, Instant now, Rng& rng) {
+  needs_its_file_ = false;
+  file_digest_ = digest;
+  if (digest.empty() || is_pending_) return;
+  if (known_digest_.empty()) known_digest_ = digest;  // an earlier release has stored none
+  if (known_digest_ != digest) set_pending(now, rng);
+}
+
+void TemplateState::lacks_inputs(Instant now) {
+  check(stage_ == Stage::rendering, "only a template that is being rendered lacks inputs");
+  stage_ = Stage::idle;
+  lacks_inputs_ = true;
+  if (render_at_ != Instant::never()) input_changed(now, true);  // one has come meanwhile
+}
+
+bool TemplateState::rendered(const std::string& digest) {
+  check(stage_ == Stage::rendering && !needs_its_file_, "a text is compared with a file that is known");
+  has_rendered_ = true;
+  lacks_inputs_ = false;
+  if (config_.once) render_at_ = Instant::never();
+  restores_file_ = file_digest_.empty() && digest == known_digest_;
+  stage_ = std::exchange(file_digest_, digest) == digest ? Stage::idle : Stage::writing;
+  return stage_ == Stage::writing;
+}
+
+void TemplateState::written(Instant now, Rng& rng) {
+  check(stage_ == Stage::writing, "only a template that is being written hears that it was");
+  stage_ = Stage::idle;
+  if (!restores_file_) set_pending(now, rng);
+}
+
+void TemplateState::set_pending(Instant now, Rng& rng) {
+  if (!config_.acts || std::exchange(is_pending_, true)) return;
+  act_at_ = now + (config_.splay > Duration{} ? rng.between(Duration{}, config_.splay) : Duration{});
+}
+
+void TemplateState::acted() {
+  check(stage_ != Stage::writing, "a task is told only of a file that is written");
+  is_pending_ = false;
+  act_at_ = Instant::never();
+  known_digest_ = file_digest_;
+}
+
+std::string TemplateState::stored() const {
+  if (!config_.acts) return "";
+  return is_pending_ ? std::string(pending_mark) : known_digest_;
+}
+
+}  // namespace core::client

@@ -1,0 +1,34 @@
+// Private keys and X.509 certificates in PEM, as Go writes them. The same secret gives the same bytes.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace core::templates {
+
+enum class KeyKind { rsa_2048, rsa_4096, ecdsa, ed25519 };
+
+/// `secret` has 32 bytes that nobody can guess.
+std::string generate_key(KeyKind kind, std::string_view secret);
+bool is_private_key(std::string_view pem);
+bool is_certificate(std::string_view pem);
+
+struct CertificateRequest {
+  std::string common_name;
+  std::vector<std::string> ip_addresses;  // 4 or 16 bytes each
+  std::vector<std::string> dns_names;
+  WallTime not_before, not_after;
+  bool is_authority = false;
+  std::string key;                             // PEM
+  std::string signer_certificate, signer_key;  // PEM; both empty: it signs itself
+  std::string secret;                          // for its serial number and signature
+};
+/// For servers and clients.
+std::expected<std::string, std::string> issue_certificate(const CertificateRequest& request);
+
+}  // namespace core::templates

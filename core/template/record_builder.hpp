@@ -1,0 +1,59 @@
+// Makes a Go struct of a JSON object, field by field, as Go's decoder does: what is absent or of another kind is zero.
+//
+//     RecordBuilder(json).text("ID").text("Name", "Service").number("Port").make(type)
+//
+// The second argument, where there is one, is the member's name in JSON.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "core/template/value.hpp"
+
+namespace core::templates {
+
+/// JSON's null where there is no such member.
+const boost::json::value& json_member(const boost::json::value& object, std::string_view name);
+/// Empty for anything but a string, and but an array.
+std::string json_text(const boost::json::value& value);
+const boost::json::array& json_elements(const boost::json::value& value);
+/// The strings of an array.
+std::vector<std::string> json_texts(const boost::json::value& value);
+
+class RecordBuilder {
+ public:
+  /// `from` must outlive it.
+  explicit RecordBuilder(const boost::json::value& from) : from_(&from) {}
+
+  /// The fields that follow are read from this object.
+  RecordBuilder& from(const boost::json::value& object);
+  RecordBuilder& text(std::string_view field, std::string_view member = "");
+  RecordBuilder& number(std::string_view field, std::string_view member = "");
+  RecordBuilder& index(std::string_view field);  // uint64
+  RecordBuilder& truth(std::string_view field, std::string_view member = "");
+  RecordBuilder& texts(std::string_view field, std::string_view member = "");
+  RecordBuilder& sorted_tags(std::string_view field);
+  RecordBuilder& text_map(std::string_view field, std::string_view member = "");
+  RecordBuilder& time(std::string_view field, std::string_view member = "");
+  /// A nil pointer where it is absent.
+  RecordBuilder& optional_time(std::string_view field);
+  RecordBuilder& value(std::string_view field, Value held);
+  /// Of the last field: toJSON leaves it out when it is empty, or writes it under another name ("": never).
+  RecordBuilder& omit_empty();
+  RecordBuilder& in_json_as(std::string_view name);
+  /// Of the last field: templates can ask for it, but it is neither printed nor encoded.
+  RecordBuilder& as_method();
+  Value make(const Type& type) { return {type, std::move(record_)}; }
+
+ private:
+  const boost::json::value& read(std::string_view field, std::string_view member) const;
+
+  const boost::json::value* from_;
+  Record record_;
+};
+
+}  // namespace core::templates
