@@ -63,6 +63,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       faults_(faults),
       health_(cluster.servers()),
       task_starts_(cluster, coverage_),
+      task_templates_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
       single_writer_(cluster, coverage_),
       task_checks_(cluster, coverage_, may_turn_unhealthy(scenario) || scenario.cluster.consul),
@@ -154,6 +155,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   if (!cluster_.is_server(node)) {
     task_starts_.saw(node, event, effects);
     auto wrong = task_volumes_.saw(node, at, event, effects);
+    if (!wrong) wrong = task_templates_.saw(node, at, effects, faults_.felt(at));
     if (!wrong) wrong = task_checks_.look(node, at);
     if (wrong && !violation_) violation_ = std::move(wrong);
     return;
@@ -197,6 +199,7 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
 void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) {
   const auto& tasks = cluster_.world().host(node).tasks();
   if (const auto task = tasks.find(key); task != tasks.end()) event_points_.signalled(task->second, signal);
+  task_templates_.signalled(node, at, key);
   if (auto wrong = task_checks_.signalled(node, at, key); wrong && !violation_) violation_ = std::move(wrong);
 }
 

@@ -15,6 +15,7 @@
 #include "simulator/checkers/single_writer.hpp"
 #include "simulator/checkers/task_checks.hpp"
 #include "simulator/checkers/task_starts.hpp"
+#include "simulator/checkers/task_templates.hpp"
 #include "simulator/checkers/task_volumes.hpp"
 #include "simulator/cluster/cluster.hpp"
 #include "simulator/coverage/command_points.hpp"
@@ -80,6 +81,7 @@ class Watch final : public io_sim::Watcher {
   Health health_;
   DurableLogs disk_logs_;
   TaskStarts task_starts_;
+  TaskTemplates task_templates_;
   TaskVolumes task_volumes_;
   SingleWriter single_writer_;
   TaskChecks task_checks_;
