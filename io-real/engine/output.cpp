@@ -11,6 +11,7 @@ namespace {
 // Docker's frame: which output, three zeros, the length with its highest byte first.
 constexpr std::size_t frame_head_bytes = 8;
 constexpr char stderr_stream = 2;
+constexpr char error_stream = 3;  // the engine's own errors, which have no time
 // A longer line comes from Docker in parts of this size, without line ends and each with a time of its own.
 constexpr std::size_t part_bytes = 16 * 1024;
 
@@ -99,7 +100,7 @@ bool Splitter::take_frame(std::string_view& rest) {
   if (rest.size() < frame_head_bytes) return false;
   const auto length = frame_length(rest);
   if (rest.size() < frame_head_bytes + length) return false;
-  outputs_[rest[0] == stderr_stream ? 1 : 0].take(rest.substr(frame_head_bytes, length));
+  if (rest[0] != error_stream) outputs_[rest[0] == stderr_stream ? 1 : 0].take(rest.substr(frame_head_bytes, length));
   rest.remove_prefix(frame_head_bytes + length);
   return true;
 }

@@ -39,6 +39,15 @@ class Outputs : public testing::Test {
   std::string folder;
 };
 
+TEST_F(Outputs, GoOnAfterAnErrorOfTheEngine) {
+  auto outputs = open();
+  Splitter splitter(false, outputs);
+  splitter.take(frame(1, "2026-01-01T00:00:00.1Z one\n") + frame(3, "Error grabbing logs: unexpected EOF\n"));
+  EXPECT_EQ(outputs[0].progress().at, "2026-01-01T00:00:00.1Z");
+  splitter.take(frame(1, "2026-01-01T00:00:00.3Z two\n"));
+  EXPECT_EQ(file("web.stdout.0"), "one\ntwo\n");
+}
+
 TEST_F(Outputs, AreTakenApartHoweverTheyCome) {
   const std::string bytes = frame(1, "2026-01-01T00:00:00.1Z one\n") + frame(2, "2026-01-01T00:00:00.2Z oops\n") +
                             frame(1, "2026-01-01T00:00:00.3Z two\n");
