@@ -52,6 +52,7 @@ world::CallEngine Api::request(std::string method, std::string_view target, cons
 
 world::EngineCallId Api::send(world::CallEngine call, Turn& turn) {
   call.call = next_call();
+  if (call.patience > Duration{}) unanswered_.emplace(call.call, turn.now.instant);
   turn.out.world.emplace_back(std::move(call));
   return last_call_;
 }

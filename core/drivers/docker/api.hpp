@@ -1,6 +1,7 @@
 // How the driver words requests to the engine, and what its answers mean.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,12 +33,19 @@ class Api {
   world::EngineCallId send(world::CallEngine call, Turn& turn);
   /// A number for another effect that the engine's side answers.
   world::EngineCallId next_call() { return ++last_call_; }
+  /// The engine has answered, or has begun to.
+  void heard(const Answer& answer) { unanswered_.erase(answer.call); }
+  /// When the oldest call was sent that has a time limit and no answer yet. Never: there is none.
+  Instant waits_since() const { return unanswered_.empty() ? Instant::never() : unanswered_.begin()->second; }
+  /// The calls so far count for waits_since() no more. Some of them may have been given up.
+  void forget_waits() { unanswered_.clear(); }
   const std::string& endpoint() const { return endpoint_; }
 
  private:
   std::string endpoint_;
   std::string version_;  // "/v1.41", or nothing before it is known
   world::EngineCallId last_call_;
+  std::map<world::EngineCallId, Instant> unanswered_;
 };
 
 /// The engine did what it was asked to.

@@ -233,6 +233,7 @@ void Docker::start(Now now, TaskOrder order, Out& out) {
 
 void Docker::handle(Now now, const world::EngineAnswered& event, Out& out) {
   Turn turn{now, out};
+  api_.heard(event);
   const bool was_up = engine_.is_up();
   if (engine_.handle(turn, event)) {
     if (engine_.is_up() && !was_up) containers_.on_engine_up(turn);

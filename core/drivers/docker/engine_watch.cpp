@@ -37,6 +37,7 @@ void EngineWatch::ask(Turn& turn, world::CallEngine call, Step then) {
 
 void EngineWatch::look(Turn& turn, bool when_there) {
   look_at_ = Instant::never();
+  api_.forget_waits();
   // Without a level of the API: which ones there are is what is asked.
   world::CallEngine call = api_.request("GET", "/version");
   call.target = "/version";
@@ -126,7 +127,14 @@ void EngineWatch::gone(Turn& turn, const Answer& answer) {
 }
 
 void EngineWatch::wake(Turn& turn) {
-  if (look_at_ <= turn.now.instant) look(turn, false);
+  if (deadline() > turn.now.instant) return;
+  if (look_at_ == Instant::never()) turn.out.world.emplace_back(world::EndEngineCall{call_});
+  look(turn, false);
+}
+
+Instant EngineWatch::deadline() const {
+  const bool holds_stream = then_ == &EngineWatch::on_event && look_at_ == Instant::never();
+  return holds_stream ? api_.waits_since() + longest_pause : look_at_;
 }
 
 }  // namespace core::drivers::docker

@@ -1,7 +1,8 @@
 // Whether there is an engine, what it can do, and when it goes and comes back.
 //
 // Nothing is asked again and again: a stream of events that do not happen is held open, and breaks when the engine
-// goes; then the shell is asked to wait until somebody listens again.
+// goes; then the shell is asked to wait until somebody listens again. An engine that hangs keeps that stream open, so
+// it is also asked when another call has waited long for its answer.
 #pragma once
 
 #include <map>
@@ -20,7 +21,7 @@ class EngineWatch {
   void begin(Turn& turn);
   bool handle(Turn& turn, const Answer& answer);
   void wake(Turn& turn);
-  Instant deadline() const { return look_at_; }
+  Instant deadline() const;
 
   bool is_up() const { return state_ == State::up; }
   /// Nobody knows yet whether there is one.

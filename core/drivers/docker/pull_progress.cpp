@@ -52,7 +52,9 @@ void PullProgress::take_line(std::string_view line) {
   boost::system::error_code error;
   const json::value message = json::parse(line, error);
   if (error) return;
-  if (std::string why = text_at(message, "/error"); !why.empty()) error_ = std::move(why);
+  // Docker keeps `error` only for older clients.
+  for (const char* const field : {"/error", "/errorDetail/message"})
+    if (std::string why = text_at(message, field); !why.empty()) error_ = std::move(why);
   const std::string status = text_at(message, "/status");
   for (const auto& [name, stage] : stages) {
     if (status != name) continue;
