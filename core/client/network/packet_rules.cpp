@@ -14,6 +14,9 @@ constexpr Duration listing_patience = 30s;
 constexpr std::uint64_t longest_listing = 64 * 1024 * 1024;
 constexpr std::size_t chain_name_length = 28;  // the longest that iptables takes, and what the plugins cut theirs to
 
+constexpr std::size_t alloc_id_length = 36;
+constexpr std::string_view users_heading = "\nIN USE\n";
+
 struct Rule {
   std::string_view table;
   std::string_view chain;
@@ -97,6 +100,29 @@ std::string removal_of_rules(std::string_view listed) {
   std::string out;
   if (!filter.empty()) out += fmt::format("*filter\n{}COMMIT\n", filter);
   if (!nat.empty()) out += fmt::format("*nat\n{}COMMIT\n", nat);
+  return out;
+}
+
+// In this order, because a network gets its namespace and its address before its rules.
+world::RunProgram list_rules_and_users() {
+  return {.argv = {"sh", "-c",
+                   "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "
+                   "cat /var/run/cni/nomad/* /var/lib/cni/networks/nomad/*; true; }",
+                   "sh", std::string(users_heading)},
+          .timeout = listing_patience,
+          .output_limit = longest_listing};
+}
+
+std::set<std::string> allocs_with_stale_rules(std::string_view listed) {
+  constexpr std::string_view mark = R"(name: \"nomad\" id: \")";
+  std::set<std::string> out;
+  const std::size_t users = listed.find(users_heading);
+  if (users == std::string_view::npos) return out;
+  for (std::size_t at = listed.find(mark); at < users; at = listed.find(mark, at + 1)) {
+    const std::string_view rest = listed.substr(at + mark.size());
+    const std::string_view id = rest.substr(0, rest.find_first_not_of("0123456789abcdef-"));
+    if (id.size() == alloc_id_length && !listed.substr(users).contains(id)) out.emplace(id);
+  }
   return out;
 }
 

@@ -263,6 +263,32 @@ COMMIT
 COMMIT
 )";
 
+TEST(PacketRules, ThatWereRestoredForAnEndedAllocationAreRemovedAtTheStart) {
+  const std::string id = "11111111-aaaa-bbbb-cccc-000000000001";
+  NetworkRig rig;
+  rig.place(id, bridged());
+  rig.run(5s);
+  rig.stop(id);
+  rig.run(10s);
+  rig.crash();
+  rig.plugged_[id] = {"portmap"};
+  rig.program_output_ = R"(-A CNI-HOSTPORT-DNAT --comment "dnat name: \"nomad\" id: \")" + id + "\\\"\"\nIN USE\n";
+  rig.boot();
+  rig.run(5s);
+  rig.expect_nothing_left();
+}
+
+TEST(PacketRules, AreStaleWithoutANamespaceAndAnAddress) {
+  const std::string base = "11111111-aaaa-bbbb-cccc-00000000000";
+  const auto rule = [&](const std::string& network, const char* number) {
+    return R"(-A CNI-HOSTPORT-DNAT -m comment --comment "dnat name: \")" + network + R"(\" id: \")" + base + number +
+           "\\\"\" -j CNI-DN-1\n";
+  };
+  const std::string rules = rule("nomad", "1") + rule("nomad", "2") + rule("nomad", "3") + rule("podman", "4");
+  EXPECT_EQ(allocs_with_stale_rules(rules + "\nIN USE\n" + base + "1\n" + base + "3\r\neth0"), std::set{base + "2"});
+  EXPECT_TRUE(allocs_with_stale_rules(rules).empty());  // the listing was cut short
+}
+
 TEST(PacketRules, OnlyThoseOfTheAllocationAreRemoved) {
   EXPECT_EQ(removal_of_rules(listed), R"(*filter
 -D CNI-FORWARD -d 172.26.64.2/32 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT

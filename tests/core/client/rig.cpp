@@ -134,6 +134,7 @@ world::HostFingerprinted Rig::fingerprint() const {
 world::ProgramRan Rig::run_program(const world::RunProgram& program) {
   world::ProgramRan ran{.token = program.token, .exit_code = program_exit_code_};
   const auto command = program.env.find("CNI_COMMAND");
+  if (command == program.env.end()) ran.output = program_output_;
   if (command == program.env.end()) return ran;
   const std::string type = program.argv[0].substr(program.argv[0].rfind('/') + 1);
   const std::string& alloc = program.env.at("CNI_CONTAINERID");

@@ -96,6 +96,7 @@ class Rig {
   bool host_holds_work_ = false;                                      // what steps ask for is not answered
   std::map<std::pair<std::string, std::string>, std::string> files_;  // by allocation and path
   int program_exit_code_ = 0;
+  std::string program_output_;                         // of all but CNI plugins
   std::map<std::string, std::uint16_t> http_answers_;  // by path; others are well
   bool host_holds_starts_ = false;                     // processes are made, answers kept back
   /// A host with CNI plugins: its network namespaces, and what each plugin has made for an allocation.
