@@ -75,8 +75,10 @@ void complete_services(json::object& holder) {
   const json::object grace{{"Grace", Duration(1s).count()}};
   for_each_object(holder, "Services", [&](json::object& service) {
     complete_block(service, "CheckRestart", grace, false);
+    const json::value* const shared = member(service, "CheckRestart");
+    const json::value defaults = shared && shared->is_object() ? *shared : json::value(grace);
     for_each_object(service, "Checks",
-                    [&](json::object& check) { complete_block(check, "CheckRestart", grace, false); });
+                    [&](json::object& check) { complete_block(check, "CheckRestart", defaults, false); });
   });
 }
 

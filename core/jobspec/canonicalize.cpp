@@ -54,6 +54,9 @@ void canonicalize_service(model::Service& service, const Place& place) {
     set_if_empty(check.name, fmt::format("service: \"{}\" check", service.name));
     set_if_empty(check.on_update, service.on_update);
     if (!check.check_restart) check.check_restart = service.check_restart;
+    if (!service.check_restart) continue;
+    if (check.check_restart->limit == 0) check.check_restart->limit = service.check_restart->limit;
+    if (service.check_restart->ignore_warnings) check.check_restart->ignore_warnings = true;
   }
 }
 

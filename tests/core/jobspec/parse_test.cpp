@@ -282,6 +282,16 @@ TEST(ParseJob, NamesThePlaceOfWhatIsWrong) {
   for (const auto& [text, message] : cases) EXPECT_EQ(parse_error(text), message);
 }
 
+TEST(ParseApiJson, CompletesTheRestartRuleOfACheckFromItsService) {
+  const auto job = core::jobspec::parse_api_json(R"({"Job": {"ID": "x", "TaskGroups": [{"Name": "g", "Services": [
+    {"CheckRestart": {"Limit": 3, "Grace": 90000000000}, "Checks": [{"CheckRestart": {"IgnoreWarnings": true}}]}]}]}})");
+  ASSERT_TRUE(job) << job.error();
+  const auto& rule = job->task_groups.at(0).services.at(0).checks.at(0).check_restart;
+  EXPECT_EQ(rule->limit, 3);
+  EXPECT_EQ(rule->grace, 90s);
+  EXPECT_TRUE(rule->ignore_warnings);
+}
+
 TEST(ParseApiJson, FillsBlocksGivenInPart) {
   const auto job = core::jobspec::parse_api_json(R"({"Job": {"ID": "x", "type": "service", "Update": {"MaxParallel": 3},
     "TaskGroups": [{"Name": "g", "RestartPolicy": {"Attempts": 9}, "Update": {"Canary": 1},
