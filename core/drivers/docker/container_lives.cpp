@@ -23,6 +23,7 @@ constexpr Duration removal_delay = 10s;
 void Containers::run(Turn& turn, Life& life) {
   life.stage = Stage::runs;
   life.lost_at = Instant::never();
+  life.said_waiting = false;
   if (!std::exchange(life.told, true)) {
     world::TaskHandle handle;
     handle.container = life.id;
@@ -95,8 +96,10 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
 }
 
 // It is asked after until somebody knows, and given up at last.
-void Containers::drift(Turn& turn, Life& life, const std::string&) {
+void Containers::drift(Turn& turn, Life& life, const std::string& why) {
   life.stage = Stage::adrift;
+  if (!is_network(life) && !std::exchange(life.said_waiting, true))
+    turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to answer", {{"error", why}}});
   if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_patience;
   again(turn, life, look_pause, &Containers::look);
 }
