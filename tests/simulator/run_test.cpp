@@ -213,7 +213,8 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                                          "M33", "M34", "M35", "M36", "M37", "M38", "M39", "M40", "M50", "M51", "M52",
                                          "M53", "M57", "M59", "M60", "M61", "M62", "M63", "M64", "M65", "M66", "M67",
                                          "M68", "M69", "M70", "M71", "M76", "M77", "M80", "M85", "M86", "M90", "M91",
-                                         "M92", "M93", "M94", "M95", "M96"),
+                                         "M92", "M93", "M94", "M95", "M96", "M110", "M111", "M112", "M113", "M114",
+                                         "M115"),
                          [](const testing::TestParamInfo<const char*>& one) { return std::string(one.param); });
 
 // Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.
