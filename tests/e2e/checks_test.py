@@ -88,6 +88,17 @@ class ChecksTest(support.TestCase):
         ran: dict[str, dict[str, Any]] = wait_until(look, "each check has run")
         return ran
 
+    def test_a_groups_service_is_listed_while_its_task_waits_for_a_template(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "peers", group='service {\n  name = "peer"\n  provider = "nomad"\n}', task="""template {
+          data        = "{{ with nomadVar \\"nomad/jobs/peers\\" }}{{ .key }}{{ end }}"
+          destination = "local/key"
+        }""")
+        wait_until(lambda: agent.read("/v1/service/peer"), "the service is listed")
+        self.assertEqual([alloc["ClientStatus"] for alloc in agent.read("/v1/job/peers/allocations")], ["pending"])
+        agent.nomad("job", "stop", "-detach", "peers")
+        wait_until(lambda: not agent.read("/v1/service/peer"), "it is listed no more")
+
     def test_their_results_are_shown_as_in_nomad(self) -> None:
         agent = self.dev_agent()
         web = Web()
