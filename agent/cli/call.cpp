@@ -1,5 +1,7 @@
 #include "agent/cli/call.hpp"
 
+#include <sys/random.h>
+
 #include <algorithm>
 #include <cctype>
 #include <variant>
@@ -167,8 +169,13 @@ int Call::print_formatted(const Json& value) {
 
 int Call::print_by_template(const Json& value, const std::string& words) {
   namespace templates = core::templates;
-  const auto rendered = templates::render(
-      {.text = words, .now = {io_.now()}, .missing_key = templates::MissingKey::nothing, .data = template_data(value)});
+  std::string secret(32, '\0');  // for the keys and salts that a template generates
+  if (getrandom(secret.data(), secret.size(), 0) != std::ssize(secret)) return fail("Error: cannot get random bytes");
+  const auto rendered = templates::render({.text = words,
+                                           .now = {io_.now()},
+                                           .missing_key = templates::MissingKey::nothing,
+                                           .data = template_data(value),
+                                           .secret = secret});
   if (!rendered) return fail("Error formatting the data using template: " + rendered.error().message);
   output(std::get<templates::Rendered>(*rendered).text);
   return 0;

@@ -73,6 +73,7 @@ struct Request {
   /// Gets how many of `limits.steps` were used; may be null.
   std::uint64_t* steps_taken = nullptr;
   /// Random numbers, salts and keys are derived from it, so they stay the same when the template is rendered again.
+  /// Whoever lets users generate keys has to set it to bytes that nobody can guess.
   std::string_view secret = "";
 };
 

@@ -126,6 +126,12 @@ class TemplatesTest(support.TestCase):
         wait_until(lambda: "begun with the second" in agent.logs(alloc), "it starts with what is new")
         self.assertFalse(process.lives())
 
+    def test_the_command_line_generates_another_key_each_time(self) -> None:
+        agent = self.started_agent()
+        first, second = [agent.nomad("agent-info", "-t", '{{ sprig_genPrivateKey "ed25519" }}')[1] for _ in range(2)]
+        self.assertIn("PRIVATE KEY", first)
+        self.assertNotEqual(first, second)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -71,8 +71,8 @@ Result issue(Arguments arguments, Context& context) {
   if (!request.is_authority)
     if (const auto added = add_names(request, arguments[1], arguments[2], context); !added) return Fault(added.error());
   const std::int64_t days = std::clamp(arguments[request.is_authority ? 1 : 3].integer(), -most_days, most_days);
-  request.not_before = context.request.now;
-  request.not_after = context.request.now + Duration(std::chrono::days(days));
+  request.not_before = context.request.now.is_set() ? context.request.now : WallTime{0};
+  request.not_after = request.not_before + Duration(std::chrono::days(days));
   if (issued == Issued::by_authority) {
     request.signer_certificate = arguments[4].record().find("Cert")->text();
     request.signer_key = arguments[4].record().find("Key")->text();

@@ -178,9 +178,10 @@ std::string check_address_template(std::string_view text) {
 
 Value interfaces_value(const Interfaces& host) { return *sockaddr_functions::packed(host); }
 
-// One call may go through all addresses and parse networks for each, so a step costs that much more here.
+// One call may go through all addresses and parse networks or a regular expression for each, so a step costs that much
+// more here.
 Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer) {
-  const std::uint64_t weight = 100 * (1 + host.list().size());
+  const std::uint64_t weight = (100 + expression.size()) * (1 + host.list().size());
   const std::string text = "{{ " + std::string(expression) + " }}";
   if (!outer.spend(text.size())) return Context::too_much();
   std::uint64_t steps = 0;
