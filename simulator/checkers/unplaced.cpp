@@ -148,9 +148,10 @@ std::map<std::string, std::string> UnplacedJobs::outcome_of(const Name& name, co
       continue;
     }
     if (group.removed && any_placed) continue;
-    std::string why = group.failure;
-    if (why.empty() && job.evaluated_on)
-      why = failure_as_service(*job.evaluated_on, name.namespace_, name.id, group_name);
+    // A system job is told why it fits nowhere only when it is registered, and nodes may have joined since.
+    std::string why =
+        job.evaluated_on ? failure_as_service(*job.evaluated_on, name.namespace_, name.id, group_name) : "";
+    if (why.empty()) why = group.failure;
     if (why.empty() && stored && wants_group(*stored, stored->find_group(group_name)))
       why = job.last_evaluation.empty() ? "no evaluation of it was finished"
                                         : "its last evaluation placed nothing and is " + job.last_evaluation;

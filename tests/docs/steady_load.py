@@ -57,7 +57,8 @@ class Agent:
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(f"{self.scheme}://{address}:4646{path}", data=data, method=method)
         token = self._folder / "token"
-        if token.exists():
+        shows_token = token.exists()
+        if shows_token:
             request.add_header("X-Nomad-Token", token.read_text(encoding="utf-8"))
         try:
             with self._opener().open(request, timeout=30) as answer:
@@ -67,6 +68,8 @@ class Agent:
             words = error.read().decode(errors="replace")
             if error.code == 400 and "HTTP request to an HTTPS server" in words:
                 self.scheme = "https"
+                return self._ask(address, method, path, body)
+            if error.code == 403 and not shows_token and token.exists():  # it was sent before there was a token
                 return self._ask(address, method, path, body)
             if words == "rpc error: EOF" and (self._folder / "restarts").exists():
                 raise ConnectionError(words) from error  # another agent on the way was stopped

@@ -78,7 +78,7 @@ class LimitsTest(support.TestCase):
         self.assertEqual([closed_by_peer(stream) for stream in reversed(streams)], [b""] * 40)
         self.assertGreater(time.monotonic() - began, 0.5, "those that it took had their time")
         wait_until(lambda: "limits.rpc_max_conns_per_client" in agent.output(), "the operator is told of the first")
-        self.assertIn("limits.rpc_handshake_timeout", agent.output())
+        wait_until(lambda: "limits.rpc_handshake_timeout" in agent.output(), "and of the second")
         self.assertEqual(agent.get("/v1/agent/health").status, 200)
 
     def test_handshakes_of_tls(self) -> None:
