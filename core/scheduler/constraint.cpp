@@ -80,8 +80,8 @@ Target::Target(std::string_view text) : key_(text) {
     if (rest.ends_with('}')) rest.remove_suffix(1);
     return std::string(rest);
   };
-  unique_ =
-      text.starts_with("${node.unique.") || text.starts_with("${attr.unique.") || text.starts_with("${meta.unique.");
+  unique_ = text.starts_with("${node.unique.") || text.starts_with("${attr.unique.") ||
+            text.starts_with("${meta.unique.") || text == "${attr.nomad.advertise.address}";
   if (text == "${node.unique.id}") {
     kind_ = Kind::node_id;
   } else if (text == "${node.unique.name}") {

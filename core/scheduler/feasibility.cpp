@@ -9,7 +9,6 @@
 namespace core::scheduler {
 namespace {
 
-constexpr std::string_view class_ineligible = "computed class ineligible";
 constexpr std::string_view missing_volumes = "missing compatible host volumes";
 
 /// Compiles those that look at properties; says whether one of them escapes the class.
@@ -145,10 +144,9 @@ std::string_view Feasibility::refuses(const model::TaskGroup& group, SlotIndex s
   const std::uint32_t class_id = cluster_->class_of(slot);
   const auto ask = [&](const auto& rules, std::vector<ClassVerdict>& classes) -> std::string_view {
     const bool by_class = class_id != 0 && !rules.escaped();
-    if (by_class && classes[class_id] == ClassVerdict::eligible) return {};
-    if (by_class && classes[class_id] == ClassVerdict::ineligible) return class_ineligible;
+    if (classes[class_id]) return *classes[class_id];
     const std::string_view why = rules.refuses(cluster_->node(slot));
-    if (by_class) classes[class_id] = why.empty() ? ClassVerdict::eligible : ClassVerdict::ineligible;
+    if (by_class) classes[class_id] = why;
     return why;
   };
   if (const std::string_view why = ask(job_, job_classes_); !why.empty()) return why;
@@ -161,12 +159,10 @@ std::map<std::string, bool> Feasibility::class_eligibility() const {
   std::map<std::string, bool> eligible;
   for (std::size_t id = 1; id < job_classes_.size(); ++id) {
     const std::string name(cluster_->classes()[id]);
-    for (const Group& group : groups_) {
-      if (group.classes[id] == ClassVerdict::eligible) eligible[name] = true;
-      if (group.classes[id] == ClassVerdict::ineligible) eligible.emplace(name, false);  // another may fit there
-    }
-    if (job_classes_[id] == ClassVerdict::eligible) eligible.emplace(name, true);
-    if (job_classes_[id] == ClassVerdict::ineligible) eligible[name] = false;
+    // Only a class that the job's constraints let through is shown to its groups. One group that fits is enough.
+    if (const ClassVerdict& verdict = job_classes_[id]; verdict && !verdict->empty()) eligible[name] = false;
+    for (const Group& group : groups_)
+      if (const ClassVerdict& verdict = group.classes[id]) eligible[name] = eligible[name] || verdict->empty();
   }
   return eligible;
 }

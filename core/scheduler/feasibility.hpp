@@ -18,8 +18,8 @@
 
 namespace core::scheduler {
 
-/// What is known of a computed class.
-enum class ClassVerdict : std::uint8_t { unknown, eligible, ineligible };
+/// Why the nodes of a class are refused; empty when they are not. Nothing: none of them was looked at.
+using ClassVerdict = std::optional<std::string_view>;
 
 /// The constraints of the job itself, shared by its groups.
 class JobRules {

@@ -154,6 +154,7 @@ std::vector<std::uint16_t> Holdings::free_cores() const {
 
 std::optional<std::string> Holdings::refuses(const model::TaskGroup& group) const {
   std::int64_t dynamic_ports = 0;
+  std::map<std::string_view, std::int64_t> dynamic_by_address;
   std::set<std::pair<std::int32_t, std::string_view>> wanted;
   for (const model::NetworkResource* ask : networks_of(group)) {
     for (const model::Port& port : ask->reserved_ports) {
@@ -163,17 +164,26 @@ std::optional<std::string> Holdings::refuses(const model::TaskGroup& group) cons
       if (!free || !wanted.emplace(port.value, address).second)
         return fmt::format("network: reserved port collision {}={}", port.label, port.value);
     }
-    for (const model::Port& port : ask->dynamic_ports)
-      if (address_of(port.host_network).empty())
-        return fmt::format("network: no addresses available for {} network", port.host_network);
+    for (const model::Port& port : ask->dynamic_ports) {
+      const std::string_view address = address_of(port.host_network);
+      if (address.empty()) return fmt::format("network: no addresses available for {} network", port.host_network);
+      ++dynamic_by_address[address];
+    }
     dynamic_ports += static_cast<std::int64_t>(ask->dynamic_ports.size());
   }
   const std::size_t cores = cores_of(group);
   if (cores > 0 && free_cores().size() < cores) return "cores";
   if (dynamic_ports == 0) return std::nullopt;
-  // The group's own static ports may lie in the dynamic range, so there must be room for all of them.
-  if (free_dynamic_ports() < dynamic_ports + static_cast<std::int64_t>(wanted.size()))
-    return "network: dynamic port selection failed";
+  // The group's own static ports may lie in the dynamic range, so this estimate counts them. Where it
+  // does not suffice, the ports of each address are counted.
+  if (free_dynamic_ports() >= dynamic_ports + std::ssize(wanted)) return std::nullopt;
+  for (const auto& [address, ports] : dynamic_by_address) {
+    std::int64_t missing = ports;
+    const model::NodeResources& range = node_->node_resources;
+    for (std::int32_t port = range.min_dynamic_port; port <= range.max_dynamic_port && missing > 0; ++port)
+      if (!reserved(address, port) && !held(address, port) && !wanted.contains({port, address})) --missing;
+    if (missing > 0) return "network: dynamic port selection failed";
+  }
   return std::nullopt;
 }
 

@@ -22,6 +22,15 @@ double free_share(std::int64_t total, std::int64_t used) {
   return 1 - static_cast<double>(used) / static_cast<double>(total);
 }
 
+// What a core is worth depends on the node.
+Capacity ask_with_cores(const model::TaskGroup& group, const model::Node& node) {
+  model::AllocatedResources resources = resources_of(group);
+  for (const model::Task& task : group.tasks)
+    if (task.resources && task.resources->cores > 0)
+      resources.tasks[task.name].cpu.cpu_shares = task.resources->cores * mhz_per_core(node);
+  return used_by(resources);
+}
+
 std::size_t ceil_log2(std::size_t n) {
   std::size_t log = 0;
   while ((std::size_t{1} << log) < n) ++log;
@@ -236,8 +245,7 @@ const Selector::Known& Selector::know(Group& group, SlotIndex slot) {
   const Slot& at = cluster_->slot(slot);
   if (known.generation == at.generation) return known;
   known = {.generation = at.generation};
-  Capacity used = at.used + group.ask;
-  if (group.cores > 0) used.cpu += group.cores * mhz_per_core(*at.node);
+  const Capacity used = at.used + (group.cores > 0 ? ask_with_cores(*group.group, *at.node) : group.ask);
   if (const char* dimension = exhausted_dimension(at.total, used)) {
     known.exhausted = reason(dimension);
     return known;

@@ -19,7 +19,7 @@ std::map<std::string, double, std::less<>> desired_counts(const model::Spread& s
     desired[target.value] = wanted;
     sum += wanted;
   }
-  if (sum > 0 && sum < count) desired[std::string(any_other)] = count - sum;
+  if (sum < count) desired[std::string(any_other)] = count - sum;
   return desired;
 }
 

@@ -116,7 +116,8 @@ class SystemGroupPass {
     if (!rollout_.governs(group_)) return std::numeric_limits<std::int32_t>::max();
     if (is_held()) return 0;
     if (is_canarying()) return part_.state.desired_canaries - canaries_;
-    return group_.update->max_parallel - in_flight_ - late_in_flight_ - recovering_;
+    const auto ailing = std::ranges::count_if(found_.in_place, [](const auto* alloc) { return !is_well(*alloc); });
+    return group_.update->max_parallel - in_flight_ - late_in_flight_ - recovering_ - static_cast<std::int32_t>(ailing);
   }
 
   /// Those that are not well go first. A node without room for the new version keeps the old one, and the next node
@@ -209,12 +210,9 @@ class SystemGroupPass {
 };
 
 /// Whoever submits a job is told why a group can run nowhere. Nothing is queued for it.
-void explain_no_node(Pass& pass, const model::Job& job, const model::TaskGroup& group) {
-  // The selector of the pass remembers only that a class of nodes is ineligible, not why.
-  Rng order(0);
-  Selector selector(pass.cluster(), job, Algorithm::binpack, 1, order);
+void explain_no_node(Pass& pass, const model::TaskGroup& group) {
   pass.cluster().look_for_volumes(group, "");
-  if (!selector.select(group, {})) pass.out().eval.failed_tg_allocs[group.name] = selector.metrics();
+  if (!pass.selector().select(group, {})) pass.out().eval.failed_tg_allocs[group.name] = pass.selector().metrics();
 }
 
 void keep_the_rest(Pass& pass, const model::TaskGroup& group, const SystemGroup& found) {
@@ -246,7 +244,7 @@ void plan_system(Pass& pass, const state::State& snapshot, const model::Evaluati
     if (found == groups.end()) continue;
     const auto placed = SystemGroupPass(pass, snapshot, job, group, found->second, rollout).run(deployment.get());
     deployed.insert(deployed.end(), placed.begin(), placed.end());
-    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, job, group);
+    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, group);
   }
   pass.begin(rollout.finish());
   for (const auto& [index, is_canary] : deployed) {

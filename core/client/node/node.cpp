@@ -27,7 +27,8 @@ void add_attributes(model::Node& node, const Config& config) {
   };
   set("nomad.version", config.version);
   set("nomad.revision", config.revision);
-  set("nomad.advertise.address", config.http_address);
+  set("unique.advertise.address", config.http_address);
+  set("nomad.advertise.address", config.http_address);  // its name before Nomad 1.10
   if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";
   if (config.cpu_total_compute_mhz > 0)
     node.attributes["cpu.totalcompute"] = std::to_string(config.cpu_total_compute_mhz);
@@ -174,7 +175,7 @@ std::string computed_class(const model::Node& node) {
   hasher.add(node.node_pool);
   const auto add_all = [&](const std::map<std::string, std::string>& values) {
     for (const auto& [key, value] : values) {
-      if (key.starts_with("unique.")) continue;
+      if (key.starts_with("unique.") || key == "nomad.advertise.address") continue;
       hasher.add(key);
       hasher.add(value);
     }

@@ -205,6 +205,9 @@ TEST(Node, IsMadeOfTheFingerprint) {
   EXPECT_EQ(node.attributes.at("driver.raw_exec"), "1");
   EXPECT_EQ(node.attributes.at("nomad.version"), "1.6.5");
   EXPECT_EQ(node.attributes.at("nomad.advertise.address"), "10.0.0.9:4646");
+  EXPECT_EQ(node.attributes.at("unique.advertise.address"), "10.0.0.9:4646");
+  config.http_address = "10.0.0.10:4646";
+  EXPECT_EQ(make_node(config, "other", "secret", host).computed_class, without_driver);
   EXPECT_EQ(node.attributes.at("unique.network.ip-address"), "10.0.0.9");
   EXPECT_EQ(node.meta.at("connect.log_level"), "debug");
   EXPECT_EQ(node.meta.at("connect.proxy_concurrency"), "1");

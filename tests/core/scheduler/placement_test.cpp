@@ -168,8 +168,7 @@ TEST(Placement, RemembersConstraintsByClass) {
   auto scheduled = world.plan(world.submit(job));
   ASSERT_TRUE(scheduled.blocked);
   const auto& filtered = scheduled.eval.failed_tg_allocs.at("web").constraint_filtered;
-  EXPECT_EQ(filtered.at("${attr.kernel.name} = windows"), 1);
-  EXPECT_EQ(filtered.at("computed class ineligible"), 2);
+  EXPECT_EQ(filtered.at("${attr.kernel.name} = windows"), 3) << "the whole class is refused for that reason";
   EXPECT_EQ(scheduled.blocked->class_eligibility.size(), 1u);
   EXPECT_FALSE(scheduled.blocked->class_eligibility.begin()->second);
   EXPECT_FALSE(scheduled.blocked->escaped_computed_class);
@@ -406,6 +405,68 @@ TEST(Placement, RefusesTypesItDoesNotKnow) {
   const auto scheduled = world.plan(eval);
   EXPECT_EQ(scheduled.eval.status, EvalStatus::failed);
   EXPECT_TRUE(scheduled.plan.empty());
+}
+
+TEST(Placement, AvoidsTheOnlyTargetWhenItsShareIsZero) {
+  World world;
+  for (int i = 0; i < 12; ++i) {
+    auto node = make_node("n" + std::to_string(i));
+    node.datacenter = "dc" + std::to_string(i % 2);
+    world.add(node);
+  }
+  auto job = make_job("web", 6);
+  job.datacenters = {"*"};
+  job.spreads.push_back({"${node.datacenter}", 100, {{"dc0", 0}}});
+  world.run(job);
+  ASSERT_EQ(world.live("web").size(), 6U);
+  for (const auto& alloc : world.live("web")) EXPECT_EQ(world.state.node(alloc->node_id)->datacenter, "dc1");
+}
+
+TEST(Placement, UsesTheLastDynamicPortBesideAStaticOne) {
+  World world;
+  auto node = make_node("n1");
+  node.node_resources.min_dynamic_port = node.node_resources.max_dynamic_port = 20000;
+  world.add(node);
+  auto job = make_job("web", 1);
+  model::NetworkResource& network = job.task_groups[0].networks.emplace_back();
+  network.reserved_ports.push_back({"http", 8080, 0, ""});
+  network.dynamic_ports.push_back({"rpc", 0, 0, ""});
+  world.run(job);
+  ASSERT_EQ(world.live("web").size(), 1U);
+  EXPECT_EQ(world.live("web")[0]->allocated_resources.shared.ports.at(1).value, 20000);
+}
+
+TEST(Placement, TellsNodesOfOneClassApartByTheirAdvertisedAddress) {
+  World world;
+  for (int i = 0; i < 6; ++i) {
+    auto node = make_node("n" + std::to_string(i));
+    node.computed_class = "v1:1";
+    node.attributes["nomad.advertise.address"] = "10.0.0." + std::to_string(i) + ":4646";
+    world.add(node);
+  }
+  auto job = make_job("web", 3);
+  job.constraints.push_back(constraint("${attr.nomad.advertise.address}", "=", "10.0.0.4:4646"));
+  world.run(job);
+  ASSERT_EQ(world.live("web").size(), 3U);
+  for (const auto& alloc : world.live("web"))
+    EXPECT_EQ(world.state.node(alloc->node_id)->attributes.at("nomad.advertise.address"), "10.0.0.4:4646");
+}
+
+TEST(Placement, GivesAllCoresToATaskWhosePrestartTaskHasEnded) {
+  World world;
+  auto node = make_node("n1");
+  node.node_resources.cpu = {4000, 4, {0, 1, 2, 3}};
+  node.reserved_resources.cpu = {};
+  world.add(node);
+  auto job = make_job("web", 1);
+  std::vector<model::Task>& tasks = job.task_groups[0].tasks;
+  model::Task setup = tasks[0];
+  setup.name = "setup";
+  setup.lifecycle = model::TaskLifecycle{"prestart", false};
+  tasks[0].resources->cores = 4;
+  tasks.push_back(setup);
+  world.run(job);
+  EXPECT_EQ(world.live("web").size(), 1U);
 }
 
 }  // namespace

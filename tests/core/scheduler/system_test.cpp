@@ -400,4 +400,16 @@ TEST_P(ChangingNodes, UpdatesKeepTheirPaceAndEndWithOneAllocationOnEachNode) {
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, ChangingNodes, testing::Range<std::uint64_t>(1, 41));
 
+TEST_F(OnAllNodes, AnAilingAllocationThatIsUpdatedInPlaceCountsAgainstTheLimit) {
+  run_first(2, version("1"));
+  model::Job job = version("2");
+  world.run(job);
+  ASSERT_EQ(of_release("2").size(), 1U);
+  job.task_groups[0].tasks[0].kill_timeout = 7s;
+  world.run(job);
+  EXPECT_EQ(of_release("1").size(), 1U) << "the other is not healthy yet";
+  get_healthy();
+  EXPECT_EQ(of_release("2").size(), 2U);
+}
+
 }  // namespace
