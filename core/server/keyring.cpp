@@ -75,6 +75,12 @@ void Keyring::look(Now now, Effects& effects) {
     log(effects, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
     return propose(now, state::PutRows{{keyring::row_of(std::move(key))}, now.wall}, effects);
   }
+  // Two rotations at once leave two active keys. A rotation to the one that counts retires the other.
+  if (state::PutRows retiring = keyring::rotation(leader_.state(), *active, false, now.wall);
+      retiring.rows.size() > 1) {
+    retiring.rows.pop_back();
+    return propose(now, std::move(retiring), effects);
+  }
   if (rotate(now, effects)) return;
   if (leader_.config().keyring.rsa) add_rsa(effects);
   std::vector<state::Ref<model::RootKey>> others;
@@ -122,7 +128,8 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   const model::RootKey made = making_->second->take();
   making_.reset();
   const auto there = leader_.state().row<state::RootKeys>(made.key_id);
-  if (there == nullptr) return true;
+  // The row may be about to change, and this would undo that. The next look makes another RSA key.
+  if (there == nullptr || under_way_ > 0) return true;
   model::RootKey next = *there;
   next.wrapped_rsa = made.wrapped_rsa;
   propose(now, state::PutRows{{keyring::row_of(std::move(next))}, now.wall}, effects);

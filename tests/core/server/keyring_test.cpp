@@ -150,6 +150,20 @@ TEST_F(KeyringDuty, AFullRotationSealsAllVariablesAnew) {
   });
 }
 
+TEST_F(KeyringDuty, TwoRotationsAtOnceLeaveOneActiveKey) {
+  begin();
+  leader.run(duty, 1min);
+  const auto rotation_to = [&](const char* id) {
+    return keyring::rotation(leader.state(), keyring::make_root_key("secret", id, leader.now.wall), false,
+                             leader.now.wall);
+  };
+  for (const state::PutRows& rotation : {rotation_to("first"), rotation_to("second")})
+    duty.applied(leader.now, rotation, leader.apply(rotation), leader.effects);
+  leader.run(duty, 1min);
+  EXPECT_EQ(leader.key_states(), (States{RootKeyState::inactive, RootKeyState::inactive, RootKeyState::active}));
+  EXPECT_EQ(keyring::active_key(leader.state())->key_id, "second");
+}
+
 TEST_F(KeyringDuty, AnRsaKeyIsMadeBesideTheLoop) {
   leader.makes_rsa();
   begin();
