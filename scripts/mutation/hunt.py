@@ -1,5 +1,6 @@
 """Which run a mutant plays next, and what its runs have shown."""
 import collections
+import dataclasses
 import math
 
 from .runs import Outcome, Run
@@ -12,6 +13,7 @@ UNREACHED = "never reached"
 UNPLAYED = "not played"
 EQUIVALENT = "shown to change nothing"
 CLASSES = (CAUGHT, CHANGED, IDENTICAL, UNREACHED, UNPLAYED, EQUIVALENT)
+UNPROVEN_RUNS = 5  # as many seeds of a scenario as the tests play
 
 
 class Hunt:
@@ -26,6 +28,9 @@ class Hunt:
         self.changed = 0  # runs with another trace, or with none to compare
         self.catch: tuple[Run, Outcome] | None = None
         self.misses: collections.Counter[str] = collections.Counter()  # by scenario
+        # Of scenarios whose every run proves something without a mutant: how many were unproven with it, until one is not.
+        doubtful = {run.scenario for run, outcome in first_pass.items() if outcome.unproven}
+        self.unproven = {run.scenario: 0 for run in self.waiting if run.scenario not in doubtful}
 
     def is_over(self, budget: int) -> bool:
         return self.catch is not None or not self.waiting or self.played >= budget
@@ -33,10 +38,10 @@ class Hunt:
     def next_run(self, weights: dict[str, float], earlier_catch: str) -> Run:
         """The cheapest for what it promises. A run promises more the more often the mutant matters in it, and less the more
         often its scenario has missed, so the scenarios take turns. `weights` are by campaign."""
-        def price(run: Run) -> tuple[bool, float]:
+        def price(run: Run) -> tuple[bool, bool, float]:
             before = self.reaching[run]
             promise = weights[run.campaign] * math.log2(1 + before.differed[self.mutant.id]) / (1 + self.misses[run.scenario])
-            return run.arguments != earlier_catch, (before.seconds + 0.05) / promise
+            return not self.unproven.get(run.scenario), run.arguments != earlier_catch, (before.seconds + 0.05) / promise
         return min(self.waiting, key=price)
 
     def time_limit(self, run: Run) -> float:
@@ -46,8 +51,14 @@ class Hunt:
     def add(self, run: Run, outcome: Outcome) -> None:
         self.waiting.remove(run)
         self.played += 1
+        if not outcome.unproven:
+            self.unproven.pop(run.scenario, None)
+        elif run.scenario in self.unproven:
+            self.unproven[run.scenario] += 1
         if outcome.failure:
             self.catch = run, outcome
+        elif self.unproven.get(run.scenario) == UNPROVEN_RUNS:
+            self.catch = run, dataclasses.replace(outcome, failure="unproven", detail="the scenario no longer proves anything")
         elif outcome.trace and outcome.trace == self.reaching[run].trace:
             self.misses[run.scenario] += 3
         else:

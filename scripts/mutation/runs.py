@@ -38,6 +38,7 @@ class Outcome:
     seconds: float  # of processor time
     # Of the first pass: for each mutant that was reached, how often it would have gone another way.
     differed: dict[str, int]
+    unproven: bool = False  # a job was never placed, or a `require` not met
 
 
 def failure_of(code: int, output: str) -> tuple[str, str]:
@@ -74,7 +75,8 @@ def play(program: pathlib.Path, root: pathlib.Path, run: Run, mutant: str, secon
             child.returncode = os.waitstatus_to_exitcode(status)
     failure, detail = failure_of(child.returncode, COUNTS.sub("", output))
     return Outcome(failure, detail[:300], "".join(TRACE.findall(output)[-1:]), round(usage.ru_utime + usage.ru_stime, 4),
-                   {found[1]: int(found[3]) for found in COUNTS.finditer(output)})
+                   {found[1]: int(found[3]) for found in COUNTS.finditer(output)},
+                   child.returncode == EXIT_UNPROVEN)
 
 
 class Journal:
