@@ -7,6 +7,7 @@ cluster:
   servers: 3
   clients: 4
   machine: {networks: true, plugins_fail: 2%}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/bridged.nomad, count: 6}
   - {every: 5s..12s, from: 12s, to: 80s, run: jobs/bridged.nomad, count: 2..9, memory_mb: 32..96}

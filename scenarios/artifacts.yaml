@@ -6,6 +6,7 @@ about: >
 cluster: {servers: 3, clients: 3}
 tasks:
   release/program: {fetches_in: 0s..5s, fails_to_fetch: 20%}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 6s, run: jobs/release.nomad}
   - {every: 3s..8s, from: 7s, to: 40s, crash: 1 random client, for: 200ms..3s}

@@ -4,6 +4,7 @@ about: >
   nomad#2419, #1269: more or fewer instances than wanted. What was lost and ran again does not count twice.
 cluster: {servers: 3, clients: 4}
 tasks: {tally: {runs: 3s..8s, fails: 30%}}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/tally.nomad}
   - {at: 12s, crash: 1 random client, for: 4s}

@@ -6,6 +6,7 @@ cluster:
   clients: 12
   config: {failover_heartbeat_ttl: 60s}
 network: {latency: 200us..2ms}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 10s, run: jobs/fleet.nomad, count: 24}
   - {at: 40s, power_loss: 2 random clients}

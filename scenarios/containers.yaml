@@ -13,6 +13,7 @@ images:
 tasks:
   containers/schema: {runs: 200ms..2s}
   image redis:*: {ignores: [SIGTERM]}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/containers.nomad}
   - {every: 20s..40s, from: 30s, to: 2m, run: jobs/containers.nomad, count: 1..3, memory_mb: 64..128}

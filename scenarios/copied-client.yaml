@@ -13,4 +13,5 @@ settle: 6m
 expect:
   - {job: fleet, running: 6}
   - {at_the_end: nodes ready = 3 and tasks running = 6}
+  - {logs: two agents run under one node ID}
 require: [two agents ran under one node ID]

@@ -7,6 +7,7 @@ cluster: {servers: 3, clients: 3}
 tasks:
   fleet: {runs: 2s..4s, exits: [1, 1, 1, 0]}
   tally: {runs: 2s..6s, fails: 30%}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 3}
   - {at: 10s, run: jobs/tally.nomad}

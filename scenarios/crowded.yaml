@@ -6,6 +6,7 @@ cluster:
   servers: 3
   clients: 2
   machine: {cpu_mhz: 2000, memory_mb: 1024}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, id: first, count: 6}
   - {at: 10s, run: jobs/fleet.nomad, id: second, count: 4}

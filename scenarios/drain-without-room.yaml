@@ -10,6 +10,7 @@ cluster:
 network: {latency: 200us..5ms}
 tasks:
   full: {starts_in: 100ms..2s, stops_in: 0s..4s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/full.nomad}
   - {at: 70s, drain: client-1, deadline: 10m, for: 60s}

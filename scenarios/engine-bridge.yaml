@@ -12,6 +12,7 @@ cluster:
     telemetry: {publish_allocation_metrics: true, collection_interval: 10s}
 images:
   shop/huge:1: {pulls_in: 1h}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 55s, run: jobs/engine-bridge.nomad}
   - {at: 55s, run: jobs/huge-image.nomad}

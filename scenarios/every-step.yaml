@@ -8,6 +8,7 @@ cluster:
   servers: 1
   clients: 1
   config: {client: {host_volume: {uploads: {path: /srv/uploads}}}}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 53s, run: jobs/storage.nomad}
   - {at: 53s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}

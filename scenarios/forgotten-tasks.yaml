@@ -4,6 +4,7 @@ about: >
   Each task has a supervisor, which ends it when nothing is kept of it any more: no process of an old life stays beside the one
   that has taken its place.
 cluster: {servers: 3, clients: 3}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}
   - {at: 20s..30s, remove_data: 1 random client, for: 0s..5s}

@@ -10,6 +10,7 @@ cluster:
 network: {latency: 200us..5ms}
 tasks:
   patient: {starts_in: 100ms..2s, stops_in: 0s..2s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/patient.nomad}
   - {every: 20s..60s, from: 40s, to: 240s, run: jobs/patient.nomad, memory_mb: 100..200}

@@ -5,6 +5,7 @@ cluster: {servers: 3, clients: 1}
 tasks:
   drivers: {prints: ready, prints_every: 1s, memory_mb: 42, cpu_percent: 25}
   drivers/java: {handles: []}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 56s, operator: var put nomad/jobs/drivers colour=red, exit: 0}
   - {at: 58s, run: jobs/each-driver.nomad}

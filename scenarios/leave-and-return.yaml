@@ -2,6 +2,7 @@
 name: leave-and-return
 about: "nomad#4281: a client that had left gracefully came back ineligible, and stayed so."
 cluster: {servers: 3, clients: 2}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}
   - {at: 20s, leave: client-1, for: 5s..15s}

@@ -11,6 +11,7 @@ tasks:
   crew/helper: {starts_in: 0s..1s, stops_in: 10ms..2s}
   crew/announce: {runs: 100ms..1s}
   crew/tidy: {runs: 100ms..2s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 6s, run: jobs/crew.nomad}
   - {every: 2s..6s, from: 7s, to: 30s, crash: 1 random client, for: 200ms..3s}

@@ -6,6 +6,7 @@ about: >
 cluster: {servers: 1, clients: 1}
 tasks:
   containers/schema: {runs: 1s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 55s, run: jobs/containers.nomad}
   - {at: 100s, engine_restart: client-1, for: 2s}

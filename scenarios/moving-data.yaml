@@ -8,6 +8,7 @@ tasks:
   moving@0: {writes: {alloc/data/db/rows: "1,2,3", cache/local/index: warm}, stops_in: 10ms..3s}
 outside:
   files: {takes: 0s..200ms}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 55s, run: jobs/moving.nomad}
   - {at: 65s, run: jobs/moving.nomad, memory_mb: 128}

@@ -12,6 +12,7 @@ clocks: {offset: 500ms}
 tasks:
   hourly*: {runs: 1s..12s}
   w*: {stops_in: 0s..10s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/hourly.nomad}
   - {at: 9s, run: jobs/fleet.nomad, count: 4}

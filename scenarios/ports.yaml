@@ -6,6 +6,7 @@ about: >
 cluster: {servers: 3, clients: 3, config: {client: {min_dynamic_port: 20000, max_dynamic_port: 20011}}}
 tasks:
   gateway/*: {stops_in: 10ms..4s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 6s, run: jobs/gateway.nomad}
   - {every: 4s..8s, from: 10s, to: 45s, run: jobs/gateway.nomad, memory_mb: 16..64}

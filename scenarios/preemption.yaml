@@ -10,6 +10,7 @@ network: {latency: 200us..5ms}
 tasks:
   guard: {starts_in: 100ms..1s}
   crowd: {starts_in: 100ms..1s, stops_in: 0s..3s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/crowd.nomad}
   - {every: 40s, from: 20s, to: 120s, run: jobs/guard.nomad}

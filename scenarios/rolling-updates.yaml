@@ -11,6 +11,7 @@ network: {latency: 200us..5ms}
 tasks:
   rolling: {starts_in: 100ms..2s, stops_in: 0s..4s}
   canary: {starts_in: 100ms..2s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/rolling.nomad}
   - {at: 9s, run: jobs/canary.nomad}

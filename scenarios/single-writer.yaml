@@ -10,6 +10,7 @@ cluster:
 tasks:
   ledger/*: {stops_in: 10ms..4s}
   audit/*: {stops_in: 10ms..4s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/storage.nomad}
   - {at: 40s, operator: volume create volumes/host.hcl, exit: 0}

@@ -7,6 +7,7 @@ cluster:
   servers: 3
   clients: 6
   config: {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 30s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 12}
   - {at: 35s, pause: 2 random clients, for: 25s}    # a client may take half a minute to register

@@ -6,6 +6,7 @@ about: >
 cluster: {servers: 3, clients: 1}
 images: {"*": {present: true}}
 outside: {engine: {takes: 0s..1500ms}}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {every: 4s, from: 10s, to: 58s, run: jobs/engine-bridge.nomad}
   - {after: allocation placed, times: 30, delay: 0s..3500ms, stop: bridged, purge: true}

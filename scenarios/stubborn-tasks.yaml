@@ -5,6 +5,7 @@ about: >
   its allocation.
 cluster: {servers: 3, clients: 3}
 tasks: {fleet: {starts_in: 1s..8s, ignores_signals: true}}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}
   - {at: 25s, run: jobs/fleet.nomad, count: 3}

@@ -11,6 +11,7 @@ network: {latency: 200us..5ms}
 tasks:
   hourly*: {runs: 200ms..1s}
   wide: {starts_in: 100ms..1s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 8s, run: jobs/hourly.nomad}
   - {every: 50s, from: 10s, to: 120s, run: jobs/wide.nomad, memory_mb: 100..200}

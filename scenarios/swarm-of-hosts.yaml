@@ -5,6 +5,7 @@ about: >
   carried out too. When the services are well again, all tasks run and nothing is left behind.
 include: parts/outside.yaml
 cluster: {servers: 1, clients: 2..3, consul: true, vault: true, rsa: true, dns: {}}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 5s, run: jobs/storage.nomad}
   - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}

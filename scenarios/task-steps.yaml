@@ -8,6 +8,7 @@ tasks:
   shop/migrate: {runs: 200ms..2s, fetches_in: 0s..3s, fails_to_fetch: 20%}
   shop/clean-up: {runs: 100ms..1s}
   shop/app: {fetches_in: 0s..4s, fails_to_fetch: 20%, writes_in: 0s..300ms, starts_in: 0s..1s, stops_in: 10ms..3s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 6s, run: jobs/shop.nomad, count: 3}
   - {every: 4s..9s, from: 10s, to: 50s, run: jobs/shop.nomad, count: 1..4}

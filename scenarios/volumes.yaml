@@ -10,6 +10,7 @@ cluster:
     - {count: 2}
 tasks:
   records/*: {stops_in: 10ms..3s}
+workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 6s, run: jobs/records.nomad}
   - {every: 5s..10s, from: 10s, to: 45s, run: jobs/records.nomad, memory_mb: 16..64}

@@ -17,8 +17,10 @@ std::optional<std::string> Collected::committed(const Commit& commit) {
     if (const auto alloc = before.alloc(id); alloc != nullptr && !alloc->client_terminal())
       return fmt::format("allocation {} of job {} is cleaned up, and its client has not said that it ended", id,
                          alloc->job_id);
+  // While the broker is paused, an operator may delete any evaluation.
+  const bool is_paused = before.scheduler_config().pause_eval_broker;
   for (const std::string& id : garbage->eval_ids)
-    if (const auto eval = before.eval(id); eval != nullptr && !eval->terminal())
+    if (const auto eval = before.eval(id); eval != nullptr && !eval->terminal() && !is_paused)
       return fmt::format("evaluation {} of job {} is cleaned up before it is done", id, eval->job_id);
   for (const std::string& id : garbage->deployment_ids)
     if (const auto deployment = before.deployment(id); deployment != nullptr && deployment->active())

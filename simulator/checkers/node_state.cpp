@@ -38,7 +38,9 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
   for (Client& client : clients_) {
     const NodeId node = client.node;
     // A client may speak to any server, and that one to the leader: well is who has no faults around.
-    const bool reachable = world.network().cuts() == 0 && !world.is_paused(node) && world.lag(node) == core::Duration{};
+    // One that is leaving says itself that it is down.
+    const bool reachable = world.network().cuts() == 0 && !world.is_paused(node) &&
+                           world.lag(node) == core::Duration{} && !cluster.has_left(node);
     // It may have been up between two looks.
     if (std::exchange(client.life, world.life(node)) != world.life(node) && !world.is_up(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);

@@ -13,17 +13,20 @@ promises::Terms terms_of(const Scenario& scenario) {
   const auto sets_clocks = [](const auto& entry) { return std::holds_alternative<ClockChange>(entry.action); };
   const bool clocks_jump =
       std::ranges::any_of(scenario.timeline, sets_clocks) || std::ranges::any_of(scenario.nemeses, sets_clocks);
+  const auto upgrades = [](const auto& entry) { return std::holds_alternative<Upgrade>(entry.action); };
   const auto drifted =
       std::chrono::duration_cast<core::Duration>(scenario.clocks.drift.high * (scenario.until + scenario.settle));
   return {.clock_error = clocks_jump ? core::Duration(1000h) : 1s + 2 * (scenario.clocks.offset + drifted),
           .decision_age = 70s,  // the broker gives an evaluation up after a minute
-          .patience = 75s,      // a client waits up to a minute before it asks again
+          .patience = scenario.workload->within,
           .silence = std::max<core::Duration>(2 * server.min_heartbeat_ttl + server.heartbeat_grace,
                                               server.failover_heartbeat_ttl),
           .collection_interval = server.job_gc_interval,
           .job_threshold = server.job_gc_threshold,
           .eval_threshold = std::min<core::Duration>(server.eval_gc_threshold, server.batch_eval_gc_threshold),
-          .node_threshold = server.node_gc_threshold};
+          .node_threshold = server.node_gc_threshold,
+          .has_older_servers = scenario.cluster.level != 0 || std::ranges::any_of(scenario.timeline, upgrades) ||
+                               std::ranges::any_of(scenario.nemeses, upgrades)};
 }
 
 }  // namespace
@@ -58,8 +61,11 @@ void PromiseWatch::signalled(NodeId node, TrueTime, const core::world::TaskKey& 
 }
 
 void PromiseWatch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& task) {
-  if (task.ended)
-    promises_.ended(wall(), process_of(node, task.ended->key), task.ended->exit_code == 0 && task.ended->signal == 0);
+  if (!task.ended) return;
+  promises::Process process = process_of(node, task.ended->key);
+  process.exit_code = task.ended->exit_code;
+  process.signal = task.ended->signal;
+  promises_.ended(wall(), process, process.exit_code == 0 && process.signal == 0);
 }
 
 bool PromiseWatch::works(const core::model::Node& node) const {

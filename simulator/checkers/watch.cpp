@@ -17,6 +17,7 @@
 #include "simulator/checkers/log_match.hpp"
 #include "simulator/checkers/mono.hpp"
 #include "simulator/checkers/no_false.hpp"
+#include "simulator/checkers/node_facts.hpp"
 #include "simulator/checkers/node_identities.hpp"
 #include "simulator/checkers/node_state.hpp"
 #include "simulator/checkers/overdue.hpp"
@@ -25,6 +26,7 @@
 #include "simulator/checkers/reach.hpp"
 #include "simulator/checkers/readable.hpp"
 #include "simulator/checkers/rollout.hpp"
+#include "simulator/checkers/root_keys.hpp"
 #include "simulator/checkers/shared.hpp"
 #include "simulator/checkers/state_hash.hpp"
 #include "simulator/checkers/steady.hpp"
@@ -121,6 +123,8 @@ Watch::Checkers Watch::of_region(std::size_t region, const Scenario& scenario) {
   out.push_back(std::make_unique<Overdue>(region));
   out.push_back(std::make_unique<NodeIdentities>(cluster_, region, coverage_));
   out.push_back(std::make_unique<TaskSockets>(cluster_, region));
+  out.push_back(std::make_unique<NodeFacts>(cluster_, scenario));
+  out.push_back(std::make_unique<RootKeys>(region, scenario));
   out.push_back(std::make_unique<NodeState>(cluster_, region, heartbeats_of(scenario)));
   return out;
 }

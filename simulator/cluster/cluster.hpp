@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -65,6 +66,9 @@ class Cluster {
   void note_left(NodeId node) { left_[node] = true; }
   void note_started(NodeId node) { left_[node] = false; }
   bool has_left(NodeId node) const { return left_[node]; }
+  /// A generated step has emptied the node's disk.
+  void note_replaced(NodeId node) { replaced_.insert(node); }
+  bool was_replaced(NodeId node) const { return replaced_.contains(node); }
 
   /// From now on only of these nodes is it asked that they are well. Until then it is asked of all.
   void set_core(const std::vector<NodeId>& nodes);
@@ -94,6 +98,7 @@ class Cluster {
   std::vector<std::vector<std::string>> founders_;  // by region: the addresses of the servers that are no spares
   std::vector<io_sim::Stream> dns_chance_;          // by region
   std::vector<bool> left_;
+  std::set<NodeId> replaced_;
   std::vector<bool> core_;  // by node; empty: all
 };
 

@@ -40,6 +40,8 @@ Expectations::Expectations(Cluster& cluster, const Scenario& scenario, Happening
           } else if constexpr (std::same_as<T, CountOf>) {
             count(one.happening, one.from, one.to);
             looks_ = true;
+          } else if constexpr (std::same_as<T, Logs> || std::same_as<T, NoWarning>) {
+            reads_logs_ = true;
           } else if constexpr (std::same_as<T, Eventually>) {
             count_all(one.condition, one.from, std::nullopt);
             looks_ = true;
@@ -82,7 +84,25 @@ void Expectations::fall(std::string what) {
   if (!fallen_) fallen_ = std::move(what);
 }
 
-void Expectations::handled(NodeId node, TrueTime at, const core::world::Event&, const core::world::Effects&) {
+void Expectations::read(NodeId node, const core::world::Logged& logged) {
+  std::string line = fmt::format("{}: {}", logged.module, logged.message);
+  for (const core::world::LogField& field : logged.fields) line += fmt::format(" {}={}", field.key, field.value);
+  const auto is_in_line = [&](const std::string& text) { return line.contains(text); };
+  for (std::size_t i = 0; i < scenario_.expect.size(); ++i) {
+    const Expectation& expectation = scenario_.expect[i];
+    if (const auto* logs = std::get_if<Logs>(&expectation.what); logs != nullptr && is_in_line(logs->text))
+      progress_[i].is_logged = true;
+    const auto* const quiet = std::get_if<NoWarning>(&expectation.what);
+    if (quiet != nullptr && logged.level >= core::world::LogLevel::warn && within(quiet->from, quiet->to) &&
+        std::ranges::none_of(quiet->except, is_in_line))
+      fall(fmt::format("{}: {} logs \"{}\"", scenario_.line_of(expectation.place), cluster_.name(node), line));
+  }
+}
+
+void Expectations::handled(NodeId node, TrueTime at, const core::world::Event&, const core::world::Effects& effects) {
+  if (reads_logs_)
+    for (const core::world::Effect& effect : effects)
+      if (const auto* logged = std::get_if<core::world::Logged>(&effect)) read(node, *logged);
   if (!looks_) return;
   const core::server::Server* const server = cluster_.server(node);
   std::uint64_t& applied = applied_[cluster_.region_of(node)];
@@ -159,6 +179,8 @@ std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& exp
     if (progress.counts[0] < count->is.low)
       return fmt::format("{}: {} has happened {} times, at least {} are expected", line,
                          happening_text(count->happening), progress.counts[0], count->is.low);
+  } else if (const auto* logs = std::get_if<Logs>(&expectation.what)) {
+    if (!progress.is_logged) return fmt::format("{}: no agent has logged \"{}\"", line, logs->text);
   } else if (const auto* job = std::get_if<JobAtTheEnd>(&expectation.what)) {
     for (const auto& [kind, wanted, word] : {std::tuple{Quantity::Kind::job_running, job->running, "running"},
                                              std::tuple{Quantity::Kind::job_complete, job->complete, "complete"}}) {

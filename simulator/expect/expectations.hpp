@@ -29,12 +29,14 @@ class Expectations final : public io_sim::Watcher {
   struct Progress {
     std::vector<std::uint64_t> counts;  // of each comparison that counts, or of count_of itself
     std::optional<TrueTime> due;        // eventually: the earliest moment by which it must have held
+    bool is_logged = false;             // logs
   };
 
   bool is_wanted(const Expectation& expectation) const;
   /// Nothing: nobody knows just now.
   std::optional<bool> holds_now(const Condition& condition, const Progress& progress) const;
   std::string shown(const Condition& condition, const Progress& progress) const;
+  void read(NodeId node, const core::world::Logged& logged);
   void look();
   void look_at(const Expectation& expectation, Progress& progress);
   void wait_for(std::size_t number);
@@ -49,6 +51,7 @@ class Expectations final : public io_sim::Watcher {
   TrueTime looked_;
   std::vector<std::uint64_t> applied_;  // by region
   bool looks_ = false;                  // something has to be looked at while it runs
+  bool reads_logs_ = false;
 };
 
 }  // namespace simulator

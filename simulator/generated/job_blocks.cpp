@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "simulator/generated/behaviour.hpp"
+#include "simulator/generated/placement_blocks.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -52,6 +53,7 @@ json::value draw_tasks(const Drawing& drawing) {
   json::object env = draw_main_behaviour(drawing);
   env["BUILD"] = std::to_string(dice.below(1000));
   json::object main = task_of(drawing, "main", memory, std::move(env));
+  draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};
   if (!dice.chance(25)) return tasks;
@@ -123,59 +125,11 @@ json::value draw_disconnect(const Drawing& drawing) {
   return out;
 }
 
-// A property that some node has, and its value there.
-std::pair<std::string, std::string> draw_property(const Drawing& drawing) {
-  const core::model::Node& node = *drawing.dice.pick(drawing.nodes);
-  const std::size_t kind = drawing.dice.below(3);
-  if (const auto rack = node.meta.find("rack"); kind == 2 && rack != node.meta.end())
-    return {"${meta.rack}", rack->second};
-  if (kind == 1) return {"${node.datacenter}", node.datacenter};
-  return {"${node.unique.name}", node.name};
-}
-
-json::value draw_constraints(const Drawing& drawing) {
-  const std::size_t kind = drawing.dice.below(drawing.type.starts_with("sys") ? 5 : 8);
-  if (kind == 5 || kind == 6) return json::array{json::object{{"Operand", "distinct_hosts"}}};
-  const auto [target, value] = draw_property(drawing);
-  if (kind == 7)
-    return json::array{json::object{{"LTarget", target}, {"Operand", "distinct_property"}, {"RTarget", "2"}}};
-  return json::array{
-      json::object{{"LTarget", target}, {"Operand", kind < 2 ? "!=" : "="}, {"RTarget", kind == 4 ? "none" : value}}};
-}
-
-json::value draw_affinities(const Drawing& drawing) {
-  const auto [target, value] = draw_property(drawing);
-  return json::array{json::object{
-      {"LTarget", target}, {"Operand", "="}, {"RTarget", value}, {"Weight", drawing.dice.one_of({50, 100, -50})}}};
-}
-
-json::value draw_spreads(const Drawing& drawing) {
-  const auto [target, value] = draw_property(drawing);
-  json::object spread{{"Attribute", target}, {"Weight", drawing.dice.one_of({50, 100})}};
-  if (drawing.dice.chance(40)) spread["SpreadTarget"] = json::array{json::object{{"Value", value}, {"Percent", 70}}};
-  return json::array{std::move(spread)};
-}
-
-// job_files.cpp gives a group with a port a service, whose check asks there.
-json::value draw_networks(const Drawing& drawing) {
-  if (drawing.dice.chance(35))
-    return json::array{json::object{{"ReservedPorts", json::array{json::object{{"Label", "http"}, {"Value", 8080}}}}}};
-  return json::array{json::object{{"DynamicPorts", json::array{json::object{{"Label", "http"}}}}}};
-}
-
-json::value draw_disk(const Drawing& drawing) {
-  return json::object{{"Sticky", true}, {"Migrate", drawing.dice.chance(40)}, {"SizeMB", 300}};
-}
-
 json::value draw_shutdown_delay(const Drawing& drawing) { return seconds(drawing.dice.one_of({1, 4})); }
 json::value draw_scaling(const Drawing&) { return json::object{{"Min", 0}, {"Max", 5}, {"Enabled", true}}; }
 json::value draw_priority(const Drawing& drawing) { return drawing.dice.one_of({20, 80, 55}); }
 json::value draw_all_at_once(const Drawing&) { return true; }
 json::value draw_meta(const Drawing& drawing) { return json::object{{"tag", std::to_string(drawing.dice.below(9))}}; }
-
-json::value draw_datacenters(const Drawing& drawing) {
-  return json::array{json::value(drawing.dice.pick(drawing.nodes)->datacenter)};
-}
 
 using enum Block::Of;
 constexpr std::array blocks{
@@ -186,14 +140,19 @@ constexpr std::array blocks{
     Block{group, "RestartPolicy", "", 100, 2, draw_restart},
     Block{group, "ReschedulePolicy", "service batch ", 92, 2, draw_reschedule},
     Block{group, "Disconnect", "", 25, 2, draw_disconnect},
-    Block{group, "Constraints", "", 20, 8, draw_constraints},
+    Block{group, "Constraints", "", 25, 8, draw_constraints},
     Block{group, "Affinities", "service batch ", 12, 3, draw_affinities},
     Block{group, "Spreads", "service batch ", 12, 3, draw_spreads},
-    Block{group, "Networks", "service system ", 25, 2, draw_networks},
-    Block{group, "EphemeralDisk", "service batch ", 10, 1, draw_disk},
+    Block{group, "Networks", "service system ", 30, 2, draw_networks},
+    Block{group, "EphemeralDisk", "service batch ", 14, 1, draw_disk},
     Block{group, "ShutdownDelay", "", 10, 1, draw_shutdown_delay},
     Block{group, "Scaling", "service ", 10, 1, draw_scaling},
-    Block{job, "Priority", "", 35, 2, draw_priority},
+    Block{group, "Volumes", "", 4, 1, draw_volumes},
+    Block{job, "Priority", "", 40, 2, draw_priority},
+    Block{job, "Constraints", "", 8, 3, draw_constraints},
+    Block{job, "Affinities", "service batch ", 4, 1, draw_affinities},
+    Block{job, "Spreads", "service batch ", 4, 1, draw_spreads},
+    Block{job, "NodePool", "", 8, 2, draw_node_pool},
     Block{job, "Datacenters", "", 8, 4, draw_datacenters},
     Block{job, "AllAtOnce", "service batch ", 4, 0, draw_all_at_once},
     Block{job, "Meta", "", 0, 2, draw_meta},

@@ -61,6 +61,29 @@ json::object draw_group(const Drawing& drawing, const char* name) {
   return group;
 }
 
+// One setting of a task and nothing else, so that no other difference decides how the job is updated.
+std::string change_setting(Dice& dice, json::object& task) {
+  const std::int64_t number = 1 + static_cast<std::int64_t>(dice.below(5));
+  const std::string word = std::to_string(number);
+  json::object resources = task.at("Resources").as_object();
+  const char* const resource = dice.one_of({"MemoryMB", "MemoryMaxMB", "SecretsMB", "CPU"});
+  if (!resources.contains("Cores") || resource != std::string_view("CPU"))
+    resources[resource] = resource == std::string_view("MemoryMaxMB") ? 2000 + number : 20 + number;
+  json::object config = task.at("Config").as_object();
+  config["args"] = json::array{json::value(word)};
+  const json::object settings{
+      {"Resources", std::move(resources)},
+      {"Config", std::move(config)},
+      {"Meta", json::object{{"tag", word}}},
+      {"User", number % 2 == 0 ? "nobody" : ""},
+      {"KillTimeout", number * 1'000'000'000},
+      {"LogConfig", json::object{{"MaxFiles", number}, {"MaxFileSizeMB", 1}, {"Disabled", number == 1}}},
+      {"Templates", json::array{json::object{{"DestPath", "local/build"}, {"EmbeddedTmpl", word}}}}};
+  const json::key_value_pair& setting = *(settings.begin() + dice.below(settings.size() + 2) % settings.size());
+  task[setting.key()] = setting.value();
+  return text_of(setting.key(), setting.value());
+}
+
 std::string change_once(const Drawing& drawing, json::object& job) {
   Dice& dice = drawing.dice;
   json::array& groups = job.at("TaskGroups").as_array();
@@ -68,6 +91,11 @@ std::string change_once(const Drawing& drawing, json::object& job) {
     if (groups.size() == 1) return "new group " + text_of(groups.emplace_back(draw_group(drawing, "b")));
     groups.pop_back();
     return "without group b";
+  }
+  if (dice.chance(12)) {
+    json::object& group = groups[dice.below(groups.size())].as_object();
+    return fmt::format("{}.main.{}", group.at("Name").as_string().c_str(),
+                       change_setting(dice, group.at("Tasks").as_array().front().as_object()));
   }
   const Block& block = dice.by_weight(job_blocks(), [&](const Block& one) { return one.is_for(drawing.type); });
   json::object& owner = block.of == Block::Of::job ? job : groups[dice.below(groups.size())].as_object();

@@ -8,7 +8,7 @@ namespace simulator::generated {
 namespace {
 
 bool is_left_out(std::string_view key, const boost::json::value& value) {
-  return key == "ID" || key == "Name" || key == "Config" || key == "CPU" || key == "Services" ||
+  return key == "ID" || key == "Name" || key == "Config" || (key == "CPU" && value == 20) || key == "Services" ||
          (key == "Driver" && value == "raw_exec") || (value.is_object() && value.get_object().empty() && key == "Env");
 }
 

@@ -15,10 +15,10 @@ inline constexpr std::string_view job_prefix = "gen-";
 inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
                                                            "sysbatch", "periodic", "parameterized"};
 inline constexpr std::array<std::string_view, 3> task_drivers{"raw_exec", "exec", "docker"};
-inline constexpr std::array<std::string_view, 25> step_kinds{
-    "change",     "scale", "promote", "pause",   "fail",       "revert",     "stop",      "start", "purge",
-    "dispatch",   "drain", "undrain", "exclude", "stop_alloc", "evaluate",   "collect",   "lock",  "end_task",
-    "power_loss", "cut",   "leave",   "return",  "purge_node", "preemption", "new_leader"};
+inline constexpr std::array<std::string_view, 26> step_kinds{
+    "change",     "scale", "promote", "pause",   "fail",       "revert",     "stop",       "start",  "purge",
+    "dispatch",   "drain", "undrain", "exclude", "stop_alloc", "evaluate",   "collect",    "lock",   "end_task",
+    "power_loss", "cut",   "leave",   "return",  "purge_node", "preemption", "new_leader", "relabel"};
 
 struct Mix {
   std::size_t jobs = 2;

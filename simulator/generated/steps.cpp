@@ -11,6 +11,7 @@
 
 #include "simulator/generated/job_files.hpp"
 #include "simulator/generated/job_text.hpp"
+#include "simulator/generated/placement_blocks.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -236,6 +237,14 @@ Drawn purge_node(Scene& scene) {
   return put("purge " + node->name, "/v1/node/" + node->id + "/purge");
 }
 
+Drawn relabel(Scene& scene) {
+  const model::Node& node = *scene.dice.pick(scene.nodes);
+  const Label& label = scene.dice.pick(node_labels());
+  Relabel out{node.id, node.name, std::string(label.key), std::nullopt};
+  if (!scene.dice.chance(20)) out.value = scene.dice.pick(label.values);
+  return Step{fmt::format("set meta.{} of {} to {}", label.key, node.name, out.value.value_or("nothing")), out};
+}
+
 // --- the cluster ---
 
 Drawn collect(Scene&) { return put("collect garbage", "/v1/system/gc"); }
@@ -248,8 +257,13 @@ Drawn preemption(Scene& scene) {
                             {"ServiceSchedulerEnabled", all},
                             {"BatchSchedulerEnabled", all}};
   const char* const algorithm = scene.dice.one_of({"binpack", "spread"});
-  return put(fmt::format("turn preemption {}, and place by {}", all ? "on" : "off", algorithm),
-             "/v1/operator/scheduler/configuration", {{"PreemptionConfig", config}, {"SchedulerAlgorithm", algorithm}});
+  const bool oversubscribes = scene.dice.chance(40);
+  return put(fmt::format("turn preemption {}, and place by {}{}", all ? "on" : "off", algorithm,
+                         oversubscribes ? " with memory oversubscription" : ""),
+             "/v1/operator/scheduler/configuration",
+             {{"PreemptionConfig", config},
+              {"SchedulerAlgorithm", algorithm},
+              {"MemoryOversubscriptionEnabled", oversubscribes}});
 }
 
 Drawn lock(Scene& scene) {
@@ -296,8 +310,9 @@ constexpr std::array kinds_of_steps{
     StepKind{"leave", 2, leave},
     StepKind{"return", 16, come_back},
     StepKind{"purge_node", 2, purge_node},
-    StepKind{"preemption", 3, preemption},
+    StepKind{"preemption", 5, preemption},
     StepKind{"new_leader", 3, new_leader},
+    StepKind{"relabel", 4, relabel},
 };
 static_assert(std::ranges::equal(kinds_of_steps, step_kinds, {}, &StepKind::name));
 

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <variant>
@@ -44,11 +45,18 @@ struct EndTask {
   std::string alloc_id;
   std::string node_name;
 };
+/// An operator sets or removes a key of a node's metadata.
+struct Relabel {
+  std::string node_id;
+  std::string node_name;
+  std::string key;
+  std::optional<std::string> value;
+};
 struct NewLeader {};
 
 struct Step {
   std::string text;  // for the story
-  std::variant<std::monostate, Requests, NodeEvent, EndTask, NewLeader> action;
+  std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader> action;
 };
 
 /// What the operators have at hand.

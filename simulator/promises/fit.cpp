@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
-#include <fmt/format.h>
+#include <re2/re2.h>
 
 #include "core/base/glob.hpp"
+#include "core/model/consul_wish.hpp"
+#include "simulator/promises/room.hpp"
+#include "simulator/promises/versions.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -24,18 +27,51 @@ std::vector<const model::Constraint*> constraints_of(const model::Job& job, cons
 
 bool is_distinct(const model::Constraint& constraint) { return constraint.operand.starts_with("distinct_"); }
 
-// Memory and static ports are the only resources that run out in generated jobs.
-bool needs_only_memory(const model::TaskGroup& group) {
-  constexpr std::int32_t little_cpu = 100;
-  const auto is_plain = [](const model::Task& task) {
-    return task.resources && task.resources->cores == 0 && task.resources->devices.empty() &&
-           task.resources->networks.empty() && task.resources->cpu <= little_cpu;
+template <class Value>
+bool is_in_order(const Value& left, std::string_view comparison, const Value& right) {
+  return left == right ? comparison.ends_with('=') : comparison.starts_with(left < right ? '<' : '>');
+}
+
+std::set<std::string> items_of(const std::string& list) {
+  static const re2::RE2 item("([^, ](?:[^,]*[^, ])?)");
+  std::set<std::string> out;
+  re2::StringPiece rest(list);
+  for (std::string one; re2::RE2::FindAndConsume(&rest, item, &one);) out.insert(one);
+  return out;
+}
+
+// Both sides are there.
+std::optional<bool> compare(const std::string& left, const std::string& operand, const std::string& right) {
+  if (operand == "=" || operand == "==" || operand == "is") return left == right;
+  if (operand.starts_with('<') || operand.starts_with('>')) {
+    static const re2::RE2 number(R"(\d{1,9}(\.\d{1,6})?)");
+    if (re2::RE2::FullMatch(left, number) && re2::RE2::FullMatch(right, number))
+      return is_in_order(std::stod(left), operand, std::stod(right));
+    return is_in_order(left, operand, right);
+  }
+  if (operand == "regexp") return re2::RE2::PartialMatch(left, re2::RE2(right, re2::RE2::Quiet));
+  if (operand == "version" || operand == "semver") return is_in_ranges(left, right, operand == "semver");
+  if (!operand.starts_with("set_contains")) return std::nullopt;
+  const std::set<std::string> items = items_of(left);
+  const auto is_there = [&](const std::string& item) { return items.contains(item); };
+  return operand == "set_contains_any" ? std::ranges::any_of(items_of(right), is_there)
+                                       : std::ranges::all_of(items_of(right), is_there);
+}
+
+// Nothing: it is not a volume of the client's configuration.
+std::optional<bool> has_volume(const model::Node& node, const model::VolumeRequest& request) {
+  if (request.type != "host" || request.per_alloc || request.sticky) return std::nullopt;
+  const auto volume = node.host_volumes.find(request.source);
+  if (volume == node.host_volumes.end()) return false;
+  if (!volume->second.id.empty()) return std::nullopt;
+  return request.read_only || !volume->second.read_only;
+}
+
+bool has_host_networks(const model::Node& node, const model::NetworkResource& network) {
+  const auto is_there = [&](const model::Port& port) {
+    return port.host_network.empty() || address_of(node, port.host_network);
   };
-  const auto is_of_host = [](const model::NetworkResource& network) {
-    return network.mode.empty() || network.mode == "host";
-  };
-  return group.volumes.empty() && std::ranges::all_of(group.tasks, is_plain) &&
-         std::ranges::all_of(group.networks, is_of_host);
+  return std::ranges::all_of(network.reserved_ports, is_there) && std::ranges::all_of(network.dynamic_ports, is_there);
 }
 
 }  // namespace
@@ -57,20 +93,24 @@ std::optional<bool> holds(const model::Constraint& constraint, const model::Node
   const auto left = value_of(constraint.l_target, node);
   const auto right = value_of(constraint.r_target, node);
   const std::string& operand = constraint.operand;
-  if (operand == "=" || operand == "==" || operand == "is") return left && left == right;
   if (operand == "!=" || operand == "not") return left != right;
   if (operand == "is_set") return left.has_value();
   if (operand == "is_not_set") return !left.has_value();
-  // Every client of this release has services of its own.
-  if (constraint.l_target == "${attr.nomad.version}") return true;
-  return std::nullopt;
+  if (model::is_wish_for_consul(constraint)) return std::nullopt;
+  return left && right ? compare(*left, operand, *right) : false;
 }
 
 std::optional<bool> may_run_on(const model::Job& job, const model::TaskGroup& group, const model::Node& node) {
   const auto has_node = [&](const std::string& pattern) { return core::base::matches_glob(pattern, node.datacenter); };
   if (std::ranges::none_of(job.datacenters, has_node)) return false;
   if (job.node_pool != "all" && job.node_pool != node.node_pool) return false;
-  bool is_sure = group.volumes.empty();
+  if (!group.networks.empty() && !has_host_networks(node, group.networks.front())) return false;
+  bool is_sure = true;
+  for (const auto& [name, request] : group.volumes) {
+    const auto is_there = has_volume(node, request);
+    if (is_there == false) return false;
+    is_sure = is_sure && is_there.has_value();
+  }
   for (const model::Task& task : group.tasks) {
     const auto driver = node.drivers.find(task.driver);
     is_sure = is_sure && driver != node.drivers.end() && driver->second.detected && driver->second.healthy;
@@ -103,68 +143,6 @@ bool breaks_distinct(const State& state, const model::Job& job, const model::Tas
     const long most = std::max(1L, std::strtol(constraint->r_target.c_str(), nullptr, 10));
     return !value || std::ranges::count_if(others, shares_value) >= most;
   });
-}
-
-std::int64_t memory_of(const model::TaskGroup& group) {
-  std::map<std::string_view, std::int64_t> phases;
-  for (const model::Task& task : group.tasks) {
-    const std::string_view hook = task.lifecycle ? std::string_view(task.lifecycle->hook) : "poststart";
-    const bool is_throughout = hook == "prestart" && task.lifecycle->sidecar;
-    phases[is_throughout ? "throughout" : hook] += task.resources ? task.resources->memory_mb : 0;
-  }
-  return phases["throughout"] + std::max({phases["prestart"], phases["poststart"], phases["poststop"]});
-}
-
-std::int64_t memory_of(const model::Node& node) {
-  return node.node_resources.memory.memory_mb - node.reserved_resources.memory.memory_mb;
-}
-
-bool share_static_port(const model::TaskGroup& one, const model::TaskGroup& other) {
-  for (const model::NetworkResource& ours : one.networks)
-    for (const model::NetworkResource& theirs : other.networks)
-      for (const model::Port& port : ours.reserved_ports)
-        if (!port.ignore_collision &&
-            std::ranges::find(theirs.reserved_ports, port.value, &model::Port::value) != theirs.reserved_ports.end())
-          return true;
-  return false;
-}
-
-bool has_room(const State& state, const model::Job& job, const model::TaskGroup& group, const model::Node& node) {
-  if (!node.ready() || !needs_only_memory(group) || may_run_on(job, group, node) != true) return false;
-  std::int64_t memory = memory_of(group);
-  std::int64_t tasks = std::ssize(group.tasks);
-  bool is_free = true;
-  state.allocs_of_node(node.id, [&](const Alloc& alloc) {
-    if (alloc->client_terminal()) return true;
-    const model::TaskGroup& other = spec_of(*alloc);
-    memory += memory_of(other);
-    tasks += std::ssize(other.tasks);
-    is_free = needs_only_memory(other) && !share_static_port(group, other);
-    return is_free;
-  });
-  constexpr std::int64_t most_cpu_a_task = 100;
-  if (!is_free || memory > memory_of(node) || tasks * most_cpu_a_task > node.node_resources.cpu.cpu_shares)
-    return false;
-  if (!wants_distinct(job, group)) return true;
-  Allocs others;
-  state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
-    if (!alloc->client_terminal()) others.push_back(alloc);
-    return true;
-  });
-  return !breaks_distinct(state, job, group, node, others);
-}
-
-void owe_placement(const Moment& moment, const Group& group, const model::Job* older, const std::string& what,
-                   Debts& debts) {
-  if (!group.is_blocked) return debts.push_back(what + ", and no evaluation waits for room");
-  const auto takes = [&](const model::Job& job) {
-    return std::ranges::find_if(moment.nodes, [&](const Ref<model::Node>& node) {
-      return has_room(moment.state, job, *job.find_group(group.spec->name), *node);
-    });
-  };
-  const auto node = takes(*group.job);
-  if (node == moment.nodes.end() || (older != nullptr && takes(*older) == moment.nodes.end())) return;
-  debts.push_back(fmt::format("{}, though {} has room", what, (*node)->name));
 }
 
 }  // namespace simulator::promises

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -27,9 +27,9 @@ class Handover final : public Promise {
                            alloc->node_name, title_of(*owner), owner->node_name);
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
     }
-    if (memory <= memory_of(*node)) return std::nullopt;
+    if (memory <= capacity_of(*node).memory_mb) return std::nullopt;
     return fmt::format("{} starts on {}, whose running tasks then have {} MB of {}", title_of(*alloc), node->name,
-                       memory, memory_of(*node));
+                       memory, capacity_of(*node).memory_mb);
   }
 
  private:

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -53,19 +54,15 @@ class Placement final : public Promise {
   }
 
   static Wrong overcommitment(const State& state, const model::Allocation& alloc) {
-    std::int64_t memory = 0;
-    Wrong wrong;
-    state.allocs_of_node(alloc.node_id, [&](const Alloc& other) {
-      if (other->terminal()) return true;
-      memory += memory_of(spec_of(*other));
-      if (other->id != alloc.id && share_static_port(spec_of(alloc), spec_of(*other)))
-        wrong = fmt::format("where {} has its static port", title_of(*other));
-      return true;
-    });
     const auto node = state.node(alloc.node_id);
-    if (node != nullptr && memory > memory_of(*node))
-      return fmt::format("whose allocations then need {} MB of {}", memory, memory_of(*node));
-    return wrong;
+    if (node == nullptr) return std::nullopt;
+    Amount needed;
+    for (const Alloc& other : Outlook{state}.of_node(node->id))
+      if (!other->terminal()) needed += needs_of(spec_of(*other), *node);
+    const Amount most = capacity_of(*node);
+    if (needed.is_within(most)) return std::nullopt;
+    return fmt::format("whose allocations then need {} MHz, {} MB of memory and {} MB of disk, of {}, {} and {}",
+                       needed.cpu_mhz, needed.memory_mb, needed.disk_mb, most.cpu_mhz, most.memory_mb, most.disk_mb);
   }
 };
 

@@ -1,11 +1,11 @@
 // PREEMPT: an allocation is evicted only for one whose priority is higher by 10 or more, whose type of job may preempt,
-// and which has no room on the node otherwise.
+// and which has no room on the node otherwise. None is evicted that is not needed, or in place of a less important one.
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -29,15 +29,14 @@ class Preemption final : public Promise {
 
  private:
   static Wrong judge(const Change& change, const model::Allocation& victim, const model::Allocation& winner) {
-    constexpr std::int32_t least_difference = 10;
     const model::Job& job = *winner.job;
     const auto is_less_important = [&](const State& state) {
       const Alloc then = state.alloc(victim.id);
-      return then != nullptr && then->job->priority + least_difference <= job.priority;
+      return then != nullptr && then->job->priority + least_priority_difference <= job.priority;
     };
     if (!change.was_right(is_less_important))
       return fmt::format("and their priorities are {} and {}", victim.job->priority, job.priority);
-    if (!change.was_right([&](const State& state) { return may_preempt(state, job.type); }))
+    if (!change.was_right([&](const State& state) { return may_preempt(state, job); }))
       return fmt::format("and preemption is off for {} jobs", job.type);
     const auto was_needed = [&](const State& state) {
       const auto node = state.node(victim.node_id);
@@ -47,14 +46,30 @@ class Preemption final : public Promise {
       return edit.before == nullptr && edit.after->node_id == victim.node_id;
     });
     if (placed_there == 1 && !change.was_right(was_needed)) return "which has room without that";
-    return std::nullopt;
+    const auto is_placed = [](const Edit<model::Allocation>& edit) { return edit.before == nullptr; };
+    const bool is_alone = std::ranges::count_if(change.allocs, is_placed) == 1;
+    return is_alone && change.is_undisturbed_since(change.oldest_index) ? judge_victim(change.before, victim, winner)
+                                                                        : Wrong();
   }
 
-  static bool may_preempt(const State& state, const std::string& type) {
-    const model::PreemptionConfig config = state.scheduler_config().preemption_config;
-    if (type == "system") return config.system_scheduler_enabled;
-    if (type == "sysbatch") return config.sysbatch_scheduler_enabled;
-    return type == "batch" ? config.batch_scheduler_enabled : config.service_scheduler_enabled;
+  static Wrong judge_victim(const State& state, const model::Allocation& victim, const model::Allocation& winner) {
+    const model::Job& job = *winner.job;
+    Outlook without_the_others{state};
+    for (const Alloc& other : without_the_others.of_node(victim.node_id))
+      if (other->id != victim.id &&
+          (other->server_terminal() || std::ranges::count(winner.preempted_allocations, other->id) > 0))
+        without_the_others.removed.push_back(other);
+    const auto own = state.node(victim.node_id);
+    if (own != nullptr && has_room(without_the_others, job, spec_of(winner), *own))
+      return "which does not need its room";
+    Wrong wrong;
+    state.nodes("", [&](const Ref<model::Node>& node) {
+      if ((node == own || !is_per_node(job)) &&
+          has_room_by_eviction(state, job, spec_of(winner), *node, victim.job->priority))
+        wrong = fmt::format("though less important allocations could make room on {}", node->name);
+      return !wrong;
+    });
+    return wrong;
   }
 };
 

@@ -27,6 +27,7 @@ struct Terms {
   Duration job_threshold = 4h;
   Duration eval_threshold = 1h;  // the shorter of those for services and for batch jobs
   Duration node_threshold = 24h;
+  bool has_older_servers = false;  // at some time of the run
 };
 
 template <class Row>
@@ -52,10 +53,13 @@ struct Change {
   std::vector<Edit<model::Deployment>> deployments{};
   std::vector<Edit<model::Node>> nodes{};
   std::vector<Edit<model::Variable>> variables{};
+  std::vector<Edit<model::Evaluation>> evals{};
 
   /// A leader decides on a state that may be old when its decision is committed. So a decision is wrong only if it was
   /// wrong in every state that the leader can have seen.
   bool was_right(core::base::FunctionRef<bool(const State&)> is_right) const;
+  /// No allocation, node or setting of the scheduler has changed after that index: whoever decided later saw `before`.
+  bool is_undisturbed_since(std::uint64_t index) const;
 };
 
 /// A task's process or container on a host.
@@ -64,6 +68,8 @@ struct Process {
   std::string task;
   std::uint32_t host = 0;
   std::uint64_t agent_life = 0;  // of the host's agent: another number after each start
+  std::int32_t exit_code = 0;    // these two are set when it has ended
+  std::int32_t signal = 0;
 };
 
 /// The machines as they really are, which the servers may not know yet.

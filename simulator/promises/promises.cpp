@@ -20,17 +20,19 @@ struct Listed {
 };
 
 constexpr std::array listed{
-    Listed{"PLACE", make_placement},    Listed{"PREEMPT", make_preemption},
-    Listed{"UPDATE", make_updates},     Listed{"DEPLOYMENT", make_deployments},
-    Listed{"ONCE", make_once},          Listed{"RESCHEDULE", make_rescheduling},
-    Listed{"DRAIN", make_drains},       Listed{"DISCONNECT", make_disconnects},
-    Listed{"STOP", make_stops},         Listed{"INSTANCES", make_instances},
-    Listed{"SYSTEM", make_system_jobs}, Listed{"LAUNCHES", make_launches},
-    Listed{"STATUS", make_statuses},    Listed{"GARBAGE", make_garbage},
-    Listed{"LOCK", make_locks},         Listed{"HANDOVER", make_handover},
-    Listed{"RESTART", make_restarts},   Listed{"KILL", make_kills},
-    Listed{"VERDICT", make_health},     Listed{"LIFECYCLE", make_lifecycle},
-    Listed{"RANK", make_ranking},
+    Listed{"PLACE", make_placement},     Listed{"PREEMPT", make_preemption},
+    Listed{"UPDATE", make_updates},      Listed{"DEPLOYMENT", make_deployments},
+    Listed{"ONCE", make_once},           Listed{"RESCHEDULE", make_rescheduling},
+    Listed{"DRAIN", make_drains},        Listed{"DISCONNECT", make_disconnects},
+    Listed{"STOP", make_stops},          Listed{"INSTANCES", make_instances},
+    Listed{"SYSTEM", make_system_jobs},  Listed{"LAUNCHES", make_launches},
+    Listed{"STATUS", make_statuses},     Listed{"GARBAGE", make_garbage},
+    Listed{"LOCK", make_locks},          Listed{"HANDOVER", make_handover},
+    Listed{"RESTART", make_restarts},    Listed{"KILL", make_kills},
+    Listed{"VERDICT", make_health},      Listed{"LIFECYCLE", make_lifecycle},
+    Listed{"RANK", make_ranking},        Listed{"SCORES", make_scores},
+    Listed{"RESOURCES", make_resources}, Listed{"REASON", make_reasons},
+    Listed{"EVENTS", make_task_events},
 };
 
 constexpr std::size_t most_earlier_states = 2000;
@@ -53,6 +55,8 @@ void note_edits(Change& change, const state::Touched& row) {
     note_edit(change.nodes, before.node(row.key), after.node(row.key));
   else if (row.table == state::Table::variables)
     note_edit(change.variables, before.row<state::Variables>(row.key), after.row<state::Variables>(row.key));
+  else if (row.table == state::Table::evals)
+    note_edit(change.evals, before.eval(row.key), after.eval(row.key));
 }
 
 }  // namespace
@@ -62,6 +66,11 @@ bool Change::was_right(core::base::FunctionRef<bool(const State&)> is_right) con
   for (auto one = earlier.rbegin(); one != earlier.rend() && one->state.index() >= oldest_index; ++one)
     if (is_right(one->state)) return true;
   return false;
+}
+
+bool Change::is_undisturbed_since(std::uint64_t index) const {
+  return before.table_index(state::Table::allocs) <= index && before.table_index(state::Table::nodes) <= index &&
+         before.table_index(state::Table::node_pools) <= index && before.scheduler_config().modify_index <= index;
 }
 
 std::vector<std::string_view> invariants() {

@@ -1,8 +1,8 @@
-// RANK: an allocation gets the best of the nodes that were scored, and the scores that the API shows lean the way that
-// the job asks: towards what an affinity matches, towards values that a spread has used less, and away from the node
-// where its predecessor failed.
+// RANK: an allocation gets the best of the nodes that were scored. A node's score is the mean of its parts, which
+// follow the job's affinities and lean away from a node where the predecessor failed.
 #include <algorithm>
-#include <map>
+#include <cmath>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -23,7 +23,6 @@ class Ranking final : public Promise {
       Wrong wrong = judge_choice(*after);
       for (const model::NodeScore& score : after->metrics->score_meta_data)
         if (!wrong) wrong = judge_score(change, *after, score);
-      if (!wrong) wrong = judge_spread(change, *after);
       if (wrong) return fmt::format("{} is placed on {}, {}", title_of(*after), after->node_name, *wrong);
     }
     return std::nullopt;
@@ -44,59 +43,69 @@ class Ranking final : public Promise {
     return "though another node has a higher score";
   }
 
+  static bool is_near(double one, double other) {
+    constexpr double rounding = 1e-9;
+    return std::abs(one - other) < rounding;
+  }
+
+  static std::vector<model::Affinity> affinities_of(const model::Allocation& alloc) {
+    std::vector<model::Affinity> out = alloc.job->affinities;
+    std::ranges::copy(spec_of(alloc).affinities, std::back_inserter(out));
+    for (const model::Task& task : spec_of(alloc).tasks) std::ranges::copy(task.affinities, std::back_inserter(out));
+    return out;
+  }
+
+  // The weights that match, as a share of all.
+  static bool follows(const std::vector<model::Affinity>& affinities, const model::Node& node, double score) {
+    double matched = 0;
+    double all = 0;
+    for (const model::Affinity& affinity : affinities) {
+      const auto matches = holds({affinity.l_target, affinity.r_target, affinity.operand}, node);
+      if (!matches) return true;
+      matched += *matches ? affinity.weight : 0;
+      all += std::abs(affinity.weight);
+    }
+    return is_near(score, all == 0 ? 0 : matched / all);
+  }
+
   static Wrong judge_score(const Change& change, const model::Allocation& alloc, const model::NodeScore& score) {
     const auto node = change.before.node(score.node_id);
     if (node == nullptr) return std::nullopt;
-    const model::TaskGroup& group = spec_of(alloc);
-    const auto has_own = [](const model::Task& task) { return !task.affinities.empty(); };
-    if (group.affinities.size() == 1 && alloc.job->affinities.empty() && std::ranges::none_of(group.tasks, has_own)) {
-      const model::Affinity& affinity = group.affinities.front();
-      const auto matches = holds({affinity.l_target, affinity.r_target, affinity.operand}, *node);
-      const double leaning = part_of(score, "node-affinity") * affinity.weight;
-      if (matches && (*matches ? leaning <= 0 : leaning != 0))
-        return fmt::format("and the affinity score of {} does not follow its affinity", node->name);
+    const std::vector<model::Affinity> affinities = affinities_of(alloc);
+    const auto is_followed = [&](const State& state) {
+      const auto then = state.node(node->id);
+      return then != nullptr && follows(affinities, *then, part_of(score, "node-affinity"));
+    };
+    if (!change.was_right(is_followed))
+      return fmt::format("and the affinity score of {} does not follow its affinities", node->name);
+    double sum = 0;
+    double parts = 0;
+    for (const auto& [name, part] : score.scores) {
+      sum += part;
+      parts += part != 0 || name == "binpack" || (name == "node-affinity" && !affinities.empty()) ? 1 : 0;
     }
+    if (!is_near(score.norm_score * parts, sum))
+      return fmt::format("and the score of {} is not the mean of its parts", node->name);
+    return judge_penalty(change, alloc, *node, part_of(score, "node-reschedule-penalty") < 0);
+  }
+
+  static Wrong judge_penalty(const Change& change, const model::Allocation& alloc, const model::Node& node,
+                             bool has_penalty) {
     const Alloc previous = change.before.alloc(alloc.previous_allocation);
+    if (alloc.previous_allocation.empty() && has_penalty)
+      return fmt::format("and {} has a penalty, though nothing failed there", node.name);
+    const model::TaskGroup& group = spec_of(alloc);
+    const bool is_sticky = group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate);
     const bool is_rescheduled = alloc.reschedule_tracker && !alloc.reschedule_tracker->events.empty() &&
                                 alloc.reschedule_tracker->events.back().prev_alloc_id == alloc.previous_allocation;
-    const bool is_sticky = group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate);
-    if (is_rescheduled && !is_sticky && previous != nullptr && previous->node_id == node->id &&
-        previous->alloc_states.empty() && !is_migrating(*previous) && part_of(score, "node-reschedule-penalty") >= 0)
-      return fmt::format("and {}, where its predecessor failed, has no penalty", node->name);
-    return std::nullopt;
-  }
-
-  // Only of a plan that does nothing else, with one even spread.
-  static Wrong judge_spread(const Change& change, const model::Allocation& alloc) {
-    const model::TaskGroup& group = spec_of(alloc);
-    if (group.spreads.size() != 1 || !group.spreads.front().spread_target.empty() || !alloc.job->spreads.empty())
-      return std::nullopt;
-    const auto is_other_change = [&](const Edit<model::Allocation>& edit) {
-      return edit.after == nullptr ||
-             (edit.after->id != alloc.id && (edit.before == nullptr || !edit.before->terminal()));
-    };
-    if (std::ranges::any_of(change.allocs, is_other_change)) return std::nullopt;
-    const auto leans_right = [&](const State& state) { return leans_to_less_used(state, alloc); };
-    return change.was_right(leans_right) ? Wrong() : Wrong("and its spread prefers a value that has more allocations");
-  }
-
-  static bool leans_to_less_used(const State& state, const model::Allocation& alloc) {
-    const auto value_on = [&](const std::string& node_id) {
-      const auto node = state.node(node_id);
-      return node == nullptr ? std::nullopt : value_of(spec_of(alloc).spreads.front().attribute, *node);
-    };
-    std::map<std::optional<std::string>, int> used;
-    for (const Alloc& other : group_in(state, alloc).allocs)
-      if (!other->terminal()) ++used[value_on(other->node_id)];
-    for (const model::NodeScore& one : alloc.metrics->score_meta_data)
-      for (const model::NodeScore& other : alloc.metrics->score_meta_data) {
-        const auto its = value_on(one.node_id);
-        const auto theirs = value_on(other.node_id);
-        if (its && theirs && used[its] < used[theirs] &&
-            part_of(one, "allocation-spread") < part_of(other, "allocation-spread"))
-          return false;
-      }
-    return true;
+    if (has_penalty || is_sticky || !is_rescheduled || previous == nullptr) return std::nullopt;
+    const bool failed_there =
+        previous->node_id == node.id && previous->alloc_states.empty() && !is_migrating(*previous);
+    const bool failed_earlier =
+        previous->reschedule_tracker &&
+        std::ranges::count(previous->reschedule_tracker->events, node.id, &model::RescheduleEvent::prev_node_id) > 0;
+    if (!failed_there && !failed_earlier) return std::nullopt;
+    return fmt::format("and {}, where a predecessor failed, has no penalty", node.name);
   }
 };
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
-#include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {

@@ -115,6 +115,10 @@ class Restarts final : public Promise {
     const Alloc previous = moment.state.alloc(alloc.previous_allocation);
     if (is_room_held || (previous != nullptr && previous->server_terminal() && !previous->client_terminal()))
       return true;
+    const auto awaits_driver = [](const auto& task) {  // it pulls an image, and has said so
+      return !task.second.events.empty() && task.second.events.back().type == "Driver";
+    };
+    if (std::ranges::any_of(alloc.task_states, awaits_driver)) return true;
     const auto active = active_at_.find(alloc.id);
     const model::TaskGroup& group = spec_of(alloc);
     return !group.volumes.empty() || std::ranges::any_of(group.tasks, [&](const model::Task& task) {

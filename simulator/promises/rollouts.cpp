@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "simulator/promises/fit.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {

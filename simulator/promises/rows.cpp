@@ -1,6 +1,7 @@
 #include "simulator/promises/rows.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -46,10 +47,27 @@ model::TaskGroup what_runs(model::TaskGroup group) {
   for (model::Task& task : group.tasks) {
     task.restart_policy.reset();
     task.kill_timeout.reset();
+    task.log_config.reset();
     task.constraints.clear();
     task.affinities.clear();
   }
   return group;
+}
+
+bool runs_the_same(const model::Task& old, const model::Task& task) {
+  const auto logs = [](const model::Task& one) { return !one.log_config || !one.log_config->disabled; };
+  return old.driver == task.driver && old.config == task.config && old.env == task.env && old.user == task.user &&
+         logs(old) == logs(task) && core::describe::equal(old.resources, task.resources) &&
+         core::describe::equal(old.templates, task.templates);
+}
+
+// What a task finds in NOMAD_META_*.
+std::map<std::string, std::string> meta_of(const model::Job& job, const model::TaskGroup& group,
+                                           const model::Task& task) {
+  std::map<std::string, std::string> out = job.meta;
+  for (const auto* nearer : {&group.meta, &task.meta})
+    for (const auto& [key, value] : *nearer) out[key] = value;
+  return out;
 }
 
 }  // namespace
@@ -178,10 +196,14 @@ Update update_between(const model::Job& before, const model::Job& after, std::st
     return Update::destructive;
   for (const model::Task& task : new_group->tasks) {
     const model::Task* const old = old_group->find_task(task.name);
-    if (old == nullptr || old->driver != task.driver || old->config != task.config || old->env != task.env ||
-        !core::describe::equal(old->resources, task.resources))
+    if (old == nullptr || !runs_the_same(*old, task) ||
+        meta_of(before, *old_group, *old) != meta_of(after, *new_group, task))
       return Update::destructive;
   }
+  if (!core::describe::equal(old_group->networks, new_group->networks) ||
+      !core::describe::equal(old_group->volumes, new_group->volumes) ||
+      !core::describe::equal(old_group->ephemeral_disk, new_group->ephemeral_disk))
+    return Update::destructive;
   const bool is_same = before.meta == after.meta && before.type == after.type &&
                        core::describe::equal(what_runs(*old_group), what_runs(*new_group));
   return is_same ? Update::in_place : Update::either;

@@ -78,7 +78,7 @@ bool may_be_rescheduled(const model::TaskGroup& group);
 /// What a new version of a job means for the running tasks of a group.
 enum class Update {
   in_place,     // only settings differ that the job reference says restart nothing
-  destructive,  // a task's driver, configuration, environment or resources differ
+  destructive,  // a task's driver, configuration, environment, resources or files differ, or the group's ports or disks
   either,       // something else differs
 };
 Update update_between(const model::Job& before, const model::Job& after, std::string_view group);

@@ -1,9 +1,12 @@
 // STATUS: a job is dead when it has nothing left to do, and only then. Its summary counts what runs. No evaluation
-// stays pending after its time, and a job has at most one that is blocked.
+// stays pending after its time, a job has at most one that is blocked, and it is not evaluated again and again for
+// nothing.
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
+#include "core/describe/text.hpp"
 #include "simulator/promises/list.hpp"
 
 namespace simulator::promises {
@@ -12,6 +15,21 @@ namespace {
 class Statuses final : public Promise {
  public:
   using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    constexpr int most_in_vain = 8;
+    if (!change.allocs.empty() || !change.jobs.empty() || !change.nodes.empty() || !change.deployments.empty() ||
+        std::exchange(disturbances_, past_.disturbances()) != past_.disturbances())
+      evaluated_in_vain_.clear();
+    for (const auto& [before, after] : change.evals) {
+      if (after == nullptr) continue;
+      if (after->create_time == 0 || after->modify_time == 0)
+        return fmt::format("evaluation {} of job {} lacks its times", after->id, after->job_id);
+      if (before == nullptr && !after->wait_until.is_set() && ++evaluated_in_vain_[after->job_id] > most_in_vain)
+        return fmt::format("job {} is evaluated again and again, though nothing changes", after->job_id);
+    }
+    return std::nullopt;
+  }
 
   void owed(const Moment& moment, Debts& debts) const override {
     for (const Group& group : moment.groups) {
@@ -27,13 +45,20 @@ class Statuses final : public Promise {
   static void owe_summary(const State& state, const Group& group, Debts& debts) {
     const auto summary = state.job_summary(group.job->namespace_, group.job->id);
     if (summary == nullptr) return debts.push_back(fmt::format("job {} has no summary", group.job->id));
-    const auto running = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
-      return alloc->client_status == model::ClientStatus::running &&
-             alloc->job->create_index == group.job->create_index;
-    });
     const auto found = summary->summary.find(group.spec->name);
-    if (const std::int32_t told = found == summary->summary.end() ? 0 : found->second.running; told != running)
-      debts.push_back(fmt::format("the summary of {} has {} running, and {} run", group.title(), told, running));
+    const auto told = found == summary->summary.end() ? model::TaskGroupSummary{} : found->second;
+    for (const auto& [status, number] :
+         {std::pair{model::ClientStatus::running, told.running}, std::pair{model::ClientStatus::pending, told.starting},
+          std::pair{model::ClientStatus::unknown, told.unknown}}) {
+      const auto has_status = [&, wanted = status](const Alloc& alloc) {
+        return alloc->client_status == wanted && alloc->job->create_index == group.job->create_index;
+      };
+      if (const auto real = std::ranges::count_if(group.allocs, has_status); real != number)
+        debts.push_back(fmt::format("the summary of {} has {} {}, and there are {}", group.title(), number,
+                                    core::describe::text_of(status), real));
+    }
+    if (told.queued > 0 && !group.is_blocked)
+      debts.push_back(fmt::format("the summary of {} has some queued, and no evaluation waits", group.title()));
   }
 
   static void owe_status(const State& state, const Group& group, Debts& debts) {
@@ -79,6 +104,9 @@ class Statuses final : public Promise {
     });
     if (blocked > 1) debts.push_back(fmt::format("job {} has several blocked evaluations", job.id));
   }
+
+  std::uint64_t disturbances_ = 0;
+  std::map<std::string, int> evaluated_in_vain_;  // by job: new evaluations since anything else changed
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {

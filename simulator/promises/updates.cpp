@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "simulator/promises/fit.hpp"
 #include "simulator/promises/list.hpp"
+#include "simulator/promises/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -21,6 +21,8 @@ class Updates final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr) continue;
       if (Wrong wrong = judge_version(change, *after)) return wrong;
+      if (is_first_without_deployment(change, *after))
+        return fmt::format("{} is the first of a job with an update block, and has no deployment", title_of(*after));
       const Alloc previous = change.after.alloc(after->previous_allocation);
       if (previous != nullptr && !has_version(*previous, *after->job) && rolls(*after->job, spec_of(*after)))
         successors[after->task_group].push_back(after);
@@ -55,6 +57,14 @@ class Updates final : public Promise {
   }
 
  private:
+  bool is_first_without_deployment(const Change& change, const model::Allocation& alloc) const {
+    const model::Job& job = *alloc.job;
+    // Servers of the first release make no deployments.
+    if (terms_.has_older_servers) return false;
+    return alloc.deployment_id.empty() && job.version == 0 && rolls(job, spec_of(alloc)) &&
+           past_.deployment_of(change.before, job) == nullptr && group_in(change.before, alloc).allocs.empty();
+  }
+
   bool waits_for_health(const Moment& moment, const Group& group) const {
     const auto deployment = past_.deployment_of(moment.state, *group.job);
     // Nodes that have missed a system job's deployment wait for each other without one.

@@ -8,7 +8,7 @@
 namespace simulator::quick {
 namespace {
 
-constexpr std::size_t numbers_a_step = 160;  // more than a job of two groups with every block draws
+constexpr std::size_t numbers_a_step = 240;  // more than a job of two groups with every block draws
 
 Numbers draw_numbers(core::Rng& rng, std::size_t count) {
   Numbers out(count);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "simulator/quick/model_node.hpp"
+
 namespace simulator::quick {
 namespace {
 
@@ -14,6 +16,7 @@ constexpr core::Duration leave_deadline = 20s;
 std::shared_ptr<const core::model::Node> with_new_ids(core::model::Node node, core::Rng& rng) {
   node.id = rng.uuid();
   node.secret_id = rng.uuid();
+  node.computed_class = class_of(node);
   return std::make_shared<const core::model::Node>(std::move(node));
 }
 
@@ -162,6 +165,20 @@ void ModelClient::become_new_node() {
   stamp_ = 0;
   node_ = with_new_ids(*node_, rng_);
   come_back();
+}
+
+void ModelClient::relabel(const std::string& key, const std::optional<std::string>& value) {
+  if (!works()) return;
+  core::model::Node node = *node_;
+  if (value)
+    node.meta[key] = *value;
+  else
+    node.meta.erase(key);
+  node.computed_class = class_of(node);
+  node_ = std::make_shared<const core::model::Node>(std::move(node));
+  ++connection_;
+  is_heard_ = is_reporting_ = false;
+  register_node();
 }
 
 void ModelClient::crash_task(const std::string& alloc_id) {

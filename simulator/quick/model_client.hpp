@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "simulator/quick/lone_leader.hpp"
@@ -27,6 +28,8 @@ class ModelClient {
   /// It comes back with an empty disk.
   void become_new_node();
   void crash_task(const std::string& alloc_id);
+  /// Sets or removes a key of its metadata, if it works.
+  void relabel(const std::string& key, const std::optional<std::string>& value);
 
   const core::model::Node& node() const { return *node_; }
   bool works() const { return is_up_ && !is_cut_off_ && !is_leaving_; }

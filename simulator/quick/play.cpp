@@ -11,6 +11,7 @@
 #include "simulator/quick/changes_text.hpp"
 #include "simulator/quick/history.hpp"
 #include "simulator/quick/model_client.hpp"
+#include "simulator/quick/model_node.hpp"
 
 namespace simulator::quick {
 namespace {
@@ -38,16 +39,18 @@ struct Setup {
   std::size_t jobs = 0;
   core::Duration slowness{};
   bool collects_soon = false;
+  bool nodes_differ = false;
   std::uint64_t seed = 0;
 
   explicit Setup(const Numbers& numbers) {
     Reader reader(numbers);
     Dice dice(reader);
-    nodes = dice.one_of<std::size_t>({3, 2, 4, 5});
+    nodes = dice.one_of<std::size_t>({3, 2, 4, 5, 3, 4, 7});
     jobs = 1 + dice.below(3);
     slowness = dice.one_of<core::Duration>({2ms, 2ms, 30ms, 150ms});
     collects_soon = dice.chance(35);
     seed = dice.below(std::size_t{1} << 32);
+    nodes_differ = dice.chance(65);
   }
 
   core::server::Config config() const {
@@ -72,28 +75,6 @@ struct Setup {
   }
 };
 
-core::model::Node node_number(std::size_t number) {
-  core::model::Node node;
-  node.name = fmt::format("client-{}", number + 1);
-  node.datacenter = number % 3 == 2 ? "dc2" : "dc1";
-  node.node_pool = "default";
-  node.meta["rack"] = number % 2 == 0 ? "r1" : "r2";
-  node.attributes = {{"kernel.name", "linux"},
-                     {"driver.raw_exec", "1"},
-                     {"nomad.version", "2.0.5"},
-                     {"nomad.service_discovery", "true"}};
-  node.drivers["raw_exec"].detected = node.drivers["raw_exec"].healthy = true;
-  node.node_resources.cpu.cpu_shares = 20'000;
-  node.node_resources.memory.memory_mb = 1000;
-  node.node_resources.disk.disk_mb = 1'000'000;
-  const std::string address = fmt::format("10.1.0.{}", number + 1);
-  core::model::NetworkResource& network = node.node_resources.networks.emplace_back();
-  network.mode = "host";
-  network.ip = address;
-  node.node_resources.node_networks.push_back({"host", "eth0", "", 1000, {{"ipv4", "default", address, "", ""}}});
-  return node;
-}
-
 class Play final : private promises::Hosts {
  public:
   Play(const History& history, generated::Mix mix, Telling telling)
@@ -106,7 +87,11 @@ class Play final : private promises::Hosts {
         leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     mix_.jobs = setup_.jobs;
-    for (std::size_t i = 0; i < setup_.nodes; ++i) clients_.emplace_back(agenda_, leader_, node_number(i), rng_.fork());
+    for (std::size_t i = 0; i < setup_.nodes; ++i) {
+      core::model::Node node = plain_node(i);
+      if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
+      clients_.emplace_back(agenda_, leader_, std::move(node), rng_.fork());
+    }
   }
 
   Played run() && {
@@ -220,6 +205,10 @@ class Play final : private promises::Hosts {
   }
 
   void carry_out(const generated::EndTask& end) { client_named(end.node_name).crash_task(end.alloc_id); }
+
+  void carry_out(const generated::Relabel& relabel) {
+    client_named(relabel.node_name).relabel(relabel.key, relabel.value);
+  }
 
   void carry_out(generated::NewLeader) {
     has_new_leader_ = true;

@@ -234,6 +234,7 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("pause", &WorkloadPlan::pause, "the time between two steps")
       .key("from", &WorkloadPlan::from, "when the first step is taken")
       .key("rest", &WorkloadPlan::rest, "how long the promises are watched after `until`, at least")
+      .key("within", &WorkloadPlan::within, "how soon what is due must be done, while no fault is felt")
       .key("types", &WorkloadPlan::types,
            "the types of jobs, of service, batch, system, sysbatch, periodic and parameterized; none: all")
       .key("drivers", &WorkloadPlan::drivers, "the drivers of tasks, of raw_exec, exec and docker; none: raw_exec")
@@ -304,6 +305,19 @@ void describe(Keys<JobAtTheEnd>& keys) {
       .key("unplaced", &JobAtTheEnd::unplaced,
            "it, or one of its task groups, is never placed; then the job's name may end in \"*\"")
       .check(check_job_at_the_end);
+}
+void describe(Keys<Logs>& keys) {
+  keys.named("the expectation logs")
+      .key("logs", &Logs::text, "some agent logs a line that contains this, as \"module: message key=value\"")
+      .required();
+}
+void describe(Keys<NoWarning>& keys) {
+  keys.named("the expectation no_warning_except")
+      .key("no_warning_except", &NoWarning::except,
+           "no agent logs a warning or an error, except lines that contain one of these")
+      .required()
+      .key("from", &NoWarning::from, "from then on")
+      .key("to", &NoWarning::to, "until then");
 }
 void describe(Keys<Expectation>& keys) {
   keys.named("an expectation").place(&Expectation::place).one_of_kinds("expectation", &Expectation::what);

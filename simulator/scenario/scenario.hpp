@@ -246,8 +246,9 @@ struct WorkloadPlan {
   Count jobs{1, 3};
   Count steps{4, 20};
   Span pause{Duration{1'000'000'000}, Duration{20'000'000'000}};
-  Duration from{45'000'000'000};  // by then clients with the default heartbeat are ready
-  Duration rest{60'000'000'000};  // the run goes on at least so long after `until`
+  Duration from{45'000'000'000};    // by then clients with the default heartbeat are ready
+  Duration rest{60'000'000'000};    // the run goes on at least so long after `until`
+  Duration within{75'000'000'000};  // a client waits up to a minute before it asks again
   std::vector<std::string> types;
   std::vector<std::string> drivers;
   std::vector<std::string> without;
@@ -287,6 +288,16 @@ struct CountOf {
   Duration from{};
   std::optional<Duration> to;
 };
+/// Some agent logs a line with this text.
+struct Logs {
+  std::string text;
+};
+/// No agent logs a warning or an error.
+struct NoWarning {
+  std::vector<std::string> except;  // lines that contain one of these
+  Duration from{};
+  std::optional<Duration> to;
+};
 /// The short form of the usual.
 struct JobAtTheEnd {
   std::string job;
@@ -297,7 +308,7 @@ struct JobAtTheEnd {
 };
 struct Expectation {
   Place place;
-  std::variant<AtTheEnd, Always, Never, Eventually, CountOf, JobAtTheEnd> what;
+  std::variant<AtTheEnd, Always, Never, Eventually, CountOf, JobAtTheEnd, Logs, NoWarning> what;
 };
 
 /// A coverage point that a campaign must have reached.

@@ -65,7 +65,10 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
   io_sim::World& world = cluster_.world();
   const auto node = cluster_.find(event.name);
   if (!node) return;
-  if (event.kind == Kind::replace) world.reformat(*node);
+  if (event.kind == Kind::replace) {
+    cluster_.note_replaced(*node);
+    world.reformat(*node);
+  }
   if (event.kind == Kind::back || event.kind == Kind::replace) return bring_back(*node);
   if (!world.is_up(*node)) return;
   if (event.kind == Kind::power_loss) world.lose_power(*node);
@@ -97,6 +100,12 @@ void GeneratedSteps::bring_back(NodeId node) {
 void GeneratedSteps::carry_out(const generated::EndTask& end) {
   if (const auto node = cluster_.find(end.node_name))
     cluster_.world().host(*node).kill_for_memory({end.alloc_id, "main"});
+}
+
+void GeneratedSteps::carry_out(const generated::Relabel& relabel) {
+  const std::string value = relabel.value ? '"' + *relabel.value + '"' : "null";
+  carry_out(generated::Requests{{"POST", "/v1/client/metadata?node_id=" + relabel.node_id,
+                                 R"({"Meta":{")" + relabel.key + "\":" + value + "}}"}});
 }
 
 void GeneratedSteps::carry_out(generated::NewLeader) {

@@ -37,6 +37,7 @@ class GeneratedSteps {
   void carry_out(const generated::Requests& requests);
   void carry_out(const generated::NodeEvent& event);
   void carry_out(const generated::EndTask& end);
+  void carry_out(const generated::Relabel& relabel);
   void carry_out(generated::NewLeader);
   void bring_back(NodeId node);
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -276,10 +277,10 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
 // P01 breaks the first rule of the list, and so on.
 TEST(KnownBugs, EachPromiseIsBrokenByOne) {
   const std::vector<std::string_view> rules = promises::invariants();
-  const auto first_of_clients = std::ranges::find(rules, "HANDOVER");
+  const std::set<std::string_view> of_clients{"HANDOVER", "RESTART", "KILL", "VERDICT", "LIFECYCLE", "EVENTS"};
   for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
     const std::string bug = fmt::format(" --mutant P{:02}", rule - rules.begin() + 1);
-    const std::string campaign = rule < first_of_clients
+    const std::string campaign = !of_clients.contains(*rule)
                                      ? " jobs --seeds 3000 --no-shrink"
                                      : " run " + scenario_path("generated") + " --seeds 100 --shrink-time 0";
     const Output found = run_program(NOMAD_SIM_MUTANTS + campaign + bug);

@@ -1,0 +1,20 @@
+# An operator changes the key of the gossip pool, and servers restart: each comes back with the keys that it had.
+name: gossip-keys
+about: >
+  After a change of keys the one in the configuration file is no longer valid. A server that went back to it would be a
+  stranger to the others.
+cluster:
+  servers: 3
+  config: {encrypt: MDEyMzQ1Njc4OWFiY2RlZg==}
+timeline:
+  - {at: 10s, operator: operator gossip keyring install ZmVkY2JhOTg3NjU0MzIxMA==, exit: 0}
+  - {at: 15s, operator: operator gossip keyring use ZmVkY2JhOTg3NjU0MzIxMA==, exit: 0}
+  - {at: 20s, operator: operator gossip keyring remove ZmVkY2JhOTg3NjU0MzIxMA==, exit: 1}  # it is in use
+  - {at: 25s, operator: operator gossip keyring remove MDEyMzQ1Njc4OWFiY2RlZg==, exit: 0}
+  - {at: 30s, restart: server-1}
+  - {at: 40s, restart: server-2}
+  - {at: 60s, operator: operator gossip keyring list, "on": server-1, exit: 0, says: ZmVkY2JhOTg3NjU0MzIxMA==}
+until: 70s
+expect:
+  - {no_warning_except: [], from: 10s, to: 29s}
+require: [a server restarted]

@@ -1,0 +1,12 @@
+// The operators `version` and `semver`, for versions of up to three numbers.
+#pragma once
+
+#include <optional>
+#include <string>
+
+namespace simulator::promises {
+
+/// `ranges` is like ">= 1.2, < 2". Nothing: these rules cannot tell.
+std::optional<bool> is_in_ranges(const std::string& version, const std::string& ranges, bool is_semver);
+
+}  // namespace simulator::promises
