@@ -1,5 +1,5 @@
-# Artifacts: processes of their own that download, verify and unpack. libcurl and libarchive are not linked but loaded by
-# these processes alone; the build needs their headers.
+# Artifacts: processes of their own that download, verify and unpack. libcurl and libarchive are not linked but loaded when
+# they are needed; the build needs their headers.
 pkg_check_modules(curl REQUIRED libcurl)
 pkg_check_modules(archive REQUIRED libarchive)
 add_library(io_real_fetch STATIC)
@@ -13,4 +13,4 @@ target_sources(io_real_fetch
                workplace.hpp)
 target_include_directories(io_real_fetch PUBLIC ${curl_INCLUDE_DIRS} ${archive_INCLUDE_DIRS})
 target_link_libraries(io_real_fetch
-  PUBLIC core_artifact core_world PRIVATE core_describe io_real_asio io_real_host Boost::json OpenSSL::Crypto ${CMAKE_DL_LIBS})
+  PUBLIC core_artifact core_world PRIVATE core_describe io_real_asio io_real_host Boost::json OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})

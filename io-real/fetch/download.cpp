@@ -1,11 +1,14 @@
 #include "io-real/fetch/download.hpp"
 
 #include <fcntl.h>
+#include <strings.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -20,6 +23,10 @@ using host::Fd;
 
 constexpr long max_redirects = 10;  // as Go's client
 constexpr long connect_timeout_s = 30;
+
+std::string larger_than(std::uint64_t limit) {
+  return "the file is larger than the limit of " + std::to_string(limit) + " bytes";
+}
 
 bool is_interruption(CURLcode code) {
   switch (code) {
@@ -46,6 +53,8 @@ class Transfer {
   Transfer(const Curl& curl, const Download& what, Fd file, Progress& progress)
       : curl_(curl), what_(what), file_(std::move(file)), written_(progress.bytes), validator_(progress.validator) {}
   Report run();
+  /// The answer had `Content-Encoding: gzip`.
+  bool is_gzip_encoded() const { return is_gzip_encoded_; }
 
  private:
   Report report_of(CURLcode code, long status);
@@ -63,6 +72,7 @@ class Transfer {
   std::string error_;  // ours, which libcurl knows nothing of
   std::string next_validator_;
   bool body_began_ = false;
+  bool is_gzip_encoded_ = false;
   bool is_part_ = false;  // the answer begins where we asked it to
 };
 
@@ -145,6 +155,7 @@ std::size_t Transfer::take_header(std::string_view line) {
   if (line.starts_with("HTTP/")) {  // another answer begins: that of a redirect's target
     next_validator_.clear();
     is_part_ = false;
+    is_gzip_encoded_ = false;
     return size;
   }
   const auto colon = line.find(':');
@@ -157,6 +168,7 @@ std::size_t Transfer::take_header(std::string_view line) {
   // A weak ETag ("W/...") promises the same meaning, not the same bytes.
   if (name == "etag" && !value.starts_with("W/")) next_validator_ = value;
   if (name == "last-modified" && next_validator_.empty()) next_validator_ = value;
+  if (name == "content-encoding") is_gzip_encoded_ = ::strcasecmp(std::string(value).c_str(), "gzip") == 0;
   if (name == "content-range") is_part_ = value.starts_with("bytes " + std::to_string(written_) + '-');
   return size;
 }
@@ -180,10 +192,39 @@ std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
   constexpr std::size_t refuse = 0;  // other than `count`: libcurl ends the transfer
   if (!body_began_ && !begin_body()) return refuse;
   if (what_.max_bytes != 0 && count > what_.max_bytes - std::min(what_.max_bytes, written_))
-    return error_ = "the file is larger than the limit of " + std::to_string(what_.max_bytes) + " bytes", refuse;
+    return error_ = larger_than(what_.max_bytes), refuse;
   if (!host::write_all(file_.get(), {bytes, count})) return error_ = errno_text("write", errno), refuse;
   written_ += count;
   return count;
+}
+
+// A job that names an encoding itself gets it. And some servers call a ".tar.gz" gzip-encoded, though its checksum is
+// that of the compressed file.
+bool wants_it_encoded(const Download& what) {
+  return what.url.path.ends_with(".gz") || what.url.path.ends_with(".tgz") ||
+         std::ranges::any_of(what.headers, [](const auto& header) {
+           return ::strcasecmp(header.first.c_str(), "Accept-Encoding") == 0;
+         });
+}
+
+// Replaces the file by what it encodes. It is done after the download, so that one that broke off can be continued.
+std::string decode_gzip(const std::string& path, std::uint64_t max_bytes) {
+  const std::unique_ptr<gzFile_s, int (*)(gzFile)> encoded(::gzopen(path.c_str(), "rbe"), &::gzclose);
+  if (!encoded || ::unlink(path.c_str()) != 0) return errno_text("open " + path, errno);
+  const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+  if (!file) return errno_text("open " + path, errno);
+  constexpr unsigned block_bytes = 64 * 1024;
+  std::string block(block_bytes, '\0');
+  std::uint64_t total = 0;
+  for (int count = 0; (count = ::gzread(encoded.get(), block.data(), block_bytes)) > 0;) {
+    total += static_cast<std::uint64_t>(count);
+    if (max_bytes != 0 && total > max_bytes) return larger_than(max_bytes);
+    if (!host::write_all(file.get(), {block.data(), static_cast<std::size_t>(count)}))
+      return errno_text("write", errno);
+  }
+  int code = Z_OK;
+  ::gzerror(encoded.get(), &code);
+  return code == Z_OK ? "" : "the gzip encoding of the file is damaged";
 }
 
 }  // namespace
@@ -195,7 +236,12 @@ Report download(const Curl& curl, const Download& what, const std::string& path,
       return {"invalid header field \"" + name + '"'};
   Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
   if (!file) return {errno_text("open " + path, errno)};
-  Report report = Transfer(curl, what, std::move(file), progress).run();
+  Transfer transfer(curl, what, std::move(file), progress);
+  Report report = transfer.run();
+  if (report.error.empty() && transfer.is_gzip_encoded() && !wants_it_encoded(what)) {
+    report.error = decode_gzip(path, what.max_bytes);
+    progress = {};  // the file is no longer what the server sent
+  }
   progress.complete = report.error.empty();
   return report;
 }

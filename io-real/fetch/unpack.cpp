@@ -44,7 +44,7 @@ class Unpacker {
   std::string add_hard_link(const std::string& name, const Fd& folder, const std::string& last,
                             const std::string& target);
   std::string add_file(const std::string& name, const Fd& folder, const std::string& last, archive_entry* entry);
-  std::string copy_data(const std::string& name, const Fd& file);
+  std::string copy_data(const std::string& name, const Fd& file, std::uint64_t declared_size);
   std::string problem() const;
   std::string too_large() const { return "archive larger than limit: " + std::to_string(what_.max_bytes) + " bytes"; }
 
@@ -174,7 +174,7 @@ std::string Unpacker::add_file(const std::string& name, const Fd& folder, const 
   const Fd file(::openat(folder.get(), last.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file) return errno_text(name, errno);
   ++files_;
-  if (auto error = copy_data(name, file); !error.empty()) return error;
+  if (auto error = copy_data(name, file, size); !error.empty()) return error;
   const auto mode = static_cast<mode_t>(library_.perm(entry) & 0777);
   ::fchmod(file.get(), mode == 0 ? 0644 : mode | 0600);
   if (library_.mtime_is_set(entry) != 0) {
@@ -184,7 +184,7 @@ std::string Unpacker::add_file(const std::string& name, const Fd& folder, const 
   return "";
 }
 
-std::string Unpacker::copy_data(const std::string& name, const Fd& file) {
+std::string Unpacker::copy_data(const std::string& name, const Fd& file, std::uint64_t declared_size) {
   const void* data = nullptr;
   std::size_t size = 0;
   la_int64_t offset = 0;
@@ -201,7 +201,10 @@ std::string Unpacker::copy_data(const std::string& name, const Fd& file) {
       return errno_text(name, errno);
   }
   if (result != ARCHIVE_EOF) return problem() + " (" + name + ')';
-  return ::ftruncate(file.get(), static_cast<off_t>(end)) == 0 ? "" : errno_text(name, errno);
+  // libarchive hands out no block for a hole at the end. add_file has checked the declared size against the limit.
+  const std::uint64_t whole = std::max(end, declared_size);
+  bytes_ += whole - end;
+  return ::ftruncate(file.get(), static_cast<off_t>(whole)) == 0 ? "" : errno_text(name, errno);
 }
 
 }  // namespace

@@ -49,6 +49,12 @@ TEST_F(FetchTest, ArchivesAreUnpacked) {
   EXPECT_EQ(text("local/app/run"), "hello, artifact\n");
 }
 
+TEST_F(FetchTest, ASparseFileKeepsTheHoleAtItsEnd) {
+  EXPECT_EQ(fetch("/sparse.tar"), "");
+  EXPECT_EQ(fs::file_size(task() / "local/disk"), 2U << 20);
+  EXPECT_TRUE(text("local/disk").starts_with("hello, artifact\n"));
+}
+
 TEST_F(FetchTest, AnArchiveMayBeLeftAsItIsOrGiveOneFolderOrFile) {
   auto artifact = order("/archive/good.tar.gz");
   artifact.options["archive"] = "false";

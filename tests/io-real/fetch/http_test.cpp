@@ -31,6 +31,20 @@ TEST_F(FetchTest, AFileGoesIntoTheDestination) {
   EXPECT_EQ(text("local/\u00fcber"), hello);
 }
 
+TEST_F(FetchTest, AGzipEncodingIsUndoneWithinTheLimit) {
+  auto artifact = order("/encoded/text");
+  artifact.options["checksum"] = "sha256:" + sha256;
+  EXPECT_EQ(fetch(artifact).error, "");
+  EXPECT_EQ(text("local/text"), hello);
+  EXPECT_EQ(fetch("/encoded/cut"), "the gzip encoding of the file is damaged");
+  artifact = order("/encoded/large");
+  artifact.limits.bytes = 100'000;
+  EXPECT_EQ(fetch(artifact).error, "the file is larger than the limit of 100000 bytes");
+  artifact.headers["accept-encoding"] = "gzip";
+  EXPECT_EQ(fetch(artifact).error, "");
+  EXPECT_TRUE(text("local/large").starts_with("\x1F\x8B"));
+}
+
 TEST_F(FetchTest, ModeFileNamesTheFileItself) {
   auto artifact = order("/text");
   artifact.mode = "file";

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A web server with everything that goes wrong on the way to an artifact. Prints its port; ends when its input does."""
 import base64
+import gzip
 import http.server
 import io
 import os
@@ -66,6 +67,15 @@ def make_archive(name: str) -> bytes:
                 info.size = len(data)
                 packed.addfile(info, io.BytesIO(data))
     return out.getvalue()
+
+
+def sparse_archive() -> bytes:
+    """A file of 2 MiB that ends with a hole."""
+    with tempfile.TemporaryDirectory(dir=sys.argv[1]) as folder:
+        with open(f"{folder}/disk", "wb") as disk:
+            disk.write(TEXT)
+            disk.truncate(2 << 20)
+        return subprocess.run(["tar", "-Sc", "disk"], cwd=folder, check=True, stdout=subprocess.PIPE).stdout
 
 
 def git(folder: pathlib.Path, *words: str) -> None:
@@ -174,6 +184,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         folder, _, name = path[1:].partition("/")
         if folder == "archive":
             self.answer(200, make_archive(name))
+        elif path == "/sparse.tar":
+            self.answer(200, sparse_archive())
+        elif folder == "encoded":
+            whole = gzip.compress(LARGE if name == "large" else TEXT)
+            self.answer(200, whole[:-6] if name == "cut" else whole, Content_Encoding="gzip")
         elif folder == "git":
             self.git_backend("/" + name, url.query)
         elif folder == "private-git":
