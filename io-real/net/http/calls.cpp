@@ -97,7 +97,7 @@ class OpenConnect : public Open, public std::enable_shared_from_this<OpenConnect
     dialer_ = std::make_shared<Dialer>(
         loop_, [self = shared_from_this()](std::string error) { self->finish(std::move(error)); });
     patience_.begin(what_.timeout, [self = shared_from_this()] { self->finish(self->dialer_->timed_out()); });
-    dialer_->dial(to->host, to->port);
+    dialer_->dial(to->host, to->port, what_.timeout);
   }
   void stop() override {
     tell_ = nullptr;
@@ -199,7 +199,7 @@ void OpenHttp::begin() {
   patience_.begin(what_.timeout,
                   [self = shared_from_this()] { self->finish(self->timed_out(), world::ErrorCode::timed_out); });
   if (what_.unix_socket.empty())
-    dialer_->dial(host_, port_);
+    dialer_->dial(host_, port_, what_.timeout);
   else
     dialer_->dial_unix(what_.unix_socket);
 }

@@ -2,6 +2,7 @@
 
 #include <sys/un.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -10,13 +11,16 @@
 
 #include "core/base/address.hpp"
 #include "io-real/net/go_error.hpp"
+#include "io-real/net/http/name_lookups.hpp"
 
 namespace io_real::net::http {
 
 namespace asio = boost::asio;
 using ErrorCode = boost::system::error_code;
 
-void Dialer::dial(const std::string& host, std::uint16_t port) {
+void Dialer::dial(const std::string& host, std::uint16_t port, std::chrono::nanoseconds timeout) {
+  constexpr std::chrono::nanoseconds longest = std::chrono::seconds(20);
+  timeout_ = timeout.count() > 0 ? std::min(timeout, longest) : longest;
   const auto add = [this](const asio::ip::tcp::endpoint& endpoint) {
     endpoints_.emplace_back(endpoint);
     const std::string ip = endpoint.address().to_string();
@@ -29,13 +33,14 @@ void Dialer::dial(const std::string& host, std::uint16_t port) {
     return connect(0);
   }
   doing_ = "dial tcp: lookup " + host;
-  resolver_.async_resolve(host, std::to_string(port),
-                          [self = shared_from_this(), host, add](const ErrorCode& error, const auto& found) {
-                            if (!self->done_) return;
-                            if (error || found.empty()) return self->end("dial tcp: lookup " + host + ": no such host");
-                            for (const auto& one : found) add(one.endpoint());
-                            self->connect(0);
-                          });
+  asio::use_service<NameLookups>(static_cast<asio::execution_context&>(loop_))
+      .find(host, [weak = weak_from_this(), port, add](const Addresses& found) {
+        const auto self = weak.lock();
+        if (!self || !self->done_) return;
+        if (!found) return self->end("dial tcp: " + found.error());
+        for (const core::Address& one : *found) add({asio::ip::make_address(one.ip_text()), port});
+        self->connect(0);
+      });
 }
 
 void Dialer::dial_unix(const std::string& path) {
@@ -53,11 +58,22 @@ void Dialer::connect(std::size_t which) {
   ErrorCode ignored;
   socket_.close(ignored);
   doing_ = "dial " + names_[which];
+  trying_ = which;
+  if (which + 1 < endpoints_.size()) {
+    constexpr std::chrono::nanoseconds shortest = std::chrono::milliseconds(300);
+    timer_.expires_after(std::max(timeout_ / std::ssize(endpoints_), shortest));
+    timer_.async_wait([self = shared_from_this(), which](const ErrorCode& cancelled) {
+      ErrorCode closed;
+      if (!cancelled && self->done_ && self->trying_ == which) self->socket_.close(closed);
+    });
+  }
   socket_.async_connect(endpoints_[which], [self = shared_from_this(), which](const ErrorCode& error) {
     if (!self->done_) return;
-    if (!error) return self->end("");
+    self->timer_.cancel();
+    const bool is_too_late = error == asio::error::operation_aborted || (!error && !self->socket_.is_open());
+    if (!error && !is_too_late) return self->end("");
     if (self->first_error_.empty())
-      self->first_error_ = "dial " + self->names_[which] + ": connect: " + go_error(error.value());
+      self->first_error_ = is_too_late ? self->timed_out() : self->doing_ + ": connect: " + go_error(error.value());
     if (which + 1 < self->endpoints_.size()) return self->connect(which + 1);
     self->end(self->first_error_);
   });
@@ -70,7 +86,7 @@ void Dialer::end(std::string error) {
 void Dialer::stop() {
   done_ = nullptr;
   ErrorCode ignored;
-  resolver_.cancel();
+  timer_.cancel();
   socket_.close(ignored);
 }
 

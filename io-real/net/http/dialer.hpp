@@ -1,6 +1,7 @@
 // Connects to a host and port, or to a Unix socket. The folder's own.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -9,6 +10,7 @@
 #include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 namespace io_real::net::http {
 
@@ -18,9 +20,11 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   /// Called once: connected, or why not, in Go's words ("dial tcp 10.0.0.5:80: connect: connection refused").
   using Done = std::function<void(std::string error)>;
 
-  Dialer(boost::asio::io_context& loop, Done done) : socket_(loop), resolver_(loop), done_(std::move(done)) {}
+  Dialer(boost::asio::io_context& loop, Done done) : loop_(loop), socket_(loop), timer_(loop), done_(std::move(done)) {}
 
-  void dial(const std::string& host, std::uint16_t port);
+  /// The addresses of a name are tried in turn. Each but the last gets its share of `timeout` (zero: 20 s), so that one
+  /// that drops packets does not hide the others. Ending the last attempt is the caller's job.
+  void dial(const std::string& host, std::uint16_t port, std::chrono::nanoseconds timeout = {});
   void dial_unix(const std::string& path);
   /// Nothing more is told.
   void stop();
@@ -33,8 +37,11 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   void connect(std::size_t which);
   void end(std::string error);
 
+  boost::asio::io_context& loop_;
   Socket socket_;
-  boost::asio::ip::tcp::resolver resolver_;
+  boost::asio::steady_timer timer_;  // of the attempt at one address
+  std::chrono::nanoseconds timeout_{};
+  std::size_t trying_ = 0;
   Done done_;
   std::vector<Endpoint> endpoints_;
   std::vector<std::string> names_;  // of them, "tcp 10.0.0.5:80"

@@ -1,0 +1,51 @@
+// Names to addresses for the dialers of one loop. Each name has a thread of its own while it is looked up, and all who
+// ask for it meanwhile share the answer: a silent name server holds up only those who need it. The folder's own.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+
+#include "io-real/net/lookup.hpp"
+
+namespace io_real::net::http {
+
+/// Different names that are looked up at once; one more is answered with an error.
+inline constexpr std::size_t max_names_at_once = 256;
+
+/// A service of the loop: boost::asio::use_service<NameLookups>(loop).
+class NameLookups : public boost::asio::execution_context::service {
+ public:
+  using key_type = NameLookups;
+  static inline boost::asio::execution_context::id id;
+  using LookUp = std::function<Addresses(const std::string& name)>;
+  using Done = std::function<void(const Addresses&)>;
+
+  /// `loop` is an io_context. `blocking` is called on other threads.
+  explicit NameLookups(boost::asio::execution_context& loop, LookUp blocking = look_up);
+
+  /// `done` is called on the loop's thread, never from within this.
+  void find(const std::string& name, Done done);
+
+ private:
+  struct Shared;
+  struct Waiting {
+    boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keeps_loop_running;
+    std::vector<Done> all;
+  };
+  /// Does not wait for the look-ups under way, which may take half a minute.
+  void shutdown() override;
+  void found(const std::string& name, const Addresses& addresses);
+
+  boost::asio::io_context& loop_;
+  std::shared_ptr<Shared> shared_;
+  std::map<std::string, Waiting> waiting_;
+};
+
+}  // namespace io_real::net::http
