@@ -11,7 +11,8 @@ namespace core::world {
 ///   stat PATH                fails unless it is there
 ///   folders TOP PATH...      makes TOP for the agent alone, and the folders below it for any user
 ///   prune TOP PATH...        removes the sockets and empty folders from each path up to TOP
-///   grpc SOCKET METHOD       makes one call: the request comes on standard input, the response is printed
+///   grpc SOCKET METHOD       makes one call: the request comes on standard input, the response is printed;
+///                            the variable GRPC_TIMEOUT is sent as the header `grpc-timeout`
 inline constexpr const char* volume_argument = "__volume";
 
 }  // namespace core::world

@@ -66,7 +66,7 @@ std::string percent_decoded(std::string_view text) {
 }  // namespace
 
 std::expected<std::string, std::string> call_grpc(const std::string& socket, const std::string& method,
-                                                  const std::string& request) {
+                                                  const std::string& request, const std::string& timeout) {
   // By its descriptor: the path may be too long for a socket address, and a link that a plugin made is not followed.
   const host::Fd file(::open(socket.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   if (!file) return rpc_error(unavailable, fmt::format("dial unix {}: {}", socket, std::strerror(errno)));
@@ -81,6 +81,7 @@ std::expected<std::string, std::string> call_grpc(const std::string& socket, con
   curl_slist* headers = nullptr;
   for (const char* const header : {"content-type: application/grpc", "te: trailers"})
     headers = curl->slist_append(headers, header);
+  if (!timeout.empty()) headers = curl->slist_append(headers, ("grpc-timeout: " + timeout).c_str());
   curl->easy_setopt(easy, CURLOPT_URL, ("http://localhost/" + method).c_str());
   curl->easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, fmt::format("/proc/self/fd/{}", file.get()).c_str());
   curl->easy_setopt(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE));

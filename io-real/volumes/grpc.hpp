@@ -7,7 +7,8 @@
 namespace io_real::volumes {
 
 /// `method` is "csi.v1.Identity/Probe". Errors read as Go's do: "rpc error: code = NotFound desc = no such volume".
+/// `timeout` tells the server how long it has, in gRPC's form: "500m" for 500 ms. Empty: no limit.
 std::expected<std::string, std::string> call_grpc(const std::string& socket, const std::string& method,
-                                                  const std::string& request);
+                                                  const std::string& request, const std::string& timeout);
 
 }  // namespace io_real::volumes

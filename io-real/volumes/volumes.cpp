@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <iostream>
@@ -68,8 +69,10 @@ Result remove_volume(const fs::path& path) {
 Result carry_out(std::string_view what, const std::string& path, std::span<const std::string> more) {
   if (what == "plugins") return list_plugins(path);
   if (what == "stat") return ::access(path.c_str(), F_OK) == 0 ? Result() : failed("stat", path);
-  if (what == "grpc" && more.size() == 1)
-    return call_grpc(path, more[0], {std::istreambuf_iterator<char>(std::cin), {}});
+  if (what == "grpc" && more.size() == 1) {
+    const char* const timeout = std::getenv("GRPC_TIMEOUT");
+    return call_grpc(path, more[0], {std::istreambuf_iterator<char>(std::cin), {}}, timeout != nullptr ? timeout : "");
+  }
   if (what == "mkdir" && more.size() == 3)
     return make_volume(path, static_cast<mode_t>(std::stoll(more[0])), static_cast<uid_t>(std::stoll(more[1])),
                        static_cast<gid_t>(std::stoll(more[2])));

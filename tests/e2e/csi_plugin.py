@@ -185,7 +185,10 @@ class Handler(grpc.GenericRpcHandler):
         def call(request, context):
             with open(STORE / "calls", "a", encoding="utf-8") as calls:
                 calls.write(f"{method} {NODE}\n")
+            if (STORE / f"busy-{method}").exists():
+                return context.abort(grpc.StatusCode.ABORTED, "an operation is pending")
             try:
+                assert context.time_remaining() <= 121, "the call has no deadline"
                 assert not (STORE / f"fail-{method}").exists(), "told to fail"
                 return getattr(Plugin(), method)(request) or {}
             except AssertionError as error:

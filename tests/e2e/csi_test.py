@@ -153,6 +153,16 @@ class CsiTest(volumes.TestCase):
         self.assertEqual(self.mounts(agent), [])
         self.written(self.data, "web", "web")
 
+    def test_a_plugin_that_is_busy_is_asked_again(self):
+        agent = self.with_plugin()
+        self.create(agent)
+        (self.store / "busy-NodeStageVolume").touch()
+        self.run_job(agent, "db", volumes.writer("db", request()))
+        wait_until(lambda: len(self.calls(("NodeStageVolume",))) > 6, "more attempts than another error gets")
+        (self.store / "busy-NodeStageVolume").unlink()
+        agent.running("db")
+        self.assertEqual(len(agent.allocs("db")), 1)
+
     def test_failures_are_told(self):
         agent = self.with_plugin()
         self.create(agent)

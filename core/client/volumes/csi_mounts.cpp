@@ -12,6 +12,7 @@ constexpr Duration longest_claim_wait = 5s;
 constexpr Duration longest_unmount_wait = 1min;
 constexpr Duration claim_timeout = 30s;
 constexpr std::int32_t quiet_failures = 5;  // about three seconds' worth; the next one is told, and fails a mount
+constexpr std::int32_t max_counted_failures = 20;  // over a minute's worth; fails a mount whose plugin stays busy
 
 std::string staging_path(const std::string& root, const StoredMount& mount) {
   return fmt::format("{}/staging/{}/{}/{}", root, path_segment(mount.namespace_), path_segment(mount.volume_id),
@@ -74,7 +75,7 @@ void CsiMounts::enter(Mount& mount, Phase phase) {
 }
 
 void CsiMounts::note_failure(Turn& turn, Mount& mount, const std::string& why) {
-  mount.failures = std::min(mount.failures + 1, 20);
+  mount.failures = std::min(mount.failures + 1, max_counted_failures);
   mount.retry_at =
       turn.now.instant + std::min(first_mount_backoff * (1 << mount.failures),
                                   mount.phase < Phase::mounted ? longest_claim_wait : longest_unmount_wait);
@@ -198,7 +199,11 @@ void CsiMounts::ran(Turn& turn, Mount& mount, const world::ProgramRan& answer) {
   if (is_mounting ? result.has_value() : wire::csi::is_undone(result))
     return enter(mount, static_cast<Phase>(std::to_underlying(mount.phase) + 1));
   note_failure(turn, mount, result.error());
-  if (is_mounting && mount.failures > quiet_failures) mount.phase = Phase::failed;
+  // ABORTED says that another operation on the volume is under way, and that the caller is to try again (CSI, "Error
+  // Scheme").
+  const bool is_busy = result.error().starts_with("rpc error: code = Aborted ");
+  if (is_mounting && mount.failures >= (is_busy ? max_counted_failures : quiet_failures + 1))
+    mount.phase = Phase::failed;
 }
 
 Instant CsiMounts::deadline() const {

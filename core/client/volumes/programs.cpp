@@ -10,8 +10,10 @@ world::RunProgram volume_helper(std::vector<std::string> arguments) {
   return {.argv = std::move(arguments), .timeout = 2min, .output_limit = 4 << 20};
 }
 
-world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request) {
+world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request, Duration timeout) {
   world::RunProgram out = volume_helper({"grpc", socket, fmt::format("csi.v1.{}", method)});
+  out.timeout = timeout;
+  out.env["GRPC_TIMEOUT"] = fmt::format("{}m", timeout / 1ms);
   out.input = std::move(request);
   return out;
 }

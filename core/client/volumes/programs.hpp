@@ -12,7 +12,8 @@ namespace core::client {
 /// The agent's own helper (core/world/volume_program.hpp).
 world::RunProgram volume_helper(std::vector<std::string> arguments);
 /// A call of a CSI plugin; `method` is "Node/NodeStageVolume".
-world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request = {});
+world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request = {},
+                           Duration timeout = 2min);
 /// What the helper printed, or why it failed.
 wire::rpc::VolumeResult helper_result(const world::ProgramRan& ran);
 

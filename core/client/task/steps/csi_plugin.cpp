@@ -147,8 +147,7 @@ class CsiPluginStep final : public Step {
 
   void ask(StepTurn& turn, std::size_t question) {
     const std::string_view method = plugin_questions[question].method;
-    world::RunProgram call = csi_call(plugin_.socket, method);
-    call.timeout = probe_timeout;
+    world::RunProgram call = csi_call(plugin_.socket, method, {}, probe_timeout);
     calls_.send<world::ProgramRan>(turn, std::move(call), fmt::format("the answer to {}", method),
                                    [this, question](StepTurn& next, const world::ProgramRan& ran) {
                                      answered(next, question,
