@@ -121,7 +121,7 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   nomad_targets_of(targets agent core/acl core/agent core/api core/artifact core/client core/consul core/cron core/drivers core/hcl
     core/jobspec core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
-    io-real/net/http)
+    io-real/net/http io-real/outgoing)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O1)
   endforeach()

@@ -4,4 +4,4 @@ target_sources(agent_daemon
   PRIVATE banner.cpp calls_thread.cpp daemon.cpp host_config.cpp host_thread.cpp journal.cpp recorder.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES banner.hpp calls_thread.hpp daemon.hpp host_config.hpp host_thread.hpp journal.hpp recorder.hpp)
 target_link_libraries(agent_daemon
-  PUBLIC core_agent io_real_fetch io_real_host io_real_loop PRIVATE agent_config io_real_asio io_real_engine io_real_thread fmt::fmt Threads::Threads)
+  PUBLIC core_agent io_real_fetch io_real_host io_real_loop PRIVATE agent_config io_real_asio io_real_engine io_real_outgoing io_real_thread fmt::fmt Threads::Threads)

@@ -13,7 +13,7 @@
 
 #include "io-real/host/programs.hpp"
 #include "io-real/host/task_files.hpp"
-#include "io-real/net/http/calls.hpp"
+#include "io-real/outgoing/calls.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace agent::daemon {
@@ -24,7 +24,7 @@ struct CallsThread::Impl {
   boost::asio::io_context context{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
   std::function<void(world::Event)> deliver;
-  io_real::net::http::Calls calls{context, deliver};
+  io_real::outgoing::Calls calls{context, deliver};
   io_real::host::Programs programs{context};
   std::map<world::WorkToken, std::uint64_t> running;  // to their numbers in `programs`
   std::thread thread;

@@ -11,7 +11,7 @@
 #include "io-real/engine/engine.hpp"
 #include "io-real/host/sessions.hpp"
 #include "io-real/host/task_socket.hpp"
-#include "io-real/net/http/calls.hpp"
+#include "io-real/outgoing/calls.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace agent::daemon {
@@ -30,7 +30,7 @@ struct HostThread::Impl {
   io_real::fetch::Fetcher fetcher;
   io_real::host::Host host;
   io_real::engine::Engine engine;
-  io_real::net::http::Calls calls;
+  io_real::outgoing::Calls calls;
   io_real::host::Sessions sessions;
   std::thread thread;
 
@@ -58,7 +58,7 @@ struct HostThread::Impl {
   void on(const CarriedBy<io_real::fetch::Fetcher> auto& effect) { fetcher.carry_out(effect); }
   void on(const CarriedBy<io_real::host::Host> auto& effect) { host.carry_out(effect); }
   void on(const CarriedBy<io_real::engine::Engine> auto& effect) { engine.carry_out(effect); }
-  void on(const CarriedBy<io_real::net::http::Calls> auto& effect) { calls.carry_out(effect); }
+  void on(const CarriedBy<io_real::outgoing::Calls> auto& effect) { calls.carry_out(effect); }
   void on(const CarriedBy<io_real::host::Sessions> auto& effect) { sessions.carry_out(effect); }
   void on(const core::world::EndWork& effect) {
     host.carry_out(effect);

@@ -29,6 +29,7 @@ world::WorkToken Connection::send(const char* method, const std::string& path, s
   call.tls = config_.tls;
   call.timeout = timeout;
   call.answer_limit = largest_answer;
+  call.to_service = true;
   const world::WorkToken token = call.token;
   effects.push_back(std::move(call));
   return token;

@@ -30,6 +30,7 @@ world::CallHttp request(const Config& config, const Access& access, const char* 
   call.tls = config.tls;
   call.timeout = patience;
   call.answer_limit = largest_answer;
+  call.to_service = true;
   return call;
 }
 

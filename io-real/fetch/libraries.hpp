@@ -1,5 +1,5 @@
-// libcurl and libarchive, loaded by the process that fetches and by no other: with all that they bring they would more
-// than double the memory of an idle agent.
+// libcurl and libarchive, loaded by the process that first needs them: with all that they bring they would more than
+// double the memory of an idle agent.
 #pragma once
 
 #include <archive.h>
@@ -20,6 +20,14 @@ struct Curl {
   decltype(&::curl_easy_getinfo) easy_getinfo;
   decltype(&::curl_easy_perform) easy_perform;
   decltype(&::curl_easy_strerror) easy_strerror;
+  decltype(&::curl_multi_init) multi_init;
+  decltype(&::curl_multi_cleanup) multi_cleanup;
+  decltype(&::curl_multi_add_handle) multi_add_handle;
+  decltype(&::curl_multi_remove_handle) multi_remove_handle;
+  decltype(&::curl_multi_perform) multi_perform;
+  decltype(&::curl_multi_poll) multi_poll;
+  decltype(&::curl_multi_wakeup) multi_wakeup;
+  decltype(&::curl_multi_info_read) multi_info_read;
   decltype(&::curl_slist_append) slist_append;
   decltype(&::curl_slist_free_all) slist_free_all;
 };

@@ -27,7 +27,6 @@ namespace json = boost::json;
 
 constexpr Duration fetch_timeout = 20s;
 constexpr std::uint64_t longest_document = 1 << 20;
-constexpr int max_redirects = 10;
 constexpr std::string_view discovery_path = "/.well-known/openid-configuration";
 
 template <class T>
@@ -43,36 +42,14 @@ Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wa
   if (const auto found = call.request.fetched.find(key); found != call.request.fetched.end()) return &found->second;
   wanted.timeout = fetch_timeout;
   wanted.answer_limit = longest_document;
+  wanted.to_service = true;
   wanted.headers["User-Agent"] = {"nomad"};
   return std::unexpected(FetchDocument{std::move(wanted), std::move(key)});
 }
 
-// Where a redirect leads; empty if the answer is none, or if it would leave HTTPS.
-std::string redirected(const std::string& url, const world::HttpAnswered& answer) {
-  const auto location = answer.headers.find("location");
-  if (answer.status / 100 != 3 || location == answer.headers.end()) return "";
-  std::string next = location->second;
-  const std::size_t host = url.find("//");
-  if (next.starts_with("//"))
-    next.insert(0, url.substr(0, host));
-  else if (next.starts_with('/'))
-    next.insert(0, url.substr(0, url.find('/', host + 2)));
-  else if (!next.contains("://"))
-    next.insert(0, url.substr(0, url.substr(0, url.find('?')).rfind('/') + 1));
-  return url.starts_with("https://") && !next.starts_with("https://") ? "" : next;
-}
-
 /// The JSON object that a call gives: an outcome as long as it is not here, and where there is none.
-Known<json::object> document(const Call& call, world::CallHttp wanted, const std::string& way = "") {
+Known<json::object> document(const Call& call, const world::CallHttp& wanted, const std::string& way = "") {
   auto found = answer_to(call, wanted, way + wanted.url);
-  // Credentials are not taken to another address.
-  const bool is_public = wanted.method == "GET" && wanted.headers.empty();
-  for (int redirects = 0; found && is_public && redirects < max_redirects; ++redirects) {
-    const std::string next = redirected(wanted.url, **found);
-    if (next.empty()) break;
-    wanted.url = next;
-    found = answer_to(call, wanted, next);
-  }
   if (!found) return std::unexpected(std::move(found.error()));
   const world::HttpAnswered& answer = **found;
   const auto failed = [&](const std::string& why) {
@@ -181,10 +158,10 @@ Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfi
   in_header.headers["Authorization"] = {"Basic " + base::to_base64(base::url_escaped(config.oidc_client_id) + ":" +
                                                                    base::url_escaped(config.oidc_client_secret))};
   const auto first = answer_to(call, in_header, endpoint);
-  if (!first || (*first)->status / 100 != 4) return document(call, std::move(in_header));
+  if (!first || (*first)->status / 100 != 4) return document(call, in_header);
   in_form.body += "&" + parameter("client_id", config.oidc_client_id);
   if (!config.oidc_client_secret.empty()) in_form.body += "&" + parameter("client_secret", config.oidc_client_secret);
-  return document(call, std::move(in_form), "form ");
+  return document(call, in_form, "form ");
 }
 
 }  // namespace
@@ -268,7 +245,7 @@ Outcome acl_oidc_complete(Call& call) {
   if (!config.oidc_disable_user_info && !about_user.empty()) {
     world::CallHttp ask = get(about_user, authorities);
     ask.headers = {{"Authorization", {"Bearer " + text_in(*answer, "access_token")}}};
-    auto user = document(call, std::move(ask));
+    auto user = document(call, ask);
     if (!user) return std::move(user.error());
     // OpenID Connect Core 5.3.2: the access token may have been swapped for another user's.
     if (text_in(*user, "sub") != text_in(*claims, "sub"))

@@ -1,0 +1,50 @@
+// Carries out what core asks of others over HTTP and TCP (core/world/calls.hpp). A call with `to_service` follows
+// redirects and goes through the environment's proxy; README.md tells which transport makes it.
+#pragma once
+
+#include <chrono>
+#include <expected>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "io-real/net/http/calls.hpp"
+#include "io-real/outgoing/curl_calls.hpp"
+#include "io-real/outgoing/proxies.hpp"
+
+namespace io_real::outgoing {
+
+class Calls {
+ public:
+  /// Called on the loop's thread, never from within carry_out.
+  using Deliver = net::http::Calls::Deliver;
+
+  /// `loop` must outlive it, and is not run after its end. All calls are made on the loop's thread.
+  Calls(boost::asio::io_context& loop, Deliver deliver, Proxies proxies = Proxies::from_environment());
+
+  void carry_out(const core::world::CallHttp& effect);
+  void carry_out(const core::world::ConnectTcp& effect) { direct_.carry_out(effect); }
+  /// Hangs up. Tokens of others' work are left alone.
+  void carry_out(const core::world::EndWork& effect);
+
+ private:
+  struct ServiceCall {
+    core::world::CallHttp request;  // the one under way
+    std::chrono::steady_clock::time_point sent;
+    int redirects = 0;
+  };
+  void send(const core::world::CallHttp& request);
+  /// From any thread. The answer is dropped if its call has ended by then.
+  void post(core::world::HttpAnswered answer);
+  void answered(core::world::HttpAnswered answer);
+
+  boost::asio::io_context& loop_;
+  Deliver deliver_;
+  Proxies proxies_;
+  std::map<core::world::WorkToken, ServiceCall> service_calls_;
+  net::http::Calls direct_;
+  std::optional<std::expected<std::unique_ptr<CurlCalls>, std::string>> curl_;  // nothing until it is needed
+};
+
+}  // namespace io_real::outgoing

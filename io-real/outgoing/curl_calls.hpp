@@ -1,0 +1,34 @@
+// HTTP calls by libcurl's multi interface, on a thread of their own. Redirects are answers like others.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "core/world/calls.hpp"
+
+namespace io_real::outgoing {
+
+class CurlCalls {
+ public:
+  /// Called on the thread of the calls.
+  using Deliver = std::function<void(core::world::HttpAnswered)>;
+
+  /// Loads libcurl. The error names what is missing.
+  static std::expected<std::unique_ptr<CurlCalls>, std::string> open(Deliver deliver);
+  /// Ends all calls. Nothing is delivered afterwards.
+  ~CurlCalls();
+
+  /// `proxy` is a URL, or empty for none.
+  void begin(core::world::CallHttp call, std::string proxy);
+  /// Hangs up. An answer may be on its way already.
+  void end(core::world::WorkToken token);
+
+ private:
+  class Worker;
+  explicit CurlCalls(std::unique_ptr<Worker> worker);
+  std::unique_ptr<Worker> worker_;
+};
+
+}  // namespace io_real::outgoing

@@ -1,0 +1,53 @@
+// One CallHttp as an easy handle of libcurl. The folder's own.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "core/world/calls.hpp"
+#include "io-real/fetch/libraries.hpp"
+
+namespace io_real::outgoing {
+
+class CurlTransfer {
+ public:
+  /// `curl` must outlive it.
+  CurlTransfer(const fetch::Curl& curl, core::world::CallHttp call);
+  ~CurlTransfer();
+  CurlTransfer(const CurlTransfer&) = delete;
+  CurlTransfer& operator=(const CurlTransfer&) = delete;
+
+  /// Makes the handle ready to be run, or says why the call cannot be made. `proxy` is empty for none.
+  std::string prepare(const std::string& proxy);
+  CURL* handle() const { return easy_; }
+  /// To be called once, when libcurl has ended the transfer with `result`. Errors are in Go's words.
+  core::world::HttpAnswered finish(CURLcode result);
+
+ private:
+  template <class Value>
+  void set(CURLoption option, Value value) {
+    curl_.easy_setopt(easy_, option, value);
+  }
+  long number(CURLINFO what) const;
+  std::string set_destination(const std::string& proxy);
+  std::string set_request();
+  std::string set_certificates();
+  std::size_t take_header(std::string_view line);
+  std::size_t take_body(std::string_view bytes);
+  std::string error_of(CURLcode result) const;
+
+  const fetch::Curl& curl_;
+  core::world::CallHttp call_;
+  CURL* easy_;
+  curl_slist* headers_ = nullptr;
+  curl_slist* connect_to_ = nullptr;
+  std::string host_;
+  std::string address_;  // "vault.example:8200"
+  bool has_proxy_ = false;
+  bool has_head_ = false;  // of the answer, whole
+  bool is_full_ = false;   // `answer_limit` is reached
+  core::world::HttpAnswered answer_;
+};
+
+}  // namespace io_real::outgoing

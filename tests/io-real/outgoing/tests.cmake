@@ -1,0 +1,1 @@
+nomad_test(tests_io_real_outgoing io-real/outgoing LINK io_real_outgoing io_real_asio_ssl)
