@@ -247,8 +247,8 @@ std::optional<std::int64_t> Cron::next_of_day(std::int64_t from) const {
 
 std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) const {
   const std::int64_t least = after + 1;
-  const std::int64_t offset = std::min(zone.standard(), zone.summer());
-  for (std::int64_t day = (least + offset) / seconds_a_day;; ++day) {
+  const std::vector<std::int64_t> offsets = zone.offsets();
+  for (std::int64_t day = (least + offsets.front()) / seconds_a_day;; ++day) {
     const Date date = date_of(day);
     if (date.year > last_year) return std::nullopt;
     if (date.year < first_year || !may_match_in_month(date)) {
@@ -259,7 +259,7 @@ std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) con
     const std::int64_t midnight = day * seconds_a_day;
     std::optional<std::int64_t> found;
     // On the day on which clocks change, a time may be there once, twice or not at all.
-    for (const std::int64_t ahead : {zone.standard(), zone.summer()}) {
+    for (const std::int64_t ahead : offsets) {
       const auto holds = [&](std::int64_t second) { return zone.offset_at(midnight + second - ahead) == ahead; };
       auto time = next_of_day(std::max<std::int64_t>(0, least + ahead - midnight));
       // Clocks change once a day at the most: the offset begins to hold later, or not again.

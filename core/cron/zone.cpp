@@ -1,5 +1,6 @@
 #include "core/cron/zone.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace core::cron {
@@ -57,7 +58,13 @@ class Reader {
 
 }  // namespace
 
-std::optional<Zone> Zone::find(std::string_view name) {
+std::optional<Zone> Zone::find(std::string_view name, const TimeZones* of_machine) {
+  if (of_machine != nullptr)
+    if (const auto data = of_machine->by_name.find(std::string(name)); data != of_machine->by_name.end()) {
+      auto zone = parse(data->second.rule);
+      if (zone) zone->periods_ = data->second.periods;
+      return zone;
+    }
   const std::string_view rule = rule_of(name);
   return rule.empty() ? std::nullopt : parse(rule);
 }
@@ -87,6 +94,7 @@ std::optional<Zone> Zone::parse(std::string_view rule) {
       if (!number) return false;
       *part = static_cast<int>(*number);
     }
+    if (change.month < 1 || change.month > 12 || change.week < 1 || change.week > 5 || change.weekday > 6) return false;
     if (!reader.take('/')) return true;
     const auto second = reader.seconds();
     if (second) change.second = *second;
@@ -106,7 +114,18 @@ std::int64_t Zone::Change::in_year(int year) const {
   return std::int64_t{date.time_since_epoch().count()} * 86400 + second;
 }
 
+std::vector<std::int64_t> Zone::offsets() const {
+  std::vector<std::int64_t> out{standard_};
+  if (summer_) out.push_back(summer_->offset);
+  for (const ZonePeriod& period : periods_) out.push_back(period.offset);
+  std::ranges::sort(out);
+  out.erase(std::unique(out.begin(), out.end()), out.end());
+  return out;
+}
+
 std::int64_t Zone::offset_at(std::int64_t unix_seconds) const {
+  const auto period = std::ranges::upper_bound(periods_, unix_seconds, {}, &ZonePeriod::until);
+  if (period != periods_.end()) return period->offset;
   if (!summer_) return standard_;
   using namespace std::chrono;
   const year_month_day date{floor<days>(sys_seconds{seconds{unix_seconds + standard_}})};

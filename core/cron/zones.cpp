@@ -1,5 +1,5 @@
-// The tz database's time zones, by the rule that holds in them from now on (POSIX.1 "TZ"): core reads no files, and a
-// server may have none. As in tzdata 2025b, which is in the public domain.
+// The tz database's time zones, by the rule that holds in them from now on (POSIX.1 "TZ"): for machines
+// without tzdata. As in tzdata 2025b, which is in the public domain.
 #include "core/cron/zone.hpp"
 
 namespace core::cron {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/cron/time_zones.hpp"
 #include "core/model/job.hpp"
 
 namespace core::jobspec::checks {
@@ -23,7 +24,7 @@ void restart_mode(const model::RestartPolicy& policy, Errors& out);
 void reschedule(const model::ReschedulePolicy& policy, Errors& out);
 void update(const model::UpdateStrategy& update, Errors& out);
 void migrate(const model::MigrateStrategy& migrate, Errors& out);
-void periodic(const model::PeriodicConfig& periodic, Errors& out);
+void periodic(const model::PeriodicConfig& periodic, const cron::TimeZones* zones, Errors& out);
 
 void networks(const model::TaskGroup& group, Errors& out);
 void volumes(const model::TaskGroup& group, const model::Job& job, Errors& out);

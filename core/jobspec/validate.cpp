@@ -81,11 +81,11 @@ void check_count(const model::Job& job, const ValidateLimits& limits, Errors& ou
         fmt::format("total count was greater than configured job_max_count: {} > {}", wanted, limits.max_count));
 }
 
-void check_launching(const model::Job& job, Errors& out) {
+void check_launching(const model::Job& job, const ValidateLimits& limits, Errors& out) {
   const bool batch = job.type == "batch" || job.type == "sysbatch";
   if (job.periodic) {
     if (!batch) out.emplace_back("Periodic can only be used with \"batch\" or \"sysbatch\" scheduler");
-    checks::periodic(*job.periodic, out);
+    checks::periodic(*job.periodic, limits.time_zones, out);
   }
   if (!job.parameterized_job) return;
   if (!batch) out.emplace_back("Parameterized job can only be used with \"batch\" or \"sysbatch\" scheduler");
@@ -154,7 +154,7 @@ Validation validate(const model::Job& job, const ValidateLimits& limits) {
   }
   check_count(job, limits, out.errors);
   check_groups(job, out.errors);
-  check_launching(job, out.errors);
+  check_launching(job, limits, out.errors);
   checks::warnings(job, out.warnings);
   return out;
 }

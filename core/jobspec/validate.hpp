@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cron/time_zones.hpp"
 #include "core/model/job.hpp"
 
 namespace core::jobspec {
@@ -24,8 +25,9 @@ struct Validation {
 };
 
 struct ValidateLimits {
-  std::int64_t max_count = 50'000;  // instances of all groups together: job_max_count of later Nomads
-  std::int32_t max_priority = 100;  // the servers' job_max_priority
+  std::int64_t max_count = 50'000;              // instances of all groups together: job_max_count of later Nomads
+  std::int32_t max_priority = 100;              // the servers' job_max_priority
+  const cron::TimeZones* time_zones = nullptr;  // beside the built-in ones
 };
 
 /// Checks a job that has been canonicalized.

@@ -151,7 +151,7 @@ void migrate(const model::MigrateStrategy& migrate, Errors& out) {
     out.emplace_back("MinHealthyTime must be less than HealthyDeadline");
 }
 
-void periodic(const model::PeriodicConfig& periodic, Errors& out) {
+void periodic(const model::PeriodicConfig& periodic, const cron::TimeZones* zones, Errors& out) {
   if (!periodic.enabled) return;
   if (periodic.spec.empty() && periodic.specs.empty()) out.emplace_back("Must specify a spec");
   if (!periodic.spec.empty() && !periodic.specs.empty())
@@ -168,7 +168,7 @@ void periodic(const model::PeriodicConfig& periodic, Errors& out) {
           fmt::format("Cron spec of {} bytes is too long: the limit is {} bytes", spec.size(), cron::max_spec_bytes));
     else if (const auto parsed = cron::Cron::parse(spec); !parsed)
       out.push_back(fmt::format("Invalid cron spec \"{}\": {}", spec, parsed.error()));
-  if (cron::rule_of(periodic.time_zone).empty())
+  if (!cron::Zone::find(periodic.time_zone, zones))
     out.push_back(fmt::format("Invalid time zone \"{0}\": unknown time zone {0}", periodic.time_zone));
 }
 

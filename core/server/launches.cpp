@@ -20,11 +20,11 @@ std::int64_t floor_seconds(WallTime time) { return time.unix_ns / second; }
 
 }  // namespace
 
-std::optional<WallTime> next_launch(const model::Job& job, WallTime after) {
+std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones) {
   // What wants a payload waits for a dispatch, and that one is launched by the clock.
   if (!job.periodic || !job.periodic->enabled || job.is_parameterized() || job.stop || !after.is_set())
     return std::nullopt;
-  const auto zone = cron::Zone::find(job.periodic->time_zone);
+  const auto zone = cron::Zone::find(job.periodic->time_zone, zones);
   if (!zone) return std::nullopt;
   std::vector<std::string> specs = job.periodic->specs;
   if (!job.periodic->spec.empty()) specs.push_back(job.periodic->spec);
@@ -71,7 +71,7 @@ void Launches::take(Now now, const model::Job& job) {
   WallTime last = std::min(WallTime{job.submit_time}, now.wall);
   if (const auto launch = leader_.state().periodic_launch(job.namespace_, job.id))
     last = std::max(last, launch->launch <= now.wall + clock_tolerance ? launch->launch : now.wall);
-  const auto next = next_launch(job, last);
+  const auto next = next_launch(job, last, leader_.config().jobs.time_zones.get());
   const JobKey key{job.namespace_, job.id};
   if (next && !proposing_.contains(key))
     due_.insert_or_assign(key, *next);
@@ -123,7 +123,7 @@ void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects
   // It is found by halving the time since: there may be millions.
   for (WallTime late = now.wall; late - due >= 1s;) {
     const WallTime middle = due + (late - due) / 2;
-    const auto next = next_launch(*job, middle);
+    const auto next = next_launch(*job, middle, leader_.config().jobs.time_zones.get());
     if (next && *next <= now.wall)
       due = *next;
     else

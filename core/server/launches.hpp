@@ -8,12 +8,13 @@
 #include <string>
 #include <utility>
 
+#include "core/cron/time_zones.hpp"
 #include "core/server/duty.hpp"
 
 namespace core::server {
 
-/// The next time after that one for which a periodic job is to be launched.
-std::optional<WallTime> next_launch(const model::Job& job, WallTime after);
+/// The next time after that one for which a periodic job is to be launched. `zones` null: the built-in ones.
+std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones = nullptr);
 /// The id of the job that such a launch makes.
 std::string child_id(const model::Job& job, WallTime launch);
 /// The command that launches it for that time. Without `child` the time is only noted down.

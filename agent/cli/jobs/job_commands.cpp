@@ -42,7 +42,7 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (!job) return call.fail("Error querying job: " + job.error().text);
   // Nomad prints a list of one job. Scripts written for release 0.1 read the object.
   if (call.wants_format()) return print_with_parts(call, std::move(*job), flags.all_allocs);
-  call.output(format_job_basics(*job, call.io().now()));
+  call.output(format_job_basics(*job, call.io()));
   if (flags.brief) return 0;
   JobParts parts{.job = std::move(*job)};
   std::string failure;

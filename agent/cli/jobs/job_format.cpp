@@ -5,10 +5,13 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/files.hpp"
 #include "agent/cli/jobs/deployment_format.hpp"
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/placement.hpp"
+#include "agent/config/tzdata.hpp"
 #include "core/cron/cron.hpp"
+#include "core/cron/tzif.hpp"
 
 namespace agent::cli {
 namespace {
@@ -110,6 +113,18 @@ std::string format_reschedules(const JobParts& parts, const Style& style) {
   return "\n" + style.paint.bold("Future Rescheduling Attempts") + "\n" + format_table(rows) + "\n";
 }
 
+// As this machine's tzdata has it.
+std::optional<core::cron::Zone> zone_named(const std::string& name, const Streams& io, std::int64_t unix_seconds) {
+  const auto named = io.environment.find("ZONEINFO");
+  const std::string folder =
+      named != io.environment.end() && !named->second.empty() ? named->second : config::usual_tzdata_folder;
+  core::cron::TimeZones zones;
+  if (!name.empty() && !name.contains(".."))
+    if (const auto bytes = read_file(io, folder + "/" + name, max_input_bytes))
+      core::cron::add_zone(zones, name, *bytes, unix_seconds);
+  return core::cron::Zone::find(name, &zones);
+}
+
 }  // namespace
 
 std::string format_jobs(const Json& jobs, bool with_namespace) {
@@ -131,11 +146,13 @@ std::string format_jobs(const Json& jobs, bool with_namespace) {
   return format_table(rows);
 }
 
-std::string format_next_launch(const Json& job, std::int64_t now) {
+std::string format_next_launch(const Json& job, const Streams& io) {
   constexpr std::int64_t second = 1'000'000'000;
   const Json& periodic = at(job, "Periodic");
-  const auto zone = core::cron::Zone::find(text(periodic, "TimeZone"));
-  if (!periodic.is_object() || !truth(periodic, "Enabled") || !zone) return {};
+  if (!periodic.is_object() || !truth(periodic, "Enabled")) return {};
+  const std::int64_t now = io.now();
+  const auto zone = zone_named(text(periodic, "TimeZone"), io, now / second);
+  if (!zone) return {};
   // Only the jobs that are dispatched from it are launched.
   if (at(job, "ParameterizedJob").is_object() && !truth(job, "Dispatched")) return {};
   std::vector<std::string> specs{text(periodic, "Spec")};
@@ -147,7 +164,7 @@ std::string format_next_launch(const Json& job, std::int64_t now) {
   return next ? fmt::format("{} ({})", format_time(*next * second), ago(*next * second, now / second * second)) : "";
 }
 
-std::string format_job_basics(const Json& job, std::int64_t now) {
+std::string format_job_basics(const Json& job, const Streams& io) {
   std::vector<std::string> datacenters;
   for (const auto& dc : items(job, "Datacenters")) datacenters.push_back(text(dc));
   const bool periodic = at(job, "Periodic").is_object();
@@ -164,7 +181,7 @@ std::string format_job_basics(const Json& job, std::int64_t now) {
   rows.push_back({"Periodic", periodic ? "true" : "false"});
   rows.push_back({"Parameterized", parameterized ? "true" : "false"});
   if (periodic && !parameterized)
-    rows.push_back({"Next Periodic Launch", truth(job, "Stop") ? "none (job stopped)" : format_next_launch(job, now)});
+    rows.push_back({"Next Periodic Launch", truth(job, "Stop") ? "none (job stopped)" : format_next_launch(job, io)});
   return format_pairs(rows);
 }
 

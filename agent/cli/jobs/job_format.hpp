@@ -6,6 +6,7 @@
 
 #include "agent/cli/json.hpp"
 #include "agent/cli/output/style.hpp"
+#include "agent/cli/streams.hpp"
 
 namespace agent::cli {
 
@@ -13,10 +14,10 @@ namespace agent::cli {
 std::string format_jobs(const Json& jobs, bool with_namespace);
 
 /// "2026-11-22T12:16:28Z (5h from now)": when a periodic job is launched next; empty when it is not.
-std::string format_next_launch(const Json& job, std::int64_t now);
+std::string format_next_launch(const Json& job, const Streams& io);
 
 /// The first block of `job status ID`, from /v1/job/ID.
-std::string format_job_basics(const Json& job, std::int64_t now);
+std::string format_job_basics(const Json& job, const Streams& io);
 
 /// All that is behind it for one job; every part may be null.
 struct JobParts {

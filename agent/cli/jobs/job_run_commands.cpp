@@ -102,7 +102,7 @@ int job_run(Call& call) {
   const auto eval = text(*answer, "EvalID");
   if (followed && !eval.empty()) return monitor_evaluation(call, eval, flags.verbose);
   call.output("Job registration successful");
-  if (const auto next = format_next_launch(at(*body, "Job"), call.io().now()); !next.empty())
+  if (const auto next = format_next_launch(at(*body, "Job"), call.io()); !next.empty())
     call.output("Approximate next launch time: " + next);
   if (!eval.empty()) call.output("Evaluation ID: " + eval);
   return 0;

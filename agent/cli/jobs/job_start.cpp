@@ -29,7 +29,7 @@ int job_start(Call& call) {
   const bool waits = at(job, "Periodic").is_object() || at(job, "ParameterizedJob").is_object();
   if (!detach && !waits && !eval.empty()) return monitor_evaluation(call, eval, verbose);
   call.output("Job start successful");
-  if (const auto next = format_next_launch(job, call.io().now()); !next.empty())
+  if (const auto next = format_next_launch(job, call.io()); !next.empty())
     call.output("Approximate next launch time: " + next);
   if (!eval.empty()) call.output("Evaluation ID: " + eval);
   return 0;

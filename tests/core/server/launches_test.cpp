@@ -29,6 +29,11 @@ TEST(Launches, TakeTheNextTimeOfAnyExpression) {
   EXPECT_FALSE(core::server::next_launch(off, midnight));
 }
 
+TEST(Launches, TakeTheZoneAsTheMachineHasIt) {
+  const core::cron::TimeZones zones{{{"UTC", {.rule = "AAA-0:15"}}}};
+  EXPECT_EQ(*core::server::next_launch(every_hour(), midnight, &zones) - midnight, 45min);
+}
+
 TEST(Launches, MakeAChildThatIsNotPeriodicItself) {
   core::Rng rng{3};
   const core::Now now{{}, midnight + 1h};
