@@ -12,9 +12,14 @@
 namespace agent::daemon {
 namespace {
 
-void print_as_json(const core::world::Logged& line) {
-  fmt::print("{}\n", io_real::loop::json_line(io_real::clock::wall_now(), line));
+// Errors are ignored: an agent runs on when nobody reads its output. fmt::print would throw.
+void print_now(const std::string& text) {
+  std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);
+}
+
+void print_as_json(const core::world::Logged& line) {
+  print_now(io_real::loop::json_line(io_real::clock::wall_now(), line) + "\n");
 }
 
 }  // namespace
@@ -22,8 +27,7 @@ void print_as_json(const core::world::Logged& line) {
 void announce(const config::AgentConfig& config, const std::string& text) {
   using enum core::world::LogLevel;
   if (config.log_json) return print_as_json({text.starts_with("WARNING") ? warn : info, "agent", text, {}});
-  fmt::print("==> {}\n", text);
-  std::fflush(stdout);
+  print_now("==> " + text + "\n");
 }
 
 void print_banner(const config::AgentConfig& config, const config::Addresses& addresses) {
@@ -47,10 +51,9 @@ void print_banner(const config::AgentConfig& config, const config::Addresses& ad
     for (const auto& [key, value] : rows) line.fields.push_back({key, value});
     return print_as_json(line);
   }
-  fmt::print("==> Nomad agent configuration:\n\n");
-  for (const auto& [key, value] : rows) fmt::print("{:>18}: {}\n", key, value);
-  fmt::print("\n==> Nomad agent started! Log data will stream in below:\n\n");
-  std::fflush(stdout);
+  std::string text = "==> Nomad agent configuration:\n\n";
+  for (const auto& [key, value] : rows) text += fmt::format("{:>18}: {}\n", key, value);
+  print_now(text + "\n==> Nomad agent started! Log data will stream in below:\n\n");
 }
 
 }  // namespace agent::daemon

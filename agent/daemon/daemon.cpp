@@ -8,9 +8,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <expected>
 #include <filesystem>
 #include <fstream>
@@ -28,6 +30,7 @@
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/tls.hpp"
+#include "agent/config/tzdata.hpp"
 #include "agent/config/value_forms.hpp"
 #include "agent/daemon/banner.hpp"
 #include "agent/daemon/calls_thread.hpp"
@@ -283,6 +286,12 @@ core::agent::clouds::Environment discovery_environment(const std::vector<std::st
   return out;
 }
 
+std::shared_ptr<const core::cron::TimeZones> machine_time_zones() {
+  const char* const named = std::getenv("ZONEINFO");
+  const char* const folder = named != nullptr && *named != '\0' ? named : config::usual_tzdata_folder;
+  return std::make_shared<const core::cron::TimeZones>(config::read_tzdata(folder, std::time(nullptr)));
+}
+
 int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   const AgentConfig& config = plan.setup.config;
   core::agent::Config core_config = config::core_config(config, plan.addresses, host_config.alloc_dir.string());
@@ -294,6 +303,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   if (core_config.client)
     core_config.client->templates.secret = {
         std::string(plan.chance.for_templates.data(), plan.chance.for_templates.size())};
+  if (core_config.server) core_config.server->jobs.time_zones = machine_time_zones();
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);
   core_config.discovery_environment = discovery_environment(core_config.retry_join);
@@ -324,6 +334,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
 }  // namespace
 
 int run(std::span<const std::string> arguments) {
+  std::signal(SIGPIPE, SIG_IGN);  // before the first line is printed: its reader may be gone
   auto plan = make_plan(arguments);
   if (!plan) return plan.error();
   Folders folders;

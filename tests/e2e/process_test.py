@@ -14,6 +14,12 @@ from support import wait_until
 
 
 class OutputTest(support.TestCase):
+    def test_a_pipe_that_is_closed_from_the_start_stops_nothing(self):
+        reader, writer = os.pipe()
+        os.close(reader)
+        self.addCleanup(os.close, writer)
+        self.agent("dev", dev=True).start(output=writer).answers()
+
     def test_pipe_that_nobody_reads_stops_nothing(self):
         # Signals reload and end the agent as ever, although neither its log nor its words find room.
         reader, writer = os.pipe()
