@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
+#include <boost/json/stream_parser.hpp>
 
 #include "core/describe/json.hpp"
 #include "core/jobspec/connect.hpp"
@@ -179,6 +179,19 @@ void set_default_identity(model::Task& task) {
   task.identities.erase(found);
 }
 
+// "line 2, column 7: ...". The parser stops at the bracket behind a trailing comma; the comma is what has to go.
+std::string syntax_error_at(std::string_view text, std::size_t at, std::string why) {
+  const std::size_t last = text.substr(0, at).find_last_not_of(" \t\r\n");
+  if (at < text.size() && (text[at] == '}' || text[at] == ']') && last != std::string_view::npos && text[last] == ',') {
+    at = last;
+    why = "JSON allows no comma after the last item";
+  }
+  const std::string_view before = text.substr(0, at);
+  const std::size_t newline = before.rfind('\n');
+  return fmt::format("line {}, column {}: {}", 1 + std::ranges::count(before, '\n'),
+                     newline == std::string_view::npos ? before.size() + 1 : before.size() - newline, why);
+}
+
 }  // namespace
 
 std::expected<model::Job, std::string> job_from_json(json::object job) {
@@ -204,8 +217,11 @@ std::expected<model::Job, std::string> parse_api_json(std::string_view text) {
   json::parse_options options;
   options.max_depth = max_json_depth;
   boost::system::error_code error;
-  json::value parsed = json::parse(text, error, {}, options);
-  if (error) return std::unexpected(fmt::format("Failed to parse JSON job: {}", error.message()));
+  json::stream_parser parser({}, options);
+  const std::size_t taken = parser.write(text, error);
+  if (!error) parser.finish(error);
+  if (error) return std::unexpected("Failed to parse JSON job: " + syntax_error_at(text, taken, error.message()));
+  json::value parsed = parser.release();
   if (!parsed.is_object()) return std::unexpected("Failed to parse JSON job: found no object");
   return job_from_json(std::move(parsed.get_object()));
 }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/jobspec/connect.hpp"
 #include "core/jobspec/policies.hpp"
 #include "core/model/consul_wish.hpp"
 
@@ -50,6 +51,9 @@ void canonicalize_service(model::Service& service, const Place& place) {
   set_if_empty(service.on_update, "require_healthy");
   set_if_empty(service.provider, "consul");
   set_if_empty(service.cluster, "default");
+  if (service.weights)
+    for (auto* const weight : {&service.weights->passing, &service.weights->warning})
+      if (*weight <= 0) *weight = 1;
   for (model::ServiceCheck& check : service.checks) {
     set_if_empty(check.name, fmt::format("service: \"{}\" check", service.name));
     set_if_empty(check.on_update, service.on_update);
@@ -95,7 +99,7 @@ void canonicalize_task(model::Task& task, const model::TaskGroup& group, const m
   if (!task.resources) task.resources.emplace();
   for (model::NetworkResource& network : task.resources->networks) canonicalize_network(network);
   if (!task.restart_policy) task.restart_policy = group.restart_policy;
-  if (!task.kill_timeout) task.kill_timeout = Duration(5s);
+  if (task.kill_timeout.value_or(Duration{}) == Duration{}) task.kill_timeout = Duration(5s);
   if (!task.log_config) task.log_config.emplace();
   make_upper(task.kill_signal);
   for (model::Service& service : task.services) canonicalize_service(service, {job.name, group.name, task.name});
@@ -131,7 +135,10 @@ void canonicalize_group(model::TaskGroup& group, const model::Job& job) {
   if (!group.ephemeral_disk) group.ephemeral_disk.emplace();
   if (group.ephemeral_disk->migrate) group.ephemeral_disk->sticky = true;
   for (model::NetworkResource& network : group.networks) canonicalize_network(network);
-  for (model::Service& service : group.services) canonicalize_service(service, {job.name, group.name, {}});
+  for (model::Service& service : group.services) {
+    canonicalize_service(service, {job.name, group.name, {}});
+    if (is_native(service) && group.tasks.size() == 1) set_if_empty(service.task_name, group.tasks.front().name);
+  }
   if (group.consul) set_if_empty(group.consul->cluster, "default");
   if (group.disconnect) set_if_empty(group.disconnect->reconcile, "best_score");
   for (auto& [name, volume] : group.volumes) set_if_empty(volume.name, name);

@@ -69,4 +69,10 @@ bool is_gateway(const model::Service& service) {
   return gateway != nullptr && !gateway->is_null();
 }
 
+bool is_native(const model::Service& service) {
+  const auto* connect = service.connect.if_object();
+  const auto* native = connect != nullptr ? connect->if_contains("Native") : nullptr;
+  return native != nullptr && native->is_bool() && native->get_bool();
+}
+
 }  // namespace core::jobspec

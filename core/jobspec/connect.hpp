@@ -217,6 +217,8 @@ std::expected<void, std::string> complete_connect(model::Job& job);
 
 /// True for a service whose proxy is a gateway: the server makes its task.
 bool is_gateway(const model::Service& service);
+/// The service speaks Connect itself.
+bool is_native(const model::Service& service);
 
 }  // namespace core::jobspec
 

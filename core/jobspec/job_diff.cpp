@@ -403,7 +403,7 @@ JobDiff diff(const model::Job* old_job, const model::Job* new_job, bool contextu
   static const std::set<std::string> skipped{"id",           "status",       "status_description", "version",
                                              "stable",       "create_index", "modify_index",       "job_modify_index",
                                              "update",       "submit_time",  "nomad_token_id",     "vault_token",
-                                             "consul_token", "task_groups"};
+                                             "consul_token", "task_groups",  "version_tag"};
   JobDiff out;
   if (old_job == nullptr && new_job == nullptr) {
     out.type = none;

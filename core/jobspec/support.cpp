@@ -8,6 +8,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/scalar.hpp"
 #include "core/jobspec/connect.hpp"
+#include "core/jobspec/policies.hpp"
 
 namespace core::jobspec {
 namespace {
@@ -34,7 +35,7 @@ constexpr UsedFields used_rows[] = {
     {"Spread", "attribute weight spread_target"},
     {"SpreadTarget", "value percent"},
     {"UpdateStrategy",
-     "stagger max_parallel health_check min_healthy_time healthy_deadline progress_deadline auto_revert auto_promote "
+     "max_parallel health_check min_healthy_time healthy_deadline progress_deadline auto_revert auto_promote "
      "canary"},
     {"TaskGroup",
      "name count constraints restart_policy tasks ephemeral_disk meta reschedule_policy affinities spreads networks "
@@ -48,7 +49,7 @@ constexpr UsedFields used_rows[] = {
     {"EphemeralDisk", "size_mb sticky migrate"},
     {"VolumeRequest", "name type source read_only access_mode attachment_mode mount_options per_alloc sticky"},
     {"VolumeMountOptions", "fs_type mount_flags"},
-    {"NetworkResource", "mode device cidr ip hostname mbits dns reserved_ports dynamic_ports cni"},
+    {"NetworkResource", "mode hostname dns reserved_ports dynamic_ports cni"},
     {"DnsConfig", "servers searches options"},
     {"CniConfig", "args"},
     {"Port", "label value to host_network"},
@@ -72,12 +73,11 @@ constexpr UsedFields used_rows[] = {
     {"Artifact", "getter_source getter_options getter_headers getter_mode relative_dest getter_insecure chown"},
     {"Template",
      "source_path dest_path embedded_tmpl change_mode change_script change_signal splay perms uid gid left_delim "
-     "right_delim envvars vault_grace wait err_missing_key once"},
+     "right_delim envvars wait err_missing_key once"},
     {"ChangeScript", "command args timeout fail_on_error run_on_first_render"},
     {"WaitConfig", "min max"},
     {"VolumeMount", "volume destination read_only propagation_mode"},
-    {"Resources", "cpu cores memory_mb memory_max_mb iops networks devices secrets_mb"},
-    {"RequestedDevice", "name count constraints affinities"},
+    {"Resources", "cpu cores memory_mb memory_max_mb networks secrets_mb"},
     {"TaskLifecycle", "hook sidecar"},
     {"LogConfig", "max_files max_file_size_mb disabled"},
 };
@@ -90,6 +90,12 @@ constexpr IgnoredField ignored_rows[] = {
     {"Job", "vault_namespace", "the Vault namespace has no effect"},
     {"TaskGroup", "consul", "consul blocks have no effect yet"},
     {"TaskGroup", "prevent_reschedule_on_lost", "prevent_reschedule_on_lost has no effect"},
+    {"UpdateStrategy", "stagger", "stagger has no effect: min_healthy_time sets the pace of an update"},
+    {"NetworkResource", "mbits",
+     "mbits has been deprecated as of Nomad 0.12.0. Please remove mbits from the network block"},
+    {"NetworkResource", "device", "device in a network block has no effect: a port chooses with host_network"},
+    {"NetworkResource", "cidr", "cidr in a network block has no effect: a port chooses with host_network"},
+    {"NetworkResource", "ip", "ip in a network block has no effect: a port chooses with host_network"},
     {"Service", "connect",
      "the proxies of Consul Connect need Envoy, which is not started yet: services are registered without them"},
     {"Service", "identity", "services get no identity yet"},
@@ -107,6 +113,11 @@ constexpr IgnoredField ignored_rows[] = {
     {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},
     {"VolumeMount", "selinux_label", "selinux_label has no effect yet"},
     {"Resources", "disk_mb", "disk in the resources of a task has no effect: the group's ephemeral_disk has a size"},
+    {"Resources", "iops", "IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block."},
+    {"Resources", "devices", "no client of this version finds devices: a group that asks for one is not placed"},
+    {"Template", "vault_grace",
+     "VaultGrace has been deprecated as of Nomad 0.11 and ignored since Vault 0.5. Please remove VaultGrace / "
+     "vault_grace from template block."},
     {"Resources", "numa", "numa blocks have no effect"},
 };
 
@@ -191,6 +202,8 @@ class IgnoredFinder {
 
   bool says_something(const Type& type, const Field& field, const void* at) const {
     if (describe::is_zero(field.type(), field.in(at))) return false;
+    if (field.name == "stagger")
+      return static_cast<const model::UpdateStrategy*>(at)->stagger != default_update().stagger;
     if (type.name == "Service") {  // it has a value anyway
       const auto& service = *static_cast<const model::Service*>(at);
       if (field.name == "cluster") return service.cluster != "default";

@@ -58,6 +58,20 @@ void check_distinct_property(const model::Constraint& constraint, Errors& out) {
     out.push_back(fmt::format("Failed to convert RTarget \"{}\" to uint64", constraint.r_target));
 }
 
+// The scheduler finds no value for any other reference, so the job would never be placed.
+void check_attribute(const std::string& attribute, Errors& out) {
+  constexpr std::string_view of_node[] = {"${node.unique.id}", "${node.unique.name}", "${node.datacenter}",
+                                          "${node.class}", "${node.pool}"};
+  if (!attribute.starts_with('$')) return;  // a literal
+  if (!attribute.starts_with("${"))
+    out.push_back(fmt::format("attribute \"{}\" is missing an opening brace", attribute));
+  else if (!attribute.ends_with('}'))
+    out.push_back(fmt::format("attribute \"{}\" is missing a closing brace", attribute));
+  else if (std::ranges::find(of_node, attribute) == std::end(of_node) && !attribute.starts_with("${attr.") &&
+           !attribute.starts_with("${meta.") && !attribute.starts_with("${device."))
+    out.push_back(fmt::format("unsupported attribute \"{}\"", attribute));
+}
+
 void check_constraint(const model::Constraint& constraint, bool in_task, Errors& out) {
   const std::string& operand = constraint.operand;
   if (operand.empty()) {
@@ -81,6 +95,7 @@ void check_constraint(const model::Constraint& constraint, bool in_task, Errors&
       check_pattern(operand, constraint.r_target, out);
   }
   if (constraint.l_target.empty()) out.emplace_back("No LTarget provided but is required by constraint");
+  check_attribute(constraint.l_target, out);
 }
 
 }  // namespace

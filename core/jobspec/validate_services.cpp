@@ -120,7 +120,7 @@ void check_connect(const model::Service& service, Errors& out) {
     const auto* found = connect->if_contains(part);
     return found != nullptr && !found->is_null();
   };
-  const bool native = connect->contains("Native") && connect->at("Native") == boost::json::value(true);
+  const bool native = is_native(service);
   if ((native ? 1 : 0) + (has("SidecarService") ? 1 : 0) + (has("Gateway") ? 1 : 0) != 1)
     out.emplace_back("Consul Connect must be exclusively native, make use of a sidecar, or represent a Gateway");
   if (native && service.task_name.empty())

@@ -24,20 +24,11 @@ void warn_of_update(const model::TaskGroup& group, Errors& out) {
 }
 
 void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
-  if (std::ranges::any_of(group.networks, [](const auto& network) { return network.mbits > 0; }))
-    out.emplace_back("mbits has been deprecated as of Nomad 0.12.0. Please remove mbits from the network block");
-  for (const model::Task& task : group.tasks) {
-    if (task.resources && task.resources->iops != 0)
-      out.emplace_back("IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block.");
+  for (const model::Task& task : group.tasks)
     if (task.resources && !task.resources->networks.empty())
       out.emplace_back(
           "task network resources have been deprecated as of Nomad 0.12.0. Please configure networking "
           "via group network block.");
-    if (std::ranges::any_of(task.templates, [](const auto& one) { return one.vault_grace != Duration{}; }))
-      out.emplace_back(
-          "VaultGrace has been deprecated as of Nomad 0.11 and ignored since Vault 0.5. Please remove "
-          "VaultGrace / vault_grace from template block.");
-  }
 }
 
 // The server places such a task nowhere, and says no more than that nodes are missing its driver.

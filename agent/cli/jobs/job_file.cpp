@@ -31,8 +31,10 @@ std::expected<Json, std::string> read_api_json(const std::string& text, const st
   auto value = parse_json(text);
   if (!value) {
     const auto parsed = core::hcl::parse_json(name, text, {.dialect = core::hcl::Dialect::hcl1});
-    return std::unexpected("Failed to parse JSON job: " +
-                           (parsed.ok() ? value.error() : core::hcl::one_line(parsed.diagnostics)));
+    if (!parsed.ok()) return std::unexpected("Failed to parse JSON job: " + core::hcl::one_line(parsed.diagnostics));
+    // HCL's JSON allows more than the API's, such as a trailing comma.
+    const auto job = core::jobspec::parse_api_json(text);
+    return std::unexpected(job ? "Failed to parse JSON job: " + value.error() : job.error());
   }
   const Json& job = has(*value, "Job") ? at(*value, "Job") : *value;
   if (!job.is_object()) return std::unexpected("Failed to parse JSON job: it is no object");

@@ -309,6 +309,9 @@ TEST(ParseApiJson, FillsBlocksGivenInPart) {
             "Job.TaskGroups[0].Count: found \"x\", wanted a whole number");
   EXPECT_FALSE(core::jobspec::parse_api_json("[]"));
   EXPECT_FALSE(core::jobspec::parse_api_json("{"));
+  EXPECT_FALSE(core::jobspec::parse_api_json("{} x"));
+  EXPECT_EQ(core::jobspec::parse_api_json("{\n \"ID\": \"a\",\n}").error(),
+            "Failed to parse JSON job: line 2, column 11: JSON allows no comma after the last item");
 }
 
 // Nomad's clients send null for each field that a block leaves out.

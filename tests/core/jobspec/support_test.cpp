@@ -78,6 +78,16 @@ TEST(Support, AnOrdinaryJobHasNoWarnings) {
   for (const bool brief : {true, false}) EXPECT_EQ(warnings_of(std::string(core::jobspec::example_job(brief))), "");
 }
 
+TEST(Support, WarnsOnceOfDevicesStaggerAndDeprecatedFields) {
+  const std::pair<std::string, std::string> cases[] = {
+      {tests::small_job("", "", "resources {\ndevice \"nvidia/gpu\" {}\n}"), "no client of this version finds devices"},
+      {tests::small_job("update { stagger = \"5s\" }"), "stagger has no effect"},
+      {tests::small_job("", "", "resources { iops = 5 }"), "IOPS has been deprecated"},
+      {tests::small_job("", "network { mbits = 5 }"), "mbits has been deprecated"}};
+  for (const auto& [job, warning] : cases)
+    EXPECT_TRUE(warnings_of(job).starts_with("1 warning:\n\n* " + warning)) << warnings_of(job);
+}
+
 TEST(Support, WarnsOfWhatHasNoEffectAndSaysWhere) {
   EXPECT_EQ(warnings_of(tests::small_job("", "", "resources { numa { affinity = \"require\" } }")),
             "1 warning:\n\n* numa blocks have no effect (group \"g\" task \"t\")");

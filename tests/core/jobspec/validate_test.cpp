@@ -20,6 +20,33 @@ std::string in_task(const std::string& errors) {
 }
 std::string one(const std::string& error) { return "1 error occurred:\n\t* " + error + "\n\n"; }
 
+TEST(Validate, RefusesAnAttributeThatNoNodeCanHave) {
+  const auto errors_with = [](const std::string& attribute) {
+    Job job = parse_good(small_job(""));
+    job.constraints.push_back({attribute, "linux", "="});
+    core::jobspec::canonicalize(job);
+    return core::jobspec::validate(job).error_text();
+  };
+  EXPECT_TRUE(errors_with("$attr.kernel.name").contains("attribute \"$attr.kernel.name\" is missing an opening brace"));
+  EXPECT_TRUE(errors_with("${attr.kernel.name").contains("is missing a closing brace"));
+  EXPECT_TRUE(errors_with("${node.name}").contains("unsupported attribute \"${node.name}\""));
+  for (const char* const good : {"linux", "${attr.a}", "${meta.a}", "${node.pool}"}) EXPECT_EQ(errors_with(good), "");
+}
+
+TEST(Validate, ANativeServiceBelongsToTheOnlyTask) {
+  const std::string service = "network {\nport \"p\" {}\n}\nservice {\nport = \"p\"\nconnect { native = true }\n}\n";
+  EXPECT_EQ(errors_of(small_job("", service)), "");
+  EXPECT_TRUE(
+      errors_of(small_job("", service + "task \"u\" { driver = \"exec\" }")).contains("requires setting the task"));
+}
+
+TEST(Validate, ZeroMeansTheDefaultWhereItDoesInNomad) {
+  Job job = parse_good(small_job("", "service {\nweights { passing = 0 }\n}", "kill_timeout = \"0s\""));
+  core::jobspec::canonicalize(job);
+  EXPECT_EQ(job.task_groups.at(0).tasks.at(0).kill_timeout, std::chrono::seconds(5));
+  EXPECT_EQ(job.task_groups.at(0).services.at(0).weights->passing, 1);
+}
+
 TEST(Validate, SaysWhatNomadSays) {
   const std::pair<std::string, std::string> cases[] = {
       {small_job(""), ""},

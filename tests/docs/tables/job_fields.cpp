@@ -115,6 +115,8 @@ std::string job_gaps_table() {
                                                                    {"ServiceCheck", "check"},
                                                                    {"ServiceCheck", "check"},
                                                                    {"CheckRestart", "check_restart"},
+                                                                   {"Template", "template"},
+                                                                   {"UpdateStrategy", "update"},
                                                                    {"VolumeMount", "volume_mount"}};
   std::string out = "| in | what this version says of it |\n| --- | --- |\n";
   for (const core::jobspec::IgnoredField& field : core::jobspec::ignored_fields()) {
