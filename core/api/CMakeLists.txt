@@ -5,9 +5,9 @@ target_sources(core_api
     call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp query.cpp router.cpp shapes.cpp table.cpp
     acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
-    allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/identities.cpp
+    allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
-    jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
+    jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
@@ -17,7 +17,8 @@ target_sources(core_api
     admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp shapes.hpp stubs.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
-    jobs/job_intake.hpp jobs/job_source.hpp jobs/server_fields.hpp jobs/spec.hpp
+    allocs/content_type.hpp
+    jobs/job_intake.hpp jobs/job_source.hpp jobs/parsed_job.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/usage.hpp
     operator/archive_route.hpp

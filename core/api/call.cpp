@@ -176,7 +176,7 @@ std::int64_t last_contact_ms(const View& view) {
 }
 
 void add_query_headers(const Call& call, std::uint64_t index, Answer& answer) {
-  answer.headers["X-Nomad-Index"] = std::to_string(index);
+  answer.headers["X-Nomad-Index"] = std::to_string(std::max<std::uint64_t>(1, index));
   answer.headers["X-Nomad-KnownLeader"] = knows_leader(call.view) ? "true" : "false";
   answer.headers["X-Nomad-LastContact"] = std::to_string(last_contact_ms(call.view));
 }

@@ -72,8 +72,7 @@ Answer json_answer(const Call& call, const boost::json::value& value, std::uint1
 /// The answer to a write that was carried out at `index`.
 Answer written(boost::json::object body, std::uint64_t index, bool pretty);
 
-/// X-Nomad-Index (0 of a table that nothing was ever written to, as in Nomad), X-Nomad-KnownLeader,
-/// X-Nomad-LastContact.
+/// X-Nomad-Index (at least 1: a query with index 0 does not block), X-Nomad-KnownLeader, X-Nomad-LastContact.
 void add_query_headers(const Call& call, std::uint64_t index, Answer& answer);
 bool knows_leader(const View& view);
 std::int64_t last_contact_ms(const View& view);

@@ -25,6 +25,12 @@ json::value null_if_empty(json::array items) {
   return items;
 }
 
+// Tools look into these without asking whether they are null.
+void empty_objects_for_null(json::object& out, std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names)
+    if (out[name].is_null()) out[name].emplace_object();
+}
+
 // The resources of before 0.9, which clients of the API still read: made of what is kept today.
 json::object legacy_resources(std::int64_t cpu, std::int64_t memory_mb, std::int64_t disk_mb, json::array networks) {
   return {{"CPU", cpu},
@@ -59,6 +65,7 @@ json::value job_json(const model::Job& job) {
   json::value value = to_json(job);
   json::object& out = value.as_object();
   if (!job.update) out["Update"] = to_json(model::UpdateStrategy{});
+  if (job.version_tag) out["VersionTag"].as_object().erase("Kept");
   if (!out["TaskGroups"].is_array()) return value;
   for (json::value& group : out["TaskGroups"].get_array()) {
     if (!group.at("Tasks").is_array()) continue;
@@ -114,8 +121,8 @@ json::value node_json(const model::Node& node) {
   out["Resources"] =
       legacy_resources(all.cpu.cpu_shares, all.memory.memory_mb, all.disk.disk_mb, networks_json(all.networks));
   out["Reserved"] = legacy_resources(reserved.cpu.cpu_shares, reserved.memory.memory_mb, reserved.disk.disk_mb, {});
-
   out["HostNetworks"] = nullptr;
+  empty_objects_for_null(out, {"HostVolumes", "Links", "CSIControllerPlugins", "CSINodePlugins"});
   return value;
 }
 
@@ -143,6 +150,7 @@ json::value node_stub(const model::Node& node, bool with_resources, bool with_os
   stub.create_index = node.create_index;
   stub.modify_index = node.modify_index;
   json::value value = to_json(stub);
+  empty_objects_for_null(value.as_object(), {"HostVolumes"});
   if (with_resources) {
     json::value resources = to_json(node.node_resources);
     resources.as_object()["Devices"] = nullptr;

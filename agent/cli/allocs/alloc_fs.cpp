@@ -57,9 +57,9 @@ int follow_file(Call& call, const std::string& alloc, const std::string& path, s
     }
     return !error;
   };
-  const auto followed =
-      call.api().stream("/v1/client/fs/stream/" + url_escaped(alloc),
-                        {{"path", path}, {"offset", std::to_string(offset)}, {"origin", "start"}}, print);
+  const auto followed = call.api().stream(
+      "/v1/client/fs/stream/" + url_escaped(alloc),
+      {{"path", path}, {"offset", std::to_string(offset)}, {"origin", "start"}, {"until_end", "true"}}, print);
   if (error) return call.fail("Error reading file: invalid frame: " + error.message());
   return followed ? 0 : call.fail("Error reading file: " + followed.error().text);
 }

@@ -49,18 +49,23 @@ boost::json::value metadata_json(const client::Metadata& metadata) {
       {"Meta", std::move(merged)}, {"Dynamic", std::move(changed)}, {"Static", std::move(configured)}};
 }
 
-void ClientRequests::on(Turn& turn, const Routed<api::ReadFile>& routed) {
-  const Caller caller = routed.request.caller;
-  ask(turn, replies_.calls_for(caller), std::move(routed.what.read), host_timeout,
-      [this, caller, reply = std::move(routed.what.answer)](Turn& later, const world::AllocFileRead& read) {
+void ClientRequests::read_file(Turn& turn, const Caller& caller, api::ReadFile what) {
+  ask(turn, replies_.calls_for(caller), std::move(what.read), host_timeout,
+      [this, caller, reply = std::move(what.answer)](Turn& later, const world::AllocFileRead& read) {
         replies_.answer(later, caller, reply(read));
       });
+}
+
+void ClientRequests::on(Turn& turn, const Routed<api::ReadFile>& routed) {
+  read_file(turn, routed.request.caller, std::move(routed.what));
 }
 
 void ClientRequests::on(Turn& turn, const Routed<api::ListFiles>& routed) {
   const Caller caller = routed.request.caller;
   ask(turn, replies_.calls_for(caller), std::move(routed.what.list), host_timeout,
-      [this, caller, reply = std::move(routed.what.answer)](Turn& later, const world::AllocDirListed& listed) {
+      [this, caller, reply = std::move(routed.what.answer), then_read = std::move(routed.what.then_read)](
+          Turn& later, const world::AllocDirListed& listed) {
+        if (auto next = then_read ? then_read(listed) : std::nullopt) return read_file(later, caller, std::move(*next));
         replies_.answer(later, caller, reply(listed));
       });
 }

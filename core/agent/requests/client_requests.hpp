@@ -27,6 +27,8 @@ class ClientRequests {
   void on(Turn& turn, const Routed<api::ChangeMetadata>& routed);
 
  private:
+  void read_file(Turn& turn, const Caller& caller, api::ReadFile what);
+
   ClientHalf& client_;
   Replies& replies_;
 };

@@ -103,11 +103,7 @@ void LogFollows::listed(Turn& turn, Follow& follow, const world::AllocDirListed&
     std::tie(follow.file, follow.offset) = start_in(files, follow.what);
   }
   follow.newest = files.empty() ? follow.file : files.back().number;
-  if (files.empty()) {
-    if (alloc_has_ended(follow)) return end(turn, follow);
-    follow.state = Paused{turn.now.instant + log_poll_interval};
-    return;
-  }
+  if (files.empty()) return wait_for_more(turn, follow);
   // Rotation may have removed the file that was being read.
   if (files.front().number > follow.file) {
     follow.file = files.front().number;
@@ -165,14 +161,21 @@ void LogFollows::at_end_of_file(Turn& turn, Follow& follow) {
     return read_next(turn, follow);
   }
   if (!follow.what.follow) return end(turn, follow);
+  wait_for_more(turn, follow);
+}
+
+void LogFollows::wait_for_more(Turn& turn, Follow& follow) {
+  const model::Allocation* const alloc = client_.alloc(follow.what.alloc_id);
+  const bool has_ended = alloc != nullptr && alloc->client_terminal();
   // Nothing is written after the end of an allocation's tasks, so one more look is enough.
-  if (alloc_has_ended(follow)) return std::exchange(follow.is_last_look, true) ? end(turn, follow) : look(turn, follow);
+  if (has_ended && !std::exchange(follow.is_last_look, true)) return look(turn, follow);
+  if (follow.is_last_look && (alloc == nullptr || follow.what.until_task_ends)) return end(turn, follow);
   // A caller who has gone is noticed when this cannot be sent.
   if (!follow.what.plain && turn.now.instant - follow.last_sent >= heartbeat_frame_interval) {
     follow.last_sent = turn.now.instant;
     replies_.stream(turn, follow.caller, "{}", true);
   }
-  follow.state = Paused{turn.now.instant + log_poll_interval};
+  follow.state = Paused{turn.now.instant + (has_ended ? heartbeat_frame_interval : log_poll_interval)};
 }
 
 void LogFollows::begin(Turn& turn, Follow& follow) {
@@ -190,11 +193,6 @@ void LogFollows::fail(Turn& turn, const Follow& follow, world::ErrorCode code, s
 void LogFollows::end(Turn& turn, const Follow& follow) {
   const auto ended = follows_.extract(follow.id);
   replies_.stream(turn, ended.mapped().caller, "", false);
-}
-
-bool LogFollows::alloc_has_ended(const Follow& follow) const {
-  const model::Allocation* const alloc = client_.alloc(follow.what.alloc_id);
-  return alloc != nullptr && alloc->client_terminal();
 }
 
 void LogFollows::on(Turn& turn, const CallerSent& sent) {

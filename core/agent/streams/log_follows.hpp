@@ -1,7 +1,8 @@
 // Callers who follow a task's log across its rotated files, or one file of an allocation.
 //
 // A follow does one thing at a time: it lists the logs, reads a chunk, waits for the reader, or pauses at the end of
-// the file. It is never more than 16 chunks ahead of a reader that acknowledges them.
+// the file. It is never more than 16 chunks ahead of a reader that acknowledges them. When the allocation has
+// ended, the stream stays open until the client forgets the allocation, unless the caller asked `until_task_ends`.
 #pragma once
 
 #include <cstdint>
@@ -53,11 +54,11 @@ class LogFollows {
   void first_read(Turn& turn, Follow& follow, const world::AllocFileRead& read);
   void chunk_read(Turn& turn, Follow& follow, const world::AllocFileRead& read);
   void at_end_of_file(Turn& turn, Follow& follow);
+  void wait_for_more(Turn& turn, Follow& follow);
   void fail(Turn& turn, const Follow& follow, world::ErrorCode code, std::string error);
   void end(Turn& turn, const Follow& follow);
 
   void begin(Turn& turn, Follow& follow);
-  bool alloc_has_ended(const Follow& follow) const;
 
   Calls& table_;
   const ClientHalf& client_;

@@ -83,6 +83,16 @@ std::expected<std::vector<std::string>, std::string> roles_of(const state::State
   return out;
 }
 
+// What a caller without a token holds. The web UI asks for it.
+Outcome anonymous_token(const Call& call) {
+  model::AclToken token;
+  token.accessor_id = "anonymous";
+  token.name = "Anonymous Token";
+  token.type = model::client_token;
+  token.policies = {"anonymous"};
+  return read(call, 0, {}, [&] { return json_answer(call, token_json(call.state(), token, Shown::whole)); });
+}
+
 }  // namespace
 
 WriteAnswer shows_token(std::string accessor_id, bool pretty) {
@@ -137,6 +147,7 @@ Outcome acl_tokens_list(Call& call) {
 
 Outcome acl_token_self(Call& call) {
   const auto& token = call.identity.token;
+  if (secret_of(call.request).empty()) return anonymous_token(call);
   if (token == nullptr) return failure(404, "ACL token not found");
   return read(call, token->modify_index, {watch::row<state::AclTokens>(token->accessor_id)},
               [&] { return json_answer(call, token_json(call.state(), *token, Shown::whole)); });

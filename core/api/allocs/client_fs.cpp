@@ -5,6 +5,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/allocs/content_type.hpp"
 #include "core/api/routes.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
@@ -65,6 +66,12 @@ json::object file_json(const world::AllocFile& file) {
   return out;
 }
 
+Answer stat_answer(const world::AllocFile& file, std::string_view head, bool pretty) {
+  json::object out = file_json(file);
+  out["ContentType"] = content_type(file.name, head);
+  return json_answer(out, pretty);
+}
+
 Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit, bool whole) {
   const std::string given = call.query.get("path");
   if (given.empty()) return failure(400, "must provide a file name");
@@ -96,7 +103,11 @@ Outcome stream(Call& call, FollowLog what) {
   if (!offset || *offset > static_cast<std::uint64_t>(INT64_MAX)) return failure(400, "error parsing offset");
   const std::string origin = call.query.get("origin");
   if (!origin.empty() && origin != "start" && origin != "end") return failure(400, "origin must be start or end");
+  const auto until_end = call.query.boolean("until_end", false);
+  if (!until_end) return not_boolean("until_end");
   if (auto there = other_client(call)) return std::move(*there);
+  // Nomad's client library reads frames, and its users do not expect the stream to close. Plain bytes go to a terminal.
+  what.until_task_ends = *plain || *until_end;
   what.offset = static_cast<std::int64_t>(*offset);
   what.from_end = origin == "end";
   what.plain = *plain;
@@ -130,12 +141,12 @@ Outcome fs_cat(Call& call) { return read_file(call, 0, max_file_bytes, true); }
 Outcome fs_read_at(Call& call) {
   const auto offset = call.query.number("offset", 0);
   if (!offset || !call.query.has("offset")) return failure(400, "error parsing offset");
-  // Without a limit, or with Nomad's -1, as much as fits one answer.
+  // Without a limit, or with 0 or -1, as much as fits one answer.
   std::uint64_t limit = max_file_bytes;
   if (const std::string given = call.query.get("limit"); !given.empty() && given != "-1") {
     const auto parsed = call.query.number("limit", 0);
     if (!parsed) return failure(400, "error parsing limit");
-    limit = std::min(limit, *parsed);
+    if (*parsed > 0) limit = std::min(limit, *parsed);
   }
   return read_file(call, *offset, limit, false);
 }
@@ -164,13 +175,22 @@ Outcome fs_stat(Call& call) {
   const auto slash = path->rfind('/');
   const std::string folder = slash == std::string::npos ? "" : path->substr(0, slash);
   const std::string name = slash == std::string::npos ? *path : path->substr(slash + 1);
-  return ListFiles{{.alloc_id = call.id, .path = folder}, [name, pretty](const world::AllocDirListed& listed) {
-                     if (!listed.error.empty()) return host_failure(listed.code, listed.error);
-                     if (name.empty()) return json_answer(file_json({.name = "/", .is_dir = true}), pretty);
-                     for (const auto& file : listed.files)
-                       if (file.name == name) return json_answer(file_json(file), pretty);
-                     return failure(404, fmt::format("stat {}: no such file or directory", name));
-                   }};
+  const auto without_content = [name, pretty](const world::AllocDirListed& listed) {
+    if (!listed.error.empty()) return host_failure(listed.code, listed.error);
+    if (name.empty()) return stat_answer({.name = "/", .is_dir = true}, "", pretty);
+    const auto file = std::ranges::find(listed.files, name, &world::AllocFile::name);
+    return file != listed.files.end() ? stat_answer(*file, "", pretty)
+                                      : failure(404, fmt::format("stat {}: no such file or directory", name));
+  };
+  const world::ReadAllocFile head{.alloc_id = call.id, .path = *path, .limit = sniffed_bytes};
+  const auto with_content = [name, pretty, head](const world::AllocDirListed& listed) -> std::optional<ReadFile> {
+    const auto found = std::ranges::find(listed.files, name, &world::AllocFile::name);
+    if (found == listed.files.end() || found->is_dir || found->size == 0) return std::nullopt;
+    return ReadFile{head, [file = *found, pretty](const world::AllocFileRead& read) {
+                      return stat_answer(file, read.bytes, pretty);
+                    }};
+  };
+  return ListFiles{{.alloc_id = call.id, .path = folder}, without_content, with_content};
 }
 
 }  // namespace core::api

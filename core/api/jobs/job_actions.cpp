@@ -6,6 +6,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/api/routes.hpp"
+#include "core/describe/json.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -29,9 +30,11 @@ Outcome job_actions(Call& call) {
     boost::json::array out;
     for (const model::TaskGroup& group : job->task_groups)
       for (const model::Task& task : group.tasks)
-        for (const model::Action& action : task.actions)
-          out.push_back(
-              boost::json::object{{"Name", action.name}, {"TaskName", task.name}, {"TaskGroupName", group.name}});
+        for (const model::Action& action : task.actions) {
+          boost::json::object& shown = out.emplace_back(describe::to_json(action)).get_object();
+          shown["TaskName"] = task.name;
+          shown["TaskGroupName"] = group.name;
+        }
     return json_answer(call, out);
   });
 }

@@ -14,4 +14,8 @@ std::optional<Answer> refused_by_operators(const Call& call);
 /// What a registration, an evaluation or a scaling answers: the evaluation, and the job's index as it is then.
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty);
 
+/// Sets `nomad_token_id` to the caller's token. A job that changes nothing of `stored` keeps the one that it has, so
+/// that another token alone makes no new version.
+void note_submitter(const Call& call, const model::Job* stored, model::Job& job);
+
 }  // namespace core::api

@@ -1,5 +1,6 @@
 #include "core/api/jobs/job_source.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/state/schema.hpp"
+#include "core/state/spec.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -15,8 +17,18 @@ namespace {
 
 namespace json = boost::json;
 
-std::string key_of(const Call& call, std::uint64_t version) {
-  return state::version_key(state::job_key(call.namespace_(), call.id), version);
+// Earlier versions that are compared with a job. Servers keep six, besides tagged ones.
+constexpr int max_compared_versions = 6;
+
+std::string source_key(const std::string& namespace_, const std::string& id, std::uint64_t version) {
+  return state::version_key(state::job_key(namespace_, id), version);
+}
+
+bool says_the_same(const model::Job& stored, model::Job job) {
+  job.stop = stored.stop;
+  job.nomad_token_id = stored.nomad_token_id;
+  job.version_tag = stored.version_tag;
+  return !state::spec_changed(stored, std::move(job));
 }
 
 // "1.5 MB", as people read it.
@@ -64,18 +76,34 @@ std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const C
   return nullptr;
 }
 
-state::Ref<model::JobSource> source_of(const Call& call, std::uint64_t version) {
-  return call.state().row<state::JobSources>(key_of(call, version));
+state::Ref<model::JobSource> source_of(const state::State& state, const model::Job& job, std::uint64_t version) {
+  state::Ref<model::JobSource> found;
+  int compared = 0;
+  state.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& stored) {
+    if (stored->version > version) return true;
+    const auto source = state.row<state::JobSources>(source_key(job.namespace_, job.id, stored->version));
+    if (source != nullptr && (stored.get() == &job || says_the_same(*stored, job))) found = source;
+    return found == nullptr && ++compared < max_compared_versions;
+  });
+  return found;
 }
 
 Outcome job_submission(Call& call) {
   const auto version = call.query.has("version") ? call.query.number("version", 0) : std::unexpected(std::string());
   if (!version) return failure(400, "Unable to parse job submission version parameter");
-  const auto source = source_of(call, *version);
-  return read(call, source != nullptr ? source->job_modify_index : index_of(call, state::Table::job_sources),
-              {state::watch::row<state::JobSources>(key_of(call, *version))}, [&call, source] {
-                return source == nullptr ? failure(404, "job source not found")
-                                         : json_answer(call, describe::to_json(*source));
+  const auto job = call.state().job_version(call.namespace_(), call.id, *version);
+  const auto source = job != nullptr ? source_of(call.state(), *job, *version) : nullptr;
+  const std::uint64_t index = source != nullptr ? std::max(source->job_modify_index, job->job_modify_index)
+                                                : index_of(call, state::Table::job_sources);
+  return read(call, index,
+              {state::watch::row<state::JobSources>(source_key(call.namespace_(), call.id, *version)),
+               state::watch::job_versions(call.namespace_(), call.id)},
+              [&] {
+                if (source == nullptr) return failure(404, "job source not found");
+                json::value shown = describe::to_json(*source);
+                shown.as_object()["Version"] = *version;
+                shown.as_object()["JobModifyIndex"] = index;
+                return json_answer(call, shown);
               });
 }
 

@@ -17,7 +17,9 @@ namespace core::api {
 std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const Call& call,
                                                                          const boost::json::object& body,
                                                                          std::vector<std::string>& warnings);
-/// Of a stored version; null: it was registered without.
-state::Ref<model::JobSource> source_of(const Call& call, std::uint64_t version);
+/// The source of a stored version that says the same as `job`, stopped or not: of `version`, or else of one shortly
+/// before it. So a version that a stop, a start or a rollback made has the source of the one that it copies. Null:
+/// there is none.
+state::Ref<model::JobSource> source_of(const state::State& state, const model::Job& job, std::uint64_t version);
 
 }  // namespace core::api

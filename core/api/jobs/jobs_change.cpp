@@ -136,6 +136,7 @@ Outcome job_revert(Call& call) {
   model::Job job = **wanted;
   job.version_tag.reset();
   job.stable = false;  // until a deployment of it has gone well
+  note_submitter(call, current.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
@@ -146,7 +147,7 @@ Outcome job_revert(Call& call) {
                                   std::move(eval),
                                   call.now.wall,
                                   {},
-                                  source_of(call, (*wanted)->version)},
+                                  source_of(call.state(), **wanted, (*wanted)->version)},
                std::move(answer)};
 }
 

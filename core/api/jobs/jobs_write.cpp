@@ -8,6 +8,7 @@
 
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
+#include "core/api/jobs/parsed_job.hpp"
 #include "core/api/jobs/server_fields.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/namespaces/namespaces.hpp"
@@ -19,6 +20,7 @@
 #include "core/server/dry_run.hpp"
 #include "core/server/launches.hpp"
 #include "core/server/row_limits.hpp"
+#include "core/state/spec.hpp"
 
 namespace core::api {
 namespace {
@@ -241,6 +243,13 @@ std::optional<Answer> refused_by_operators(const Call& call) {
   return failure(403, "Job registration, dispatch, and scale are disabled by the scheduler configuration");
 }
 
+void note_submitter(const Call& call, const model::Job* stored, model::Job& job) {
+  job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
+  const std::string caller = call.identity.token != nullptr ? call.identity.token->accessor_id : "";
+  if (caller != job.nomad_token_id && (stored == nullptr || state::spec_changed(*stored, job)))
+    job.nomad_token_id = caller;
+}
+
 Outcome job_register(Call& call) {
   if (auto refused = refused_by_operators(call)) return std::move(*refused);
   const auto body = body_object(call.request);
@@ -266,6 +275,7 @@ Outcome job_register(Call& call) {
   const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
   if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
+  note_submitter(call, stored.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   // What is launched or dispatched is a job of its own, with an evaluation of its own.
   std::optional<model::Evaluation> eval;
@@ -275,6 +285,9 @@ Outcome job_register(Call& call) {
   }
   auto source = source_in(call, *body, intake->warnings);
   if (!source) return std::move(source.error());
+  // Copied, for the version that has it is dropped in time.
+  if (stored != nullptr && member(*body, "Submission") == nullptr)
+    *source = source_of(call.state(), job, stored->version);
   auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());
   return Write{state::RegisterJob{std::move(job), *enforced, std::move(eval), call.now.wall, {}, std::move(*source)},
                std::move(answer), again};
@@ -292,22 +305,19 @@ Outcome jobs_parse(Call& call) {
   if (!variables) return variables.error();
   const auto canonicalize = bool_member(*body, "Canonicalize");
   if (!canonicalize) return canonicalize.error();
-  auto job = job_of_text(*text, *variables, call.rng, call.budget);
+  json::object as_written;
+  auto job = job_of_text(*text, *variables, call.rng, call.budget, *canonicalize ? nullptr : &as_written);
   if (!job) return failure(400, job.error());
-  if (*canonicalize) {
-    if (auto refusal = refusal_of_names(*job)) return std::move(*refusal);
-    if (job->region.empty()) job->region = any_region;
-    if (job->namespace_.empty()) job->namespace_ = model::default_namespace;
-    complete_job(*job);
-  }
+  if (!*canonicalize) return json_answer(call, parsed_job_json(std::move(as_written)));
+  if (auto refusal = refusal_of_names(*job)) return std::move(*refusal);
+  if (job->region.empty()) job->region = any_region;
+  if (job->namespace_.empty()) job->namespace_ = model::default_namespace;
+  complete_job(*job);
   json::value shown = job_json(*job);
   json::object& out = shown.as_object();
   // Not known before a server has the job.
   out["Status"] = "";
   out["SubmitTime"] = nullptr;
-  if (!*canonicalize)
-    for (const auto name : {"Region", "Namespace"})
-      if (out.at(name) == "") out[name] = nullptr;
   // Of the whole job in the API's form; groups have them.
   out["Migrate"] = nullptr;
   out["Reschedule"] = nullptr;
@@ -354,7 +364,7 @@ Outcome job_plan(Call& call) {
   const std::uint64_t job_index = stored != nullptr ? stored->job_modify_index : 0;
   // Of the job where there is one: what a registration that enforces the plan's index gives back.
   const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
-  const auto next = server::next_launch(job, call.now.wall);
+  const auto next = server::next_launch(job, call.now.wall, call.view.job_limits().time_zones.get());
   json::object groups;
   for (const auto& [group, updates] : plan.annotations) groups[group] = describe::to_json(updates);
   // Evaluations that a registration would leave behind, waiting for capacity or for their time.

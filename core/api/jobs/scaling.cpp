@@ -1,4 +1,6 @@
 // Groups that are given another count, and the policies by which an autoscaler does it.
+#include "core/api/jobs/scaling.hpp"
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -8,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/api/jobs/job_intake.hpp"
+#include "core/api/jobs/job_source.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
@@ -156,6 +159,22 @@ WriteAnswer noted(std::uint64_t job_modify_index, bool pretty) {
 
 }  // namespace
 
+bool may_search_scaling_policies(const Call& call) {
+  return call.may("read-job", call.namespace_()) || call.may("list-scaling-policies", call.namespace_());
+}
+
+std::vector<std::string> find_scaling_policies(const Call& call, const std::string& prefix) {
+  const std::string wanted = stored_id(prefix);
+  std::vector<std::string> out;
+  for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
+    if (!spend_on_row(call.budget)) return;
+    if (!call.may("read-job", job->namespace_) && !call.may("list-scaling-policies", job->namespace_)) return;
+    if (std::string id = policy_id(*job, group); id.starts_with(wanted)) out.push_back(std::move(id));
+  });
+  std::ranges::sort(out);
+  return out;
+}
+
 Outcome job_scale(Call& call) {
   if (auto refused = refused_by_operators(call)) return std::move(*refused);
   auto order = order_in(call);
@@ -180,8 +199,9 @@ Outcome job_scale(Call& call) {
   // Refused when somebody else has registered it in between: their change would be lost.
   const auto events = call.state().scaling_events(job.namespace_, job.id);
   const std::uint64_t dropped = events != nullptr ? server::events_to_drop(*events, order->event) : 0;
+  auto source = order->event.count ? source_of(call.state(), *stored, stored->version) : nullptr;
   return Write{state::RegisterJob{std::move(job), stored->job_modify_index, eval, call.now.wall,
-                                  std::move(order->event), nullptr, dropped},
+                                  std::move(order->event), std::move(source), dropped},
                std::move(answer)};
 }
 

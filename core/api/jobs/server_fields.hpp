@@ -14,6 +14,7 @@ inline void reset_server_fields(model::Job& job, const model::Job* stored) {
   job.version_tag.reset();
   job.version = 0;
   job.submit_time = 0;
+  job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
   job.create_index = job.modify_index = job.job_modify_index = 0;
   // Where the job comes from decides whose identity and variables its tasks get. A child that is registered again
   // stays what the servers made it.

@@ -18,8 +18,8 @@ void complete_job(model::Job& job) {
 }
 
 Verdict judge_job(const model::Job& job, const server::JobLimits& limits) {
-  jobspec::Validation found =
-      jobspec::validate(job, {.max_count = limits.max_count, .max_priority = limits.max_priority});
+  jobspec::Validation found = jobspec::validate(
+      job, {.max_count = limits.max_count, .max_priority = limits.max_priority, .time_zones = limits.time_zones.get()});
   return {std::move(found.errors), std::move(found.warnings)};
 }
 
@@ -36,7 +36,7 @@ std::string errors_text(const std::vector<std::string>& errors) {
 std::string warnings_text(const std::vector<std::string>& warnings) { return jobspec::multi_warning(warnings); }
 
 std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
-                                                   base::Budget& budget) {
+                                                   base::Budget& budget, boost::json::object* as_written) {
   // Larger files are refused by the parser. Its tree takes up to 150 times the bytes (core/hcl/limits.hpp).
   const std::uint64_t parsed =
       std::min(text.size(), hcl::max_source_bytes) + std::min(variables.size(), hcl::max_source_bytes);
@@ -45,7 +45,7 @@ std::expected<model::Job, std::string> job_of_text(const std::string& text, cons
   hcl::Budget evaluation(steps);
   hcl::Functions functions;
   functions["uuidv4"].call = [&rng](hcl::Arguments, hcl::Budget&) -> hcl::CallResult { return hcl::Value(rng.uuid()); };
-  jobspec::ParseJobOptions options{.functions = &functions, .budget = &evaluation};
+  jobspec::ParseJobOptions options{.functions = &functions, .as_written = as_written, .budget = &evaluation};
   if (!variables.empty()) options.variables.push_back({jobspec::VariableInput::From::file, "variables.hcl", variables});
   auto job = jobspec::parse_job(text, "input.hcl", options);
   budget.spend(steps - evaluation.left(), steps - evaluation.left());

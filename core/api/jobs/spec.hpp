@@ -38,7 +38,7 @@ std::string warnings_text(const std::vector<std::string>& warnings);
 /// A job file; `variables` as in a variable file, chance for `uuidv4` from `rng`. There are no files for it to read.
 /// The error has file, line and column.
 std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
-                                                   base::Budget& budget);
+                                                   base::Budget& budget, boost::json::object* as_written);
 
 /// JobDiff (http-api.md §2), with what the scheduler would do of a plan's `updates` by group. Either job may be null.
 boost::json::value diff_json(const model::Job* before, const model::Job* after,

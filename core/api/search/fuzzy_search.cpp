@@ -12,6 +12,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/jobs/scaling.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/variables/variable_access.hpp"
 #include "core/api/volumes/search.hpp"
@@ -71,8 +72,10 @@ class FuzzySearch {
       }
     }
   }
+  // Such a kind has a list in the answer, also an empty one.
   void take_ids(std::string_view kind, std::vector<std::string> ids) {
-    for (std::string& id : ids) found_[std::string(kind)].push_back({0, std::move(id), {}});
+    std::vector<Match>& found = found_[std::string(kind)];
+    for (std::string& id : ids) found.push_back({0, std::move(id), {}});
   }
 
   Answer answer() {
@@ -171,14 +174,21 @@ void look_at_deployments(Call& call, const std::string& text, FuzzySearch& searc
   search.take_ids("deployment", ids_with<&state::State::deployments>(call, text));
 }
 
+void look_at_scaling_policies(Call& call, const std::string& text, FuzzySearch& search) {
+  search.take_ids("scaling_policy", find_scaling_policies(call, text));
+}
+
 void look_at_host_volumes(Call& call, const std::string&, FuzzySearch& search) {
+  search.take_ids("host_volumes", {});
   for (const volumes::Found& one : volumes::find_host_volumes(call))
     search.consider("host_volumes", one.name, {one.namespace_, one.id});
 }
 
 void look_at_csi_volumes(Call& call, const std::string& text, FuzzySearch& search) {
+  std::vector<std::string> ids;
   for (const volumes::Found& one : volumes::find_csi_volumes(call))
-    if (one.id.starts_with(text)) search.take_ids("volumes", {one.id});
+    if (one.id.starts_with(text)) ids.push_back(one.id);
+  search.take_ids("volumes", std::move(ids));
 }
 
 void look_at_plugins(Call& call, const std::string&, FuzzySearch& search) {
@@ -199,12 +209,14 @@ constexpr std::array kinds{SearchedKind{"allocs", Table::allocs, look_at_allocs}
                            SearchedKind{"node_pools", Table::node_pools, look_at_node_pools},
                            SearchedKind{"nodes", Table::nodes, look_at_nodes},
                            SearchedKind{"plugins", Table::nodes, look_at_plugins},
+                           SearchedKind{"scaling_policy", Table::jobs, look_at_scaling_policies},
                            SearchedKind{"vars", Table::variables, look_at_variables},
                            SearchedKind{"volumes", Table::csi_volumes, look_at_csi_volumes}};
 
 // What the caller sees nothing of is left out; where it is all that he asks for, he is told.
 bool may_look_at(const Call& call, const SearchedKind& kind) {
   if (const auto may = volumes::may_search(call, kind.name)) return *may;
+  if (kind.name == "scaling_policy") return may_search_scaling_policies(call);
   if (kind.table == Table::nodes) return call.identity.rights->on_nodes().may("read");
   if (kind.table == Table::namespaces || kind.table == Table::node_pools || kind.table == Table::variables) return true;
   return call.namespace_() == "*" || call.may("read-job", call.namespace_());
@@ -237,7 +249,7 @@ Outcome fuzzy_search(Call& call) {
   }
   if (!is_known)
     return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs "
-                                    "namespaces node_pools nodes plugins vars volumes]; got \"{}\"",
+                                    "namespaces node_pools nodes plugins scaling_policy vars volumes]; got \"{}\"",
                                     *wanted));
   return may ? search.answer() : permission_denied();
 }

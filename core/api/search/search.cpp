@@ -6,7 +6,9 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/jobs/scaling.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/variables/variable_access.hpp"
 #include "core/api/volumes/search.hpp"
 
 namespace core::api {
@@ -48,6 +50,21 @@ void each_node_pool(const Call& call, const std::string& prefix, const std::func
     if (name.starts_with(prefix) && call.identity.rights->in_node_pool(name).may("read") && !visit(name)) return;
 }
 
+void each_scaling_policy(const Call& call, const std::string& prefix,
+                         const std::function<bool(const std::string&)>& visit) {
+  for (const std::string& id : find_scaling_policies(call, prefix))
+    if (!visit(id)) return;
+}
+
+void each_variable(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
+  const std::string wanted = call.namespace_();
+  call.state().rows<state::Variables>(wanted == "*" ? "" : state::pair_key(wanted, prefix), [&](const auto& variable) {
+    if (!spend_on_row(call.budget)) return false;
+    return !variable->path.starts_with(prefix) ||
+           !may_use_variable(call, "list", variable->namespace_, variable->path) || visit(variable->path);
+  });
+}
+
 template <auto each>
 void each_found(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
   for (const volumes::Found& one : each(call))
@@ -64,6 +81,8 @@ constexpr std::array contexts{
     Context{"node_pools", Table::node_pools, each_node_pool},
     Context{"nodes", Table::nodes, each_row<&state::State::nodes>},
     Context{"plugins", Table::nodes, each_found<volumes::find_plugins>},
+    Context{"scaling_policy", Table::jobs, each_scaling_policy},
+    Context{"vars", Table::variables, each_variable},
     Context{"volumes", Table::csi_volumes, each_found<volumes::find_csi_volumes>},
 };
 
@@ -82,6 +101,9 @@ Outcome search(Call& call) {
   const acl::Rights& rights = *call.identity.rights;
   const auto is_allowed = [&](const Context& context) {
     if (const auto may = volumes::may_search(call, context.name)) return *may;
+    if (context.name == "scaling_policy") return may_search_scaling_policies(call);
+    if (context.table == Table::variables)
+      return call.identity.workload.has_value() || rights.in_namespace(call.namespace_()).may_anything();
     if (context.table == Table::nodes) return rights.on_nodes().may("read");
     if (context.table == Table::node_pools) return rights.in_node_pool("*").may("read");
     if (context.table == Table::namespaces) return rights.in_namespace("*").may_anything();
@@ -89,8 +111,7 @@ Outcome search(Call& call) {
   };
   if (std::none_of(contexts.begin(), contexts.end(), is_wanted))
     return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs namespaces "
-                                    "node_pools nodes plugins volumes]; "
-                                    "got \"{}\"",
+                                    "node_pools nodes plugins scaling_policy vars volumes]; got \"{}\"",
                                     *wanted));
   if (std::none_of(contexts.begin(), contexts.end(),
                    [&](const Context& context) { return is_wanted(context) && is_allowed(context); }))

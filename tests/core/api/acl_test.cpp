@@ -72,6 +72,27 @@ TEST_F(Acl, WhatIsOffAnswersSo) {
   EXPECT_EQ(answer_of(route(view, handed_on, now, now.instant, false, rng), "handed on").status, 200);
 }
 
+TEST_F(Acl, WhoShowsNoTokenHoldsTheAnonymousOne) {
+  token.clear();
+  EXPECT_EQ(read("/v1/acl/token/self").at("AccessorID"), "anonymous");
+}
+
+TEST_F(Acl, AJobNamesTheTokenThatLastChangedIt) {
+  const auto submit = [&](int priority) {
+    const Answer answer =
+        write("PUT", "/v1/jobs",
+              R"({"Job": {"ID": "j", "NomadTokenID": "forged", "Priority": )" + std::to_string(priority) +
+                  R"(, "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Driver": "exec"}]}]}})");
+    EXPECT_EQ(answer.status, 200) << answer.body;
+    return read("/v1/job/j");
+  };
+  const json::value first = read("/v1/acl/token/self").at("AccessorID");
+  EXPECT_EQ(submit(50).at("NomadTokenID"), first);
+  token = holder("writes", R"(namespace "default" { policy = "write" })");
+  EXPECT_EQ(submit(50).at("Version"), 0);
+  EXPECT_EQ(submit(60).at("NomadTokenID"), read("/v1/acl/token/self").at("AccessorID"));
+}
+
 TEST_F(Acl, NobodyMayDoAnythingWithoutAToken) {
   token.clear();
   EXPECT_EQ(get("/v1/jobs").status, 403);

@@ -41,6 +41,35 @@ TEST_F(JobSource, IsThatOfEachVersion) {
   EXPECT_EQ(source(0), "job source not found");
 }
 
+TEST_F(JobSource, SurvivesScalingStopsAndStarts) {
+  submit("0", R"({"Source": "the file"})");
+  int version = 0;
+  const auto expect_source = [&](const Answer& change) {
+    ASSERT_EQ(change.status, 200) << change.body;
+    const json::value found = source(++version);
+    ASSERT_TRUE(found.is_object()) << version;
+    EXPECT_EQ(found.at("Source"), "the file");
+    EXPECT_EQ(found.at("Version"), version);
+  };
+  // More versions than servers keep.
+  for (int count = 2; count < 9; ++count)
+    expect_source(
+        write("PUT", "/v1/job/web/scale", R"({"Target": {"Group": "g"}, "Count": )" + std::to_string(count) + "}"));
+  for (int round = 0; round < 5; ++round) {
+    expect_source(write("DELETE", "/v1/job/web"));
+    json::value job = json::parse(get("/v1/job/web").body);
+    job.as_object()["Stop"] = false;
+    expect_source(write("PUT", "/v1/jobs", json::serialize(json::object{{"Job", job}})));
+  }
+}
+
+TEST_F(JobSource, IsThatOfTheVersionThatARollbackCopies) {
+  submit("good", R"({"Source": "good"})");
+  submit("bad", R"({"Source": "bad"})");
+  apply(state::RegisterJob{*view.held.job_version("default", "web", 0), {}, {}, now.wall});
+  EXPECT_EQ(source(2).at("Source"), "good");
+}
+
 TEST_F(JobSource, IsNotKeptWhereItIsTooLong) {
   const Answer answer = submit("0", R"({"Source": ")" + std::string(1'500'000, 'x') + R"("})");
   EXPECT_EQ(answer.status, 200);

@@ -83,8 +83,11 @@ TEST_F(NodeSettings, ActionsAreListedAndRunByName) {
   task.actions.push_back({"clear", "/bin/rm", {"-rf", "cache"}});
   apply(state::RegisterJob{job, {}, {}, now.wall});
   EXPECT_EQ(json::parse(get("/v1/job/web/actions").body),
-            (json::array{json::object{
-                {"Name", "clear"}, {"TaskName", task.name}, {"TaskGroupName", job.task_groups.at(0).name}}}));
+            (json::array{json::object{{"Name", "clear"},
+                                      {"Command", "/bin/rm"},
+                                      {"Args", json::array{"-rf", "cache"}},
+                                      {"TaskName", task.name},
+                                      {"TaskGroupName", job.task_groups.at(0).name}}}));
   EXPECT_EQ(get("/v1/job/none/actions").status, 404);
   EXPECT_EQ(get("/v1/job/web/action?allocID=00000000-0000-0000-0000-000000000000&task=x&action=clear").status, 404);
 }

@@ -63,11 +63,13 @@ TEST_F(Routes, AWaitThatIsOverIsAnswered) {
   EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/nodes?index=100000", "", true)));
 }
 
-TEST_F(Routes, TablesThatNothingWasWrittenToHaveIndexZero) {
-  for (const char* target : {"/v1/jobs", "/v1/nodes", "/v1/allocations", "/v1/evaluations", "/v1/deployments"}) {
+TEST_F(Routes, TablesThatNothingWasWrittenToCanBeWaitedFor) {
+  for (const char* target : {"/v1/jobs", "/v1/nodes", "/v1/allocations", "/v1/evaluations", "/v1/deployments",
+                             "/v1/services", "/v1/vars", "/v1/scaling/policies"}) {
     const Answer answer = get(target);
     EXPECT_EQ(answer.status, 200) << target;
-    EXPECT_EQ(answer.headers.at("X-Nomad-Index"), "0") << target;
+    EXPECT_EQ(answer.headers.at("X-Nomad-Index"), "1") << target;
+    EXPECT_TRUE(std::holds_alternative<Wait>(ask("GET", std::string(target) + "?index=1"))) << target;
     EXPECT_EQ(answer.body, "[]") << target;
   }
 }

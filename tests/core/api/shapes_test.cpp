@@ -30,6 +30,9 @@ const json::value* row_like(const json::value& row, const json::array& ours) {
 
 void compare(const json::value& theirs, const json::value& ours, const std::string& path,
              std::vector<std::string>& differences) {
+  // The captures are of Nomad 1.0, which had null where 2.0 has an empty object.
+  for (const char* const name : {".HostVolumes", ".Links", ".CSINodePlugins", ".CSIControllerPlugins"})
+    if (path.ends_with(name) && theirs.is_null() && ours == json::object()) return;
   if (std::string_view(kind_of(theirs)) != kind_of(ours)) {
     differences.push_back(fmt::format("{}: {} there, {} here", path, kind_of(theirs), kind_of(ours)));
     return;
