@@ -405,7 +405,9 @@ void Host::carry_out(const world::ChangeAllocFiles& effect) {
 }
 void Host::carry_out(const world::WriteTaskFile& effect) {
   impl_->aside_and_tell(effect.key.alloc_id,
-                        [alloc_dir = impl_->config().alloc_dir, effect] { return write_task_file(alloc_dir, effect); });
+                        [alloc_dir = impl_->config().alloc_dir, state_dir = impl_->config().state_dir, effect] {
+                          return write_task_file(alloc_dir, state_dir, effect);
+                        });
 }
 void Host::carry_out(const world::ReadTaskFile& effect) {
   impl_->aside_and_tell(effect.key.alloc_id,

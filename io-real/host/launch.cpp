@@ -23,6 +23,7 @@
 #include "io-real/host/supervise.hpp"
 #include "io-real/host/supervisor_spec.hpp"
 #include "io-real/host/task_record.hpp"
+#include "io-real/host/task_root.hpp"
 #include "io-real/host/users.hpp"
 
 namespace io_real::host {
@@ -79,7 +80,7 @@ std::string made_executable(const fs::path& task_dir, const fs::path& path) {
 
 // The secrets folder is closed to all but its owner, who therefore has to be the one the task runs as. So is the token
 // for Vault in it. What an earlier run of the task has put in its place, a link to another file say, stays as it is.
-void hand_over_secrets(const fs::path& task_dir, const TaskUser& user) {
+void hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
   const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
   if (!secrets) return;
   const auto hand_over = [&](const Fd& what) {
@@ -88,9 +89,9 @@ void hand_over_secrets(const fs::path& task_dir, const TaskUser& user) {
   hand_over(secrets.fd());
   const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   struct stat status{};
-  if (token && ::fstat(token.get(), &status) == 0 && S_ISREG(status.st_mode) && status.st_nlink == 1 &&
-      status.st_uid == ::geteuid())
-    hand_over(token);
+  if (!token || ::fstat(token.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink != 1) return;
+  const auto on_host = find_user(name);
+  if (status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid)) hand_over(token);
 }
 
 // The list of users in the task's root, if that has one of its own. Not what the task has made of it since: it could
@@ -109,14 +110,10 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
   if (!user) return refuse(user.error().text, may_pass(user.error().error));
   if (const auto id = find_denied_id(user->ids, start.denied_uids, start.denied_gids); !id.empty())
     return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
-  hand_over_secrets(task_dir, user->ids);
+  hand_over_secrets(task_dir, start.user, user->ids);
   // An agent that is not root can start tasks as the user it is itself.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
-  if (!start.isolation) return {};
-  std::erase_if(spec.env, [](const std::string& pair) {
-    return pair.starts_with("USER=") || pair.starts_with("LOGNAME=") || pair.starts_with("HOME=");
-  });
-  spec.env.insert(spec.env.end(), {"USER=" + user->name, "LOGNAME=" + user->name, "HOME=" + user->home});
+  set_user_variables(spec.env, *user);
   return {};
 }
 
@@ -210,16 +207,20 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
                                                      std::string_view path) {
   if (command.empty()) return refuse("the task names no command");
   if (command.find('\0') != std::string::npos) return refuse("the command's name holds a NUL");
-  if (command.front() == '/') {
-    if (is_file(command)) {
-      const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
-      return own ? made_executable(task_dir, command) : command;
-    }
+  // Unlike in Nomad, a file of the task never takes the place of one that the host has at an absolute path: all users
+  // of the host can write to the task's folder, and the job of a virtual machine could replace the emulator.
+  const bool is_absolute = command.front() == '/';
+  if (is_absolute && is_file(command)) {
+    const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
+    return own ? made_executable(task_dir, command) : command;
+  }
+  for (const std::string& place : places_of_command(command))
+    if (const fs::path candidate = task_dir.string() + place; is_file(candidate))
+      return made_executable(task_dir, candidate);
+  if (is_absolute) {
     const int error = ::access(command.c_str(), F_OK) == 0 ? EISDIR : errno;
     return refuse(fmt::format("exec: \"{}\": {}", command, errno_text("stat " + command, error)));
   }
-  for (const auto& candidate : {task_dir / "local" / command, task_dir / command})
-    if (is_file(candidate)) return made_executable(task_dir, candidate);
   if (const auto found = find_program(command, path); found && found->front() == '/') return *found;
   return refuse(fmt::format("exec: \"{}\": executable file not found in $PATH", command));
 }

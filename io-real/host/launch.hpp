@@ -48,9 +48,8 @@ std::map<std::string, std::string> shareable_env(char** env, const std::vector<s
 /// `path` ("/usr/bin:/bin").
 std::optional<std::string> find_program(const std::string& command, std::string_view path);
 
-/// The file of the host that a command means: in the task's `local` folder, in its folder, an absolute path, or in
-/// `path`
-/// ("/usr/bin:/bin").
+/// The file of the host that a command means: an absolute path that exists, one of places_of_command (task_root.hpp),
+/// or a program in `path` ("/usr/bin:/bin").
 std::expected<std::string, LaunchError> find_command(const std::string& command, const std::filesystem::path& task_dir,
                                                      std::string_view path);
 

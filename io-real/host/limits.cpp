@@ -110,7 +110,13 @@ bool write_setting(const ControlGroup& group, const GroupSetting& setting) {
 std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::string& parent,
                                        const core::world::TaskKey& key, const TaskLimits& limits, bool isolated) {
   Groups groups(mounts, parent, key);
-  if (limits.memory_mb > 0 || limits.memory_max_mb > 0) limit_memory(groups, limits);
+  if (limits.memory_mb > 0 || limits.memory_max_mb > 0) {
+    limit_memory(groups, limits);
+  } else if (!groups.has_v1("memory") && !mounts.unified.empty()) {
+    // No limit, but the kernel then tells when it has killed the task because the machine is out of memory. With v1
+    // that takes one more group for each task, which lies outside the agent's own limit.
+    groups.add("memory", {}, {{"memory.max", "max", ""}});
+  }
   if (limits.cpu_mhz > 0) {
     const auto shares = std::clamp(limits.cpu_mhz, min_shares, max_shares);
     groups.add("cpu", {{"cpu.shares", std::to_string(shares), "CPU share"}},

@@ -33,6 +33,7 @@
 #include "io-real/host/task_process.hpp"
 #include "io-real/host/task_record.hpp"
 #include "io-real/host/task_root.hpp"
+#include "io-real/host/users.hpp"
 
 namespace io_real::host {
 
@@ -60,6 +61,18 @@ namespace {
 constexpr int program_spec_fd = 3;
 constexpr int failure_fd = 4;
 
+/// What a running process was started with.
+std::vector<std::string> environment_of(std::int64_t pid) {
+  std::vector<std::string> out;
+  const std::string all = read_small_file(fmt::format("/proc/{}/environ", pid), max_spec_bytes).value_or("");
+  for (std::size_t from = 0; from < all.size();) {
+    const auto end = std::min(all.find('\0', from), all.size());
+    out.push_back(all.substr(from, end - from));
+    from = end + 1;
+  }
+  return out;
+}
+
 std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path& state_dir, const std::string& path,
                                                      const core::world::RunProgram& program) {
   if (program.argv.empty() || program.argv.front().empty()) return std::unexpected(Failure{"the program has no name"});
@@ -74,6 +87,7 @@ std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path
       return std::unexpected(Failure{"the task is not running"});
     spec.inside = TaskPlace{record->task.pid, record->task.start_ticks, record->groups(), record->directory,
                             record->user,     record->capabilities};
+    if (record->user) copy_user_variables(spec.env, environment_of(record->task.pid));
     if (record->capabilities) return spec;  // the name means a file of its root
   }
   const auto found = find_program(program.argv.front(), path);
@@ -241,18 +255,6 @@ std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& 
   ::fcntl(other_end.get(), F_SETFL, O_NONBLOCK);  // of both: they are one open file
   return StartedSession{helper->pid, std::move(helper->process), std::move(other_end), std::move(output),
                         {},          std::move(helper->failure)};
-}
-
-/// What a running process was started with.
-std::vector<std::string> environment_of(std::int64_t pid) {
-  std::vector<std::string> out;
-  const std::string all = read_small_file(fmt::format("/proc/{}/environ", pid), max_spec_bytes).value_or("");
-  for (std::size_t from = 0; from < all.size();) {
-    const auto end = std::min(all.find('\0', from), all.size());
-    out.push_back(all.substr(from, end - from));
-    from = end + 1;
-  }
-  return out;
 }
 
 }  // namespace

@@ -273,7 +273,8 @@ bool Supervisor::reap_children() {
     end.unix_ns = clock_ns(CLOCK_REALTIME);
     end.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
-    end.oom_killed = std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
+    // A task that ends well has got over the loss of a child.
+    end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
     record_.end = end;
   }
   return child == 0 || errno != ECHILD;

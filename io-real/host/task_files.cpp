@@ -1,9 +1,11 @@
 #include "io-real/host/task_files.hpp"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -15,6 +17,8 @@
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
 #include "io-real/host/folder.hpp"
+#include "io-real/host/process.hpp"
+#include "io-real/host/task_record.hpp"
 #include "io-real/host/users.hpp"
 
 namespace io_real::host {
@@ -30,28 +34,57 @@ Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
   return Folder::of_task(alloc_dir, key.alloc_id, key.task);
 }
 
-// False: there is no such user here, or the agent may not give files away.
-bool give_to(const Fd& file, const std::string& name) {
-  const auto user = name.empty() ? std::unexpected(NoUser{}) : find_user(name);
+// False: there is no such user here, or the agent may not give files away. A closed folder that is not the agent's was
+// handed to the task's user, whose number in the task's own root may differ from that on the host.
+bool give_to(const Fd& file, const Folder& folder, const std::string& name) {
+  if (name.empty()) return false;
+  struct stat status{};
+  if (::fstat(folder.get(), &status) == 0 && (status.st_mode & 077) == 0 && status.st_uid != ::geteuid())
+    return ::fchown(file.get(), status.st_uid, status.st_gid) == 0;
+  const auto user = find_user(name);
   return user && ::fchown(file.get(), static_cast<uid_t>(user->ids.uid), static_cast<gid_t>(-1)) == 0;
+}
+
+std::string temporary_name(const std::string& name, const core::world::WriteTaskFile& write) {
+  return '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
+}
+
+// The folder `parent` of a running task's root, if that is on an overlay.
+Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& key, const fs::path& parent) {
+  const fs::path within = parent.lexically_relative(key.task);
+  if (within.empty() || *within.begin() == "..") return {};
+  const auto record = read_record(record_path(state_dir, key)).value_or(std::nullopt);
+  if (!record || record->end || !record->capabilities || record->boot_id != boot_id()) return {};
+  const Folder root = Folder::at("/proc/" + std::to_string(record->task.pid) + "/root");
+  if (!open_process(static_cast<pid_t>(record->task.pid), record->task.start_ticks)) return {};
+  Folder folder = root.exact_folder(within);
+  struct statfs system{};
+  return folder && ::fstatfs(folder.get(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder)
+                                                                                                   : Folder();
+}
+
+// Whether what is written to `overlay` arrives in `upper`. A volume that is mounted there is not written to.
+bool writes_through_to(const Folder& overlay, const Folder& upper, const std::string& probe) {
+  struct stat status{};
+  const auto is_in_upper = [&] { return ::fstatat(upper.get(), probe.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0; };
+  if (is_in_upper()) return false;
+  if (!Fd(::openat(overlay.get(), probe.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600)))
+    return false;
+  const bool has_arrived = is_in_upper();
+  ::unlinkat(overlay.get(), probe.c_str(), 0);
+  return has_arrived;
 }
 
 // Under another name first, so that nobody ever reads half of it.
 bool replace(const Folder& folder, const std::string& name, const core::world::WriteTaskFile& write) {
-  const std::string fresh = '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
+  const std::string fresh = temporary_name(name, write);
   ::unlinkat(folder.get(), fresh.c_str(), 0);
   const Fd file(::openat(folder.get(), fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file) return false;
   const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
-  // What only its owner may read is for whom the folder belongs to.
-  const bool is_closed = (write.mode & 077) == 0 && !write.uid && !write.gid;
-  struct stat owner{};
-  const bool has_owner =
-      !is_closed || (::fstat(folder.get(), &owner) == 0 && ::fchown(file.get(), owner.st_uid, owner.st_gid) == 0) ||
-      errno == EPERM;
   // Never setuid or setgid: the file is root's, in folders that all users of the host can enter.
-  const mode_t mode = give_to(file, write.owner) ? 0600 : write.mode & 01777;
-  const bool written = write_all(file.get(), write.bytes) && has_owner &&
+  const mode_t mode = write.mode & (give_to(file, folder, write.owner) ? 0700 : 01777);
+  const bool written = write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
                        ::fchmod(file.get(), mode) == 0 &&
                        ::renameat(folder.get(), fresh.c_str(), folder.get(), name.c_str()) == 0;
@@ -63,11 +96,16 @@ bool replace(const Folder& folder, const std::string& name, const core::world::W
 
 }  // namespace
 
-core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const core::world::WriteTaskFile& write) {
+core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const fs::path& state_dir,
+                                             const core::world::WriteTaskFile& write) {
   core::world::TaskFileWritten answer{.token = write.token, .error = ""};
   const auto path = fs::path(write.path).lexically_normal();
-  const Folder folder = folder_of(alloc_dir, write.key).make_folders(path.parent_path());
+  Folder folder = folder_of(alloc_dir, write.key).make_folders(path.parent_path());
   const std::string name = path.filename().string();
+  // A mounted overlay does not notice changes to its upper folder: the task would go on reading the old file.
+  if (Folder overlay = folder ? overlay_in_root(state_dir, write.key, path.parent_path()) : Folder();
+      overlay && writes_through_to(overlay, folder, temporary_name(name, write)))
+    folder = std::move(overlay);
   if (folder && !is_plain_name(name))
     answer.error = errno_text("write " + write.path, EISDIR);
   else if (!folder || !replace(folder, name, write))

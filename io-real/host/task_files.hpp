@@ -8,7 +8,9 @@
 
 namespace io_real::host {
 
+/// The records in `state_dir` tell whether the task runs in a root of its own.
 core::world::TaskFileWritten write_task_file(const std::filesystem::path& alloc_dir,
+                                             const std::filesystem::path& state_dir,
                                              const core::world::WriteTaskFile& write);
 core::world::TaskFileRead read_task_file(const std::filesystem::path& alloc_dir, const core::world::ReadTaskFile& read);
 

@@ -420,11 +420,17 @@ bool enter_folder_in_root(const std::string& path) {
   return folder && ::fchdir(folder.get()) == 0;
 }
 
+std::vector<std::string> places_of_command(const std::string& command) {
+  const std::string relative = fs::path(command).relative_path().string();
+  return {"/local/" + relative, '/' + relative};
+}
+
 std::string find_command_in_root(const std::string& command) {
-  std::vector<std::string> folders{"/local/", "/"};
-  if (command.find('/') == std::string::npos) folders.insert(folders.end(), {"/usr/local/bin/", "/usr/bin/", "/bin/"});
-  for (const auto& folder : folders) {
-    const auto path = fs::path(folder + command).lexically_normal().string();
+  std::vector<std::string> places = places_of_command(command);
+  if (!command.contains('/'))
+    for (const char* const folder : {"/usr/local/bin/", "/usr/bin/", "/bin/"}) places.push_back(folder + command);
+  for (const std::string& place : places) {
+    const auto path = fs::path(place).lexically_normal().string();
     const Fd file = open_in_own_root(path, O_RDONLY | O_NONBLOCK);
     struct stat status{};
     if (!file || ::fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;

@@ -26,6 +26,9 @@ std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskU
 /// Makes `path` of the root the working directory. False with errno set; ELOOP or EXDEV: it would lead out.
 bool enter_folder_in_root(const std::string& path);
 
+/// Where every task looks for its command, absolute or not, as paths from the task's folder: "/local/x", "/x".
+std::vector<std::string> places_of_command(const std::string& command);
+
 /// The file that a command means within the root: in /local, in /, or, if it is a bare name, in the usual folders.
 /// Gives it the right to be executed. "" when there is none.
 std::string find_command_in_root(const std::string& command);

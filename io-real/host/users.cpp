@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstdio>
+#include <iterator>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -56,7 +57,20 @@ bool is_listed(std::string_view list, std::uint64_t id) {
   return false;
 }
 
+bool is_user_variable(const std::string& pair) {
+  return pair.starts_with("USER=") || pair.starts_with("LOGNAME=") || pair.starts_with("HOME=");
+}
+
 }  // namespace
+
+void set_user_variables(std::vector<std::string>& env, const User& user) {
+  copy_user_variables(env, {"USER=" + user.name, "LOGNAME=" + user.name, "HOME=" + user.home});
+}
+
+void copy_user_variables(std::vector<std::string>& env, const std::vector<std::string>& of_task) {
+  std::erase_if(env, is_user_variable);
+  std::ranges::copy_if(of_task, std::back_inserter(env), is_user_variable);
+}
 
 std::expected<User, NoUser> find_user(const std::string& name, const std::string& passwd_file) {
   User user;

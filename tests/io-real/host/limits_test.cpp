@@ -52,6 +52,8 @@ TEST(LimitGroups, AreTheTasksOwnGroupOfV2) {
             "/cg/nomad.slice/a.web.scope/cpu.weight=19\n");
   EXPECT_EQ(limit_groups(mounts, "", web_of_a, {.memory_mb = 1, .memory_max_mb = -1}, false).back().settings.size(), 1u)
       << "no limit at all, only what is reserved";
+  EXPECT_TRUE(text(limit_groups(mounts, "", web_of_a, {}, false)).ends_with("a.web.scope/memory.max=max\n"))
+      << "the controller counts kills for a task without limits, too";
 }
 
 TEST(LimitGroups, AreWarnedOfWhereThereAreNone) {

@@ -164,6 +164,18 @@ TEST_F(TaskTest, GivesBackTheRightToExecuteWithinItsOwnFolderOnly) {
   EXPECT_EQ(mode_of(task_dir / "local" / "own"), 0711u);
 }
 
+TEST_F(TaskTest, FindsAnAbsoluteCommandInItsFolderIfTheHostLacksIt) {
+  Agent agent(sandbox.config());
+  make_alloc_dir(agent);
+  const auto task_dir = alloc_root() / "web";
+  std::filesystem::create_directory(task_dir / "bin");
+  for (const char* const path : {"local/hello.sh", "bin/sh"})
+    ASSERT_TRUE(replace_file((task_dir / path).string(), "#!/bin/sh\n", false));
+  EXPECT_EQ(find_command("/local/hello.sh", task_dir, "").value_or(""), task_dir / "local/hello.sh");
+  EXPECT_EQ(find_command("/hello.sh", task_dir, "").value_or(""), task_dir / "local/hello.sh");
+  EXPECT_EQ(find_command("/bin/sh", task_dir, "").value_or(""), "/bin/sh");
+}
+
 TEST_F(TaskTest, CanBeStartedAfterAFailedStart) {
   Agent agent(sandbox.config());
   make_alloc_dir(agent);

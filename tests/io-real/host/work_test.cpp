@@ -176,6 +176,15 @@ class ChangesTest : public WorkTest {
   fs::path data = sandbox.config().alloc_dir / alloc_id / "alloc/data";
 };
 
+TEST_F(ChangesTest, MakeAFileOnlyWhereThereIsNone) {
+  EXPECT_EQ(change({{.kind = Kind::make_file, .path = "hosts", .bytes = "", .mode = 0644},
+                    {.kind = Kind::make_file, .path = "hosts", .bytes = "first", .mode = 0644},
+                    {.kind = Kind::make_file, .path = "hosts", .bytes = "second", .mode = 0600}}),
+            "");
+  EXPECT_EQ(fs::file_size(data / "../../hosts"), std::string("first").size());
+  EXPECT_EQ(fs::status(data / "../../hosts").permissions(), fs::perms{0644});
+}
+
 TEST_F(ChangesTest, BuildATreeInPiecesAndEmptyIt) {
   EXPECT_EQ(change({{Kind::make_folder, "alloc/data/a"},
                     {Kind::make_folder, "alloc/data/a"},
