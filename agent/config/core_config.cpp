@@ -178,7 +178,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.cni_path = config.client.cni_path;
   out.cni_config_dir = config.client.cni_config_dir;
   out.bridge = {config.client.bridge_network_name, config.client.bridge_network_subnet,
-                config.client.bridge_network_hairpin_mode};
+                config.client.bridge_network_hairpin_mode, config.client.bridge_network_subnet_ipv6};
   out.bind_wildcard_default_host_network = config.client.bind_wildcard_default_host_network;
   out.service_discovery = config.client.nomad_service_discovery;
   out.remote_exec = !config.client.disable_remote_exec;

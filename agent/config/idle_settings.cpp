@@ -36,7 +36,6 @@ constexpr IdleSettings idle_rows[] = {
      "client.cpu_disable_dmidecode=true client.fingerprint"},
     {"only a node's resources limit its allocations", "client.node_max_allocs=0"},
     {"the number of folders that are removed at once cannot be set", "client.gc_parallel_destroys"},
-    {"the bridge has IPv4 only", "client.bridge_network_subnet_ipv6"},
     {"artifacts come by HTTP and git only",
      "client.artifact.gcs_timeout client.artifact.hg_timeout client.artifact.s3_timeout"},
     {"artifacts are always checked for links that lead out of the allocation",

@@ -185,11 +185,12 @@ constexpr Setting rows[] = {
     {"client.disable_remote_exec", "Nobody may run commands inside of tasks here (`nomad alloc exec`)."},
     {"client.nomad_service_discovery", "Whether jobs that offer services of the provider `nomad` may run here."},
     {"client.cni_path",
-     "The folders of CNI plugins, separated by colons. The default also finds those that Debian has in "
-     "`/usr/lib/cni`."},
+     "The folders of CNI plugins, separated by colons. The default also finds those in `/usr/lib/cni` and "
+     "`/usr/libexec/cni`."},
     {"client.cni_config_dir", "The folder of files that describe further networks: `NAME` in them is mode `cni/NAME`."},
     {"client.bridge_network_name", "The bridge that groups with the network mode `bridge` are connected to."},
     {"client.bridge_network_subnet", "The addresses that they get."},
+    {"client.bridge_network_subnet_ipv6", "IPv6 addresses that they get as well. It needs `ip6tables`."},
     {"client.bridge_network_hairpin_mode", "An allocation reaches its own ports by its host's address."},
     {"client.bind_wildcard_default_host_network",
      "The host's ports that lead into networks of allocations are open on all its addresses, as long as there are no "

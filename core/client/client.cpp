@@ -116,7 +116,6 @@ std::span<const StepRow> step_rows() {
       StepRow{"csi_plugin", StepSpan::whole_run,
               [](const model::TaskGroup&, const model::Task& task) { return task.csi_plugin_config.has_value(); },
               &make_csi_plugin_step},
-      StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step},
       StepRow{"identities", StepSpan::whole_run, &wants_identities, &make_identities_step},
       // Before those who read secrets: they find its token in Prepared.
       StepRow{"vault", StepSpan::whole_run, &wants_vault_token, &make_vault_token_step},
@@ -127,6 +126,8 @@ std::span<const StepRow> step_rows() {
       StepRow{"templates", StepSpan::whole_run,
               [](const model::TaskGroup&, const model::Task& task) { return !task.templates.empty(); },
               &make_templates_step},
+      // After the templates, whose variables `dns` and `extra_hosts` may name.
+      StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step},
   };
   return rows;
 }

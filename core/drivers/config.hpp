@@ -28,6 +28,9 @@ std::expected<T, std::string> read_config(const boost::json::value& config) {
 /// "true", "1", "T" and the like, as Go reads them.
 std::optional<bool> parse_bool(std::string_view text);
 
+/// '*' in `pattern` stands for any text.
+bool matches_glob(std::string_view pattern, std::string_view text);
+
 /// What a driver says when `key` is not there and has to be.
 std::string missing_argument(std::string_view key);
 

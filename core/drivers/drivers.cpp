@@ -12,16 +12,19 @@ namespace core::drivers {
 namespace {
 
 template <class TaskConfig, class PluginConfig>
-constexpr Row row(std::string_view name, Abilities abilities, std::unique_ptr<Driver> (*make)(const Setup&)) {
-  return {name, abilities, &describe::type_of<TaskConfig>, &describe::type_of<PluginConfig>, make};
+constexpr Row row(std::string_view name, Abilities abilities, std::unique_ptr<Driver> (*make)(const Setup&),
+                  NetworkOptions (*network_options)(const boost::json::value&) = nullptr) {
+  return {name, abilities, &describe::type_of<TaskConfig>, &describe::type_of<PluginConfig>, make, network_options};
 }
 
 constexpr std::array all{
     row<docker::TaskConfig, docker::PluginConfig>(
         "docker", {.files = Files::image, .mounts = true, .group_networks = true, .own_stop_signal = true},
-        &docker::make),
-    row<exec::TaskConfig, exec::PluginConfig>("exec", {.files = Files::root, .mounts = true}, &exec::make),
-    row<java::TaskConfig, java::PluginConfig>("java", {.files = Files::root, .mounts = true}, &java::make),
+        &docker::make, &docker::network_options),
+    row<exec::TaskConfig, exec::PluginConfig>("exec", {.files = Files::root, .mounts = true, .default_user = "nobody"},
+                                              &exec::make),
+    row<java::TaskConfig, java::PluginConfig>("java", {.files = Files::root, .mounts = true, .default_user = "nobody"},
+                                              &java::make),
     row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host}, &qemu::make),
     row<raw_exec::TaskConfig, raw_exec::PluginConfig>("raw_exec", {.files = Files::host}, &raw_exec::make),
 };

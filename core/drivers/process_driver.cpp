@@ -11,6 +11,8 @@ void ProcessDriver::start(Now, TaskOrder order, Out& out) {
   start.key = order.key;
   start.driver = order.task.driver;
   start.user = order.task.user;
+  if (const Row* const row = find_row(start.driver); start.user.empty() && row != nullptr)
+    start.user = row->abilities.default_user;
   start.logs_disabled = order.logs.disabled;
   start.log_max_files = order.logs.max_files;
   start.log_max_file_bytes = order.logs.max_file_bytes;
@@ -23,6 +25,7 @@ void ProcessDriver::start(Now, TaskOrder order, Out& out) {
     return;
   }
   start.env.merge(order.env);  // what the driver has set stays
+  hide_variables(order.config, start.env);
   out.world.emplace_back(std::move(start));
 }
 
@@ -37,7 +40,10 @@ void ProcessDriver::signal(Now, const world::TaskKey& key, const std::string& si
 
 void ProcessDriver::kill(Now, const world::TaskKey& key, Out& out) { out.world.emplace_back(world::KillTask{key}); }
 
-void ProcessDriver::run(Now, world::RunProgram program, Out& out) { out.world.emplace_back(std::move(program)); }
+void ProcessDriver::run(Now, world::RunProgram program, Out& out) {
+  hide_variables(nullptr, program.env);
+  out.world.emplace_back(std::move(program));
+}
 
 void ProcessDriver::open_session(Now, const world::OpenSession& session, Out& out) { out.world.emplace_back(session); }
 

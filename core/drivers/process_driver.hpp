@@ -27,6 +27,9 @@ class ProcessDriver : public Driver {
   virtual Found judge(const world::HostFingerprinted& host) = 0;
   /// Fills in what is the driver's own: command, arguments, isolation. The rest of `start` is as the order has it.
   virtual std::expected<void, Refused> prepare(const TaskOrder& order, world::StartTask& start) = 0;
+  /// Removes the variables that a task is not to get. `config` is null for a program that runs beside the task.
+  virtual void hide_variables(const boost::json::value& /*config*/, std::map<std::string, std::string>& /*env*/) const {
+  }
 };
 
 }  // namespace core::drivers

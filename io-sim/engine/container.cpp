@@ -32,7 +32,13 @@ Launch launch_of(const std::string& name, const json::object& configuration) {
   for (const std::string& setting : texts_of(configuration, "Env"))
     launch.env[setting.substr(0, setting.find('='))] = setting.substr(setting.find('=') + 1);
   if (const auto task = launch.env.find("NOMAD_TASK_NAME"); task != launch.env.end()) launch.key.task = task->second;
+  launch.user = text_of(configuration, "User");
   const json::object& host = configuration.at("HostConfig").as_object();
+  launch.network_mode = text_of(host, "NetworkMode");
+  if (const auto* const bindings = host.if_contains("PortBindings"))
+    for (const auto& [inside, outside] : bindings->as_object())
+      for (const json::value& one : outside.as_array())
+        launch.published[std::stoll(text_of(one.as_object(), "HostPort"))] = std::stoll(std::string(inside));
   if (const auto* const memory = host.if_contains("Memory"))
     launch.limits.memory_mb = memory->to_number<std::int64_t>() / (std::int64_t{1024} * 1024);
   if (const auto* const mounts = host.if_contains("Mounts"))
@@ -66,11 +72,26 @@ json::object Container::listed(const std::string& id) const {
           {"Labels", configuration.at("Labels")}};
 }
 
+std::string Container::network() const {
+  const std::string mode = text_of(configuration.at("HostConfig").as_object(), "NetworkMode");
+  if (!network_of.empty() || mode == "host" || mode == "none") return "";
+  return mode.empty() || mode == "default" ? "bridge" : mode;
+}
+
+std::string Container::address() const {
+  if (!runs() || network().empty()) return "";
+  return (network() == "bridge" ? "172.17." : "172.18.") + std::to_string(pid / 250 % 250) + '.' +
+         std::to_string(2 + pid % 250);
+}
+
 json::object Container::inspected(const std::string& id) const {
+  json::object networks;
+  if (!network().empty()) networks[network()] = json::object{{"IPAddress", address()}};
   return {{"Id", id},
           {"Name", "/" + name},
           {"Image", launch.image},
           {"HostConfig", configuration.at("HostConfig")},
+          {"NetworkSettings", json::object{{"Networks", networks}}},
           {"State",
            {{"Status", status_of(*this)},
             {"Running", runs()},

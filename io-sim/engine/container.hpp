@@ -33,6 +33,9 @@ struct Container {
   std::vector<core::world::EngineCallId> collecting;  // its output; they get over a restart of the engine
 
   bool runs() const { return state == State::running; }
+  /// The engine's network that it has an address in: "bridge", or any name. Empty: none.
+  std::string network() const;
+  std::string address() const;
   boost::json::object listed(const std::string& id) const;
   boost::json::object inspected(const std::string& id) const;
   boost::json::object statistics(TrueTime now) const;

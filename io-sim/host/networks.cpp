@@ -2,9 +2,24 @@
 
 #include <utility>
 
+#include <boost/json/parse.hpp>
+
 namespace io_sim {
 
 namespace world = core::world;
+
+namespace {
+
+std::map<std::int64_t, std::int64_t> mapped_ports(const std::string& input) {
+  std::map<std::int64_t, std::int64_t> out;
+  if (!input.contains("runtimeConfig")) return out;
+  const boost::json::value config = boost::json::parse(input);
+  for (const boost::json::value& one : config.at("runtimeConfig").at("portMappings").as_array())
+    out[one.at("hostPort").as_int64()] = one.at("containerPort").as_int64();
+  return out;
+}
+
+}  // namespace
 
 void Networks::forget_empty() {
   std::erase_if(networks_, [](const auto& each) { return !each.second.has_namespace && each.second.made.empty(); });
@@ -56,6 +71,7 @@ void Networks::run_plugin(const world::RunProgram& program) {
   const std::string plugin = program.argv[0].substr(program.argv[0].rfind('/') + 1);
   const std::string alloc_id = program.env.at("CNI_CONTAINERID");
   const bool adds = program.env.at("CNI_COMMAND") == "ADD";
+  const bool checks = program.env.at("CNI_COMMAND") == "CHECK";
   const bool fails = link_.chance().chance(machinery_.plugins_fail);
   const auto fail = [token = program.token](const CallFailure& failure) {
     if (failure.kind == CallFailure::Kind::timed_out)
@@ -63,10 +79,15 @@ void Networks::run_plugin(const world::RunProgram& program) {
     return world::ProgramRan{
         .token = token, .exit_code = 1, .output = R"({"code": 11, "msg": "the script says that it fails"})"};
   };
-  const auto serve = [this, token = program.token, plugin, alloc_id, adds, fails, fail] {
+  const auto serve = [this, token = program.token, plugin, alloc_id, adds, checks, fails, fail,
+                      ports = mapped_ports(program.input)] {
     std::string output = adds ? add(alloc_id, plugin) : "";
+    if (adds && !ports.empty()) networks_[alloc_id].published = ports;
     if (fails) return fail({});
-    if (!adds) {
+    const auto found = networks_.find(alloc_id);
+    if (checks && (found == networks_.end() || !found->second.made.contains(plugin)))
+      return world::ProgramRan{.token = token, .exit_code = 1, .output = R"({"code": 999, "msg": "it is not there"})"};
+    if (!adds && !checks) {
       networks_[alloc_id].made.erase(plugin);
       forget_empty();
     }

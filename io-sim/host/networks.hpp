@@ -16,8 +16,9 @@ namespace io_sim {
 
 struct AllocNetwork {
   bool has_namespace = false;
-  std::set<std::string> made;  // by which plugins
-  std::string address{};       // of the allocation, once a plugin has given it one
+  std::set<std::string> made;                        // by which plugins
+  std::string address{};                             // of the allocation, once a plugin has given it one
+  std::map<std::int64_t, std::int64_t> published{};  // ports of the host that lead there, and where to
 };
 
 class Networks {

@@ -26,6 +26,8 @@ constexpr std::uint32_t signal_bit(std::int32_t signal) { return 1U << static_ca
 /// A task that is about to start: as a process, or with `image` in a container.
 struct Launch : core::world::StartTask {
   std::string image;
+  std::string network_mode{};                        // of a container, as the engine was told
+  std::map<std::int64_t, std::int64_t> published{};  // ports of the host that lead into the container, and where to
 };
 
 struct TaskLife {

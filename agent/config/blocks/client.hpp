@@ -122,6 +122,7 @@ struct ClientConfig {
   std::string cni_config_dir = "/opt/cni/config";
   std::string bridge_network_name = "nomad";
   std::string bridge_network_subnet = "172.26.64.0/20";
+  std::string bridge_network_subnet_ipv6;
   bool bridge_network_hairpin_mode = false;
   std::string cgroup_parent;
   std::map<std::string, HostVolume> host_volume;
@@ -144,9 +145,9 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                        min_dynamic_port, max_dynamic_port, gc_interval, gc_parallel_destroys, gc_disk_usage_threshold,
                        gc_inode_usage_threshold, gc_max_allocs, no_host_uuid, disable_remote_exec,
                        nomad_service_discovery, bind_wildcard_default_host_network, cni_path, cni_config_dir,
-                       bridge_network_name, bridge_network_subnet, bridge_network_hairpin_mode, cgroup_parent,
-                       host_volume, host_network, template_, artifact, drain_on_shutdown, intro_token,
-                       preferred_address_family, default_ineligible, alloc_mounts_dir, host_volumes_dir,
-                       host_volume_plugin_dir, gc_volumes_on_node_gc))
+                       bridge_network_name, bridge_network_subnet, bridge_network_subnet_ipv6,
+                       bridge_network_hairpin_mode, cgroup_parent, host_volume, host_network, template_, artifact,
+                       drain_on_shutdown, intro_token, preferred_address_family, default_ineligible, alloc_mounts_dir,
+                       host_volumes_dir, host_volume_plugin_dir, gc_volumes_on_node_gc))
 
 }  // namespace agent::config

@@ -306,7 +306,7 @@ bool AllocRunner::advance_network(Turn& turn) {
   using enum GroupNetwork::Demand;
   if (is<Refused>()) return false;
   const bool was_gone = network_.is_gone();
-  if (!network_.is_ready()) tasks_.leave_lost_network(turn);
+  if (!network_.is_ready()) tasks_.leave_lost_network(turn, network_.is_broken());
   // One that is left in parts is not touched while a task may run in it.
   const auto demand = tasks_.have_ended() ? remove : folder_.is_present() && tasks_.are_idle() ? make : none;
   if (const auto failure = network_.advance(turn, demand)) {

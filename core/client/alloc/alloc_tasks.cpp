@@ -7,6 +7,7 @@
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/services/check_address.hpp"
+#include "core/client/task/interpolation.hpp"
 
 namespace core::client {
 
@@ -40,11 +41,11 @@ void AllocTasks::fail_setup(Turn& turn, const std::string& why) {
   for (auto& [name, task] : tasks_) task.feed(turn, TaskRunner::SetupFailed{"failed to setup alloc: " + why});
 }
 
-void AllocTasks::leave_lost_network(Turn& turn) {
+void AllocTasks::leave_lost_network(Turn& turn, bool at_once) {
   const auto needs_it = [&](const auto& entry) {
     return entry.second.waits_for_network() || may_start(entry.second, false);
   };
-  if (std::ranges::none_of(tasks_, needs_it)) return;
+  if (!at_once && std::ranges::none_of(tasks_, needs_it)) return;
   for (auto& [name, task] : tasks_)
     if (task.is_running() && task.runner().awaited() == TaskRunner::Awaited::nothing)
       task.feed(turn,
@@ -87,14 +88,12 @@ bool AllocTasks::may_start(const Task& task, bool is_stopping) const {
 
 std::optional<std::string> AllocTasks::service_without_address() const {
   if (placement_.group->services.empty() || has_any_started()) return std::nullopt;
-  const TaskPlace place = place_of(facilities_, placement_, tasks_.begin()->second.spec());
+  const TaskPlace place = place_of_group();
   const TaskEnv env(place);
-  for (const model::Service& service : placement_.group->services) {
-    const auto reached = service_address(place, env.interpolate(service.address), service.address_mode,
-                                         env.interpolate(service.port_label));
-    if (!reached)
-      return fmt::format("unable to get address for service \"{}\": {}", env.interpolate(service.name),
-                         reached.error());
+  for (const model::Service& written : placement_.group->services) {
+    const model::Service service = interpolated(env, written);
+    const auto reached = service_address(place, service.address, service.address_mode, service.port_label);
+    if (!reached) return fmt::format("unable to get address for service \"{}\": {}", service.name, reached.error());
   }
   return std::nullopt;
 }

@@ -25,8 +25,8 @@ class AllocTasks {
   /// All that have not ended fail. None may have a process.
   void fail_setup(Turn& turn, const std::string& why);
   /// The group's network is lost. It can be made again only while no task is in it, so as soon as one task waits for
-  /// it, those that still run are restarted.
-  void leave_lost_network(Turn& turn);
+  /// it, or `at_once`, those that still run are restarted.
+  void leave_lost_network(Turn& turn, bool at_once);
   /// Lets those begin whose turn has come and whose driver is known; while `is_stopping`, only poststop tasks. True if
   /// any task has changed.
   bool start_next(Turn& turn, bool is_stopping);
@@ -36,6 +36,8 @@ class AllocTasks {
   /// Kills the next rank, once all of the one before have ended. True if any task has changed.
   bool kill_next(Turn& turn, bool poststop_too, bool skip_delay);
 
+  /// Only if there are tasks.
+  TaskPlace place_of_group() const { return group_place(tasks_.begin()->second.place()); }
   bool have_ended() const;
   bool has_any_started() const;
   bool is_any_running() const;

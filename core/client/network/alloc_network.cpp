@@ -16,13 +16,16 @@ constexpr Duration rules_patience = 30s;
 constexpr std::uint64_t rules_output = 4096;
 
 // The plugins' own rules let traffic out of the bridge, and answers in. This one lets connections in.
-world::RunProgram allow_traffic(const std::string& bridge, const std::string& subnet) {
-  constexpr const char* script =
-      "iptables -w -n -L \"$1\" >/dev/null 2>&1 || iptables -w -N \"$1\" || exit; "
-      "iptables -w -C \"$1\" -o \"$2\" -d \"$3\" -j ACCEPT 2>/dev/null || "
-      "iptables -w -A \"$1\" -o \"$2\" -d \"$3\" -j ACCEPT";
+world::RunProgram allow_traffic(const AllocNetwork::Plan& plan) {
+  constexpr const char* script = R"(chain=$1 bridge=$2
+allow() {
+  $1 -w -n -L "$chain" >/dev/null 2>&1 || $1 -w -N "$chain" || exit
+  $1 -w -C "$chain" -o "$bridge" -d "$2" -j ACCEPT 2>/dev/null || $1 -w -A "$chain" -o "$bridge" -d "$2" -j ACCEPT || exit
+}
+allow iptables "$3"
+[ -z "$4" ] || allow ip6tables "$4")";
   return {.token = {},
-          .argv = {"sh", "-c", script, "sh", admin_chain, bridge, subnet},
+          .argv = {"sh", "-c", script, "sh", admin_chain, plan.bridge, plan.subnet, plan.subnet_ipv6},
           .env = {},
           .input = {},
           .inside = {},
@@ -143,13 +146,15 @@ void AllocNetwork::persisted(Turn& turn) {
                                     });
 }
 
+void AllocNetwork::lose(Turn& turn, const std::string& why) {
+  check(phase_ == Phase::up, "only a network that was whole is lost");
+  log(turn, world::LogLevel::warn, "the network of the allocation is gone", why);
+  phase_ = Phase::left;
+  changed_ = true;
+}
+
 void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
-  if (phase_ == Phase::up && (held.is_new || !held.error.empty())) {
-    // What the tasks shared is gone; those that start again want another.
-    log(turn, world::LogLevel::warn, "the network of the allocation is gone", held.error);
-    phase_ = Phase::left;
-    changed_ = true;
-  }
+  if (phase_ == Phase::up && (held.is_new || !held.error.empty())) lose(turn, held.error);
   if (phase_ != Phase::holding) return;
   if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);
   run(turn, take_over(held.pid, attachment_.network_namespace), Phase::joining);
@@ -157,7 +162,7 @@ void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
 
 void AllocNetwork::fill(Turn& turn) {
   if (wanted_ && !plan_.bridge.empty())
-    run(turn, allow_traffic(plan_.bridge, plan_.subnet), Phase::allowing);
+    run(turn, allow_traffic(plan_), Phase::allowing);
   else
     add_next(turn);
 }

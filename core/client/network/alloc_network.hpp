@@ -33,6 +33,7 @@ class AllocNetwork {
     std::string config;  // a CNI network; empty: nothing but the loopback interface
     std::string bridge;  // with rules of its own for the host's packet filter; empty: none
     std::string subnet;
+    std::string subnet_ipv6;
     boost::json::array port_mappings;
     std::map<std::string, std::string> args;
     bool is_held = false;  // the namespace is that of a driver's process (Driver::hold_network)
@@ -48,6 +49,8 @@ class AllocNetwork {
   bool take_hold() { return std::exchange(hold_, false); }
   bool take_release() { return std::exchange(release_, false); }
   void held(Turn& turn, const drivers::NetworkHeld& held);
+  /// One that is up is whole no more. It is made again once no task is in it.
+  void lose(Turn& turn, const std::string& why);
   Instant deadline() const { return retry_at_; }
 
   bool is_up() const { return phase_ == Phase::up; }

@@ -1,6 +1,8 @@
 #include "core/client/network/cni.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -16,6 +18,26 @@ namespace json = boost::json;
 constexpr Duration plugin_patience = 1min;
 constexpr std::uint64_t max_plugin_output = 256 * 1024;
 constexpr const char* interface_name = "eth0";
+constexpr std::string_view newest_specification = "1.1.0";
+
+struct CommandName {
+  const char* for_plugins;
+  const char* in_errors;
+};
+CommandName name_of_command(CniCommand command) {
+  if (command == CniCommand::check) return {"CHECK", "check"};
+  return command == CniCommand::add ? CommandName{"ADD", "add"} : CommandName{"DEL", "delete"};
+}
+
+std::array<unsigned, 3> version_numbers(std::string_view version) {
+  if (version.starts_with('v')) version.remove_prefix(1);
+  std::array<unsigned, 3> out{};
+  for (unsigned& number : out) {
+    std::from_chars(version.data(), version.data() + version.size(), number);
+    version = version.contains('.') ? version.substr(version.find('.') + 1) : "";
+  }
+  return out;
+}
 
 std::string text_of(const json::object& object, std::string_view key) {
   const json::value* const value = object.if_contains(key);
@@ -74,6 +96,14 @@ std::vector<Interface> interfaces_of(const json::object& result) {
     for (const json::value& one : list->get_array())
       if (one.is_object())
         out.push_back({text_of(one.get_object(), "name"), !text_of(one.get_object(), "sandbox").empty(), {}});
+  // Before version 0.3.0 a result names no interfaces, and has one address of each family.
+  for (const char* const family : {"ip4", "ip6"}) {
+    const json::value* const old = result.if_contains(family);
+    if (old == nullptr || !old->is_object()) continue;
+    if (out.empty()) out.push_back({interface_name, true, {}});
+    const std::string address = text_of(old->get_object(), "ip");
+    out.back().addresses.push_back(address.substr(0, address.find('/')));
+  }
   const json::value* const ips = result.if_contains("ips");
   if (ips == nullptr || !ips->is_array()) return out;
   for (const json::value& one : ips->get_array()) {
@@ -97,13 +127,23 @@ std::vector<Interface> interfaces_of(const json::object& result) {
 
 }  // namespace
 
+bool is_version_from(std::string_view version, std::string_view least) {
+  return version_numbers(version) >= version_numbers(least);
+}
+
 std::string CniNetwork::type(std::size_t plugin) const { return text_of(plugins[plugin], "type"); }
 
 std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) {
   auto object = parse_object(text);
   if (!object) return std::unexpected("it is no JSON object");
   CniNetwork network{.name = text_of(*object, "name"), .version = text_of(*object, "cniVersion"), .plugins = {}};
+  for (const std::string& offered : texts_of(*object, "cniVersions"))
+    if (is_version_from(newest_specification, offered) && is_version_from(offered, network.version))
+      network.version = offered;
   if (network.version.empty()) network.version = "0.1.0";  // as the specification has it
+  const json::value* const no_check = object->if_contains("disableCheck");
+  network.can_check =
+      is_version_from(network.version, "0.4.0") && (no_check == nullptr || *no_check != json::value(true));
   if (network.name.empty()) return std::unexpected("it has no name");
   if (const json::value* const plugins = object->if_contains("plugins")) {
     if (!plugins->is_array()) return std::unexpected("its plugins are no list");
@@ -124,10 +164,14 @@ std::string bridge_network(const BridgeSettings& bridge) {
   // Compilers do not agree on what an array in braces is: a copy, or the one item of another.
   json::array ranges;
   ranges.emplace_back(json::array{json::object{{"subnet", bridge.subnet}}});
-  const json::object addresses{{"type", "host-local"},
-                               {"dataDir", "/var/run/cni"},
-                               {"ranges", ranges},
-                               {"routes", json::array{json::object{{"dst", "0.0.0.0/0"}}}}};
+  json::array routes;
+  routes.emplace_back(json::object{{"dst", "0.0.0.0/0"}});
+  if (!bridge.subnet_ipv6.empty()) {
+    ranges.emplace_back(json::array{json::object{{"subnet", bridge.subnet_ipv6}}});
+    routes.emplace_back(json::object{{"dst", "::/0"}});
+  }
+  const json::object addresses{
+      {"type", "host-local"}, {"dataDir", "/var/run/cni"}, {"ranges", ranges}, {"routes", routes}};
   json::array plugins;
   plugins.push_back(json::object{{"type", "loopback"}});
   plugins.push_back(json::object{{"type", "bridge"},
@@ -148,7 +192,7 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
                            const CniAttachment& attachment, const std::string& path, const std::string& search_path) {
   return {.token = {},
           .argv = {path},
-          .env = {{"CNI_COMMAND", command == CniCommand::add ? "ADD" : "DEL"},
+          .env = {{"CNI_COMMAND", name_of_command(command).for_plugins},
                   {"CNI_CONTAINERID", attachment.alloc_id},
                   {"CNI_NETNS", attachment.network_namespace},
                   {"CNI_IFNAME", interface_name},
@@ -157,14 +201,15 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
           .input = input(command, network, plugin, attachment),
           .inside = {},
           .timeout = plugin_patience,
-          .output_limit = max_plugin_output};
+          .output_limit = max_plugin_output,
+          .inherits_env = true};
 }
 
 std::expected<std::string, std::string> cni_answer(CniCommand command, const std::string& type,
                                                    const world::ProgramRan& ran) {
   const auto failed = [&](std::string why) {
     return std::unexpected(
-        fmt::format("plugin type=\"{}\" failed ({}): {}", type, command == CniCommand::add ? "add" : "delete", why));
+        fmt::format("plugin type=\"{}\" failed ({}): {}", type, name_of_command(command).in_errors, why));
   };
   if (!ran.error.empty()) return failed(ran.error);
   const auto said = parse_object(ran.output);
@@ -190,6 +235,8 @@ std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_vie
       std::string& into = address.find(':') == std::string::npos ? status.address : status.address_ipv6;
       if (into.empty()) into = address;
     }
+    // As in Nomad, an IPv6 address stands in where there is no other.
+    if (status.address.empty()) status.address = status.address_ipv6;
     if (status.address.empty()) continue;
     status.interface_name = one.name;
     break;

@@ -23,6 +23,7 @@ struct CniNetwork {
   std::string name;
   std::string version;
   std::vector<boost::json::object> plugins;
+  bool can_check = false;  // its version has the command CHECK, and it does not turn that off
 
   std::string type(std::size_t plugin) const;  // "bridge": the name of its program
 };
@@ -34,15 +35,18 @@ std::string bridge_network(const BridgeSettings& bridge);
 /// The chain that an operator may add rules to; they come before those of the plugins.
 inline constexpr const char* admin_chain = "NOMAD-ADMIN";
 
+/// Whether `version` ("v1.3.0", "0.4.0") is `least` or later.
+bool is_version_from(std::string_view version, std::string_view least);
+
 /// Whom a network is made for, or taken from.
 struct CniAttachment {
   std::string alloc_id;
   std::string network_namespace;            // a path
   boost::json::array port_mappings;         // for plugins that say they can do that
   std::map<std::string, std::string> args;  // the job's own for the plugins
-  std::string result;                       // of the plugin before; to remove: of the last one. May be empty
+  std::string result;                       // of the plugin before; to check or remove: of the last one. May be empty
 };
-enum class CniCommand { add, del };
+enum class CniCommand { add, check, del };
 /// The call of one plugin; `path` is its file, `search_path` where it finds others (that give out addresses).
 world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::size_t plugin,
                            const CniAttachment& attachment, const std::string& path, const std::string& search_path);

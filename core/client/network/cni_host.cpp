@@ -10,9 +10,9 @@ namespace core::client {
 namespace {
 
 constexpr const char* probe_name = "cni";
-// Where the plugins' own packages put them, and where Debian's does.
+// Where the plugins' own packages put them, and where those of Debian and of Fedora do.
 constexpr std::string_view usual_folder = "/opt/cni/bin";
-constexpr std::string_view debian_folder = "/usr/lib/cni";
+constexpr std::array distribution_folders{"/usr/lib/cni", "/usr/libexec/cni"};
 constexpr std::string_view system_programs = "/usr/sbin:/sbin";
 constexpr std::array bridge_plugins{"bridge", "firewall", "host-local", "loopback", "portmap"};
 
@@ -64,7 +64,8 @@ CniHost::CniHost(const Config& config, Calls& calls, LocalNode& node)
       network_folder_(config.cni_config_dir),
       bridge_(config.bridge),
       maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
-  if (config.cni_path == usual_folder) plugin_folders_.emplace_back(debian_folder);
+  if (config.cni_path == usual_folder)
+    plugin_folders_.insert(plugin_folders_.end(), distribution_folders.begin(), distribution_folders.end());
 }
 
 std::vector<std::string> CniHost::folders() const {
@@ -149,6 +150,11 @@ void CniHost::made(const std::string& alloc_id, bool is_whole) {
   if (first_ != alloc_id) return;
   first_.clear();
   has_made_one_ = is_whole;
+}
+
+bool CniHost::can_check() const {
+  const auto found = plugins_.find("bridge");
+  return found != plugins_.end() && is_version_from(found->second.version, "1.3.0");
 }
 
 bool CniHost::can_bridge() const {

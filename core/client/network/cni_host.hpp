@@ -38,6 +38,8 @@ class CniHost {
   bool offers(std::string_view mode) const {
     return network(mode) && (mode == "bridge" ? can_bridge() : mode != "none");
   }
+  /// Before version 1.3.0, the reference plugins find faults in networks that have none.
+  bool can_check() const;
   const BridgeSettings& bridge() const { return bridge_; }
   /// Of the host's address too, where it has several with names of their own.
   bool maps_by_address() const { return maps_by_address_; }

@@ -3,12 +3,11 @@
 #include <algorithm>
 
 #include "core/client/network/cni_host.hpp"
+#include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
 
 namespace core::client {
 namespace {
-
-bool is_own_mode(std::string_view mode) { return mode == "bridge" || mode == "none" || mode.starts_with("cni/"); }
 
 // Its driver holds the group's namespace, and can make a network where the host cannot.
 bool has_holding_driver(const model::Task& task) {
@@ -29,6 +28,18 @@ boost::json::array port_mappings(const model::AllocatedResources& had, bool by_a
   return out;
 }
 
+// CNI_ARGS has no escapes, so a name of the workload with a separator in it is left out.
+Variables plugin_arguments(const model::NetworkResource& network, const TaskEnv& env) {
+  Variables out;
+  if (network.cni)
+    for (const auto& [name, value] : network.cni->args) out[name] = env.interpolate(std::string_view(value));
+  for (const char* const name :
+       {"NOMAD_REGION", "NOMAD_NAMESPACE", "NOMAD_JOB_ID", "NOMAD_GROUP_NAME", "NOMAD_ALLOC_ID"})
+    if (const std::string& value = env.variables().at(name); value.find_first_of(";=") == std::string::npos)
+      out[name] = value;
+  return out;
+}
+
 }  // namespace
 
 GroupNetwork::GroupNetwork(Turn& turn, const Facilities& facilities, Placement& placement,
@@ -37,6 +48,7 @@ GroupNetwork::GroupNetwork(Turn& turn, const Facilities& facilities, Placement& 
   if (placement_.group == nullptr) return;
   if (!stored && (wanted() == nullptr || std::ranges::all_of(placement_.group->tasks, has_holding_driver))) return;
   create(stored);
+  is_restored_ = network_->is_up();
   if (network_->is_up()) placement_.alloc.network_status = network_->status();
   tell_holder(turn, network_->take_hold(), network_->take_release());
 }
@@ -45,21 +57,15 @@ void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
   network_ = std::make_unique<AllocNetwork>(facilities_.calls, facilities_.cni, placement_.alloc.id, stored);
 }
 
-const model::NetworkResource* GroupNetwork::wanted() const {
-  const auto& networks = placement_.group->networks;
-  return !networks.empty() && is_own_mode(networks.front().mode) ? &networks.front() : nullptr;
-}
+const model::NetworkResource* GroupNetwork::wanted() const { return own_network(*placement_.group); }
 
 bool GroupNetwork::waits_for_plugins() const { return wanted() != nullptr && !facilities_.cni.judged(); }
-
-std::string GroupNetwork::hostname(const TaskEnv& env) const {
-  return wanted() == nullptr ? "" : env.interpolate(wanted()->hostname);
-}
 
 std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
   const bool makes = demand == Demand::make && wanted() != nullptr && facilities_.cni.judged();
   if (!network_ && makes && facilities_.cni.offers(wanted()->mode)) create(std::nullopt);
   if (!network_) return std::nullopt;
+  advance_check(turn);
   std::optional<std::string> failure = network_->take_failure();
   if (demand == Demand::remove)
     network_->remove(turn);
@@ -70,27 +76,44 @@ std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
   return failure;
 }
 
-std::optional<std::string> GroupNetwork::make(Turn& turn) {
+void GroupNetwork::advance_check(Turn& turn) {
+  if (network_->is_up()) is_broken_ = false;
+  is_restored_ = is_restored_ && network_->is_up() && wanted() != nullptr;
+  if (!is_restored_) return check_.reset();
+  if (check_ && check_->fault()) {
+    network_->lose(turn, *check_->fault());
+    is_broken_ = true;
+    is_restored_ = false;
+  }
+  if (check_ || !facilities_.cni.judged()) return;
+  const StoredNetwork made = *network_->stored();
+  AllocNetwork::Plan plan = plan_for(made.config);
+  check_ = std::make_unique<NetworkCheck>(
+      turn, facilities_.calls, facilities_.cni, parse_cni_network(made.config).value_or(CniNetwork{}),
+      CniAttachment{placement_.alloc.id, made.path, std::move(plan.port_mappings), std::move(plan.args), made.result});
+}
+
+AllocNetwork::Plan GroupNetwork::plan_for(std::string config) const {
   const CniHost& cni = facilities_.cni;
   const model::NetworkResource& network = *wanted();
   const auto& tasks = placement_.group->tasks;
-  const auto config = cni.network(network.mode);
-  if (!config) return "no CNI network config found for \"" + network.mode + '"';
-  AllocNetwork::Plan plan{.config = *config,
-                          .bridge = {},
-                          .subnet = {},
-                          .port_mappings = port_mappings(placement_.alloc.allocated_resources, cni.maps_by_address()),
-                          .args = {},
-                          .is_held = std::ranges::any_of(tasks, has_holding_driver)};
+  AllocNetwork::Plan plan;
+  plan.config = std::move(config);
+  plan.port_mappings = port_mappings(placement_.alloc.allocated_resources, cni.maps_by_address());
+  plan.args = plugin_arguments(network, TaskEnv(group_place(place_of(facilities_, placement_, tasks.front()))));
+  plan.is_held = std::ranges::any_of(tasks, has_holding_driver);
   if (network.mode == "bridge") {
     plan.bridge = cni.bridge().name;
     plan.subnet = cni.bridge().subnet;
+    plan.subnet_ipv6 = cni.bridge().subnet_ipv6;
   }
-  if (network.cni) {
-    const TaskEnv env(place_of(facilities_, placement_, *std::ranges::min_element(tasks, {}, &model::Task::name)));
-    for (const auto& [name, value] : network.cni->args) plan.args[name] = env.interpolate(value);
-  }
-  network_->make(turn, plan);
+  return plan;
+}
+
+std::optional<std::string> GroupNetwork::make(Turn& turn) {
+  const auto config = facilities_.cni.network(wanted()->mode);
+  if (!config) return "no CNI network config found for \"" + wanted()->mode + '"';
+  network_->make(turn, plan_for(*config));
   return std::nullopt;
 }
 
@@ -108,7 +131,7 @@ void GroupNetwork::tell_holder(Turn& turn, bool holds, bool releases) {
     if (holds)
       driver.hold_network(turn.now,
                           {.alloc = placement_.alloc,
-                           .hostname = hostname(TaskEnv(place_of(facilities_, placement_, *holder))),
+                           .hostname = hostname_of(place_of(facilities_, placement_, *holder)),
                            .alloc_dir = facilities_.config.alloc_dir + '/' + placement_.alloc.id},
                           out);
   });

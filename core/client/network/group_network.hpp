@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/client/network/alloc_network.hpp"
+#include "core/client/network/network_check.hpp"
 #include "core/client/task/placement.hpp"
 
 namespace core::client {
@@ -40,21 +41,27 @@ class GroupNetwork {
   /// It is whole, or the allocation needs none from the host.
   bool is_ready() const { return !network_ || network_->is_up(); }
   bool is_gone() const { return !network_ || network_->is_gone(); }
+  /// Its plugins have found that it does not work. Tasks that run in it have to start again in a new one.
+  bool is_broken() const { return is_broken_; }
   /// It is not known yet who makes the network that the group wants.
   bool waits_for_plugins() const;
   /// Of its namespace; empty: the host's network.
   std::string path() const { return network_ ? network_->path() : ""; }
-  std::string hostname(const TaskEnv& env) const;
 
  private:
   const model::NetworkResource* wanted() const;
   void create(const std::optional<StoredNetwork>& stored);
+  AllocNetwork::Plan plan_for(std::string config) const;
   std::optional<std::string> make(Turn& turn);
+  void advance_check(Turn& turn);
   void tell_holder(Turn& turn, bool holds, bool releases);
 
   const Facilities& facilities_;
   Placement& placement_;
   std::unique_ptr<AllocNetwork> network_;  // null: it has none of the host's making
+  bool is_restored_ = false;               // an earlier life of the agent has made it, and it has been up since
+  std::unique_ptr<NetworkCheck> check_;    // of such a one
+  bool is_broken_ = false;
 };
 
 }  // namespace core::client

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/client/services/check_address.hpp"
+#include "core/client/task/interpolation.hpp"
 #include "core/template/digest.hpp"
 
 namespace core::client {
@@ -29,16 +30,6 @@ std::string id_of(const model::Allocation& alloc, const model::ServiceCheck& che
   add_duration(text, check.timeout);
   text += check.protocol + check.path + check.method + (check.tls_skip_verify ? "true" : "false");
   return templates::hex_digest(templates::Digest::sha256, text);
-}
-
-model::ServiceCheck interpolated(const TaskEnv& env, const model::ServiceCheck& written) {
-  model::ServiceCheck out = written;
-  for (std::string* text : {&out.name, &out.type, &out.path, &out.protocol, &out.port_label, &out.method, &out.body})
-    *text = env.interpolate(*text);
-  out.header.clear();
-  for (const auto& [name, values] : written.header)
-    for (const std::string& value : values) out.header[env.interpolate(name)].push_back(env.interpolate(value));
-  return out;
 }
 
 // A path of the job file as it stands in a request: with what may not stand there in its escaped form.
@@ -98,16 +89,11 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
   };
   if (std::ranges::none_of(services, has_checks)) return;
   const TaskEnv env(place);
-  for (const model::Service& service : services) {
-    if (!has_checks(service)) continue;
-    const std::string custom = env.interpolate(service.address);
-    const std::string port = env.interpolate(service.port_label);
-    for (const model::ServiceCheck& written : service.checks) {
-      const model::ServiceCheck check = interpolated(env, written);
-      // Without a mode of its own, a check asks where the service says that it is.
-      const std::string mode = !check.address_mode.empty() ? check.address_mode : custom.empty() ? "host" : "auto";
-      const auto reached =
-          find_address(place.alloc, task, custom, mode, check.port_label.empty() ? port : check.port_label);
+  for (const model::Service& written : services) {
+    if (!has_checks(written)) continue;
+    const model::Service service = interpolated(env, written);
+    for (const model::ServiceCheck& check : service.checks) {
+      const auto reached = check_address(place, service, check);
       std::string address = reached ? reached->text() : "";
       if (address.starts_with(':')) address.insert(0, "127.0.0.1");  // a port that was given as a number
       Check one{.stub = {.id = id_of(place.alloc, check, check.task_name.empty() ? task : check.task_name),
@@ -116,7 +102,7 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                          .output = "nomad: waiting to run",
                          .group = place.alloc.name,
                          .task = service.task_name.empty() ? task : service.task_name,
-                         .service = env.interpolate(service.name),
+                         .service = service.name,
                          .check = check.name},
                 .question = world::ConnectTcp{.address = address},
                 .no_address = reached ? "" : reached.error(),

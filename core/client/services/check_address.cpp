@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "core/client/task/interpolation.hpp"
+
 namespace core::client {
 namespace {
 
@@ -65,6 +67,29 @@ Found in_allocation(const model::Allocation& alloc, const std::string& task, con
   return numbered(host, label, "port label not found or is not numeric");
 }
 
+// Nothing where the task has no address of its own, or does not run.
+std::optional<Found> in_container(const TaskPlace& place, const std::string& label, bool only_if_advertised) {
+  const world::TaskHandle* const handle = place.handle;
+  if (handle == nullptr || (handle->address.empty() && handle->address_ipv6.empty())) return std::nullopt;
+  const drivers::NetworkOptions options = network_options(place, TaskEnv(place));
+  const bool by_ipv6 = options.advertises_ipv6 && !handle->address_ipv6.empty();
+  if (only_if_advertised && !handle->in_named_network && !by_ipv6) return std::nullopt;
+  const std::string& host = by_ipv6 || handle->address.empty() ? handle->address_ipv6 : handle->address;
+  if (label.empty()) return ReachedAt{host, 0};
+  if (const auto mapped = options.port_map.find(label); mapped != options.port_map.end())
+    return ReachedAt{host, mapped->second};
+  if (const auto port = find_port(place.alloc, place.task.name, label))
+    return ReachedAt{host, port->to > 0 ? port->to : port->value};
+  return numbered(host, label, "port labels in driver address_mode must be numeric or in the driver's port map");
+}
+
+Found at_custom_address(const TaskPlace& place, const std::string& custom, const std::string& label) {
+  if (label.empty()) return ReachedAt{custom, 0};
+  if (const auto port = find_port(place.alloc, place.task.name, label)) return ReachedAt{custom, port->value};
+  if (const auto port = number_of(label)) return ReachedAt{custom, *port};
+  return std::unexpected(fmt::format("invalid port: \"{}\": not a valid port mapping or numeric port", label));
+}
+
 }  // namespace
 
 std::string ReachedAt::text() const {
@@ -72,28 +97,25 @@ std::string ReachedAt::text() const {
   return host.contains(':') ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 
-std::expected<ReachedAt, std::string> find_address(const model::Allocation& alloc, const std::string& task,
-                                                   const std::string& custom, const std::string& mode,
-                                                   const std::string& label) {
-  if (custom.empty())
-    return mode == "alloc" || mode == "alloc_ipv6" ? in_allocation(alloc, task, mode, label)
-                                                   : on_host(alloc, task, label);
-  if (mode != "auto")
-    return std::unexpected(
-        fmt::format("cannot use custom advertise address with \"{}\" address mode", mode == "host" ? "host" : "alloc"));
-  if (label.empty()) return ReachedAt{custom, 0};
-  if (const auto port = find_port(alloc, task, label)) return ReachedAt{custom, port->value};
-  const auto port = number_of(label);
-  if (!port)
-    return std::unexpected(fmt::format("invalid port: \"{}\": not a valid port mapping or numeric port", label));
-  return ReachedAt{custom, *port};
-}
-
 std::expected<ReachedAt, std::string> service_address(const TaskPlace& place, const std::string& custom,
                                                       const std::string& mode, const std::string& label) {
-  // What a driver gives its containers is not known here: the host's ports lead there, too.
-  const bool host = mode.empty() || mode == "driver" || (mode == "auto" && custom.empty());
-  return find_address(place.alloc, place.task.name, custom, host ? "host" : mode, label);
+  const bool is_auto = mode.empty() || mode == "auto";
+  if (!custom.empty() && is_auto) return at_custom_address(place, custom, label);
+  if (!custom.empty())
+    return std::unexpected(fmt::format("cannot use custom advertise address with \"{}\" address mode", mode));
+  if (is_auto || mode == "driver")
+    if (auto found = in_container(place, label, is_auto)) return std::move(*found);
+  if (mode == "alloc" || mode == "alloc_ipv6" || (mode == "driver" && place.alloc.network_status))
+    return in_allocation(place.alloc, place.task.name, mode, label);
+  return on_host(place.alloc, place.task.name, label);
+}
+
+std::expected<ReachedAt, std::string> check_address(const TaskPlace& place, const model::Service& service,
+                                                    const model::ServiceCheck& check) {
+  const std::string& label = check.port_label.empty() ? service.port_label : check.port_label;
+  if (check.address_mode.empty())
+    return service_address(place, service.address, service.address.empty() ? "host" : "auto", label);
+  return service_address(place, check.address_mode == "auto" ? service.address : "", check.address_mode, label);
 }
 
 }  // namespace core::client

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/client/services/check_address.hpp"
+#include "core/client/task/interpolation.hpp"
 #include "core/consul/registry.hpp"
 
 namespace core::client {
@@ -14,18 +15,11 @@ constexpr Duration report_delay = 31s;  // a script's result may come so much la
 
 struct Offering {
   const TaskPlace& place;
-  const TaskEnv& env;
-  std::string task;  // empty: the group offers it
-  const model::Service& service;
+  std::string task;               // empty: the group offers it
+  const model::Service& service;  // interpolated
   consul::Registration& registration;
   ConsulOffer& out;
 };
-
-std::vector<std::string> interpolated(const TaskEnv& env, const std::vector<std::string>& texts) {
-  std::vector<std::string> out;
-  for (const std::string& text : texts) out.push_back(env.interpolate(text));
-  return out;
-}
 
 // The task in which a script runs: its own, or the one that the check or the service names.
 std::string task_of(const Offering& at, const model::ServiceCheck& check) {
@@ -39,23 +33,18 @@ std::string error_of(const Offering& at, const model::ServiceCheck& check, const
 
 // Where Consul asks; an error is why nobody can.
 std::expected<void, std::string> set_target(const Offering& at, const model::ServiceCheck& check, consul::Check& to) {
-  const std::string port = at.env.interpolate(check.port_label.empty() ? at.service.port_label : check.port_label);
-  const std::string address = at.env.interpolate(at.service.address);
-  std::string mode = check.address_mode;
-  if (mode.empty()) mode = address.empty() ? "host" : "auto";
-  const auto where = service_address(at.place, mode == "auto" ? address : "", mode, port);
+  const auto where = check_address(at.place, at.service, check);
   if (!where) return std::unexpected(where.error());
   if (where->port == 0) return std::unexpected(fmt::format("{} checks require an address", check.type));
   const std::string host_port = where->host.empty() ? fmt::format(":{}", where->port) : where->text();
   if (check.type == "http") {
-    const std::string path = at.env.interpolate(check.path);
-    to.http = fmt::format("{}://{}{}{}", check.protocol.empty() ? "http" : at.env.interpolate(check.protocol),
-                          host_port, path.starts_with('/') ? "" : "/", path);
-    to.method = at.env.interpolate(check.method);
-    to.body = at.env.interpolate(check.body);
-    for (const auto& [name, values] : check.header) to.header[at.env.interpolate(name)] = interpolated(at.env, values);
+    to.http = fmt::format("{}://{}{}{}", check.protocol.empty() ? "http" : check.protocol, host_port,
+                          check.path.starts_with('/') ? "" : "/", check.path);
+    to.method = check.method;
+    to.body = check.body;
+    to.header = check.header;
   } else if (check.type == "grpc") {
-    to.grpc = fmt::format("{}/{}", host_port, at.env.interpolate(check.grpc_service));
+    to.grpc = fmt::format("{}/{}", host_port, check.grpc_service);
     to.grpc_use_tls = check.grpc_use_tls;
   } else {
     to.tcp = host_port;
@@ -67,16 +56,15 @@ void add_script(const Offering& at, const model::ServiceCheck& check, const cons
   ScriptChecks::Script script{
       .check_id = made.id, .service_id = at.registration.id, .program = {}, .interval = check.interval};
   script.program.inside = world::TaskKey{at.place.alloc.id, task_of(at, check)};
-  script.program.argv.push_back(at.env.interpolate(check.command));
-  for (const std::string& argument : check.args) script.program.argv.push_back(at.env.interpolate(argument));
-  script.program.env = at.env.variables();
+  script.program.argv = check.args;  // as written: ConsulSync interpolates them at each run
+  script.program.argv.insert(script.program.argv.begin(), check.command);
   script.program.timeout = check.timeout;
   at.out.scripts.push_back(std::move(script));
 }
 
 WatchedCheck watched_of(const Offering& at, const model::ServiceCheck& check, std::string id) {
   return {.id = std::move(id),
-          .name = at.env.interpolate(check.name),
+          .name = check.name,
           .service = at.registration.name,
           .owner = at.task,
           .subject = at.task.empty() ? task_of(at, check) : at.task,
@@ -117,9 +105,9 @@ Check direct_check(const consul::Check& check) {
 
 void add_check(const Offering& at, const model::ServiceCheck& check) {
   consul::Check made;
-  made.name = at.env.interpolate(check.name);
+  made.name = check.name;
   made.timeout = check.timeout;
-  made.status = at.env.interpolate(check.initial_status);
+  made.status = check.initial_status;
   made.notes = check.notes;
   made.success_before_passing = check.success_before_passing;
   made.failures_before_warning = check.failures_before_warning;
@@ -145,11 +133,8 @@ void add_check(const Offering& at, const model::ServiceCheck& check) {
   at.registration.checks.push_back(std::move(made));
 }
 
-std::map<std::string, std::string> meta_of(const model::Service& service, const TaskEnv& env, bool canary,
-                                           const std::string& mark) {
-  std::map<std::string, std::string> out;
-  for (const auto& [name, value] : canary && !service.canary_meta.empty() ? service.canary_meta : service.meta)
-    out[env.interpolate(name)] = env.interpolate(value);
+std::map<std::string, std::string> meta_of(const model::Service& service, bool canary, const std::string& mark) {
+  std::map<std::string, std::string> out = canary && !service.canary_meta.empty() ? service.canary_meta : service.meta;
   out["external-source"] = "nomad";
   out[consul::Registry::mark_key] = mark;
   return out;
@@ -170,15 +155,15 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
   if (std::ranges::none_of(services, is_ours)) return;
   const TaskEnv env(place);
   const bool canary = place.alloc.deployment_status && place.alloc.deployment_status->canary;
-  for (const model::Service& service : services) {
-    if (!is_ours(service)) continue;
-    const std::string port = env.interpolate(service.port_label);
+  for (const model::Service& written : services) {
+    if (!is_ours(written)) continue;
+    const model::Service service = interpolated(env, written);
+    const std::string& port = service.port_label;
     consul::Registration made;
-    made.name = env.interpolate(service.name);
+    made.name = service.name;
     made.id = fmt::format("_nomad-task-{}-{}-{}-{}", place.alloc.id, workload, made.name, port);
-    const bool of_task = workload == place.task.name;
-    const Offering offering{place, env, of_task ? place.task.name : "", service, made, out};
-    const auto where = service_address(place, env.interpolate(service.address), service.address_mode, port);
+    const Offering offering{place, place.task.name, service, made, out};
+    const auto where = service_address(place, service.address, service.address_mode, port);
     if (!where) {
       out.errors.push_back(fmt::format("service \"{}\": {}", made.name, where.error()));
       for (const model::ServiceCheck& check : service.checks) leave_out(offering, check);
@@ -186,10 +171,10 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
     }
     made.address = where->host;
     made.port = where->port;
-    made.tags = interpolated(env, canary && !service.canary_tags.empty() ? service.canary_tags : service.tags);
-    made.meta = meta_of(service, env, canary, mark);
+    made.tags = canary && !service.canary_tags.empty() ? service.canary_tags : service.tags;
+    made.meta = meta_of(service, canary, mark);
     for (const auto& [name, address] : service.tagged_addresses)
-      made.tagged_addresses[env.interpolate(name)] = tagged_address(env.interpolate(address), made.port);
+      made.tagged_addresses[name] = tagged_address(address, made.port);
     if (service.weights) {
       made.weight_passing = service.weights->passing;
       made.weight_warning = service.weights->warning;

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "core/client/services/offers.hpp"
+#include "core/client/task/interpolation.hpp"
 
 namespace core::client {
 
@@ -75,6 +76,8 @@ void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
   const world::WorkToken run = program.token;
   const std::string driver = allocs_.driver_of(key);
   if (!drivers_.has(driver)) return script_ran(turn, {.token = run, .error = fmt::format("no task \"{}\"", key.task)});
+  const Task& task = allocs_.find(key.alloc_id)->tasks().all().at(key.task);
+  program = interpolated_script(TaskEnv(task.place()), std::move(program));
   open_call<world::ProgramRan>(turn, calls_, program, "a script check in " + task_label(key),
                                [this, run](Turn& next, world::ProgramRan ran) {
                                  ran.token = run;

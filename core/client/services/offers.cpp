@@ -30,13 +30,11 @@ bool is_up(const Task& task) { return task.is_running() && !task.runner().is_end
 
 void for_each_offer(const AllocRunner& runner, Offer offer) {
   if (!offers_any(runner)) return;
-  const Task* speaker = nullptr;  // whose variables the group's services may name
   for (const auto& [name, task] : runner.tasks().all()) {
-    if (speaker == nullptr && (has_hook(task.spec(), "") || is_sidecar(task.spec()))) speaker = &task;
-    if (is_up(task)) offer(task.service_place(), task.spec().services, name);
+    if (is_up(task)) offer(task.place(), task.spec().services, name);
   }
   if (!offers_group(runner)) return;
-  const TaskPlace place = (speaker == nullptr ? runner.tasks().all().begin()->second : *speaker).service_place();
+  const TaskPlace place = runner.tasks().place_of_group();
   offer(place, place.group.services, "group-" + place.group.name);
 }
 
@@ -71,11 +69,11 @@ std::vector<Check> checks_of(const AllocRunner& runner, const std::string& agent
   std::vector<Check> out;
   if (!runner.is_running() || runner.is_told_to_stop()) return out;
   const auto& tasks = runner.tasks().all();
-  const TaskPlace first = tasks.begin()->second.service_place();
-  add_checks(first, first.group.services, "", agent_version, out);
+  const TaskPlace of_group = runner.tasks().place_of_group();
+  add_checks(of_group, of_group.group.services, "", agent_version, out);
   for (const auto& [name, task] : tasks)
     if (!task.is_dead() && !is_poststop(task.spec()))
-      add_checks(task.service_place(), task.spec().services, name, agent_version, out);
+      add_checks(task.place(), task.spec().services, name, agent_version, out);
   tell_apart(out);
   return out;
 }

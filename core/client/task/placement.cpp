@@ -17,6 +17,16 @@ TaskPlace place_of(const Facilities& facilities, const Placement& placement, con
           .cgroup_parent = facilities.config.cgroup_parent};
 }
 
+std::string user_of(const model::Task& task) {
+  const drivers::Row* const row = drivers::find_row(task.driver);
+  return task.user.empty() && row != nullptr ? std::string(row->abilities.default_user) : task.user;
+}
+
+void set_owner(world::WriteTaskFile& file, const model::Task& task) {
+  constexpr std::uint32_t for_others = 077;
+  if ((file.mode & for_others) == 0 && !file.uid && !file.gid) file.owner = user_of(task);
+}
+
 std::string task_label(const world::TaskKey& key) { return "task \"" + key.task + "\" of allocation " + key.alloc_id; }
 
 }  // namespace core::client

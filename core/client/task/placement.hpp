@@ -43,6 +43,11 @@ struct Placement {
 };
 
 TaskPlace place_of(const Facilities& facilities, const Placement& placement, const model::Task& task);
+/// The user that the task runs as. Empty: the agent's, or its image's.
+std::string user_of(const model::Task& task);
+/// One rule for all files that are written for a task. A file that only its owner may read belongs to the task's user,
+/// unless the job gives it a `uid` or a `gid`. All others are the agent's.
+void set_owner(world::WriteTaskFile& file, const model::Task& task);
 /// For operators: `task "web" of allocation 5f1c...`.
 std::string task_label(const world::TaskKey& key);
 

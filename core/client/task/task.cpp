@@ -4,9 +4,11 @@
 
 #include <fmt/format.h>
 
+#include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/options.hpp"
 #include "core/client/services/consul_link.hpp"
+#include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/text.hpp"
 
@@ -16,7 +18,18 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
-constexpr Duration slow_start = 5min;  // it may have to pull an image
+constexpr Duration slow_start = 5min;                 // it may have to pull an image
+constexpr std::string_view stored_variable = "env:";  // in StoredTask::steps, before "NAME=value"
+
+Variables stored_variables(const StoredTask& stored) {
+  Variables out;
+  for (std::string_view entry : stored.steps) {
+    if (!entry.starts_with(stored_variable) || !entry.contains('=')) continue;
+    entry.remove_prefix(stored_variable.size());
+    out.emplace(entry.substr(0, entry.find('=')), entry.substr(entry.find('=') + 1));
+  }
+  return out;
+}
 
 TaskRunner::Config runner_config(const Config& client, const Placement& placement, const model::Task& task) {
   TaskRunner::Config config;
@@ -66,7 +79,9 @@ Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement,
       network_(network),
       spec_(&spec),
       runner_(runner_config(facilities.config, placement, spec), turn.rng.fork(), stored, waits_for_servers),
-      preparation_(StoredStep(stored.steps.begin(), stored.steps.end())) {
+      preparation_(StoredStep(stored.steps.begin(), stored.steps.end())),
+      remembered_(stored_variables(stored)),
+      handle_(stored.handle) {
   carry_out(turn, runner_.first_effects());
 }
 
@@ -77,6 +92,9 @@ void Task::update(const model::Task& spec) {
 
 void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   const bool was_dead = is_dead();
+  if (const auto* const started = std::get_if<TaskRunner::Started>(&event)) handle_ = started->handle;
+  if (std::holds_alternative<TaskRunner::Prepared>(event))
+    remembered_ = added_variables_in_services(place(), prepared_->env);
   TaskRunner::Effects effects;
   runner_.handle(turn.now, event, effects);
   carry_out(turn, effects);
@@ -125,18 +143,18 @@ Instant Task::deadline() const {
 
 StoredTask Task::stored() const {
   StoredTask out = runner_.stored();
-  const StoredStep steps = preparation_.stored();
+  StoredStep steps = preparation_.stored();
+  for (const auto& [name, value] : remembered_) steps.insert(fmt::format("{}{}={}", stored_variable, name, value));
   out.steps.assign(steps.begin(), steps.end());
   return out;
 }
 
-TaskPlace Task::service_place() const {
-  return {.alloc = placement_.alloc,
-          .group = *placement_.group,
-          .task = *spec_,
-          .node = facilities_.node.get(),
-          .region = facilities_.config.region,
-          .alloc_dir = facilities_.config.alloc_dir};
+TaskPlace Task::place() const {
+  TaskPlace out = place_of(facilities_, placement_, *spec_);
+  if (prepared_) out.added = &prepared_->env.added();
+  out.remembered = &remembered_;
+  if (is_running()) out.handle = &handle_;
+  return out;
 }
 
 void Task::log(Turn& turn, std::string message, std::vector<world::LogField> fields) const {
@@ -155,15 +173,16 @@ void Task::enter(Turn& turn, Work work) {
 }
 
 void Task::with_steps(Turn& turn, Work work) {
-  const TaskPlace place = place_of(facilities_, placement_, *spec_);
+  TaskPlace of_run = place_of(facilities_, placement_, *spec_);  // without what an earlier run was started with
   const drivers::Row* const row = drivers::find_row(spec_->driver);
   consul::Consul* const consul_agent = facilities_.consul.get();
-  if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(place), .mounts = {}});
+  if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(of_run), .mounts = {}});
+  of_run.added = &prepared_->env.added();
   std::vector<StepNews> news;
   StepTurn steps{.client = turn,
                  .host = *this,
                  .calls = facilities_.calls,
-                 .place = place,
+                 .place = of_run,
                  .config = facilities_.config,
                  .abilities = row == nullptr ? no_abilities : row->abilities,
                  .prepared = *prepared_,
@@ -274,7 +293,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                   .limits = limits_of(placement_.alloc, *spec_, env),
                   .logs = *logs,
                   .network_namespace = network_.path(),
-                  .hostname = network_.hostname(env)},
+                  .hostname = hostname_of(place())},
                  out);
   });
 }

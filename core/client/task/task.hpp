@@ -46,8 +46,8 @@ class Task final : StepHost {
   /// It has no process, and is not about to get one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_for_network_; }
   bool waits_for_network() const { return waits_for_network_; }
-  /// For its services: the paths are the host's, and the agent's environment is left out.
-  TaskPlace service_place() const;
+  /// With all that its steps and its driver have added: what its services and checks are interpolated with.
+  TaskPlace place() const;
 
  private:
   void enter(Turn& turn, Work work) override;
@@ -76,6 +76,8 @@ class Task final : StepHost {
   TaskRunner runner_;
   Preparation preparation_;
   std::optional<Prepared> prepared_;             // what the steps have made of this run
+  Variables remembered_;                         // TaskPlace::remembered
+  world::TaskHandle handle_;                     // of its last run
   Instant serve_unfound_at_ = Instant::never();  // from then on it is taken to run, until its driver knows
   bool waits_for_network_ = false;               // before its steps begin
   bool has_changes_ = false;

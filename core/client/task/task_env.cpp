@@ -21,7 +21,18 @@ std::string upper(std::string text) {
   return text;
 }
 
-bool is_name_char(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
+// A label such as "my-port" makes no name that a shell can read. Nomad changes these five kinds only, and keeps dots.
+std::string clean_name(std::string name) {
+  static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
+                                                            "NOMAD_HOST_PORT_", "NOMAD_META_"};
+  if (std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); }))
+    std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '.'; }, '_');
+  return name;
+}
+
+bool has_token_in_env(const model::Task& task) {
+  return (task.identity && task.identity->env) || std::ranges::any_of(task.identities, &model::WorkloadIdentity::env);
+}
 
 // "3-5,7"
 std::string core_ranges(std::vector<std::uint16_t> cores) {
@@ -54,7 +65,18 @@ std::optional<Indexed> indexed(std::string_view reference) {
 
 }  // namespace
 
-TaskEnv::TaskEnv(const TaskPlace& place) {
+TaskPlace group_place(const TaskPlace& of_task) {
+  static const model::Task no_task;
+  return {.alloc = of_task.alloc,
+          .group = of_task.group,
+          .task = no_task,
+          .node = of_task.node,
+          .region = of_task.region,
+          .alloc_dir = of_task.alloc_dir,
+          .cgroup_parent = of_task.cgroup_parent};
+}
+
+TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? AddedVariables{} : *place.added) {
   const model::Node& node = place.node;
   node_values_ = {{"node.unique.id", node.id},          {"node.unique.name", node.name},
                   {"node.datacenter", node.datacenter}, {"node.region", std::string(place.region)},
@@ -62,35 +84,63 @@ TaskEnv::TaskEnv(const TaskPlace& place) {
   for (const auto& [key, value] : node.attributes) node_values_.emplace("attr." + key, value);
   for (const auto& [key, value] : node.meta) node_values_.emplace("meta." + key, value);
   add_place(place);
+  if (!place.is_group()) add_folders(place);
   add_limits(place);
   add_task_ports(place);
   add_group_ports(place.alloc);
+  for (const auto& [name, value] : added_.provided) variables_[name] = value;
   add_meta(place);
   if (place.host_env != nullptr && place.files != drivers::Files::image)
     variables_.insert(place.host_env->begin(), place.host_env->end());  // names that are there stay as they are
-  // Each value sees what is there so far, not its neighbours in the block: their order would decide.
-  std::map<std::string, std::string> own;
-  for (const auto& [key, value] : place.task.env) own[interpolate(key)] = interpolate(value);
-  for (auto& [key, value] : own) variables_[key] = std::move(value);
+  add_env_block(place.task);
   clean_names();
+  if (place.remembered != nullptr)
+    for (const auto& [name, value] : *place.remembered) variables_[name] = value;
+  for (const auto& [name, value] : added_.overriding) variables_[name] = value;
+}
+
+void TaskEnv::provide(const TaskPlace& place, const Variables& more) {
+  for (const auto& [name, value] : more) added_.provided[name] = value;
+  TaskPlace extended = place;
+  extended.added = &added_;
+  *this = TaskEnv(extended);
+}
+
+void TaskEnv::set(std::string name, std::string value) {
+  variables_[name] = value;
+  added_.overriding[std::move(name)] = std::move(value);
+}
+
+// Each value sees what is there so far, not its neighbours in the block: their order would decide.
+void TaskEnv::add_env_block(const model::Task& task) {
+  Variables own;
+  for (const auto& [name, value] : task.env) {
+    std::string full_name = interpolate(name);
+    own[std::move(full_name)] = interpolate(value);
+  }
+  for (auto& [name, value] : own) variables_[name] = std::move(value);
+}
+
+// A task with a root of its own finds its folders at the top of it.
+void TaskEnv::add_folders(const TaskPlace& place) {
+  const bool on_host = place.files == drivers::Files::host;
+  const std::string root = on_host ? fmt::format("{}/{}", place.alloc_dir, place.alloc.id) : "";
+  const std::string of_task = on_host ? fmt::format("{}/{}", root, place.task.name) : "";
+  variables_["NOMAD_ALLOC_DIR"] = root + "/alloc";
+  variables_["NOMAD_TASK_DIR"] = of_task + "/local";
+  variables_["NOMAD_SECRETS_DIR"] = of_task + "/secrets";
+  if (has_token_in_env(place.task)) variables_["NOMAD_UNIX_ADDR"] = "unix://" + of_task + "/secrets/api.sock";
 }
 
 void TaskEnv::add_place(const TaskPlace& place) {
   const model::Allocation& alloc = place.alloc;
   const model::Job& job = *alloc.job;
-  // A task with a root of its own finds its folders at the top of it.
-  const bool on_host = place.files == drivers::Files::host;
-  const std::string root = on_host ? fmt::format("{}/{}", place.alloc_dir, alloc.id) : "";
-  const std::string of_task = on_host ? fmt::format("{}/{}", root, place.task.name) : "";
   auto& env = variables_;
-  env["NOMAD_ALLOC_DIR"] = root + "/alloc";
-  env["NOMAD_TASK_DIR"] = of_task + "/local";
-  env["NOMAD_SECRETS_DIR"] = of_task + "/secrets";
   env["NOMAD_ALLOC_ID"] = alloc.id;
   env["NOMAD_SHORT_ALLOC_ID"] = alloc.id.substr(0, 8);
   env["NOMAD_ALLOC_NAME"] = alloc.name;
   env["NOMAD_ALLOC_INDEX"] = std::to_string(alloc.index());
-  env["NOMAD_TASK_NAME"] = place.task.name;
+  if (!place.is_group()) env["NOMAD_TASK_NAME"] = place.task.name;
   env["NOMAD_GROUP_NAME"] = place.group.name;
   env["NOMAD_JOB_ID"] = job.id;
   env["NOMAD_JOB_NAME"] = job.name;
@@ -140,7 +190,9 @@ void TaskEnv::add_task_ports(const TaskPlace& place) {
         variables_["NOMAD_IP_" + label] = network.ip;
         variables_["NOMAD_PORT_" + label] = std::to_string(port.to > 0 && own ? port.to : port.value);
         variables_["NOMAD_ADDR_" + label] = host_and_port(network.ip, port.value);
-        if (own) variables_["NOMAD_HOST_PORT_" + label] = std::to_string(port.value);
+        if (!own) return;
+        variables_["NOMAD_HOST_PORT_" + label] = std::to_string(port.value);
+        variables_[(network.ip.contains(':') ? "NOMAD_IPv6_" : "NOMAD_IPv4_") + label] = network.ip;
       };
       for (const model::Port& port : network.reserved_ports) add(port);
       for (const model::Port& port : network.dynamic_ports) add(port);
@@ -162,17 +214,9 @@ void TaskEnv::add_meta(const TaskPlace& place) {
   }
 }
 
-// A label such as "my-port" makes no name that a shell can read.
 void TaskEnv::clean_names() {
-  static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
-                                                            "NOMAD_HOST_PORT_", "NOMAD_META_"};
-  std::map<std::string, std::string> cleaned;
-  for (auto& [key, value] : variables_) {
-    std::string name = key;
-    if (std::any_of(prefixes.begin(), prefixes.end(), [&](std::string_view p) { return key.starts_with(p); }))
-      std::replace_if(name.begin(), name.end(), [](char c) { return !is_name_char(c); }, '_');
-    cleaned.insert_or_assign(std::move(name), std::move(value));
-  }
+  Variables cleaned;
+  for (auto& [name, value] : variables_) cleaned.insert_or_assign(clean_name(name), std::move(value));
   variables_ = std::move(cleaned);
 }
 
@@ -181,6 +225,7 @@ const std::string* TaskEnv::find(std::string_view reference) const {
   if (const auto index = indexed(reference)) {
     name = index->object == "env" ? std::string(index->key) : fmt::format("{}.{}", index->object, index->key);
   }
+  if (name.starts_with("node.attr.") || name.starts_with("node.meta.")) name.erase(0, name.find('.') + 1);
   if (const auto found = variables_.find(name); found != variables_.end()) return &found->second;
   if (const auto found = node_values_.find(name); found != node_values_.end()) return &found->second;
   return nullptr;
@@ -210,6 +255,11 @@ std::string TaskEnv::interpolate(std::string_view text) const {
       text.remove_prefix(open + 2);
     }
   }
+}
+
+std::vector<std::string> TaskEnv::interpolate_each(std::vector<std::string> texts) const {
+  for (std::string& text : texts) text = interpolate(std::string_view(text));
+  return texts;
 }
 
 std::string TaskEnv::interpolate_alone(std::string_view text) const {
@@ -258,11 +308,8 @@ bool lies_in(std::string_view path, std::string_view folder) {
   return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
 }
 
-}  // namespace
-
-namespace {
-
 TaskPlace on_host(TaskPlace place) {
+  if (place.files == drivers::Files::image) place.host_env = nullptr;
   place.files = drivers::Files::host;
   return place;
 }

@@ -1,5 +1,9 @@
-// The environment of a task and what `${...}` stands for in its configuration (client-internals.md §10,
-// jobspec.md §7).
+// The environment of a task or a group, and what `${...}` stands for in its part of the job (docs/job-reference/
+// environment.md). It is a function of a TaskPlace, so all who read it get the same.
+//
+// Of two variables with one name, the later in this list counts:
+//   the agent's own (not in containers); NOMAD_*; what steps provide (tokens); `meta`; the `env` block; templates.
+// `meta` and `env` are interpolated with what comes before them. A group has no folders, limits or `env` block.
 #pragma once
 
 #include <map>
@@ -7,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/json/value.hpp>
 
@@ -16,7 +21,15 @@
 
 namespace core::client {
 
-/// Where things are said from. All must outlive the call only.
+using Variables = std::map<std::string, std::string>;
+
+/// What the steps of a task's start have added to its environment.
+struct AddedVariables {
+  Variables provided;    // the job's `meta` and `env` can read and replace these
+  Variables overriding;  // of templates
+};
+
+/// A task, or its group (group_place), with all that is around it. It holds references: do not keep it.
 struct TaskPlace {
   const model::Allocation& alloc;  // with its job
   const model::TaskGroup& group;
@@ -27,7 +40,16 @@ struct TaskPlace {
   drivers::Files files = drivers::Files::host;
   const std::map<std::string, std::string>* host_env = nullptr;  // of the agent, for tasks that see the host
   std::string_view cgroup_parent = "nomad.slice";
+  const AddedVariables* added = nullptr;
+  /// Values that its run was started with. They stand in for `added` while a restarted agent does not have that yet.
+  const Variables* remembered = nullptr;
+  const world::TaskHandle* handle = nullptr;  // while it runs
+
+  bool is_group() const { return task.name.empty(); }
 };
+
+/// The place of the task's group: its `task` is an empty one.
+TaskPlace group_place(const TaskPlace& of_task);
 
 /// What all `${...}` of one task may add up to. The kernel takes 2 MiB of arguments and environment by default.
 inline constexpr std::size_t max_expansion_bytes = std::size_t{4} << 20;
@@ -39,6 +61,7 @@ class TaskEnv {
   /// `text` with `${NAME}`, `${env["NAME"]}`, `${attr.x}`, `${meta.x}` and `${node.x}` replaced. What is not known
   /// stays as written.
   std::string interpolate(std::string_view text) const;
+  std::vector<std::string> interpolate_each(std::vector<std::string> texts) const;
   /// For what is filled in again and again while the task runs: each call has a small limit of its own.
   std::string interpolate_alone(std::string_view text) const;
   /// All texts in it, names of keys included.
@@ -46,21 +69,27 @@ class TaskEnv {
   /// Whether references were left as written because their values passed max_expansion_bytes. The task must not start.
   bool has_overflowed() const { return expanded_ > max_expansion_bytes; }
 
-  /// What templates and drivers add: it takes the place of what is there.
-  void set(std::string name, std::string value) { variables_[std::move(name)] = std::move(value); }
+  /// Adds to AddedVariables::provided, and interpolates `meta` and `env` again. `place` is the one that it was made of.
+  void provide(const TaskPlace& place, const Variables& more);
+  /// Adds to AddedVariables::overriding.
+  void set(std::string name, std::string value);
+  const AddedVariables& added() const { return added_; }
   const std::map<std::string, std::string>& variables() const { return variables_; }
   /// With what `${...}` knows of the node beside: "attr.cpu.arch", "meta.rack", "node.unique.name".
   std::map<std::string, std::string> all() const;
 
  private:
   void add_place(const TaskPlace& place);
+  void add_folders(const TaskPlace& place);
   void add_limits(const TaskPlace& place);
   void add_group_ports(const model::Allocation& alloc);
   void add_task_ports(const TaskPlace& place);
   void add_meta(const TaskPlace& place);
+  void add_env_block(const model::Task& task);
   void clean_names();
   const std::string* find(std::string_view reference) const;
 
+  AddedVariables added_;
   std::map<std::string, std::string> variables_;
   std::map<std::string, std::string> node_values_;  // "attr.cpu.arch", "node.unique.id", ...
   mutable std::size_t expanded_ = 0;                // by all calls together

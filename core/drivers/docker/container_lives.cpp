@@ -20,12 +20,27 @@ constexpr Duration removal_delay = 10s;
 
 }  // namespace
 
+// Of the first network in which it has an address. Podman calls its default bridge "podman".
+world::TaskHandle Containers::addresses_of(const boost::json::value& container) {
+  const boost::json::value* const networks = value_at(container, "/NetworkSettings/Networks");
+  if (networks == nullptr || !networks->is_object()) return {};
+  for (const auto& [name, network] : networks->get_object()) {
+    world::TaskHandle out;
+    out.address = text_at(network, "/IPAddress");
+    out.address_ipv6 = text_at(network, "/GlobalIPv6Address");
+    out.in_named_network = name != "bridge" && name != "podman";
+    if (!out.address.empty() || !out.address_ipv6.empty()) return out;
+  }
+  return {};
+}
+
 void Containers::run(Turn& turn, Life& life) {
   life.stage = Stage::runs;
   life.lost_at = Instant::never();
   life.said_waiting = false;
   if (!std::exchange(life.told, true)) {
-    world::TaskHandle handle;
+    const Life* const holder = life.joins_network ? find({life.plan.key.alloc_id, ""}) : nullptr;
+    world::TaskHandle handle = holder != nullptr && life.addresses.address.empty() ? holder->addresses : life.addresses;
     handle.container = life.id;
     tell(turn, world::TaskStarted{life.plan.key, std::move(handle)});
   }
@@ -80,6 +95,7 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
     const bool fetched = value_at(container, fmt::format("/Config/Labels/{}", fetched_label)) != nullptr;
     images_.hold(life.plan.key, text_at(container, "/Image"), fetched);
     life.joins_network = text_at(container, "/HostConfig/NetworkMode").starts_with("container:");
+    if (!life.joins_network) life.addresses = addresses_of(container);
   }
   if (text_at(container, "/State/Status") == "created") {
     removals_.remove(turn, std::exchange(life.id, {}));
@@ -113,13 +129,15 @@ void Containers::on_engine_up(Turn& turn) {
   }
 }
 
-void Containers::recover(Turn& turn, const world::TaskKey& key, const std::string& container, const LogLimits& logs) {
+void Containers::recover(Turn& turn, const world::TaskKey& key, const world::TaskHandle& handle,
+                         const LogLimits& logs) {
   removals_.stir(turn);
   Plan plan;
   plan.key = key;
   plan.logs = logs;
   Life& life = add(std::move(plan));
-  life.id = container;  // who was killed before it kept the id finds it by its name
+  life.addresses = handle;     // of a container that joins another, the engine tells none
+  life.id = handle.container;  // who was killed before it kept the id finds it by its name
   life.stage = Stage::adrift;
   life.lost_at = turn.now.instant + engine_patience;
   look(turn, life);

@@ -161,7 +161,10 @@ void Containers::launch(Turn& turn, Life& life) {
 
 void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   constexpr std::uint16_t runs_already = 304;
-  if (succeeded(answer) || answer.status == runs_already) return run(turn, life);
+  if (succeeded(answer) || answer.status == runs_already) {
+    life.attempts = 0;
+    return find_address(turn, life);
+  }
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
   if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   if (life.attempts < max_attempts && (answer.status == 409 || answer.status == 404)) {
@@ -172,6 +175,22 @@ void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   if (passes(answer) && life.attempts < max_attempts)
     return again(turn, life, backoff(++life.attempts), &Containers::launch);
   refuse(turn, life, fmt::format("Failed to start container {}: {}", life.id, reason(answer)), passes(answer));
+}
+
+// A container has its address from its start on. One in the network of the host or of another container has none.
+void Containers::find_address(Turn& turn, Life& life) {
+  const std::string mode = text_at(life.plan.creation.body, "/HostConfig/NetworkMode");
+  if (life.killed || mode == "host" || mode == "none" || mode.starts_with("container:")) return run(turn, life);
+  ask(turn, life, api_.request("GET", target(life, "/json")), &Containers::on_address);
+}
+
+// It runs whatever the answer is. Without an address, its services are listed at the host's ports.
+void Containers::on_address(Turn& turn, Life& life, const Answer& answer) {
+  if (succeeded(answer))
+    life.addresses = addresses_of(body_of(answer));
+  else if (passes(answer) && life.attempts < max_attempts)
+    return again(turn, life, backoff(++life.attempts), &Containers::find_address);
+  run(turn, life);
 }
 
 void Containers::refuse(Turn& turn, Life& life, std::string why, bool recoverable) {

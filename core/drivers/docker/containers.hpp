@@ -35,7 +35,7 @@ class Containers {
       : api_(api), config_(config), images_(images), removals_(removals), programs_(programs) {}
 
   void start(Turn& turn, Plan plan);
-  void recover(Turn& turn, const world::TaskKey& key, const std::string& container, const LogLimits& logs);
+  void recover(Turn& turn, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs);
   void signal(Turn& turn, const world::TaskKey& key, const std::string& signal);
   void kill(Turn& turn, const world::TaskKey& key);
   void forget(Turn& turn, const world::TaskKey& key);
@@ -70,7 +70,8 @@ class Containers {
     std::uint64_t number = 0;  // tells it from another of the same task
     Stage stage = Stage::prepares;
     std::string id;
-    std::string predecessor;  // the container of the task's last run
+    std::string predecessor;      // the container of the task's last run
+    world::TaskHandle addresses;  // as the engine has told them
     std::string stop_signal;
     bool fetched = false;  // its image is ours to remove
     bool told = false;     // that it runs
@@ -112,6 +113,8 @@ class Containers {
   void on_name_taken(Turn& turn, Life& life, const Answer& answer);
   void launch(Turn& turn, Life& life);
   void on_launched(Turn& turn, Life& life, const Answer& answer);
+  void find_address(Turn& turn, Life& life);
+  void on_address(Turn& turn, Life& life, const Answer& answer);
   void refuse(Turn& turn, Life& life, std::string why, bool recoverable);
 
   // group_networks.cpp
@@ -126,6 +129,7 @@ class Containers {
   void tell(Turn& turn, News news);
 
   // while it runs
+  static world::TaskHandle addresses_of(const boost::json::value& container);
   void run(Turn& turn, Life& life);
   void collect(Turn& turn, Life& life);
   void wait(Turn& turn, Life& life);

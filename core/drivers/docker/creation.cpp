@@ -13,6 +13,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/address.hpp"
+#include "core/drivers/config.hpp"
 
 namespace core::drivers::docker {
 namespace {
@@ -29,17 +30,6 @@ std::string_view trimmed(std::string_view text) {
   constexpr std::string_view space = " \t\r\n";
   const auto begin = text.find_first_not_of(space);
   return begin == std::string_view::npos ? "" : text.substr(begin, text.find_last_not_of(space) + 1 - begin);
-}
-
-// '*' stands for any text.
-bool matches(std::string_view pattern, std::string_view text) {
-  const auto star = pattern.find('*');
-  if (star == std::string_view::npos) return pattern == text;
-  if (!text.starts_with(pattern.substr(0, star))) return false;
-  const auto rest = pattern.substr(star + 1);
-  for (auto from = star; from <= text.size(); ++from)
-    if (matches(rest, text.substr(from))) return true;
-  return false;
 }
 
 std::string set_command(Parts& parts) {
@@ -75,7 +65,6 @@ std::string set_plain(Parts& parts) {
   host["GroupAdd"] = list(config.group_add);
   host["ReadonlyRootfs"] = config.readonly_rootfs;
   host["Sysctls"] = as_object(config.sysctl);
-  host["ExtraHosts"] = list(config.extra_hosts);
   // The client restarts tasks, by its own rules.
   host["RestartPolicy"] = {{"Name", "no"}};
   if (config.init) host["Init"] = true;
@@ -88,7 +77,7 @@ std::string set_env(Parts& parts) {
   for (const auto& [label, port] : parts.config.port_map) {
     std::string name = "NOMAD_PORT_" + label;
     std::ranges::replace_if(
-        name, [](char c) { return c != '_' && std::isalnum(static_cast<unsigned char>(c)) == 0; }, '_');
+        name, [](char c) { return c != '.' && std::isalnum(static_cast<unsigned char>(c)) == 0; }, '_');
     env[name] = std::to_string(port);
   }
   json::array out;
@@ -113,7 +102,7 @@ std::string set_labels(Parts& parts) {
        {"node_id", alloc.node_id}}};
   for (const std::string& wanted : parts.plugin.extra_labels)
     for (const auto& [name, value] : known)
-      if (matches(wanted, name) && !(name == "parent_job_id" && value.empty()))
+      if (matches_glob(wanted, name) && !(name == "parent_job_id" && value.empty()))
         labels[fmt::format("com.hashicorp.nomad.{}", name)] = value;
   parts.creation.body["Labels"] = std::move(labels);
   return "";
@@ -159,7 +148,7 @@ std::string set_privileges(Parts& parts) {
                            Mode{"pid_mode", "PidMode", config.pid_mode, allowed.pid},
                            Mode{"uts_mode", "UTSMode", config.uts_mode, allowed.uts},
                            Mode{"userns_mode", "UsernsMode", config.userns_mode, allowed.userns}}) {
-    const auto allows = [&](const std::string& pattern) { return matches(pattern, mode.wanted); };
+    const auto allows = [&](const std::string& pattern) { return matches_glob(pattern, mode.wanted); };
     if (!mode.wanted.empty() && !parts.plugin.allow_privileged && std::ranges::none_of(mode.allowed, allows))
       return fmt::format("cannot apply \"{}\" configuration", mode.key);
     parts.host_config[mode.field] = mode.wanted;
@@ -254,10 +243,16 @@ std::string set_network(Parts& parts) {
   return "";
 }
 
-std::string set_dns(Parts& parts) {
-  const model::NetworkResource* const group = group_network(parts.order);
-  const model::DnsConfig own{parts.config.dns_servers, parts.config.dns_search_domains, parts.config.dns_options};
-  const model::DnsConfig& dns = group != nullptr && group->dns ? *group->dns : own;
+// Where the client has made the files, they hold all that the job says.
+std::string set_names(Parts& parts) {
+  const auto is_made = [&](std::string_view target) {
+    return std::ranges::count(parts.order.mounts, target, &world::TaskMount::target) > 0;
+  };
+  const TaskConfig& config = parts.config;
+  parts.host_config["ExtraHosts"] = is_made("/etc/hosts") ? json::array{} : list(config.extra_hosts);
+  const model::DnsConfig dns =
+      is_made("/etc/resolv.conf") ? model::DnsConfig{}
+                                  : model::DnsConfig{config.dns_servers, config.dns_search_domains, config.dns_options};
   for (const std::string& server : dns.servers)
     if (!is_address(server)) return fmt::format("invalid ip address for container dns server: \"{}\"", server);
   parts.host_config["Dns"] = list(dns.servers);
@@ -274,7 +269,7 @@ std::string set_group_network(Parts& parts) {
   json::object host{{"NetworkMode", group.mode == "none" ? "none" : "default"}, {"RestartPolicy", {{"Name", "no"}}}};
   for (const std::string_view field : {"Dns", "DnsSearch", "DnsOptions", "ExtraHosts"})
     host[field] = std::exchange(parts.host_config[field], json::array{});
-  body["Hostname"] = group.hostname.empty() ? parts.config.hostname : group.hostname;
+  body["Hostname"] = parts.order.hostname;
   parts.creation.body["Hostname"] = "";
   body["Labels"] = {{alloc_label, parts.order.alloc.id}, {folder_label, parts.order.alloc_dir}};
   body["ExposedPorts"] = json::object{};
@@ -289,13 +284,6 @@ std::string set_group_network(Parts& parts) {
 
 json::object network_holder(const NetworkOrder& order) {
   json::object host{{"NetworkMode", "none"}, {"RestartPolicy", {{"Name", "no"}}}};
-  const auto& networks = order.alloc.allocated_resources.shared.networks;
-  if (!networks.empty() && networks.front().dns) {
-    const model::DnsConfig& dns = *networks.front().dns;
-    host["Dns"] = list(dns.servers);
-    host["DnsSearch"] = list(dns.searches);
-    host["DnsOptions"] = list(dns.options);
-  }
   return {{"Hostname", order.hostname},
           {"Labels", {{alloc_label, order.alloc.id}, {folder_label, order.alloc_dir}}},
           {"HostConfig", std::move(host)}};
@@ -320,7 +308,7 @@ std::expected<Creation, std::string> make_creation(const TaskOrder& order, const
   json::object host_config;
   Parts parts{order, config, plugin, host, creation, host_config};
   for (const auto& add : {add_limits, add_binds, set_plain, set_runtime, set_logging, set_privileges, add_capabilities,
-                          set_devices, add_mounts, set_dns, set_security_options, set_ulimits, set_network, add_ports,
+                          set_devices, add_mounts, set_names, set_security_options, set_ulimits, set_network, add_ports,
                           set_command, set_env, set_labels, set_group_network})
     if (std::string why = add(parts); !why.empty()) return std::unexpected(std::move(why));
   creation.body["HostConfig"] = std::move(host_config);

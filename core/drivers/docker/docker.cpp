@@ -45,7 +45,7 @@ class Docker final : public Driver {
   void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                Out& out) override {
     Turn turn{now, out};
-    containers_.recover(turn, key, handle.container, logs);
+    containers_.recover(turn, key, handle, logs);
   }
   void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) override {
     Turn turn{now, out};
@@ -257,5 +257,16 @@ void Docker::wake(Now now, Out& out) {
 }  // namespace
 
 std::unique_ptr<Driver> make(const Setup& setup) { return std::make_unique<Docker>(setup); }
+
+NetworkOptions network_options(const boost::json::value& config) {
+  const auto read = read_config<TaskConfig>(config);
+  if (!read) return {};
+  return {.leaves_group_network = !read->network_mode.empty(),
+          .hostname = read->hostname,
+          .extra_hosts = read->extra_hosts,
+          .dns = {read->dns_servers, read->dns_search_domains, read->dns_options},
+          .port_map = read->port_map,
+          .advertises_ipv6 = read->advertise_ipv6_address};
+}
 
 }  // namespace core::drivers::docker

@@ -9,5 +9,7 @@
 namespace core::drivers::docker {
 
 std::unique_ptr<Driver> make(const Setup& setup);
+/// Row::network_options. Empty for a `config` that cannot be read: the start refuses that.
+NetworkOptions network_options(const boost::json::value& config);
 
 }  // namespace core::drivers::docker

@@ -1,4 +1,5 @@
 // Which folders a container sees, and where.
+#include <algorithm>
 #include <array>
 #include <optional>
 
@@ -70,6 +71,15 @@ std::string add_mount(Parts& parts, const Mount& mount, json::array& mounts) {
   if (!source.empty()) out["Source"] = source;
   mounts.emplace_back(std::move(out));
   return "";
+}
+
+// A job may mount its own /etc/hosts or /etc/resolv.conf, and the engine refuses two mounts at one place.
+bool is_name_file_of_job(const TaskConfig& config, const std::string& target) {
+  if (target != "/etc/hosts" && target != "/etc/resolv.conf") return false;
+  const auto binds_it = [&](const std::string& volume) { return (volume + ':').contains(':' + target + ':'); };
+  return std::ranges::any_of(config.volumes, binds_it) ||
+         std::ranges::count(config.mount, target, &Mount::target) > 0 ||
+         std::ranges::count(config.mounts, target, &Mount::target) > 0;
 }
 
 std::string docker_propagation(const std::string& ours) {
@@ -147,13 +157,15 @@ std::string add_mounts(Parts& parts) {
   for (const auto* list : {&parts.config.mount, &parts.config.mounts})
     for (const Mount& mount : *list)
       if (std::string why = add_mount(parts, mount, mounts); !why.empty()) return why;
-  for (const world::TaskMount& mount : parts.order.mounts) guard_own(parts, mount.source);
-  for (const world::TaskMount& mount : parts.order.mounts)
+  for (const world::TaskMount& mount : parts.order.mounts) {
+    if (is_name_file_of_job(parts.config, mount.target)) continue;
+    guard_own(parts, mount.source);
     mounts.push_back({{"Type", "bind"},
                       {"Target", mount.target},
                       {"Source", mount.source},
                       {"ReadOnly", mount.read_only},
                       {"BindOptions", {{"Propagation", docker_propagation(mount.propagation)}}}});
+  }
   parts.host_config["Mounts"] = std::move(mounts);
   return "";
 }

@@ -46,7 +46,6 @@ class Exec final : public ProcessDriver {
     start.command = std::move(*config->command);
     start.args = std::move(config->args);
     start.work_dir = std::move(config->work_dir);
-    if (start.user.empty()) start.user = "nobody";
     start.denied_uids = plugin_.denied_host_uids;
     start.denied_gids = plugin_.denied_host_gids;
     return {};

@@ -73,7 +73,6 @@ class Java final : public ProcessDriver {
     start.command = program_;
     start.work_dir = std::move(config->work_dir);
     start.args = arguments(*config);
-    if (start.user.empty()) start.user = "nobody";
     return {};
   }
 

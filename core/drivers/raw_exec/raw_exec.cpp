@@ -1,5 +1,6 @@
 #include "core/drivers/raw_exec/raw_exec.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/drivers/config.hpp"
@@ -42,6 +43,14 @@ class RawExec final : public ProcessDriver {
     start.denied_uids = plugin_.denied_host_uids;
     start.denied_gids = plugin_.denied_host_gids;
     return {};
+  }
+
+  void hide_variables(const boost::json::value& config, std::map<std::string, std::string>& env) const override {
+    std::vector<std::string> denied = read_config<TaskConfig>(config).value_or(TaskConfig{}).denied_envvars;
+    denied.insert(denied.end(), plugin_.denied_envvars.begin(), plugin_.denied_envvars.end());
+    std::erase_if(env, [&](const auto& variable) {
+      return std::ranges::any_of(denied, [&](const std::string& one) { return matches_glob(one, variable.first); });
+    });
   }
 
   bool enabled_;

@@ -82,6 +82,42 @@ TEST(Network, StaysWhileTheAgentIsAway) {
   rig.expect_nothing_left();
 }
 
+TEST(Network, IsMadeAgainWhenItsPluginsFindItBrokenAfterARestart) {
+  NetworkRig rig;
+  rig.place("a1", bridged());
+  rig.run(5s);
+  rig.crash();
+  rig.plugged_.at("a1").erase("portmap");
+  rig.boot();
+  rig.run(10s);
+  EXPECT_EQ(rig.running("a1"), 1);
+  EXPECT_EQ(rig.processes_.at({"a1", "t"}).size(), 2U) << "it has started once more, in the new one";
+  EXPECT_TRUE(rig.plugged_.at("a1").contains("portmap"));
+  rig.purge("a1");
+  rig.run(10s);
+  rig.expect_nothing_left();
+}
+
+TEST(Network, PluginsAreToldOfTheWorkload) {
+  NetworkRig rig;
+  model::Job job = bridged();
+  job.id = "semi;colon";
+  job.task_groups[0].networks[0].cni = model::CniConfig{{{"NOMAD_ALLOC_ID", "forged"}, {"DC", "${node.datacenter}"}}};
+  rig.place("a1", job);
+  rig.run(5s);
+  int calls = 0;
+  for (const world::Effect& effect : rig.effects_seen_) {
+    const auto* const program = std::get_if<world::RunProgram>(&effect);
+    if (program == nullptr || !program->env.contains("CNI_ARGS")) continue;
+    ++calls;
+    EXPECT_TRUE(program->inherits_env);
+    EXPECT_EQ(program->env.at("CNI_ARGS"),
+              "DC=dc1;IgnoreUnknown=true;NOMAD_ALLOC_ID=a1;NOMAD_GROUP_NAME=front;NOMAD_NAMESPACE=default;"
+              "NOMAD_REGION=global");
+  }
+  EXPECT_EQ(calls, 4);
+}
+
 // A machine that is shut down in good order ends its tasks, and their ends are on record.
 TEST(Network, IsMadeAgainAfterTheMachineWasStartedAnew) {
   for (const bool is_recorded : {true, false}) {
@@ -181,14 +217,15 @@ TEST(Network, TasksWithARootOfTheirOwnFindNamesInIt) {
   rig.run(5s);
   ASSERT_EQ(rig.running("a1"), 1) << rig.events("a1").back();
   EXPECT_EQ((rig.files_[{"a1", "t/resolv.conf"}]), "search lan home\nnameserver 10.0.0.53\n");
-  EXPECT_NE((rig.files_[{"a1", "t/hosts"}]).find("\n172.26.64.2 shop-0\n"), std::string::npos);
   const auto start = std::ranges::find_if(
       rig.effects_seen_, [](const auto& effect) { return std::holds_alternative<world::StartTask>(effect); });
   ASSERT_NE(start, rig.effects_seen_.end());
   const auto& started = std::get<world::StartTask>(*start);
   EXPECT_EQ(started.hostname, "shop-0");
   ASSERT_EQ(started.mounts.size(), 2U);
-  EXPECT_EQ(started.mounts[0].source, "/var/nomad/alloc/a1/t/hosts");
+  const std::string folder = "/var/nomad/alloc/a1/";
+  ASSERT_TRUE(started.mounts[0].source.starts_with(folder));
+  EXPECT_TRUE((rig.files_[{"a1", started.mounts[0].source.substr(folder.size())}]).contains("\n172.26.64.2 shop-0\n"));
   EXPECT_EQ(started.mounts[0].target, "/etc/hosts");
 }
 
@@ -237,6 +274,32 @@ TEST(Cni, TheAddressIsThatOfTheFirstInterfaceWithinTheNamespace) {
   EXPECT_EQ(status->address_ipv6, "fd00::2");
   EXPECT_EQ(status->dns->servers, std::vector<std::string>{"10.0.0.1"});
   EXPECT_FALSE(cni_status("{}"));
+}
+
+TEST(Cni, AnIpv6AddressAloneIsEnough) {
+  const auto status = cni_status(R"({"interfaces": [{"name": "eth0", "sandbox": "/x"}],
+                                    "ips": [{"interface": 0, "address": "fd00::2/64"}]})");
+  ASSERT_TRUE(status) << status.error();
+  EXPECT_EQ(status->address, "fd00::2");
+  EXPECT_EQ(status->address_ipv6, "fd00::2");
+}
+
+TEST(Cni, ResultsOfOldVersionsAreRead) {
+  const auto status =
+      cni_status(R"({"cniVersion": "0.2.0", "ip4": {"ip": "10.9.0.2/24"}, "ip6": {"ip": "fd00::2/64"}, "dns": {}})");
+  ASSERT_TRUE(status) << status.error();
+  EXPECT_EQ(status->interface_name + ' ' + status->address + ' ' + status->address_ipv6, "eth0 10.9.0.2 fd00::2");
+}
+
+TEST(Cni, TheNewestKnownVersionThatANetworkOffersIsUsed) {
+  const auto network_with = [](const std::string& keys) {
+    return parse_cni_network(R"({"name": "lan", "type": "bridge", )" + keys + "}").value();
+  };
+  EXPECT_EQ(network_with(R"("cniVersion": "0.3.1", "cniVersions": ["1.0.0", "9.0.0", "0.4.0"])").version, "1.0.0");
+  EXPECT_EQ(network_with(R"("cniVersion": "1.0.0", "cniVersions": ["0.4.0"])").version, "1.0.0");
+  EXPECT_TRUE(network_with(R"("cniVersion": "0.4.0")").can_check);
+  EXPECT_FALSE(network_with(R"("cniVersion": "0.3.1")").can_check);
+  EXPECT_FALSE(network_with(R"("cniVersion": "1.0.0", "disableCheck": true)").can_check);
 }
 
 // As iptables 1.8.9 lists what version 1.1.1 of the plugins has made for "alloc-1", and beside it for another one.

@@ -138,6 +138,10 @@ world::ProgramRan Rig::run_program(const world::RunProgram& program) {
   if (command == program.env.end()) return ran;
   const std::string type = program.argv[0].substr(program.argv[0].rfind('/') + 1);
   const std::string& alloc = program.env.at("CNI_CONTAINERID");
+  if (command->second == "CHECK") {
+    if (plugged_[alloc].contains(type)) return ran;
+    return {.token = program.token, .exit_code = 1, .output = R"({"code": 999, "msg": "it is not there"})"};
+  }
   if (command->second == "DEL") {
     plugged_[alloc].erase(type);
     if (plugged_[alloc].empty()) plugged_.erase(alloc);
@@ -235,7 +239,9 @@ void Rig::carry_out(const world::Effect& effect) {
           to_tell_.push_back(world::TasksFound{what.token, found_tasks_});
         } else if constexpr (std::same_as<T, world::ChangeAllocFiles>) {
           for (const world::AllocFileChange& change : what.changes)
-            if (change.kind == world::AllocFileChange::Kind::write)
+            if (change.kind == world::AllocFileChange::Kind::make_file)
+              files_.try_emplace({what.alloc_id, change.path}, change.bytes);
+            else if (change.kind == world::AllocFileChange::Kind::write)
               files_[{what.alloc_id, change.path}] += change.bytes;
           to_tell_.push_back(world::TaskFileWritten{what.token, ""});
         } else if constexpr (std::same_as<T, world::WriteTaskFile>) {

@@ -26,6 +26,29 @@ model::Job job_with(std::vector<model::Service> of_group, std::vector<model::Ser
   return job;
 }
 
+TEST(ClientServices, NameTheVariablesOfTemplatesAlsoAfterARestartOfTheAgent) {
+  Rig rig;
+  rig.run(1s);
+  model::Service api = nomad_service("api", "8080");
+  api.tags = {"host=${SITE}"};
+  model::Job job = job_with({}, {api});
+  model::Template& variables = job.task_groups[0].tasks[0].templates.emplace_back();
+  variables.source_path = "local/source";
+  variables.dest_path = "local/env";
+  variables.envvars = true;
+  rig.files_[{offerer, "t/local/source"}] = "SITE=shop.example\nPASSWORD=swordfish";
+  rig.place(offerer, job);
+  rig.run(1s);
+  EXPECT_EQ(rig.told(offerer).services.at(0).tags, std::vector<std::string>{"host=shop.example"});
+  for (const auto& [path, bytes] : rig.disk_) EXPECT_FALSE(bytes.contains("swordfish")) << path;
+  rig.crash();
+  rig.host_holds_work_ = true;  // the template cannot be rendered again
+  rig.placed(offerer).services.clear();
+  rig.boot();
+  rig.run(10s);
+  EXPECT_EQ(rig.told(offerer).services.at(0).tags, std::vector<std::string>{"host=shop.example"});
+}
+
 TEST(ClientServices, AreToldWhileTheTaskRuns) {
   Rig rig;
   rig.run(1s);

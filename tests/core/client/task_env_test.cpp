@@ -100,6 +100,7 @@ TEST(TaskEnv, HasEveryVariableOfNomad) {
       {"NOMAD_HOST_ADDR_my-port", "[::1]:30015"},
       {"NOMAD_ALLOC_PORT_my-port", "30015"},
       {"NOMAD_IP_admin", "10.0.0.9"},
+      {"NOMAD_IPv4_admin", "10.0.0.9"},
       {"NOMAD_PORT_admin", "9000"},
       {"NOMAD_ADDR_admin", "10.0.0.9:9000"},
       {"NOMAD_HOST_PORT_admin", "9000"},
@@ -156,6 +157,50 @@ TEST(TaskEnv, HasTheHostsEnvironmentWhereTheTaskSeesTheHost) {
   at.files = drivers::Files::image;
   EXPECT_EQ(TaskEnv(at).variables().at("PATH"), "/opt/x:${PATH}");
   EXPECT_EQ(TaskEnv(at).variables().at("NOMAD_TASK_DIR"), "/local");
+}
+
+TEST(TaskEnv, KeepsDotsInTheNamesOfMeta) {
+  Place place;
+  place.task().meta = {{"app.my-version", "7"}};
+  const TaskEnv env(place.at());
+  EXPECT_EQ(env.interpolate(std::string_view("${NOMAD_META_app.my_version} ${node.meta.rack} ${node.attr.cpu.arch}")),
+            "7 r7 amd64");
+}
+
+TEST(TaskEnv, HasTokensBelowTheEnvBlockAndTemplatesAboveIt) {
+  Place place;
+  place.task().identity.emplace().env = true;
+  place.task().meta = {{"vault", "${VAULT_TOKEN}"}};
+  place.task().env = {{"NOMAD_ADDR", "${NOMAD_UNIX_ADDR}"},
+                      {"HEADER", "Bearer ${NOMAD_TOKEN}"},
+                      {"VAULT_NAMESPACE", "own"},
+                      {"SITE", "of the block"},
+                      {"COPY", "${SITE}"}};
+  TaskPlace at = place.at();
+  at.files = drivers::Files::root;
+  TaskEnv env(at);
+  env.provide(at, {{"NOMAD_TOKEN", "jwt"}});
+  env.set("SITE", "of the template");
+  env.provide(at, {{"VAULT_TOKEN", "hvs"}, {"VAULT_NAMESPACE", "given"}});
+  EXPECT_EQ(env.interpolate(std::string_view("${NOMAD_ADDR}|${HEADER}|${NOMAD_META_vault}|${VAULT_NAMESPACE}|${SITE}")),
+            "unix:///secrets/api.sock|Bearer jwt|hvs|own|of the template");
+  EXPECT_EQ(env.variables().at("COPY"), "${SITE}");
+  at.added = &env.added();
+  EXPECT_EQ(TaskEnv(at).variables(), env.variables());
+}
+
+TEST(TaskEnv, OfAGroupHasNothingOfItsTasks) {
+  Place place;
+  place.task().env = {{"COLOR", "blue"}};
+  const Variables host{{"PATH", "/bin"}};
+  TaskPlace at = place.at();
+  at.host_env = &host;
+  const TaskEnv env(group_place(at));
+  EXPECT_EQ(env.variables().at("NOMAD_META_level"), "group");
+  EXPECT_EQ(env.variables().at("NOMAD_PORT_http"), "8080");
+  EXPECT_EQ(env.variables().at("NOMAD_PORT_server_admin"), "9000");
+  for (const char* const name : {"COLOR", "PATH", "NOMAD_TASK_NAME", "NOMAD_TASK_DIR", "NOMAD_MEMORY_LIMIT"})
+    EXPECT_FALSE(env.variables().contains(name)) << name;
 }
 
 TEST(TaskEnv, FindsPathsWithinTheAllocation) {

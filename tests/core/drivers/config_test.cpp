@@ -40,6 +40,13 @@ std::string error_of(const char* text) {
   return words ? "accepted" : words.error();
 }
 
+TEST(DriverConfig, GlobsMatchWholeTexts) {
+  for (const char* const pattern : {"AWS_KEY", "*", "AWS_*", "*_KEY", "A*_*Y", "**AWS_KEY*"})
+    EXPECT_TRUE(core::drivers::matches_glob(pattern, "AWS_KEY")) << pattern;
+  for (const char* const pattern : {"", "AWS", "*_", "KEY*", "AWS_K*KEY", "*KEY*AWS*"})
+    EXPECT_FALSE(core::drivers::matches_glob(pattern, "AWS_KEY")) << pattern;
+}
+
 TEST(DriverConfig, TakesValuesThatFitInAnotherSpelling) {
   const DriverWords words = read(
       R"({"image": 7, "args": ["-n", 3, true], "shm_size": "64", "privileged": "true", "image_pull_timeout": "5m",

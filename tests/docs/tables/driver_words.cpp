@@ -11,6 +11,7 @@ constexpr DriverWords plugin_words[] = {
     {"", "default_pid_mode", "`private`: tasks see only their own processes. `host`: all of the machine."},
     {"", "default_ipc_mode", "The same of shared memory and semaphores."},
     {"", "denied_host_uids", "Users that no task may run as: `0,1000-2000`."},
+    {"", "denied_envvars", "Variables that tasks do not get. `*` stands for any text."},
     {"", "denied_host_gids", "The same of groups."},
     {"exec", "no_pivot_root", "Has no effect: the driver sees by itself what the machine can do."},
     {"raw_exec", "enabled", "Tasks of this driver are refused without it, but for `-dev`."},

@@ -1,5 +1,5 @@
 # shows Client/Reserved/Cores = "0"
-# warns client.users client.fingerprint client.bridge_network_subnet_ipv6
+# warns client.users client.fingerprint
 data_dir = "/srv/nomad"
 
 client {

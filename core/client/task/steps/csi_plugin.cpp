@@ -79,8 +79,10 @@ class CsiPluginStep final : public Step {
  public:
   void begin(StepTurn& turn) override {
     forget(turn);
-    if (turn.task_runs) return;  // it has its folders
     const model::CsiPluginConfig& config = *turn.place.task.csi_plugin_config;
+    const std::string folder = turn.abilities.mounts ? config.mount_dir : socket_folder(turn);
+    turn.prepared.env.provide(turn.place, {{"CSI_ENDPOINT", fmt::format("unix://{}/csi.sock", folder)}});
+    if (turn.task_runs) return;  // it has its folders
     const std::string root = csi_mount_root(turn.config.volumes.csi_dir, config.id);
     if (turn.abilities.mounts) {
       turn.prepared.mounts.push_back({.source = socket_folder(turn), .target = config.mount_dir});
@@ -90,10 +92,6 @@ class CsiPluginStep final : public Step {
       if (turn.abilities.files == drivers::Files::image)
         turn.prepared.mounts.push_back({.source = "/dev", .target = "/dev"});
     }
-    if (!turn.place.task.env.contains("CSI_ENDPOINT"))
-      turn.prepared.env.set(
-          "CSI_ENDPOINT",
-          fmt::format("unix://{}/csi.sock", turn.abilities.mounts ? config.mount_dir : socket_folder(turn)));
     calls_.send<world::ProgramRan>(
         turn, volume_helper({"folders", turn.config.volumes.csi_dir, socket_folder(turn), root}),
         "the folders of the CSI plugin", [](StepTurn& next, const world::ProgramRan& ran) {

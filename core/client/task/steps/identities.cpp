@@ -26,7 +26,20 @@ std::string name_of(const model::WorkloadIdentity& identity) {
 
 class Identities final : public Step {
  public:
+  // What is stored is what the task has in its environment: templates that read it must not change with the agent.
+  explicit Identities(const StoredStep& stored) {
+    for (const std::string& entry : stored)
+      variables_.emplace(entry.substr(0, entry.find('=')), entry.substr(entry.find('=') + 1));
+  }
+
+  StoredStep stored() const override {
+    StoredStep out;
+    for (const auto& [name, token] : variables_) out.insert(fmt::format("{}={}", name, token));
+    return out;
+  }
+
   void begin(StepTurn& turn) override {
+    if (turn.task_runs) turn.prepared.env.provide(turn.place, variables_);
     // A task that runs has its files, which may be old: they are replaced, and it does not hear of that.
     waits_ = !turn.task_runs;
     tokens_.clear();  // of the run before
@@ -100,13 +113,12 @@ class Identities final : public Step {
 
   void all_written(StepTurn& turn) {
     if (waits_) {
+      variables_.clear();
       for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
         const std::string name = name_of(identity);
-        if (!identity.env) return;
-        turn.prepared.env.set(name == "default" ? "NOMAD_TOKEN" : "NOMAD_TOKEN_" + name, tokens_[name]);
-        const std::string secrets = turn.prepared.env.variables().at("NOMAD_SECRETS_DIR");
-        turn.prepared.env.set("NOMAD_UNIX_ADDR", "unix://" + secrets + "/api.sock");
+        if (identity.env) variables_[name == "default" ? "NOMAD_TOKEN" : "NOMAD_TOKEN_" + name] = tokens_[name];
       });
+      turn.prepared.env.provide(turn.place, variables_);
       waits_ = false;
       changed_.clear();
       tell_at_ = Instant::never();
@@ -127,6 +139,7 @@ class Identities final : public Step {
 
   bool waits_ = false;  // the task does, for its start
   std::map<std::string, std::string> tokens_;
+  Variables variables_;            // that the run was started with
   std::set<std::string> changed_;  // identities whose token is another since the task's start
   StepCalls writes_;
   Instant tell_at_ = Instant::never();
@@ -138,6 +151,6 @@ bool wants_identities(const model::TaskGroup&, const model::Task& task) {
   return (task.identity && (task.identity->env || task.identity->file)) || !task.identities.empty();
 }
 
-std::unique_ptr<Step> make_identities_step(const StoredStep&) { return std::make_unique<Identities>(); }
+std::unique_ptr<Step> make_identities_step(const StoredStep& stored) { return std::make_unique<Identities>(stored); }
 
 }  // namespace core::client

@@ -5,114 +5,87 @@
 
 #include <fmt/format.h>
 
+#include "core/client/network/names.hpp"
+#include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/describe/hash.hpp"
 
 namespace core::client {
 namespace {
 
 constexpr Duration lookup_timeout = 10s;
-constexpr std::uint64_t longest_file = 64 * 1024;
-
-std::vector<std::string> words_of(std::string_view line) {
-  std::vector<std::string> out;
-  while (!line.empty()) {
-    const std::size_t end = std::min(line.find_first_of(" \t\r"), line.size());
-    if (end > 0) out.emplace_back(line.substr(0, end));
-    line.remove_prefix(std::min(end + 1, line.size()));
-  }
-  return out;
-}
-
-// What the job does not say is as on the host.
-model::DnsConfig merged(model::DnsConfig wanted, std::string_view host) {
-  model::DnsConfig there;
-  while (!host.empty()) {
-    const std::size_t end = std::min(host.find('\n'), host.size());
-    std::vector<std::string> words = words_of(host.substr(0, end));
-    host.remove_prefix(std::min(end + 1, host.size()));
-    if (words.size() < 2) continue;
-    const std::string key = words.front();
-    words.erase(words.begin());
-    if (key == "nameserver") there.servers.push_back(words.front());
-    if (key == "search") there.searches = words;  // the last line counts
-    if (key == "options") there.options = words;
-  }
-  if (wanted.servers.empty()) wanted.servers = std::move(there.servers);
-  if (wanted.searches.empty()) wanted.searches = std::move(there.searches);
-  if (wanted.options.empty()) wanted.options = std::move(there.options);
-  return wanted;
-}
-
-// A word of a line in `hosts` or `resolv.conf`. These formats have no escapes, so what would end the line becomes a
-// blank.
-std::string one_line(std::string text) {
-  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\0'; }, ' ');
-  return text;
-}
-
-std::string resolv_conf(const model::DnsConfig& dns) {
-  std::string out;
-  if (!dns.searches.empty()) out += fmt::format("search {}\n", fmt::join(dns.searches, " "));
-  for (const std::string& server : dns.servers) out += fmt::format("nameserver {}\n", server);
-  if (!dns.options.empty()) out += fmt::format("options {}\n", fmt::join(dns.options, " "));
-  return out;
-}
-
-std::string hosts(const std::string& address, const std::string& name) {
-  return fmt::format(
-      "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\nfe00::0 ip6-localnet\nff00::0 ip6-mcastprefix\n"
-      "ff02::1 ip6-allnodes\nff02::2 ip6-allrouters\n{} {}\n",
-      address, name);
-}
+constexpr std::uint64_t longest_file = std::uint64_t{64} * 1024;
+constexpr const char* host_resolver = "/etc/resolv.conf";
+// systemd-resolved listens on the host's loopback, which other networks do not reach. It lists its own servers here.
+constexpr const char* resolved_address = "127.0.0.53";
+constexpr const char* resolved_upstreams = "/run/systemd/resolve/resolv.conf";
 
 class NameFiles final : public Step {
  public:
   void begin(StepTurn& turn) override {
     calls_.cancel_all();
-    const model::NetworkResource& network = turn.place.group.networks.front();
-    const auto& status = turn.place.alloc.network_status;
-    if (turn.place.files != drivers::Files::root) {
-      turn.news.emplace_back(StepDone{});
+    const drivers::NetworkOptions options = network_options(turn.place, turn.prepared.env);
+    const auto hosts = hosts_file(turn.place, options);
+    if (!hosts) {
+      const std::string why = "failed to build mount for /etc/hosts: " + hosts.error();
+      turn.news.emplace_back(StepFailed{task_event::setup_failure(why, false), false});
       return;
     }
-    if (status && !status->address.empty()) {
-      std::string name = turn.prepared.env.interpolate(network.hostname);
-      if (name.empty()) name = turn.prepared.env.interpolate(std::string_view("${attr.unique.hostname}"));
-      write(turn, "hosts", hosts(status->address, one_line(name)));
-    }
-    if (std::optional<model::DnsConfig> dns = network.dns ? network.dns : status ? status->dns : std::nullopt) {
-      for (auto* const list : {&dns->servers, &dns->searches, &dns->options})
-        for (std::string& word : *list) word = one_line(turn.prepared.env.interpolate(word));
-      calls_.send<world::ProgramRan>(
-          turn,
-          world::RunProgram{
-              .argv = {"cat", "/etc/resolv.conf"}, .timeout = lookup_timeout, .output_limit = longest_file},
-          "the host's resolv.conf", [this, dns](StepTurn& next, const world::ProgramRan& ran) {
-            write(next, "resolv.conf", resolv_conf(merged(*dns, ran.output)));
-          });
-    }
-    end_if_done(turn);
+    if (*hosts) write_hosts(turn, **hosts);
+    if (const auto dns = dns_of(turn.place, turn.prepared.env, options)) read_resolver(turn, *dns, std::nullopt);
+    if (!calls_.has_open()) turn.news.emplace_back(StepDone{});
   }
 
   void stop(StepTurn&) override { calls_.cancel_all(); }
 
  private:
-  void write(StepTurn& turn, const std::string& name, std::string bytes) {
-    const std::string path = fmt::format("{}/{}", turn.place.task.name, name);
-    calls_.send<world::TaskFileWritten>(
-        turn, world::WriteTaskFile{.key = turn.key(), .path = path, .bytes = std::move(bytes)},
-        "the disk to write " + path, [this](StepTurn& next, const world::TaskFileWritten& written) {
-          if (written.error.empty()) return end_if_done(next);
-          calls_.cancel_all();
-          next.news.emplace_back(StepFailed{task_event::setup_failure(written.error, false), true});
-        });
-    turn.prepared.mounts.push_back({.source = fmt::format("{}/{}/{}", turn.place.alloc_dir, turn.place.alloc.id, path),
-                                    .target = "/etc/" + name,
-                                    .read_only = true,
-                                    .propagation = "private"});
+  // The file is named by its text. So tasks that want the same text share one file and see what the others add to it,
+  // as under Nomad, and a task never gets the address of a network that has been made again since.
+  void write_hosts(StepTurn& turn, const std::string& text) {
+    const std::string path = fmt::format("hosts-{:016x}", describe::hash_of(text));
+    world::ChangeAllocFiles change{.token = {}, .alloc_id = turn.place.alloc.id, .changes = {}};
+    change.changes.push_back(
+        {.kind = world::AllocFileChange::Kind::make_file, .path = path, .bytes = text, .mode = 0644});
+    write(turn, std::move(change), path, {.target = "/etc/hosts", .read_only = false});
   }
-  void end_if_done(StepTurn& turn) const {
-    if (!calls_.has_open()) turn.news.emplace_back(StepDone{});
+
+  // `stub` is what the host's own file says, when that names systemd-resolved alone.
+  void read_resolver(StepTurn& turn, const model::DnsConfig& wanted, const std::optional<model::DnsConfig>& stub) {
+    calls_.send<world::ProgramRan>(
+        turn,
+        world::RunProgram{.argv = {"cat", stub ? resolved_upstreams : host_resolver},
+                          .timeout = lookup_timeout,
+                          .output_limit = longest_file},
+        "the host's resolv.conf", [this, wanted, stub](StepTurn& next, const world::ProgramRan& ran) {
+          const model::DnsConfig found = parse_resolv_conf(ran.output);
+          if (!stub && found.servers == std::vector<std::string>{resolved_address})
+            return read_resolver(next, wanted, found);
+          const std::string path = next.place.task.name + "/resolv.conf";
+          const std::string text = resolv_conf(wanted, stub && found.servers.empty() ? *stub : found);
+          write(next, world::WriteTaskFile{.key = next.key(), .path = path, .bytes = text}, path,
+                {.target = "/etc/resolv.conf", .read_only = true});
+        });
+  }
+
+  template <class Effect>
+  void write(StepTurn& turn, Effect effect, const std::string& path, world::TaskMount mount) {
+    calls_.send<world::TaskFileWritten>(
+        turn, std::move(effect), "the disk to write " + path,
+        [this](StepTurn& next, const world::TaskFileWritten& answer) { written(next, answer.error); });
+    // A volume that the job mounts there counts more.
+    std::vector<world::TaskMount>& mounts = turn.prepared.mounts;
+    if (std::ranges::count(mounts, mount.target, &world::TaskMount::target) > 0) return;
+    mount.source = fmt::format("{}/{}/{}", turn.place.alloc_dir, turn.place.alloc.id, path);
+    mounts.push_back(std::move(mount));
+  }
+
+  void written(StepTurn& turn, const std::string& error) {
+    if (!error.empty()) {
+      calls_.cancel_all();
+      turn.news.emplace_back(StepFailed{task_event::setup_failure(error, false), true});
+    } else if (!calls_.has_open()) {
+      turn.news.emplace_back(StepDone{});
+    }
   }
 
   StepCalls calls_;
@@ -120,9 +93,10 @@ class NameFiles final : public Step {
 
 }  // namespace
 
-bool wants_name_files(const model::TaskGroup& group, const model::Task&) {
-  return !group.networks.empty() && (group.networks.front().dns ||
-                                     (!group.networks.front().mode.empty() && group.networks.front().mode != "host"));
+bool wants_name_files(const model::TaskGroup& group, const model::Task& task) {
+  const drivers::Row* const row = drivers::find_row(task.driver);
+  return row != nullptr && row->abilities.files != drivers::Files::host && !group.networks.empty() &&
+         (group.networks.front().dns || own_network(group) != nullptr);
 }
 
 std::unique_ptr<Step> make_name_files_step(const StoredStep&) { return std::make_unique<NameFiles>(); }

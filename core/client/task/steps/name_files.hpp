@@ -1,5 +1,5 @@
-// The files by which a task finds names: /etc/resolv.conf where the group's network has a `dns` block, and /etc/hosts
-// with the allocation's own address. Only for tasks whose root is their own: others see the host's files.
+// Writes a task's /etc/hosts and /etc/resolv.conf (network/names.hpp) and has them mounted. Only for tasks with a root
+// of their own: the others see the host's files.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

@@ -118,8 +118,8 @@ struct StepTurn {
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }
 };
 
-/// The calls of a step, as in calls.hpp. `then(StepTurn&, const Answer&)` hears the answer; `what` need not name the
-/// task. Destroying it cancels them.
+/// The calls of a step, as in calls.hpp. Files get their owner by set_owner (placement.hpp). `then(StepTurn&, const
+/// Answer&)` hears the answer; `what` need not name the task. Destroying it cancels them.
 class StepCalls {
  public:
   template <class Answer, class Effect, class Then>
@@ -131,6 +131,7 @@ class StepCalls {
   /// Gives the effect its token, and leaves it to the caller to send it.
   template <class Answer, class Effect, class Then>
   parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then) {
+    if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place.task);
     if (!owner_) owner_.emplace(turn.calls);
     return open_call<Answer>(turn.client, *owner_, effect, what + " for " + task_label(turn.key()),
                              [host = &turn.host, then = std::move(then)](Turn& next, const Answer& answer) {

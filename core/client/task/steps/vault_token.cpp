@@ -29,6 +29,7 @@ class VaultToken final : public Step {
     open(turn);
     if (turn.task_runs) {
       share_token(turn);
+      set_variables(turn);
     } else {
       session_->need(turn.now);
       // What the task was given before is still there, and renewed from now on.
@@ -163,15 +164,12 @@ class VaultToken final : public Step {
       note(turn, "new Vault token acquired");
   }
 
-  // What the job says of these variables itself counts more.
   static void set_variables(StepTurn& turn) {
     if (!wish_of(turn).env) return;
-    const auto set = [&](const char* name, const std::string& value) {
-      if (!value.empty() && !turn.place.task.env.contains(name)) turn.prepared.env.set(name, value);
-    };
     const Credential& credential = turn.prepared.credentials.at("vault");
-    set("VAULT_TOKEN", credential.token);
-    set("VAULT_NAMESPACE", credential.scope);
+    Variables variables{{"VAULT_TOKEN", credential.token}};
+    if (!credential.scope.empty()) variables["VAULT_NAMESPACE"] = credential.scope;
+    turn.prepared.env.provide(turn.place, variables);
   }
 
   static void note(StepTurn& turn, const std::string& what) {

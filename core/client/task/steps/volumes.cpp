@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/model/volume_use.hpp"
@@ -57,7 +58,8 @@ class VolumesStep final : public Step {
   }
 
   std::expected<void, std::string> mount_all(StepTurn& turn) const {
-    for (const model::VolumeMount& mount : turn.place.task.volume_mounts) {
+    for (const model::VolumeMount& written : turn.place.task.volume_mounts) {
+      const model::VolumeMount mount = interpolated(turn.prepared.env, written);
       const auto found = turn.place.group.volumes.find(mount.volume);
       if (found == turn.place.group.volumes.end()) continue;
       const model::VolumeRequest& request = found->second;
@@ -71,7 +73,7 @@ class VolumesStep final : public Step {
           is_host ? turn.place.node.host_volumes.at(source) : model::HostVolume{source, csi_paths_.at(source)};
       turn.prepared.mounts.push_back(
           {.source = volume.path,
-           .target = turn.prepared.env.interpolate(mount.destination),
+           .target = mount.destination,
            .read_only = volume.read_only || request.read_only || mount.read_only,
            .propagation = mount.propagation_mode.empty() ? "private" : mount.propagation_mode});
     }

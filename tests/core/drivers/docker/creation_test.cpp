@@ -130,6 +130,40 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"Archive", R"({"image":"a","load":"../../../x.tar"})", "leads out of the task's folder"}),
     [](const auto& each) { return each.param.name; });
 
+TEST(DockerCreation, TellsTheContainersAddressAlsoAfterARestartOfTheAgent) {
+  for (const std::string network : {"default", "lan", "host"}) {
+    DockerRig rig;
+    const DockerJob job("web", json::object{{"image", "a"}, {"network_mode", network}});
+    creation_of(rig, job);
+    const auto handle = std::get<core::world::TaskStarted>(rig.news.back()).handle;
+    EXPECT_EQ(handle.address, rig.engine.containers().at(handle.container).address());
+    EXPECT_EQ(handle.address.empty(), network == "host");
+    EXPECT_EQ(handle.in_named_network, network == "lan");
+    rig.restart_agent();
+    rig.pass(std::chrono::seconds(1));
+    rig.with_driver([&](core::drivers::Driver& driver, core::Now now, core::drivers::Out& out) {
+      driver.recover(now, job.key, {}, {}, out);
+    });
+    rig.pass(std::chrono::seconds(10));
+    EXPECT_EQ(std::get<core::world::TaskStarted>(rig.news.back()).handle, handle);
+  }
+}
+
+TEST(DockerCreation, LeavesNamesToTheFilesOfTheClientOrOfTheJob) {
+  DockerRig rig;
+  const DockerJob job("web", json::parse(R"({"image":"a","extra_hosts":["db:10.0.0.5"],"dns_servers":["1.1.1.1"],
+                                            "volumes":["local/own:/etc/resolv.conf:ro"]})"));
+  core::drivers::TaskOrder order = job.order();
+  order.mounts = {{order.alloc_dir + "/hosts", "/etc/hosts"}, {order.alloc_dir + "/resolv.conf", "/etc/resolv.conf"}};
+  rig.with_driver(
+      [&](core::drivers::Driver& driver, core::Now now, core::drivers::Out& out) { driver.start(now, order, out); });
+  rig.pass(std::chrono::seconds(10));
+  const json::value made = json::parse(rig.last_creation);
+  EXPECT_EQ(at(made, "/HostConfig/ExtraHosts") + at(made, "/HostConfig/Dns"), "[][]");
+  EXPECT_EQ(at(made, "/HostConfig/Mounts/0/Target"), R"("/etc/hosts")");
+  EXPECT_EQ(at(made, "/HostConfig/Mounts/1"), "nothing");
+}
+
 TEST(DockerCreation, PublishesTheGroupsPorts) {
   DockerRig rig;
   DockerJob job("web", json::parse(R"({"image":"a","ports":["http"]})"));

@@ -1,0 +1,148 @@
+#include "core/client/network/names.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/address.hpp"
+#include "core/client/task/interpolation.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr std::size_t container_name_length = 12;  // as the names that Docker makes up
+
+std::vector<std::string> words_of_line(std::string_view line) {
+  std::vector<std::string> out;
+  while (!line.empty()) {
+    const std::size_t end = std::min(line.find_first_of(" \t\r"), line.size());
+    if (end > 0) out.emplace_back(line.substr(0, end));
+    line.remove_prefix(std::min(end + 1, line.size()));
+  }
+  return out;
+}
+
+// These files have no escapes, so what would end the line becomes a blank.
+std::string one_line(std::string text) {
+  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\0'; }, ' ');
+  return text + '\n';
+}
+
+bool is_ip_address(const std::string& text) {
+  return text.contains(':') ? Address::parse('[' + text + "]:1").has_value() : Address::parse(text + ":1").has_value();
+}
+
+bool runs_in_container(const model::Task& task) {
+  const drivers::Row* const row = drivers::find_row(task.driver);
+  return row != nullptr && row->abilities.group_networks;
+}
+
+// Without what steps add: the network is made before any task starts.
+std::string hostname_of_containers(const TaskPlace& any) {
+  for (const model::Task& task : any.group.tasks) {
+    if (!runs_in_container(task)) continue;
+    const TaskPlace place{.alloc = any.alloc,
+                          .group = any.group,
+                          .task = task,
+                          .node = any.node,
+                          .region = any.region,
+                          .alloc_dir = any.alloc_dir,
+                          .files = drivers::Files::image};
+    const drivers::NetworkOptions options = network_options(place, TaskEnv(place));
+    if (!options.leaves_group_network && !options.hostname.empty()) return options.hostname;
+  }
+  std::string name = any.alloc.id;
+  std::erase(name, '-');
+  return name.substr(0, container_name_length);
+}
+
+// Docker's own name for the host, which only the engine can resolve to an address.
+std::string address_of_extra_host(const TaskPlace& place, std::string written) {
+  if (written != "host-gateway") return written;
+  for (const char* const attribute : {"driver.docker.bridge_ip", "unique.network.ip-address"})
+    if (const auto found = place.node.attributes.find(attribute); found != place.node.attributes.end())
+      return found->second;
+  return written;
+}
+
+}  // namespace
+
+const model::NetworkResource* own_network(const model::TaskGroup& group) {
+  if (group.networks.empty()) return nullptr;
+  const std::string& mode = group.networks.front().mode;
+  return mode == "bridge" || mode == "none" || mode.starts_with("cni/") ? &group.networks.front() : nullptr;
+}
+
+std::string hostname_of(const TaskPlace& place) {
+  const model::NetworkResource* const network = own_network(place.group);
+  if (network == nullptr) return "";
+  std::string name = network->hostname;
+  if (!name.empty()) name = TaskEnv(group_place(place)).interpolate(std::string_view(name));
+  return name.empty() && runs_in_container(place.task) ? hostname_of_containers(place) : name;
+}
+
+std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlace& place,
+                                                                  const drivers::NetworkOptions& options) {
+  const model::NetworkResource* const network = own_network(place.group);
+  const auto& status = place.alloc.network_status;
+  // On the engine's bridge, only the engine knows the address before the task starts.
+  if (network == nullptr || options.leaves_group_network || (!status && network->mode != "none")) return std::nullopt;
+  std::string name = hostname_of(place);
+  if (const auto host = place.node.attributes.find("unique.hostname");
+      name.empty() && host != place.node.attributes.end())
+    name = host->second;
+  std::string out =
+      "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\nfe00::0 ip6-localnet\nff00::0 ip6-mcastprefix\n"
+      "ff02::1 ip6-allnodes\nff02::2 ip6-allrouters\n";
+  out += one_line(fmt::format("{} {}", status ? status->address : "127.0.0.1", name));
+  for (const std::string& entry : options.extra_hosts) {
+    const std::size_t colon = entry.find(':');
+    if (colon == std::string::npos) return std::unexpected(fmt::format("invalid hosts entry \"{}\"", entry));
+    const std::string address = address_of_extra_host(place, entry.substr(colon + 1));
+    if (!is_ip_address(address)) return std::unexpected(fmt::format("invalid IP address \"{}\"", entry));
+    out += one_line(fmt::format("{} {}", address, entry.substr(0, colon)));
+  }
+  return out;
+}
+
+std::optional<model::DnsConfig> dns_of(const TaskPlace& place, const TaskEnv& env,
+                                       const drivers::NetworkOptions& options) {
+  const auto& networks = place.group.networks;
+  if (!networks.empty() && networks.front().dns) return interpolated(env, *networks.front().dns);
+  // In a network of its own, the driver acts on its options.
+  if (own_network(place.group) == nullptr || options.leaves_group_network) return std::nullopt;
+  if (!options.dns.servers.empty() || !options.dns.searches.empty() || !options.dns.options.empty()) return options.dns;
+  return place.alloc.network_status ? place.alloc.network_status->dns : std::nullopt;
+}
+
+model::DnsConfig parse_resolv_conf(std::string_view text) {
+  model::DnsConfig out;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    std::vector<std::string> words = words_of_line(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (words.size() < 2) continue;
+    const std::string key = words.front();
+    words.erase(words.begin());
+    if (key == "nameserver") out.servers.push_back(words.front());
+    if (key == "search") out.searches = words;  // the last line counts
+    if (key == "options") out.options = words;
+  }
+  return out;
+}
+
+std::string resolv_conf(model::DnsConfig wanted, const model::DnsConfig& of_host) {
+  if (wanted.servers.empty()) wanted.servers = of_host.servers;
+  if (wanted.searches.empty()) wanted.searches = of_host.searches;
+  if (wanted.options.empty()) wanted.options = of_host.options;
+  std::string out;
+  if (!wanted.searches.empty()) out += one_line(fmt::format("search {}", fmt::join(wanted.searches, " ")));
+  for (const std::string& server : wanted.servers) out += one_line("nameserver " + server);
+  if (!wanted.options.empty()) out += one_line(fmt::format("options {}", fmt::join(wanted.options, " ")));
+  return out;
+}
+
+}  // namespace core::client

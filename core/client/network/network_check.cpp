@@ -1,0 +1,44 @@
+#include "core/client/network/network_check.hpp"
+
+#include <boost/json/parse.hpp>
+
+#include "core/client/network/cni_host.hpp"
+
+namespace core::client {
+namespace {
+
+// Codes below 100 are the specification's own: they are about the call, except for "unknown container".
+bool reports_fault(const world::ProgramRan& ran) {
+  constexpr std::int64_t unknown_container = 3;
+  constexpr std::int64_t first_of_plugins = 100;
+  if (!ran.error.empty() || ran.exit_code == 0) return false;
+  boost::system::error_code error;
+  const boost::json::value said = boost::json::parse(ran.output, error);
+  const boost::json::value* const code = said.is_object() ? said.get_object().if_contains("code") : nullptr;
+  return code != nullptr && code->is_int64() &&
+         (code->get_int64() == unknown_container || code->get_int64() >= first_of_plugins);
+}
+
+}  // namespace
+
+NetworkCheck::NetworkCheck(Turn& turn, Calls& calls, const CniHost& cni, CniNetwork network, CniAttachment attachment)
+    : cni_(cni), calls_(calls), network_(std::move(network)), attachment_(std::move(attachment)) {
+  if (network_.can_check && cni_.can_check()) ask(turn, 0);
+}
+
+void NetworkCheck::ask(Turn& turn, std::size_t plugin) {
+  if (plugin == network_.plugins.size()) return;
+  const std::string file = cni_.plugin(network_.type(plugin));
+  if (file.empty()) return;
+  world::RunProgram program = cni_call(CniCommand::check, network_, plugin, attachment_, file, cni_.search_path());
+  program.env["PATH"] = cni_.program_path();
+  send<world::ProgramRan>(turn, calls_, std::move(program),
+                          file + " to check the network of allocation " + attachment_.alloc_id,
+                          [this, plugin](Turn& next, const world::ProgramRan& ran) {
+                            if (!reports_fault(ran)) return ask(next, plugin + 1);
+                            fault_ = cni_answer(CniCommand::check, network_.type(plugin), ran).error();
+                            next.tell(AllocProgressed{attachment_.alloc_id});
+                          });
+}
+
+}  // namespace core::client

@@ -1,0 +1,95 @@
+#include "core/client/task/interpolation.hpp"
+
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "core/base/utf8.hpp"
+#include "core/describe/json.hpp"
+
+namespace core::client {
+namespace {
+
+void interpolate_fields(const TaskEnv& env, std::initializer_list<std::string*> fields) {
+  for (std::string* const field : fields) *field = env.interpolate(std::string_view(*field));
+}
+
+Variables interpolated_pairs(const TaskEnv& env, const Variables& written) {
+  Variables out;
+  for (const auto& [written_name, value] : written) {
+    std::string name = env.interpolate(std::string_view(written_name));
+    out[std::move(name)] = env.interpolate(std::string_view(value));
+  }
+  return out;
+}
+
+void interpolate_check(const TaskEnv& env, model::ServiceCheck& check) {
+  interpolate_fields(env, {&check.name, &check.type, &check.path, &check.protocol, &check.port_label,
+                           &check.initial_status, &check.notes, &check.method, &check.grpc_service, &check.body});
+  for (auto& [written_name, values] : std::exchange(check.header, {})) {
+    std::string name = env.interpolate(std::string_view(written_name));
+    check.header[std::move(name)] = env.interpolate_each(std::move(values));
+  }
+}
+
+}  // namespace
+
+model::Service interpolated(const TaskEnv& env, const model::Service& written) {
+  model::Service out = written;
+  interpolate_fields(env, {&out.name, &out.port_label, &out.address});
+  for (auto* const tags : {&out.tags, &out.canary_tags}) *tags = env.interpolate_each(std::move(*tags));
+  for (auto* const pairs : {&out.meta, &out.canary_meta, &out.tagged_addresses})
+    *pairs = interpolated_pairs(env, *pairs);
+  for (model::ServiceCheck& check : out.checks) interpolate_check(env, check);
+  return out;
+}
+
+world::RunProgram interpolated_script(const TaskEnv& env, world::RunProgram written) {
+  written.argv = env.interpolate_each(std::move(written.argv));
+  written.env = env.variables();
+  return written;
+}
+
+model::DnsConfig interpolated(const TaskEnv& env, const model::DnsConfig& written) {
+  return {env.interpolate_each(written.servers), env.interpolate_each(written.searches),
+          env.interpolate_each(written.options)};
+}
+
+model::VolumeMount interpolated(const TaskEnv& env, const model::VolumeMount& written) {
+  model::VolumeMount out = written;
+  interpolate_fields(env, {&out.volume, &out.destination, &out.propagation_mode});
+  return out;
+}
+
+drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& env) {
+  const drivers::Row* const row = drivers::find_row(place.task.driver);
+  if (row == nullptr || row->network_options == nullptr) return {};
+  // On a copy, so that the task's start does not count these references twice.
+  return row->network_options(TaskEnv(env).interpolate(place.task.config));
+}
+
+Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env) {
+  if (env.added().provided.empty() && env.added().overriding.empty()) return {};
+  std::string text;
+  for (const model::Service& service : place.task.services) text += boost::json::serialize(describe::to_json(service));
+  for (const model::Service& service : place.group.services)
+    for (const model::ServiceCheck& check : service.checks) {
+      text += check.command;
+      for (const std::string& argument : check.args) text += argument;
+    }
+  if (!text.contains("${")) return {};
+  TaskPlace without = place;
+  without.added = nullptr;
+  without.remembered = nullptr;
+  const TaskEnv plain(without);
+  Variables out;
+  for (const auto& [name, value] : env.variables()) {
+    const bool is_named = text.contains("${" + name + '}') || (text.contains("${env[") && text.contains(name));
+    const auto known = plain.variables().find(name);
+    if (is_named && base::is_utf8(name + value) && (known == plain.variables().end() || known->second != value))
+      out.emplace(name, value);
+  }
+  return out;
+}
+
+}  // namespace core::client
