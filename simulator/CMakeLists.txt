@@ -20,7 +20,7 @@ target_sources(simulator
     checkers/health.cpp checkers/history.cpp checkers/immutable.cpp checkers/linear.cpp checkers/linear_search.cpp
     checkers/launched_once.cpp checkers/level.cpp checkers/log_match.cpp checkers/mono.cpp checkers/no_false.cpp checkers/node_identities.cpp checkers/node_facts.cpp checkers/node_state.cpp checkers/root_keys.cpp checkers/overdue.cpp checkers/prefix.cpp checkers/promise_watch.cpp
     checkers/quorum.cpp checkers/rate.cpp checkers/reach.cpp checkers/readable.cpp checkers/rollout.cpp checkers/room.cpp checkers/shared.cpp checkers/single_writer.cpp checkers/state_hash.cpp checkers/steady.cpp checkers/task_checks.cpp checkers/task_sockets.cpp checkers/task_starts.cpp checkers/task_volumes.cpp
-    checkers/check_restarts.cpp checkers/check_verdicts.cpp checkers/listings.cpp checkers/service_facts.cpp
+    checkers/check_restarts.cpp checkers/check_verdicts.cpp checkers/listings.cpp checkers/service_facts.cpp checkers/task_environment.cpp
     checkers/task_templates.cpp checkers/trust.cpp checkers/unplaced.cpp checkers/watch.cpp checkers/woken.cpp
     cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/terminal.cpp cluster/topology.cpp
     commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/mutant_option.cpp
@@ -40,7 +40,7 @@ target_sources(simulator
     checkers/task_templates.hpp checkers/electable.hpp checkers/leftovers.hpp checkers/ending.hpp checkers/enough_healthy.hpp checkers/health.hpp checkers/history.hpp checkers/immutable.hpp checkers/linear.hpp
     checkers/launched_once.hpp checkers/level.hpp checkers/linear_search.hpp checkers/log_match.hpp checkers/mono.hpp checkers/no_false.hpp checkers/node_identities.hpp checkers/node_facts.hpp checkers/node_state.hpp checkers/root_keys.hpp checkers/overdue.hpp
     checkers/prefix.hpp checkers/promise_watch.hpp checkers/quorum.hpp checkers/rate.hpp checkers/reach.hpp checkers/readable.hpp checkers/rollout.hpp checkers/room.hpp checkers/shared.hpp checkers/single_writer.hpp checkers/sound.hpp checkers/state_hash.hpp checkers/steady.hpp
-    checkers/check_restarts.hpp checkers/check_verdicts.hpp checkers/listings.hpp checkers/service_facts.hpp
+    checkers/check_restarts.hpp checkers/check_verdicts.hpp checkers/listings.hpp checkers/service_facts.hpp checkers/task_environment.hpp
     checkers/placements.hpp checkers/trust.hpp checkers/unplaced.hpp checkers/watch.hpp checkers/woken.hpp
     cluster/cluster.hpp cluster/command_line.hpp cluster/fiber.hpp cluster/links.hpp cluster/operator.hpp cluster/terminal.hpp
     cluster/topology.hpp commands/commands.hpp commands/interrupt.hpp commands/mutant_option.hpp

@@ -30,6 +30,7 @@
 #include "simulator/checkers/shared.hpp"
 #include "simulator/checkers/state_hash.hpp"
 #include "simulator/checkers/steady.hpp"
+#include "simulator/checkers/task_environment.hpp"
 #include "simulator/checkers/task_sockets.hpp"
 #include "simulator/checkers/trust.hpp"
 #include "simulator/checkers/woken.hpp"
@@ -198,6 +199,9 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
   if (!wrong && alloc != nullptr) wrong = task_volumes_.launching(node, at, launch);
   if (!wrong && alloc != nullptr) wrong = single_writer_.launching(node, at, launch);
   if (wrong && !violation_) violation_ = std::move(wrong);
+  if (alloc == nullptr) return;
+  if (auto what = wrong_environment(cluster_.world().host(node), agent->client()->node(), *alloc, launch))
+    fell("ENV", at, std::move(*what), node);
 }
 
 void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) {

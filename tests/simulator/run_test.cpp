@@ -178,6 +178,8 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"K46", "rolling-updates"},
                                                                   {"M63", "rolling-updates"},
                                                                   {"M64", "periodic-jobs"},
+                                                                  {"M48", "environment"},
+                                                                  {"M49", "environment"},
                                                                   {"M65", "preemption"},
                                                                   {"M66", "successors"},
                                                                   {"M67", "successors"},
@@ -211,11 +213,11 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
 INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                          testing::Values("K03", "K04", "K06", "K16", "K22", "K43", "K46", "M23", "M24", "M25", "M26",
                                          "M150", "M151", "M152", "M153", "M27", "M28", "M29", "M30", "M31", "M32",
-                                         "M33", "M34", "M35", "M36", "M37", "M38", "M39", "M40", "M50", "M51", "M52",
-                                         "M53", "M57", "M59", "M60", "M61", "M62", "M63", "M64", "M65", "M66", "M67",
-                                         "M68", "M69", "M70", "M71", "M76", "M77", "M80", "M85", "M86", "M90", "M91",
-                                         "M92", "M93", "M94", "M95", "M96", "M110", "M111", "M112", "M113", "M114",
-                                         "M115"),
+                                         "M33", "M34", "M35", "M36", "M37", "M38", "M39", "M40", "M48", "M49", "M50",
+                                         "M51", "M52", "M53", "M57", "M59", "M60", "M61", "M62", "M63", "M64", "M65",
+                                         "M66", "M67", "M68", "M69", "M70", "M71", "M76", "M77", "M80", "M85", "M86",
+                                         "M90", "M91", "M92", "M93", "M94", "M95", "M96", "M110", "M111", "M112",
+                                         "M113", "M114", "M115"),
                          [](const testing::TestParamInfo<const char*>& one) { return std::string(one.param); });
 
 // Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.
