@@ -136,7 +136,9 @@ class GroupPass {
         (changed || std::ranges::all_of(allocs_, [&](const Allocation* alloc) { return is_older(*alloc, job_); }));
     if (joins) part_.state.desired_total = updates.count() + static_cast<std::int32_t>(renewed.size()) + put_off;
     const bool unproven = std::ranges::any_of(renewed, [&](std::int32_t index) { return !progress_.is_proven(index); });
-    const bool open = part_.known && (changed || unproven || progress_.is_waiting());
+    // An instance that was not counted at the start cannot keep it open: no deadline would end that wait.
+    const bool open =
+        part_.known && (changed || (unproven && !progress_.is_done(part_.state)) || progress_.is_waiting());
     rollout_.settle(group_, std::move(part_), joins, open);
   }
 

@@ -366,6 +366,7 @@ void Scheduling::abandon(Now now, std::uint64_t run, Effects& effects) {
 
 void Scheduling::failed(Now now, const std::vector<model::Evaluation>& evals, Effects& effects) {
   for (model::Evaluation eval : evals) {
+    eval.queued_allocations.clear();
     std::erase_if(runs_, [&](const auto& run) { return run.second.delivery.eval.id == eval.id; });
     log(effects, world::LogLevel::warn, "nomad", "eval reached delivery limit, marking as failed", {{"eval", eval.id}});
     model::Evaluation next = eval;
@@ -397,6 +398,7 @@ void Scheduling::cancel(Now now, std::vector<model::Evaluation> evals, const std
       evals.pop_back();
       eval.status = model::EvalStatus::canceled;
       eval.status_description = why;
+      eval.queued_allocations.clear();  // the job's summary would take these old numbers
       command.evals.push_back(std::move(eval));
     }
     leader_.propose(now, std::move(command), {}, effects);

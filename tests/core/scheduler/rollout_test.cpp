@@ -267,4 +267,26 @@ TEST_F(Rollout, TriesASystemJobOnAShareOfTheNodes) {
   EXPECT_EQ(deployment().status, DeploymentStatus::successful);
 }
 
+TEST_F(Rollout, EndsThoughAnInstanceThatItNeverCountedFindsNoRoom) {
+  model::Job web = job(2, 1, 0, "1");
+  web.task_groups[0].reschedule_policy.emplace();
+  web.task_groups[0].reschedule_policy->attempts = 0;
+  web.task_groups[0].reschedule_policy->unlimited = false;
+  world.run(web);
+  all_are_healthy();
+  evaluate();
+  const std::string failed = of_release("1").at(0);
+  world.report(failed, ClientStatus::failed);
+  web.priority = 20;
+  world.run(web);
+  ASSERT_EQ(deployment().task_groups.at("web").desired_total, 1);
+  all_are_healthy();
+  world.apply(state::DeleteEvals{{}, {failed}});
+  for (const char* node : {"n0", "n1", "n2", "n3"})
+    world.apply(state::UpdateNodeEligibility{node, model::Eligibility::ineligible, {}, {}, world.now});
+  evaluate();
+  ASSERT_EQ(world.evals(model::EvalStatus::blocked).size(), 1U);
+  EXPECT_EQ(deployment().status, DeploymentStatus::successful);
+}
+
 }  // namespace

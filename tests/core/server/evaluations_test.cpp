@@ -5,6 +5,7 @@
 
 #include "core/server/garbage.hpp"
 #include "core/server/missed_evaluations.hpp"
+#include "core/server/scheduling.hpp"
 #include "tests/core/server/duty_bench.hpp"
 
 namespace {
@@ -107,6 +108,21 @@ TEST_F(Evaluations, AllocationsOfACollectedNodeBecomeLostAlsoUnderTheNextLeader)
   bench.begin();
   run_proposed();
   EXPECT_EQ(world.allocs("job").at(0)->client_status, ClientStatus::lost);
+}
+
+TEST(BlockedEvaluation, LeavesNothingQueuedWhenItIsCanceledLate) {
+  DutyBench<core::server::Scheduling> bench;
+  World& world = bench.world;
+  world.run(make_job("job", 1));
+  world.process(*world.evals(model::EvalStatus::blocked).at(0));
+  ASSERT_EQ(world.state.job_summary("default", "job")->summary.at("web").queued, 1);
+  bench.begin();
+  const model::Evaluation stop = world.new_eval("job", EvalTrigger::job_deregister);
+  bench.apply(state::DeregisterJob{"default", "job", false, stop, world.now});
+  world.process(stop);
+  ASSERT_FALSE(bench.proposed.empty());
+  bench.commit();
+  EXPECT_EQ(world.state.job_summary("default", "job")->summary.at("web").queued, 0);
 }
 
 }  // namespace
