@@ -9,6 +9,7 @@ cluster:
   config:
     default_scheduler_config: {scheduler_algorithm: spread, preemption_config: {service_scheduler_enabled: true}}
     client_introduction: {enforcement: warn}
+    min_heartbeat_ttl: 2s
 timeline:
   - {at: 28s, operator: operator scheduler get-config, exit: 0, says: spread}
   - {at: 29s, operator: job plan jobs/hello.nomad, exit: 1, says: All tasks successfully allocated}

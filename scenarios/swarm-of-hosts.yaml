@@ -11,6 +11,7 @@ timeline:
   - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}
   - {every: 10s..25s, from: 60s, run: jobs/everything.nomad, memory_mb: 64..128}
   - {every: 5s..20s, from: 60s, crash: 1 random client, for: 100ms..5s}
+  - {at: 90s, trouble: files, fails: 30%, for: 20s}
 swarm:
   nemeses: 40%
   faults: 1..5

@@ -83,7 +83,8 @@ class Drains final : public Promise {
     if (then->terminal() || health_of(*then) == false || !is_on_ready_node(state, *then)) return std::nullopt;
     const auto staying = std::ranges::count_if(group.allocs, [&](const Alloc& one) {
       const Alloc later = change.after.alloc(one->id);
-      return judged(one) && (later == nullptr || !is_migrating(*later));
+      const bool is_stopped_by_hand = past_.was_asked("/v1/allocation/" + one->id + "/stop");
+      return judged(one) && (later == nullptr || !is_migrating(*later) || is_stopped_by_hand);
     });
     const std::int64_t at_once = group.spec->migrate ? group.spec->migrate->max_parallel : 1;
     if (staying >= group.count() - at_once || !judged(then)) return std::nullopt;

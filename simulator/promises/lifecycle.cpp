@@ -48,7 +48,9 @@ class Lifecycle final : public Promise {
       const auto seen = before == nullptr || after == nullptr ? seen_.end() : seen_.find(after->id);
       if (seen == seen_.end()) continue;
       if (!has_version(*before, *after->job)) updated_.insert(after->id);
-      if (!before->server_terminal() && after->server_terminal()) seen->second.stopped_at = change.now;
+      if (!before->server_terminal() && after->server_terminal() &&
+          before->client_status == model::ClientStatus::running)
+        seen->second.stopped_at = change.now;
       if (before->client_terminal() || after->client_status != model::ClientStatus::complete) continue;
       if (const Wrong wrong = judge_complete(*after, seen->second))
         return fmt::format("{} is reported as complete, {}", title_of(*after), *wrong);
@@ -78,7 +80,7 @@ class Lifecycle final : public Promise {
     std::uint64_t agent_life = 0;
     std::set<std::string> started{};
     std::set<std::string> signalled{};
-    std::optional<WallTime> stopped_at{};
+    std::optional<WallTime> stopped_at{};  // by the servers, while it ran
   };
 
   static bool has_hook(const model::Task& task, std::string_view hook) {

@@ -45,7 +45,7 @@ class Once final : public Promise {
       const Alloc previous = state.alloc(alloc.previous_allocation);
       return previous == nullptr || !is_migrating(*previous) || !has_version(*previous, *alloc.job) ||
              previous->client_status != model::ClientStatus::running || !is_on_ready_node(state, *previous) ||
-             past_.has_left(previous->node_id);
+             !is_on_draining_node(state, *previous) || past_.has_left(previous->node_id);
     });
   }
 };

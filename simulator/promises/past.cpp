@@ -12,6 +12,9 @@ std::optional<WallTime> time_in(const std::map<std::string, WallTime>& times, co
   return found == times.end() ? std::nullopt : std::optional(found->second);
 }
 
+// A system job's canary takes the place of what ran on its node.
+bool runs_beside(const model::Allocation& alloc) { return is_canary(alloc) && !is_per_node(*alloc.job); }
+
 // Some main task ended without being killed.
 bool ended_by_itself(const model::Allocation& alloc) {
   return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
@@ -49,13 +52,13 @@ void Past::take(const Change& change) {
       silent_since_.try_emplace(after->id, WallTime{0} + std::chrono::seconds(after->status_updated_at));
   }
   for (const auto& [before, after] : change.allocs)
-    if (before != nullptr && after != nullptr) take_ending(before, *after);
+    if (before != nullptr && after != nullptr) take_ending(change.before, before, *after);
   for (const auto& [before, after] : change.allocs)
-    if (before == nullptr && !is_canary(*after))
+    if (before == nullptr && !runs_beside(*after))
       endings_[{after->job->create_index, after->task_group}].erase(place_of(*after));
 }
 
-void Past::take_ending(const Alloc& before, const model::Allocation& after) {
+void Past::take_ending(const State& state, const Alloc& before, const model::Allocation& after) {
   using How = Ending::How;
   // An update in place that meets an allocation which has just ended: the work is done for the new version, too.
   if (before->client_terminal() && !has_version(*before, *after.job))
@@ -63,13 +66,13 @@ void Past::take_ending(const Alloc& before, const model::Allocation& after) {
       ending.mapped().version = after.job->version;
       endings_[{after.job->create_index, after.task_group}].insert(std::move(ending));
     }
-  if (before->terminal() || !after.terminal() || is_canary(after) || !after.next_allocation.empty()) return;
+  if (before->terminal() || !after.terminal() || runs_beside(after) || !after.next_allocation.empty()) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {
     const bool by_operator = was_asked("/v1/allocation/" + after.id + "/stop");
     if (after.job->type != "batch" || !is_migrating(after)) return;
-    const bool is_drained =
-        !by_operator && !has_left(after.node_id) && after.client_status == model::ClientStatus::running;
+    const bool is_drained = !by_operator && !has_left(after.node_id) && is_on_draining_node(state, after) &&
+                            after.client_status == model::ClientStatus::running;
     ending.how = is_drained ? How::drained : How::interrupted;
   } else if (after.client_status == model::ClientStatus::failed) {
     ending.how = How::failed;

@@ -59,7 +59,7 @@ class Past {
 
  private:
   static std::string leave_of(const std::string& node_id) { return "leave " + node_id; }
-  void take_ending(const Alloc& before, const model::Allocation& after);
+  void take_ending(const State& state, const Alloc& before, const model::Allocation& after);
 
   std::map<std::string, WallTime> asked_;
   std::map<std::string, WallTime> granted_;

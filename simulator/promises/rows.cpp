@@ -124,6 +124,11 @@ bool is_live(const model::Allocation& alloc) {
 bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool is_on_draining_node(const State& state, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  return node != nullptr && node->drain_strategy;
+}
+
 bool is_on_trial(const State& state, const model::Allocation& alloc) {
   const auto deployment = is_canary(alloc) ? state.deployment(alloc.deployment_id) : nullptr;
   return is_canary(alloc) && (deployment == nullptr || awaits_promotion(*deployment, alloc.task_group));

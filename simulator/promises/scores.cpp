@@ -160,11 +160,14 @@ class Scores final : public Promise {
 
   Wrong changed(const Change& change) override {
     Allocs placed;
+    bool moves = false;
     Outlook outlook{change.before};
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr) {
         if (after != nullptr && !before->terminal() && after->server_terminal() && !is_replaced(change, *after))
           outlook.removed.push_back(before);
+        // One that moves is stopped before all placements or just before its own, which the rows do not tell.
+        moves = moves || (after != nullptr && is_migrating(*after));
         // An update in place may move an allocation in or out of a spread.
         if (after != nullptr && !has_version(*before, *after->job)) return std::nullopt;
       } else if (after->metrics == nullptr || is_per_node(*after->job) || !after->preempted_allocations.empty()) {
@@ -173,7 +176,7 @@ class Scores final : public Promise {
         placed.push_back(after);
       }
     }
-    if (placed.size() > most_placements_judged || !change.is_undisturbed_since(change.oldest_index))
+    if (placed.size() > (moves ? 1 : most_placements_judged) || !change.is_undisturbed_since(change.oldest_index))
       return std::nullopt;
     return judge_in_some_order(change, outlook, placed);
   }
