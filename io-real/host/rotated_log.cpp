@@ -15,6 +15,7 @@ namespace io_real::host {
 namespace {
 
 constexpr std::uint64_t most_links_passed_over = 16;
+constexpr std::uint64_t longest_whole_line = std::uint64_t{32} * 1024;
 
 std::uint64_t newest_index(const Fd& folder, const std::string& name) {
   std::uint64_t newest = 0;
@@ -79,10 +80,13 @@ void RotatedLog::remove_old() const {
     if (::unlinkat(folder_.get(), file_name(kept_from - 1).c_str(), 0) != 0) return;
 }
 
-// As many whole lines as fit; of a line that is larger than a file, what fits.
+// As many whole lines as fit; of a line that is larger than a file, what fits. Programs write in blocks that end within
+// a line. Near the end of a file the rest of that line may not fit, so it begins the next file.
 std::string_view RotatedLog::part_for_this_file(std::string_view bytes) const {
   const auto part = bytes.substr(0, limits_.max_file_bytes - file_bytes_);
-  if (part.size() == bytes.size()) return part;
+  const std::uint64_t room_after = limits_.max_file_bytes - file_bytes_ - part.size();
+  const bool is_near_the_end = room_after < std::min(longest_whole_line, limits_.max_file_bytes / 4);
+  if (part.size() == bytes.size() && !is_near_the_end) return part;
   if (const auto line_end = part.rfind('\n'); line_end != std::string_view::npos) return part.substr(0, line_end + 1);
   return at_line_start_ && file_bytes_ > 0 ? std::string_view{} : part;
 }

@@ -135,6 +135,22 @@ TEST(RotatedLog, CutsNoLineThatFitsAFile) {
   EXPECT_EQ(file(3), "89\nxy");
 }
 
+TEST(RotatedLog, CutsNoLineOfAProgramThatWritesInBlocks) {
+  std::string text;
+  for (int line = 0; line < 20'000; ++line) text += "this is line " + std::to_string(line) + '\n';
+  for (const std::size_t block : {std::size_t{1}, std::size_t{1000}, std::size_t{4096}}) {
+    const Sandbox sandbox;
+    RotatedLog log(sandbox.root.string(), "out", {.max_files = 100, .max_file_bytes = std::uint64_t{64} * 1024});
+    for (std::size_t at = 0; at < text.size(); at += block) log.write(std::string_view(text).substr(at, block));
+    std::string kept;
+    for (std::uint64_t index = 0; index <= log.end().file; ++index) {
+      kept += read_small_file((sandbox.root / ("out." + std::to_string(index))).string()).value();
+      EXPECT_TRUE(kept.ends_with('\n')) << "file " << index << ", blocks of " << block;
+    }
+    EXPECT_TRUE(kept == text);
+  }
+}
+
 TEST(RotatedLog, DoesNotFollowALinkThatTheTaskPutThere) {
   const Sandbox sandbox;
   const auto victim = sandbox.root / "victim";
