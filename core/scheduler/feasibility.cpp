@@ -62,8 +62,8 @@ GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) {
   for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports}) {
     for (const model::Port& port : *ports) {
       if (port.host_network.empty() || port.host_network == "default") continue;
-      host_networks_.emplace_back(
-          port.host_network, fmt::format("missing host network \"{}\" for port \"{}\"", port.host_network, port.label));
+      host_networks_.emplace_back(Target(port.host_network), fmt::format("missing host network \"{}\" for port \"{}\"",
+                                                                         port.host_network, port.label));
     }
   }
 }
@@ -101,7 +101,8 @@ std::string_view GroupRules::misses(const model::Node& node) const {
   if (!nowhere_.empty()) return nowhere_;
   if (lacks_volume(node)) return missing_volumes;
   if (lacks_network(node)) return "missing network";
-  for (const auto& [name, missing] : host_networks_) {
+  for (const auto& [target, missing] : host_networks_) {
+    const std::optional<std::string_view> name = target.resolve(node);
     const bool found = std::ranges::any_of(node.node_resources.node_networks, [&](const model::NodeNetwork& network) {
       return std::ranges::any_of(network.addresses, [&](const auto& address) { return address.alias == name; });
     });

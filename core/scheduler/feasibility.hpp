@@ -59,8 +59,8 @@ class GroupRules {
 
   std::vector<CompiledConstraint> constraints_;
   std::set<std::string> drivers_;
-  std::string network_mode_;                                        // empty: no network is asked for
-  std::vector<std::pair<std::string, std::string>> host_networks_;  // name and what is said when it is missing
+  std::string network_mode_;                                   // empty: no network is asked for
+  std::vector<std::pair<Target, std::string>> host_networks_;  // name and what is said when it is missing
   std::vector<HostVolume> host_volumes_;
   std::string nowhere_;  // why no node can run the group: it needs what none offers; empty: some may
   bool escaped_ = false;

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "core/scheduler/constraint.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -118,8 +120,15 @@ bool Holdings::reserved(std::string_view address, std::int32_t port) const {
          (there != reserved_on_.end() && std::ranges::any_of(there->second, within));
 }
 
+std::string_view Holdings::alias_of(std::string_view host_network) const {
+  if (!host_network.starts_with("${")) return host_network.empty() ? default_network : host_network;
+  // What a property of the node resolves to lives as long as the node.
+  const Target target(host_network);
+  return target.is_literal() ? host_network : target.resolve(*node_).value_or(host_network);
+}
+
 std::string_view Holdings::address_of(std::string_view host_network) const {
-  const std::string_view alias = host_network.empty() ? default_network : host_network;
+  const std::string_view alias = alias_of(host_network);
   const model::NodeResources& resources = node_->node_resources;
   for (const model::NodeNetwork& network : resources.node_networks)
     for (const model::NodeNetworkAddress& address : network.addresses)
@@ -127,6 +136,20 @@ std::string_view Holdings::address_of(std::string_view host_network) const {
   // Clients that tell of no host networks have one, the default.
   if (alias == default_network && resources.node_networks.empty() && !resources.networks.empty())
     return resources.networks.front().ip;
+  return {};
+}
+
+std::string_view Holdings::free_address_for(const model::Port& port, const Wanted& wanted) const {
+  const auto is_free = [&](std::string_view address) {
+    return !reserved(address, port.value) && !held(address, port.value) && !wanted.contains({port.value, address});
+  };
+  if (const std::string_view first = address_of(port.host_network); is_free(first)) return first;
+  // Ports of the default network may be open on all of the host's addresses, so it has each port once.
+  const std::string_view alias = alias_of(port.host_network);
+  if (alias == default_network) return {};
+  for (const model::NodeNetwork& network : node_->node_resources.node_networks)
+    for (const model::NodeNetworkAddress& address : network.addresses)
+      if (address.alias == alias && is_free(address.address)) return address.address;
   return {};
 }
 
@@ -155,14 +178,14 @@ std::vector<std::uint16_t> Holdings::free_cores() const {
 std::optional<std::string> Holdings::refuses(const model::TaskGroup& group) const {
   std::int64_t dynamic_ports = 0;
   std::map<std::string_view, std::int64_t> dynamic_by_address;
-  std::set<std::pair<std::int32_t, std::string_view>> wanted;
+  Wanted wanted;
   for (const model::NetworkResource* ask : networks_of(group)) {
     for (const model::Port& port : ask->reserved_ports) {
-      const std::string_view address = address_of(port.host_network);
-      if (address.empty()) return fmt::format("network: no addresses available for {} network", port.host_network);
-      const bool free = !reserved(address, port.value) && !held(address, port.value);
-      if (!free || !wanted.emplace(port.value, address).second)
-        return fmt::format("network: reserved port collision {}={}", port.label, port.value);
+      const std::string_view address = free_address_for(port, wanted);
+      if (address.empty() && address_of(port.host_network).empty())
+        return fmt::format("network: no addresses available for {} network", port.host_network);
+      if (address.empty()) return fmt::format("network: reserved port collision {}={}", port.label, port.value);
+      wanted.emplace(port.value, address);
     }
     for (const model::Port& port : ask->dynamic_ports) {
       const std::string_view address = address_of(port.host_network);
@@ -200,28 +223,34 @@ std::int32_t Holdings::draw_port(std::string_view address, Rng& rng) {
   return 0;
 }
 
+void Holdings::take_static_ports(const model::NetworkResource& ask, std::vector<model::AllocatedPort>* ports) {
+  for (const model::Port& port : ask.reserved_ports) {
+    const std::string address(free_address_for(port, {}));
+    ports_[port.value].push_back(address);
+    if (ports != nullptr) ports->push_back({port.label, port.value, port.to == -1 ? port.value : port.to, address});
+  }
+}
+
 model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& rng,
                                         std::vector<model::AllocatedPort>* ports) {
   model::NetworkResource got = ask;
   got.ip = std::string(address_of(default_network));
-  const auto take = [&](model::Port& port, bool dynamic) {
+  for (model::Port& port : got.reserved_ports)
+    if (port.to == -1) port.to = port.value;
+  for (model::Port& port : got.dynamic_ports) {
     const std::string address(address_of(port.host_network));
-    if (dynamic) {
-      port.value = draw_port(address, rng);
-      ports_[port.value].push_back(address);
-    }
+    port.value = draw_port(address, rng);
+    ports_[port.value].push_back(address);
     if (port.to == -1) port.to = port.value;
     if (ports != nullptr) ports->push_back({port.label, port.value, port.to, address});
-  };
-  for (model::Port& port : got.reserved_ports) take(port, false);
-  for (model::Port& port : got.dynamic_ports) take(port, true);
+  }
   return got;
 }
 
 void Holdings::assign(const model::TaskGroup& group, Rng& rng, model::AllocatedResources& resources) {
   // Every static port first, so that none of them is drawn.
   for (const model::NetworkResource* ask : networks_of(group))
-    for (const model::Port& port : ask->reserved_ports) ports_[port.value].emplace_back(address_of(port.host_network));
+    take_static_ports(*ask, ask == group_network(group) ? &resources.shared.ports : nullptr);
   if (const model::NetworkResource* ask = group_network(group)) {
     model::NetworkResource network = assign(*ask, rng, &resources.shared.ports);
     resources.shared.networks.push_back(std::move(network));

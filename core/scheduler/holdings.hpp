@@ -46,9 +46,16 @@ class Holdings {
   bool reserved(std::string_view address, std::int32_t port) const;
   /// At least so many are free, on whichever address.
   std::int64_t free_dynamic_ports() const;
+  using Wanted = std::set<std::pair<std::int32_t, std::string_view>>;  // static ports, with their addresses
+  std::string_view alias_of(std::string_view host_network) const;
+  /// The first one.
   std::string_view address_of(std::string_view host_network) const;
+  /// The first address of its host network on which the port is free and not in `wanted`; empty: there is none.
+  std::string_view free_address_for(const model::Port& port, const Wanted& wanted) const;
   std::vector<std::uint16_t> free_cores() const;
   std::int32_t draw_port(std::string_view address, Rng& rng);
+  void take_static_ports(const model::NetworkResource& ask, std::vector<model::AllocatedPort>* ports);
+  /// Draws the dynamic ports.
   model::NetworkResource assign(const model::NetworkResource& ask, Rng& rng, std::vector<model::AllocatedPort>* ports);
 
   const model::Node* node_;

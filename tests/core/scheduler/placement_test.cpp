@@ -306,6 +306,48 @@ TEST(Placement, LeavesOutWhatAHostNetworkReserves) {
   EXPECT_TRUE(asks_on("default").failed_tg_allocs.empty());
 }
 
+TEST(Placement, FindsTheHostNetworkThatAPropertyOfTheNodeNames) {
+  World world;
+  for (const char* const name : {"n1", "n2"}) {
+    auto node = make_node(name);
+    model::NodeNetwork network{.mode = "host", .device = "eth1", .mac_address = {}, .speed = 1000, .addresses = {}};
+    network.addresses.push_back(
+        {.family = "ipv4", .alias = "public", .address = "192.0.2.1", .reserved_ports = {}, .gateway = {}});
+    node.node_resources.node_networks.push_back(network);
+    if (name == std::string_view("n2")) node.meta["net"] = "public";
+    world.add(node);
+  }
+  auto job = make_job("edge", 2);
+  job.task_groups[0].networks.emplace_back().reserved_ports.push_back({"https", 443, 0, "${meta.net}"});
+  const auto eval = world.run(job);
+  ASSERT_EQ(world.live("edge").size(), 1u);
+  EXPECT_EQ(world.live("edge")[0]->allocated_resources.shared.ports.at(0).host_ip, "192.0.2.1");
+  EXPECT_EQ(eval.failed_tg_allocs.at("web").nodes_filtered, 1);
+}
+
+TEST(Placement, HasAStaticPortOnceForEachAddressOfANamedHostNetwork) {
+  World world;
+  auto node = make_node("n1");
+  model::NodeNetwork network{.mode = "host", .device = "eth1", .mac_address = {}, .speed = 1000, .addresses = {}};
+  for (const char* const alias : {"default", "public"})
+    for (const char* const address : {"192.0.2.1", "192.0.2.2"})
+      network.addresses.push_back(
+          {.family = "ipv4", .alias = alias, .address = address, .reserved_ports = {}, .gateway = {}});
+  node.node_resources.node_networks.push_back(network);
+  world.add(node);
+  const auto addresses_on = [&](const std::string& host_network, std::int32_t port) {
+    auto job = make_job(host_network, 3);
+    job.task_groups[0].networks.emplace_back().reserved_ports.push_back({"p", port, 0, host_network});
+    world.run(job);
+    std::multiset<std::string> out;
+    for (const auto& alloc : world.live(host_network))
+      out.insert(alloc->allocated_resources.shared.ports.at(0).host_ip);
+    return out;
+  };
+  EXPECT_EQ(addresses_on("public", 443), (std::multiset<std::string>{"192.0.2.1", "192.0.2.2"}));
+  EXPECT_EQ(addresses_on("default", 80), (std::multiset<std::string>{"192.0.2.1"}));
+}
+
 TEST(Placement, PicksTheLowestFreeCores) {
   World world;
   world.add_nodes(1);
