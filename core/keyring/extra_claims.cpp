@@ -44,6 +44,13 @@ std::string filled_in(std::string_view text, const Values& values) {
 
 }  // namespace
 
+const model::Vault* vault_block_for(const model::Allocation& alloc, const model::Job& job, const std::string& task,
+                                    const model::WorkloadIdentity& identity) {
+  const model::TaskGroup* const group = job.find_group(alloc.task_group);
+  const model::Task* const found = group == nullptr ? nullptr : group->find_task(task);
+  return found != nullptr && found->vault && identity.name.starts_with("vault_") ? &*found->vault : nullptr;
+}
+
 boost::json::object extra_claims(const state::State& state, const model::Allocation& alloc, const model::Job& job,
                                  const std::string& task, const model::WorkloadIdentity& identity) {
   boost::json::object out;
@@ -54,7 +61,11 @@ boost::json::object extra_claims(const state::State& state, const model::Allocat
     if (const auto one = namespace_->optional_extra_claims.find(name); one != namespace_->optional_extra_claims.end())
       wanted[name] = one->second;
   if (wanted.empty()) return out;
-  const Values values = values_of(state, alloc, job, task);
+  Values values = values_of(state, alloc, job, task);
+  const model::Vault* const vault = vault_block_for(alloc, job, task, identity);
+  values["vault.cluster"] = vault != nullptr ? vault->cluster : "";
+  values["vault.namespace"] = vault != nullptr ? vault->namespace_ : "";
+  values["vault.role"] = vault != nullptr ? vault->role : "";
   for (const auto& [name, value] : wanted) out[name] = filled_in(value, values);
   return out;
 }

@@ -9,6 +9,10 @@
 
 namespace core::keyring {
 
+/// The `vault` block of the task, if `identity` is one that it logs in to Vault with. Otherwise null.
+const model::Vault* vault_block_for(const model::Allocation& alloc, const model::Job& job, const std::string& task,
+                                    const model::WorkloadIdentity& identity);
+
 /// The claims that the allocation's namespace requires, and those of its optional ones that `identity` names. `${...}`
 /// in them stands for what job, group, task, allocation and node are ("${job.id}", "${job.meta.team}",
 /// "${node.class}").

@@ -7,6 +7,7 @@
 
 #include "core/crypto/seal.hpp"
 #include "core/crypto/token.hpp"
+#include "core/keyring/extra_claims.hpp"
 #include "core/keyring/root_keys.hpp"
 
 namespace core::keyring {
@@ -59,6 +60,10 @@ json::object claims_of(const model::Allocation& alloc, const model::Job& job, co
                    {"nomad_job_id", job_id},
                    {"nomad_allocation_id", alloc.id},
                    {"nomad_task", task}};
+  if (const model::Vault* const vault = vault_block_for(alloc, job, task, identity)) {
+    if (!vault->namespace_.empty()) out["vault_namespace"] = vault->namespace_;
+    if (!vault->role.empty()) out["vault_role"] = vault->role;
+  }
   if (!extra.empty()) out["extra_claims"] = std::move(extra);
   const std::string region = job.region.empty() ? issuer.region : job.region;
   add_common_claims(

@@ -110,6 +110,9 @@ class Identities : public Keyring {
     job.id = job.name = "web/dispatch-1";
     job.parent_id = "web";
     job.task_groups.emplace_back().name = "group";
+    model::Task& server = job.task_groups[0].tasks.emplace_back();
+    server.name = "server";
+    server.vault.emplace().role = "shop";
     EXPECT_EQ(apply(state::RegisterJob{job, {}, {}, noon}), "");
     model::Node node;
     node.id = "n1";
@@ -172,6 +175,20 @@ TEST_F(Identities, SayWhatTheirNamespaceWants) {
   identity.extra_claims = {"group", "unknown"};
   EXPECT_EQ(boost::json::serialize(crypto::parse_token(token(identity))->claims.at("extra_claims")),
             R"({"group":"group","odd":"${nothing} ${job.id","who":"web/server on n1"})");
+}
+
+TEST_F(Identities, ForVaultNameTheRoleOfTheirTask) {
+  model::Namespace web;
+  web.name = "default";
+  web.required_extra_claims = {{"as", "${vault.role}"}};
+  EXPECT_EQ(apply(state::PutRows{{{state::NamespaceRecord{std::make_shared<const model::Namespace>(web)}}}, noon}), "");
+  model::WorkloadIdentity identity;
+  identity.name = "vault_default";
+  const auto claims = crypto::parse_token(token(identity))->claims;
+  EXPECT_EQ(claims.at("vault_role"), "shop");
+  EXPECT_EQ(claims.at("extra_claims").at("as"), "shop");
+  EXPECT_FALSE(claims.contains("vault_namespace"));
+  EXPECT_FALSE(crypto::parse_token(token({}))->claims.contains("vault_role"));
 }
 
 class NodeIdentities : public Identities {
