@@ -113,8 +113,13 @@ bool is_same(const Registration& wanted, const json::object& there, bool tags_co
       wanted.speaks_connect != is_true(object_in(there, "Connect"), "Native"))
     return false;
   if (tags_count && !same_set(wanted.tags, texts_in(there, "Tags"))) return false;
-  // Consul adds some of its own.
   const json::object& addresses = object_in(there, "TaggedAddresses");
+  for (const auto& entry : addresses) {
+    const std::string name(entry.key());
+    // Consul adds these itself.
+    const bool is_consuls = name.starts_with("lan_ipv") || name.starts_with("wan_ipv") || name.starts_with("consul-");
+    if (!is_consuls && !wanted.tagged_addresses.contains(name)) return false;
+  }
   return std::ranges::all_of(wanted.tagged_addresses, [&](const auto& entry) {
     const json::object& found = object_in(addresses, entry.first);
     return entry.second.host == text_in(found, "Address") && entry.second.port == number_in(found, "Port");

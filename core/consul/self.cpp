@@ -17,11 +17,13 @@ std::string truth_in(const json::object& object, std::string_view name) {
 }
 
 // An address of its DNS that tasks with a network of their own can reach; empty: there is none.
-std::string dns_address(const json::object& settings) {
+std::string dns_address(const json::object& settings, const std::string& advertised) {
   for (std::string one : texts_in(settings, "DNSAddrs")) {
     one.erase(0, one.find("://") == std::string::npos ? 0 : one.find("://") + 3);
     one.resize(std::min(one.size(), one.rfind(':')));
-    if (!one.starts_with("127.") && one != "[::1]" && one != "0.0.0.0" && one != "[::]") return one;
+    if (one.starts_with('[') && one.ends_with(']')) one = one.substr(1, one.size() - 2);
+    if (one == "0.0.0.0" || one == "::") one = advertised;
+    if (!one.empty() && !one.starts_with("127.") && one != "::1") return one;
   }
   return {};
 }
@@ -52,7 +54,7 @@ std::map<std::string, std::string> attributes_of(std::string_view self) {
       {"consul.ft.namespaces", license.find("Namespaces") == std::string::npos ? "false" : "true"},
       {"consul.partition", enterprise ? text_in(config, "Partition") : ""},
       {"consul.dns.port", std::to_string(number_in(settings, "DNSPort"))},
-      {"unique.consul.dns.addr", dns_address(settings)}};
+      {"unique.consul.dns.addr", dns_address(settings, text_in(object_in(root, "Member"), "Addr"))}};
   std::erase_if(out, [](const auto& attribute) { return attribute.second.empty(); });
   return out;
 }

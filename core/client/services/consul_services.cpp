@@ -1,6 +1,7 @@
 #include "core/client/services/consul_services.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -140,11 +141,17 @@ std::map<std::string, std::string> meta_of(const model::Service& service, bool c
   return out;
 }
 
-// "10.0.0.5", "10.0.0.5:80", "[fd00::1]:80": without a port it is the service's.
+// "10.0.0.5", "10.0.0.5:80", "[fd00::1]:80", "lb.example.com:443": without a port it is the service's.
 consul::Address tagged_address(const std::string& text, std::int32_t port) {
   const auto parsed = base::Address::parse(text, static_cast<std::uint16_t>(port));
-  if (!parsed) return {text, port};
-  return {parsed->ip_text(), parsed->port};
+  if (parsed) return {parsed->ip_text(), parsed->port};
+  const std::size_t colon = text.find(':');
+  if (colon == std::string::npos) return {text, port};
+  std::uint16_t named = 0;
+  const char* const end = text.data() + text.size();
+  const auto read = std::from_chars(text.data() + colon + 1, end, named);
+  if (read.ec != std::errc{} || read.ptr != end) return {text, port};
+  return {text.substr(0, colon), named};
 }
 
 }  // namespace

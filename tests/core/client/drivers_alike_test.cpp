@@ -6,6 +6,7 @@
 
 #include "core/client/network/names.hpp"
 #include "core/client/services/check_address.hpp"
+#include "core/client/services/consul_services.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/placement.hpp"
 
@@ -103,6 +104,20 @@ TEST(EachDriver, IsReachedWhereItsAddressModeSays) {
     EXPECT_EQ(placed.address("alloc", "admin"), has_own ? "172.26.64.2:30015" : missing);
     EXPECT_EQ(placed.address("alloc_ipv6"), has_own ? "[fd00::2]:8080" : missing);
   });
+}
+
+TEST(ConsulService, HasTaggedAddressesWithAndWithoutPorts) {
+  PlacedTask placed("docker", "host");
+  model::Service service;
+  service.name = "web";
+  service.port_label = "http";
+  service.tagged_addresses = {{"a", "192.0.2.1"}, {"b", "[fd00::1]:80"}, {"c", "fd00::1"}, {"d", "lb.example.com:443"}};
+  ConsulOffer offer;
+  add_consul_services(placed.place(), {service}, "t", "", offer);
+  std::string all;
+  for (const auto& [name, address] : offer.services.at(0).tagged_addresses)
+    all += address.host + ' ' + std::to_string(address.port) + ';';
+  EXPECT_EQ(all, "192.0.2.1 30014;fd00::1 80;fd00::1 30014;lb.example.com 443;");
 }
 
 TEST(EachDriver, OwnsTheFilesThatOnlyTheirOwnerMayRead) {

@@ -7,6 +7,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "core/consul/self.hpp"
 #include "tests/core/consul/beside.hpp"
 
 namespace tests {
@@ -39,6 +40,29 @@ TEST(ConsulRegistry, RegistersWhatIsWantedOnce) {
   beside.run(1min);
   EXPECT_EQ(count(beside, "PUT"), 2U);
   EXPECT_GE(count(beside, "GET /v1/agent/services"), 4U);
+}
+
+TEST(ConsulRegistry, NoticesATaggedAddressThatIsNoLongerWanted) {
+  consul::Registration wanted = service("a");
+  wanted.tagged_addresses["public"] = {"192.0.2.1", 443};
+  auto there = boost::json::parse(consul::body_of(wanted)).as_object();
+  there["Service"] = wanted.name;
+  there.at("TaggedAddresses").as_object()["lan_ipv4"] = {{"Address", "10.0.0.1"}, {"Port", 80}};
+  EXPECT_TRUE(consul::is_same(wanted, there, true));
+  wanted.tagged_addresses.clear();
+  EXPECT_FALSE(consul::is_same(wanted, there, true));
+}
+
+TEST(ConsulSelf, NamesADnsAddressThatOtherNetworksReach) {
+  const auto found = [](const std::string& listens) {
+    return consul::attributes_of(R"({"Config": {"Version": "1.20.0"}, "Member": {"Addr": "10.0.0.1"},
+                                     "DebugConfig": {"DNSAddrs": ["udp://)" +
+                                 listens + R"(:8600"]}})")["unique.consul.dns.addr"];
+  };
+  EXPECT_EQ(found("0.0.0.0"), "10.0.0.1");
+  EXPECT_EQ(found("172.17.0.1"), "172.17.0.1");
+  EXPECT_EQ(found("[fd00::1]"), "fd00::1");
+  EXPECT_EQ(found("127.0.0.1"), "");
 }
 
 TEST(ConsulRegistry, ChangesAndRemovesAtOnce) {

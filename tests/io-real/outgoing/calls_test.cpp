@@ -103,6 +103,7 @@ TEST(ServiceCalls, FollowAStandbyToTheActiveServerWithTokenAndBody) {
   const std::string& request = active.requests().at(0);
   EXPECT_TRUE(request.starts_with("PUT /v1/login ") && request.contains("X-Vault-Token: t") && request.ends_with("{1}"))
       << request;
+  EXPECT_TRUE(request.contains("User-Agent: Nomad/")) << request;
 }
 
 TEST(ServiceCalls, GiveUpOnALoopOfRedirects) {
