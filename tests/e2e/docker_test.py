@@ -117,12 +117,13 @@ class DockerTest(support.TestCase):
         cls.engine = docker_engine.Engine()
         cls.addClassCleanup(cls.engine.close)
 
-    def docker_agent(self) -> Any:
+    def docker_agent(self, more: str = "") -> Any:
         agent = self.dev_agent(f"""
 plugin "docker" {{
   config {{
     endpoint    = "{self.engine.endpoint}"
     infra_image = "{self.engine.image}"
+    {more}
   }}
 }}
 """)
@@ -235,6 +236,26 @@ plugin "docker" {{
         agent.nomad("job", "stop", "-detach", "both")
         wait_until(lambda: not self.containers_of(alloc), "the containers are removed")
         wait_until(lambda: left_of_networks() == [], "and their network")
+
+    def test_an_image_that_was_pulled_by_two_names_is_removed(self) -> None:
+        repository = f"{self.engine.registry}/twice"
+        self.engine.call("POST", f"/images/create?fromSrc=-&repo={repository}&tag=1", docker_engine.busybox_root())
+        self.engine.call("POST", f"/images/{repository}:1/tag?repo={repository}&tag=2")
+        for tag in "12":
+            self.assertNotIn("errorDetail", str(self.engine.call("POST", f"/images/{repository}/push?tag={tag}", b"")))
+            self.assertEqual(self.engine.call("DELETE", f"/images/{repository}:{tag}")[0], 200)
+        agent = self.docker_agent('gc { image_delay = "3s" }')
+        tasks = "".join(f"""
+    task "t{tag}" {{
+      driver = "docker"
+      config {{
+        image = "{repository}:{tag}"
+        args  = ["sh", "-c", "true"]
+      }}
+    }}""" for tag in "12")
+        self.run_job(agent, "twice", f'job "twice" {{\n  type = "batch"\n  group "work" {{{tasks}\n  }}\n}}\n')
+        agent.in_state("twice", "complete")
+        wait_until(lambda: repository not in str(self.engine.call("GET", "/images/json")[1]), "the image is removed")
 
     def test_a_batch_job_and_one_whose_image_is_missing(self) -> None:
         agent = self.docker_agent()

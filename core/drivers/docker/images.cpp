@@ -16,6 +16,13 @@ std::string failed_pull(const std::string& name, const std::string& why) {
   return fmt::format("Failed to pull `{}`: {}", name, why);
 }
 
+// Docker lists "docker.io/library/redis:7" as "redis:7".
+std::string short_name(std::string_view name) {
+  for (const std::string_view prefix : {"index.docker.io/", "docker.io/", "library/"})
+    if (name.starts_with(prefix)) name.remove_prefix(prefix.size());
+  return std::string(name);
+}
+
 }  // namespace
 
 void Images::ask(Turn& turn, const world::TaskKey& key, world::CallEngine call, Step then) {
@@ -137,6 +144,7 @@ void Images::ready(const world::TaskKey& key, const Answer& answer, bool fetched
   const boost::json::value image = body_of(answer);
   const std::string id = text_at(image, "/Id");
   hold(key, id, fetched);
+  if (fetched) held_[id].names.insert(short_name(wishes_.at(key).name.text()));
   wishes_.erase(key);
   results_.push_back({key, id, text_at(image, "/Config/StopSignal"), held_[id].fetched, {}});
 }
@@ -182,17 +190,39 @@ void Images::remove(Turn& turn, const std::string& id, Held& held) {
   removals_.emplace(api_.send(api_.request("DELETE", "/images/" + id), turn), id);
 }
 
+void Images::on_removed(Turn& turn, const std::string& id, const Answer& answer) {
+  const auto held = held_.find(id);
+  // Somebody may want it again by now.
+  if (held == held_.end() || !held->second.by.empty()) return;
+  constexpr int conflict = 409;
+  if (answer.status == conflict && held->second.names.size() > 1)
+    name_lookups_.emplace(api_.send(api_.request("GET", fmt::format("/images/{}/json", id)), turn), id);
+  else if ((broke(answer) || answer.status >= 500) && held->second.attempts < max_removals)
+    held->second.removed_at = turn.now.instant + removal_pause;
+  else
+    held_.erase(held);
+}
+
+// The engine removes an image with its last name. A name may have moved to another image since it was fetched.
+void Images::remove_names(Turn& turn, const std::string& id, const Answer& image) {
+  const auto held = held_.find(id);
+  if (held == held_.end() || !held->second.by.empty()) return;
+  const boost::json::value body = body_of(image);
+  if (const auto* const tags = value_at(body, "/RepoTags"); tags != nullptr && tags->is_array())
+    for (const boost::json::value& tag : tags->get_array())
+      if (tag.is_string() && held->second.names.contains(short_name(tag.get_string())))
+        api_.send(api_.request("DELETE", "/images/" + std::string(tag.get_string())), turn);
+  held_.erase(held);
+}
+
 bool Images::handle(Turn& turn, const Answer& answer) {
   if (on_pulling(turn, answer)) return true;
   if (const auto removal = removals_.extract(answer.call)) {
-    const auto held = held_.find(removal.mapped());
-    // Somebody may want it again by now.
-    if (held == held_.end() || !held->second.by.empty()) return true;
-    const bool again = (broke(answer) || answer.status >= 500) && held->second.attempts < max_removals;
-    if (again)
-      held->second.removed_at = turn.now.instant + removal_pause;
-    else
-      held_.erase(held);
+    on_removed(turn, removal.mapped(), answer);
+    return true;
+  }
+  if (const auto lookup = name_lookups_.extract(answer.call)) {
+    remove_names(turn, lookup.mapped(), answer);
     return true;
   }
   const auto asked = asked_.extract(answer.call);

@@ -64,6 +64,7 @@ class Images {
   struct Held {
     std::set<world::TaskKey> by;
     bool fetched = false;
+    std::set<std::string> names;  // by which this life of the agent has fetched it
     Instant removed_at = Instant::never();
     unsigned attempts = 0;
   };
@@ -82,6 +83,8 @@ class Images {
   void ready(const world::TaskKey& key, const Answer& answer, bool fetched);
   void refuse(const world::TaskKey& key, std::string why, bool recoverable);
   void remove(Turn& turn, const std::string& id, Held& held);
+  void on_removed(Turn& turn, const std::string& id, const Answer& answer);
+  void remove_names(Turn& turn, const std::string& id, const Answer& image);
 
   Api& api_;
   const PluginConfig& config_;
@@ -91,6 +94,7 @@ class Images {
   std::map<std::string, Pull> pulls_;  // by the image's name
   std::map<std::string, Held> held_;   // by the image's id
   std::map<world::EngineCallId, std::string> removals_;
+  std::map<world::EngineCallId, std::string> name_lookups_;  // of images that could not be removed by their id
   std::vector<Result> results_;
 };
 

@@ -96,6 +96,7 @@ bool Sessions::handle(Turn& turn, const Answer& answer) {
     out.memory["RSS"] = rss != 0 ? rss : number("/memory_stats/stats/anon");
     const std::uint64_t cache = number("/memory_stats/stats/cache");
     out.memory["Cache"] = cache != 0 ? cache : number("/memory_stats/stats/file");
+    if (value_at(body, "/memory_stats/stats/swap") != nullptr) out.memory["Swap"] = number("/memory_stats/stats/swap");
     turn.out.news.emplace_back(std::move(out));
     return true;
   }
