@@ -84,6 +84,7 @@ struct TaskOrder {
   LogLimits logs;
   std::string network_namespace;  // a path; empty: the host's network
   std::string hostname;
+  model::DnsConfig dns{};  // for a task that does not read /etc/resolv.conf, such as a virtual machine
 };
 
 /// A network namespace that is to be held for an allocation.

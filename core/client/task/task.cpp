@@ -274,6 +274,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   if (!logs) return fail("log limits must be at least one file of 1 MB", false, true);
   const TaskEnv& env = prepared_->env;
   boost::json::value config = env.interpolate(spec_->config);
+  const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
   if (env.has_overflowed())
     return fail(fmt::format("the values of the task's ${{...}} references are too large: the limit is {} bytes in all",
                             max_expansion_bytes),
@@ -293,7 +294,8 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                   .limits = limits_of(placement_.alloc, *spec_, env),
                   .logs = *logs,
                   .network_namespace = network_.path(),
-                  .hostname = hostname_of(place())},
+                  .hostname = hostname_of(place()),
+                  .dns = dns},
                  out);
   });
 }

@@ -175,11 +175,8 @@ std::expected<void, Refused> Qemu::add_sockets(const TaskConfig& config, const s
 std::expected<void, Refused> Qemu::add_network(const TaskConfig& config, const TaskOrder& order,
                                                std::vector<std::string>& args) {
   std::string options;
-  for (const auto& network : order.alloc.allocated_resources.shared.networks) {
-    if (!network.dns) continue;
-    if (!network.dns->servers.empty()) options += ",dns=" + option_text(network.dns->servers.front());
-    for (const auto& search : network.dns->searches) options += ",dnssearch=" + option_text(search);
-  }
+  if (!order.dns.servers.empty()) options += ",dns=" + option_text(order.dns.servers.front());
+  for (const auto& search : order.dns.searches) options += ",dnssearch=" + option_text(search);
   for (const auto& [label, guest] : config.port_map) {
     const auto host = host_port(order, label);
     if (!host) return refuse(fmt::format("Unknown port label \"{}\"", label));

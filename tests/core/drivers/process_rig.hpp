@@ -49,7 +49,8 @@ class ProcessRig {
                     .alloc_dir = "/srv/allocs/alloc-1",
                     .mounts = {},
                     .limits = limits,
-                    .logs = {}},
+                    .logs = {},
+                    .dns = dns},
                    out);
     if (!news.empty()) return std::get<NotStarted>(news.front()).why;
     return std::get<world::StartTask>(effects.at(0));
@@ -80,6 +81,7 @@ class ProcessRig {
   model::Allocation alloc;
   model::Task task;
   world::TaskLimits limits;
+  model::DnsConfig dns;
 
  private:
   std::unique_ptr<Driver> driver_;

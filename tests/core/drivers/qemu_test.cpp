@@ -42,6 +42,15 @@ TEST(QemuDriver, StartsAMachineFromItsImage) {
   EXPECT_EQ(start.limits.cpu_mhz, 500);
 }
 
+TEST(QemuDriver, HasTheNameServersThatTheClientHasInterpolated) {
+  auto rig = rig_with_qemu();
+  rig.find();
+  rig.alloc.allocated_resources.shared.networks.emplace_back().dns = model::DnsConfig{{"${meta.dns}"}, {}, {}};
+  rig.dns = {{"10.0.0.53"}, {"home"}, {}};
+  const auto args = text(rig.started(R"({"image_path": "a.img"})").args);
+  EXPECT_NE(args.find("-netdev user,id=user.0,dns=10.0.0.53,dnssearch=home "), std::string::npos) << args;
+}
+
 TEST(QemuDriver, ForwardsPortsAndListensForOrders) {
   auto rig = rig_with_qemu();
   rig.find();
