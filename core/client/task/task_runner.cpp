@@ -166,7 +166,7 @@ void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
 
 void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
   if (!may_have_process()) return;
-  if (!is<Recovering>() || being_killed()) return ended(now, {.message = event.error}, false, effects);
+  if (!is<Recovering>() || being_killed()) return ended(now, {.exit_code = -1, .message = event.error}, false, effects);
   // What was about to start and left no trace never did.
   if (std::get<Recovering>(life_).was_running) {
     state_.state = TaskRunState::pending;
