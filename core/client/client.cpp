@@ -13,6 +13,7 @@
 #include "core/client/node/copied_node.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/node/folder_gc.hpp"
+#include "core/client/node/hardware_reload.hpp"
 #include "core/client/node/local_node.hpp"
 #include "core/client/node/node_identity.hpp"
 #include "core/client/node/node_metadata.hpp"
@@ -65,6 +66,7 @@ using ClientParts = parts::Parts<
     Wired<Store, Config>,
     Wired<LocalNode>,
     Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
+    Wired<HardwareReload, Config, Calls, LocalNode>,
     Wired<NodeIdentity, Calls, Store, LocalNode>,
     // what allocations use
     Wired<ServerLink, Config, LocalNode, NodeIdentity>,

@@ -66,6 +66,17 @@ void add_cpu(HostFingerprinted& host) {
     if (CPU_ISSET(core, &usable)) host.usable_cores.push_back(core);
 }
 
+void add_numa(HostFingerprinted& host) {
+  std::size_t count = 0;
+  for (const fs::path& node : paths_in("/sys/devices/system/node")) {
+    const std::string name = node.filename();
+    if (!name.starts_with("node")) continue;
+    ++count;
+    host.attributes["numa." + name + ".cores"] = read_line(node / "cpulist");
+  }
+  if (count > 0) host.attributes["numa.node.count"] = std::to_string(count);
+}
+
 // In a container /proc/meminfo can be its own (lxcfs), whereas the kernel tells of the whole machine.
 void add_memory(HostFingerprinted& host) {
   std::uint64_t bytes = parse_total_memory(read_small_file("/proc/meminfo").value_or(""));
@@ -88,10 +99,12 @@ void add_storage(HostFingerprinted& host, const fs::path& alloc_dir) {
   const std::uint64_t free_bytes = std::uint64_t{volume.f_bavail} * volume.f_frsize;
   std::error_code error;
   const auto path = fs::canonical(alloc_dir, error);
-  host.disk_mb = free_bytes / mib;
+  // Not what is free: the schedulers subtract what allocations have reserved, which would then count twice.
+  const std::uint64_t total_bytes = std::uint64_t{volume.f_blocks} * volume.f_frsize;
+  host.disk_mb = total_bytes / mib;
   host.attributes["unique.storage.volume"] = parse_volume(read_small_file("/proc/self/mountinfo").value_or(""),
                                                           error ? alloc_dir : path, device_of(alloc_dir));
-  host.attributes["unique.storage.bytestotal"] = std::to_string(std::uint64_t{volume.f_blocks} * volume.f_frsize);
+  host.attributes["unique.storage.bytestotal"] = std::to_string(total_bytes);
   host.attributes["unique.storage.bytesfree"] = std::to_string(free_bytes);
 }
 
@@ -162,6 +175,7 @@ HostFingerprinted fingerprint(const FingerprintOptions& options, core::world::Ho
   HostFingerprinted host;
   host.token = token;
   add_cpu(host);
+  add_numa(host);
   add_memory(host);
   add_storage(host, options.alloc_dir);
   add_system(host);

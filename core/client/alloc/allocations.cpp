@@ -178,7 +178,7 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   model::Capacity used = model::used_by(alloc.allocated_resources);
   for (const auto& [id, other] : runners_)
     if (holds_room(*other)) used += model::used_by(other->alloc().allocated_resources);
-  // The free disk space is measured again at each start of the agent, so it already lacks what allocations have used.
+  // Waiting frees no disk space: an allocation that has ended keeps its folder.
   used.disk_mb = 0;
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }

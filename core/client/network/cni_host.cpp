@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "core/client/node/node.hpp"
+
 namespace core::client {
 namespace {
 
@@ -72,11 +74,15 @@ std::vector<std::string> CniHost::folders() const {
   return network_folder_.empty() ? std::vector<std::string>{} : std::vector{network_folder_};
 }
 
-// In a fingerprint of their own, because they answer sooner than the programs of drivers.
-void CniHost::on(Turn& turn, const ClientStarted&) {
+world::Probe CniHost::plugin_probe() const {
   world::Probe probe{probe_name, {"sh", "-c", ask_plugins, "sh"}};
   probe.argv.insert(probe.argv.end(), plugin_folders_.begin(), plugin_folders_.end());
-  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {std::move(probe)}, {}},
+  return probe;
+}
+
+// In a fingerprint of their own, because they answer sooner than the programs of drivers.
+void CniHost::on(Turn& turn, const ClientStarted&) {
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, {}},
                                  "the CNI plugins to print their versions",
                                  [this](Turn& next, const world::HostFingerprinted& host) {
                                    const auto result = host.probes.find(probe_name);
@@ -86,12 +92,31 @@ void CniHost::on(Turn& turn, const ClientStarted&) {
                                  });
 }
 
+void CniHost::on(Turn& turn, const VolumePluginsChanged&) {
+  if (!judged_) return;
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, folders()},
+                                 "the CNI plugins to print their versions",
+                                 [this](Turn& next, const world::HostFingerprinted& host) {
+                                   read_networks(next, host);
+                                   // A probe that has failed says nothing of the plugins.
+                                   const auto result = host.probes.find(probe_name);
+                                   if (result != host.probes.end() && result->second.error.empty())
+                                     read_plugins(result->second.output);
+                                   node_.change(next, [&](model::Node& node) { describe(node); });
+                                 });
+}
+
 void CniHost::on(Turn& turn, const HostKnown& known) {
   const world::HostFingerprinted& host = *known.host;
   is_root_ = host.is_root;
   const auto path = host.environment.find("PATH");
   program_path_ = path == host.environment.end() ? "/usr/bin:/bin" : path->second;
   program_path_ += fmt::format(":{}", system_programs);
+  read_networks(turn, host);
+}
+
+void CniHost::read_networks(Turn& turn, const world::HostFingerprinted& host) {
+  networks_.clear();
   std::vector<std::string> wrong;
   for (const auto& [file, text] : host.files) {
     if (!describes_network(file)) continue;
@@ -107,6 +132,8 @@ void CniHost::on(Turn& turn, const HostKnown& known) {
 
 void CniHost::read_plugins(const std::string& output) {
   judged_ = true;
+  has_iptables_ = false;
+  plugins_.clear();
   std::string type;
   for (const std::string& line : split(output, '\n')) {
     if (line == "has iptables") has_iptables_ = true;
@@ -164,6 +191,7 @@ bool CniHost::can_bridge() const {
 
 void CniHost::describe(model::Node& node) const {
   if (!is_root_) return;
+  std::erase_if(node.attributes, [](const auto& entry) { return entry.first.starts_with("plugins.cni.version."); });
   for (const auto& [type, plugin] : plugins_)
     if (!plugin.version.empty()) node.attributes["plugins.cni.version." + type] = plugin.version;
   auto& has = node.node_resources;
@@ -173,8 +201,15 @@ void CniHost::describe(model::Node& node) const {
     network.mode = mode;
     has.networks.push_back(std::move(network));
   };
+  std::erase_if(has.networks, [&](const model::NetworkResource& network) {
+    return network.mode.starts_with("cni/") && !offers(network.mode);
+  });
   for (const auto& [name, text] : networks_) offer("cni/" + name);
-  if (!can_bridge()) return;
+  if (!can_bridge()) {
+    if (node.attributes.erase("nomad.bridge.hairpin_mode") == 0) return;
+    std::erase_if(has.node_networks, [](const model::NodeNetwork& network) { return network.mode == "bridge"; });
+    return set_group_networks(node);
+  }
   offer("bridge");
   node.attributes["nomad.bridge.hairpin_mode"] = bridge_.hairpin_mode ? "true" : "false";
   if (std::ranges::find(has.node_networks, "bridge", &model::NodeNetwork::mode) != has.node_networks.end()) return;

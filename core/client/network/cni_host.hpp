@@ -1,5 +1,5 @@
 // What the host has for networks of allocations: CNI plugins, iptables, and networks that its operator has described.
-// It adds them to the node, and tells CniPluginsDetected once the plugins have answered.
+// It adds them to the node, and tells CniPluginsDetected once the plugins have first answered.
 #pragma once
 
 #include <map>
@@ -22,6 +22,8 @@ class CniHost {
   std::vector<std::string> folders() const;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
+  /// The agent sends this at each reload. Plugins and networks are looked for again.
+  void on(Turn& turn, const VolumePluginsChanged&);
 
   /// The plugins have answered: before that no network is made or removed.
   bool judged() const { return judged_; }
@@ -50,6 +52,8 @@ class CniHost {
   void made(const std::string& alloc_id, bool is_whole);
 
  private:
+  world::Probe plugin_probe() const;
+  void read_networks(Turn& turn, const world::HostFingerprinted& host);
   void read_plugins(const std::string& output);
   void describe(model::Node& node) const;
   bool can_bridge() const;

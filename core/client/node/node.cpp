@@ -30,8 +30,6 @@ void add_attributes(model::Node& node, const Config& config) {
   set("unique.advertise.address", config.http_address);
   set("nomad.advertise.address", config.http_address);  // its name before Nomad 1.10
   if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";
-  if (config.cpu_total_compute_mhz > 0)
-    node.attributes["cpu.totalcompute"] = std::to_string(config.cpu_total_compute_mhz);
 }
 
 // Reserved cores take the place of reserved MHz, as in Nomad.
@@ -47,25 +45,12 @@ void set_cores(model::Node& node, const Config& config, const world::HostFingerp
   if (!host.usable_cores.empty())
     node.attributes["cpu.reservablecores"] = std::to_string(cpu.reservable_cpu_cores.size());
   model::NodeReservedCpu& kept = node.reserved_resources.cpu;
+  kept = {};
+  kept.cpu_shares = config.reserved_cpu_mhz;
   for (const std::uint16_t core : host.usable_cores)
     if (is_in(config.placement.reserved_cores, core)) kept.reserved_cpu_cores.push_back(core);
   if (!kept.reserved_cpu_cores.empty() && cpu.total_cpu_cores > 0)
     kept.cpu_shares = cpu.cpu_shares / cpu.total_cpu_cores * std::ssize(kept.reserved_cpu_cores);
-}
-
-// A group can have a network of its own where some driver makes it.
-void set_group_networks(model::Node& node) {
-  if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI plugins make it (cni_host.cpp)
-  auto& networks = node.node_resources.networks;
-  std::erase_if(networks, [](const model::NetworkResource& network) { return network.mode == "bridge"; });
-  const bool some_driver = std::ranges::any_of(node.drivers, [](const auto& entry) {
-    const drivers::Row* const row = drivers::find_row(entry.first);
-    return row != nullptr && row->abilities.group_networks && entry.second.healthy;
-  });
-  if (!some_driver) return;
-  model::NetworkResource bridge;
-  bridge.mode = "bridge";
-  networks.push_back(std::move(bridge));
 }
 
 }  // namespace
@@ -74,6 +59,25 @@ std::map<std::string, std::string> configured_metadata(const Config& config) {
   std::map<std::string, std::string> out = default_meta();
   for (const auto& [key, value] : config.meta) out[key] = value;
   return out;
+}
+
+void set_hardware(model::Node& node, const Config& config, const world::HostFingerprinted& host) {
+  const auto is_of_hardware = [](const auto& entry) {
+    return entry.first.starts_with("cpu.") || entry.first.starts_with("numa.") || entry.first.starts_with("memory.");
+  };
+  std::erase_if(node.attributes, is_of_hardware);
+  for (const auto& entry : host.attributes)
+    if (is_of_hardware(entry)) node.attributes.insert(entry);
+  auto& has = node.node_resources;
+  has.cpu.cpu_shares =
+      config.cpu_total_compute_mhz > 0 ? config.cpu_total_compute_mhz : static_cast<std::int64_t>(host.cpu_mhz);
+  has.cpu.total_cpu_cores = static_cast<std::uint16_t>(host.cpu_cores);
+  has.memory.memory_mb =
+      config.memory_total_mb > 0 ? config.memory_total_mb : static_cast<std::int64_t>(host.memory_mb);
+  set_cores(node, config, host);
+  set_networks(node, config, host);
+  node.attributes["cpu.totalcompute"] = std::to_string(has.cpu.cpu_shares);
+  node.attributes["cpu.usablecompute"] = std::to_string(has.cpu.cpu_shares - node.reserved_resources.cpu.cpu_shares);
 }
 
 model::Node make_node(const Config& config, std::string id, std::string secret_id,
@@ -91,24 +95,31 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
   node.meta = configured_metadata(config);
   add_attributes(node, config);
   auto& has = node.node_resources;
-  has.cpu.cpu_shares =
-      config.cpu_total_compute_mhz > 0 ? config.cpu_total_compute_mhz : static_cast<std::int64_t>(host.cpu_mhz);
-  has.cpu.total_cpu_cores = static_cast<std::uint16_t>(host.cpu_cores);
-  has.memory.memory_mb =
-      config.memory_total_mb > 0 ? config.memory_total_mb : static_cast<std::int64_t>(host.memory_mb);
   has.disk.disk_mb = config.disk_free_mb > 0 ? config.disk_free_mb : static_cast<std::int64_t>(host.disk_mb);
   has.min_dynamic_port = config.min_dynamic_port;
   has.max_dynamic_port = config.max_dynamic_port;
-  node.reserved_resources.cpu.cpu_shares = config.reserved_cpu_mhz;
   node.reserved_resources.memory.memory_mb = config.reserved_memory_mb;
   node.reserved_resources.disk.disk_mb = config.reserved_disk_mb;
   node.reserved_resources.networks.reserved_host_ports = config.reserved_ports;
   if (config.placement.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
-  set_cores(node, config, host);
-  set_networks(node, config, host);
+  set_hardware(node, config, host);
   for (const auto& [name, volume] : config.host_volumes) node.host_volumes[name] = volume;
   node.computed_class = computed_class(node);
   return node;
+}
+
+void set_group_networks(model::Node& node) {
+  if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI plugins make it (cni_host.cpp)
+  auto& networks = node.node_resources.networks;
+  std::erase_if(networks, [](const model::NetworkResource& network) { return network.mode == "bridge"; });
+  const bool some_driver = std::ranges::any_of(node.drivers, [](const auto& entry) {
+    const drivers::Row* const row = drivers::find_row(entry.first);
+    return row != nullptr && row->abilities.group_networks && entry.second.healthy;
+  });
+  if (!some_driver) return;
+  model::NetworkResource bridge;
+  bridge.mode = "bridge";
+  networks.push_back(std::move(bridge));
 }
 
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
@@ -154,7 +165,8 @@ void add_attributes(model::Node& node, const std::map<std::string, std::string>&
 }
 
 bool differs_for_servers(const model::Node& before, const model::Node& after) {
-  if (!describe::equal(before.host_volumes, after.host_volumes) ||
+  if (!describe::equal(before.node_resources, after.node_resources) ||
+      !describe::equal(before.host_volumes, after.host_volumes) ||
       !describe::equal(before.csi_controller_plugins, after.csi_controller_plugins) ||
       !describe::equal(before.csi_node_plugins, after.csi_node_plugins))
     return true;

@@ -16,6 +16,10 @@ std::map<std::string, std::string> configured_metadata(const Config& config);
 model::Node make_node(const Config& config, std::string id, std::string secret_id,
                       const world::HostFingerprinted& host);
 
+/// Replaces the node's processors, memory and host networks.
+void set_hardware(model::Node& node, const Config& config, const world::HostFingerprinted& host);
+/// Where no CNI plugins make networks of mode bridge, the node offers them if some driver does.
+void set_group_networks(model::Node& node);
 /// What a driver has told of itself, in the node's drivers, attributes and class.
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now);
 /// What Consul's agent has told of itself (consul/self.hpp).

@@ -96,8 +96,14 @@ bool is_in_cidrs(std::string_view cidrs, const Address& ip) {
 
 void set_networks(model::Node& node, const Config& config, const world::HostFingerprinted& host) {
   const std::string& main = config.network_interface.empty() ? host.default_interface : config.network_interface;
+  model::NodeResources& has = node.node_resources;
+  const auto is_of_host = [](const auto& network) { return network.mode == "host"; };
+  std::erase_if(has.networks, is_of_host);
+  std::erase_if(has.node_networks, is_of_host);
   Networks networks(node, config);
   for (const world::NetworkInterface& interface : host.interfaces) networks.add(interface, interface.device == main);
+  std::ranges::stable_partition(has.networks, is_of_host);
+  std::ranges::stable_partition(has.node_networks, is_of_host);
 }
 
 }  // namespace core::client

@@ -9,7 +9,7 @@
 
 namespace core::client {
 
-/// Fills in the networks of the node's resources and its main address.
+/// Replaces the host networks of the node's resources, which come first, and its main address.
 void set_networks(model::Node& node, const Config& config, const world::HostFingerprinted& host);
 
 /// Does `ip` lie in one of `cidrs` ("10.0.0.0/8,fd00::/8")? What is no such text holds nothing.

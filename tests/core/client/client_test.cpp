@@ -26,6 +26,45 @@ TEST(ClientRegistration, RegistersThenSaysReadyWithinTenSeconds) {
   EXPECT_EQ(rig.log_lines("started client"), Lines{"client: started client: node_id=" + node.id});
 }
 
+TEST(ClientRegistration, AReloadFindsWhatTheHostHasGainedAndLost) {
+  Rig rig;
+  rig.has_plugins_ = true;
+  rig.run(1min);
+  const std::size_t before = rig.calls<rpc::NodeRegister>().size();
+  rig.tell(client::VolumePluginsChanged{});
+  rig.run(1min);
+  EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), before) << "nothing has changed";
+
+  std::vector<world::FingerprintHost> asked;
+  rig.intercept_ = [&](const world::Effect& effect) {
+    const auto* const fingerprint = std::get_if<world::FingerprintHost>(&effect);
+    if (fingerprint != nullptr) asked.push_back(*fingerprint);
+    return fingerprint != nullptr;
+  };
+  rig.tell(client::VolumePluginsChanged{});
+  rig.run(0s);
+  world::HostFingerprinted host = rig.fingerprint();
+  host.memory_mb = 16000;
+  host.cpu_mhz = 9000;
+  host.interfaces.back().addresses = {"10.0.0.10/24"};
+  host.files["/opt/cni/config/lan.conf"] = R"({"name": "lan", "type": "macvlan"})";
+  host.probes["cni"].output = "plugin /opt/cni/bin/macvlan\nCNI plugin v1.5.0\n";
+  for (const world::FingerprintHost& one : asked) {
+    host.token = one.token;
+    rig.tell(host);
+  }
+  rig.run(1min);
+  const model::Node node = *rig.calls<rpc::NodeRegister>().back().second.node;
+  EXPECT_EQ(node.node_resources.memory.memory_mb, 16000);
+  EXPECT_EQ(node.attributes.at("cpu.usablecompute"), "9000");
+  EXPECT_EQ(node.attributes.at("plugins.cni.version.macvlan"), "v1.5.0");
+  EXPECT_FALSE(node.attributes.contains("plugins.cni.version.bridge"));
+  Lines networks;
+  for (const model::NetworkResource& network : node.node_resources.networks)
+    networks.push_back(network.mode + network.ip);
+  EXPECT_EQ(networks, (Lines{"host10.0.0.10", "cni/lan"}));
+}
+
 TEST(ClientRegistration, IdsAreOnTheDiskBeforeAnyServerHearsOfThem) {
   Rig rig;
   rig.disk_error_ = "";

@@ -35,7 +35,8 @@ TEST_F(FingerprintTest, TellsWhatTheDocumentationLists) {
   EXPECT_EQ(host.attributes.count("os.cgroups.version"), host.attributes.count("unique.cgroup.version"));
   EXPECT_EQ(host.attributes.at("unique.hostname"), host.hostname);
   EXPECT_EQ(std::stoull(host.attributes.at("memory.totalbytes")) >> 20, host.memory_mb);
-  EXPECT_EQ(std::stoull(host.attributes.at("unique.storage.bytesfree")) >> 20, host.disk_mb);
+  EXPECT_EQ(std::stoull(host.attributes.at("unique.storage.bytestotal")) >> 20, host.disk_mb);
+  EXPECT_EQ(host.attributes.contains("numa.node0.cores"), std::filesystem::exists("/sys/devices/system/node/node0"));
   EXPECT_GT(host.cpu_cores, 0u);
   EXPECT_EQ(host.is_root, ::geteuid() == 0);
   EXPECT_TRUE(host.environment.contains("PATH"));

@@ -1,0 +1,15 @@
+#include "core/client/node/hardware_reload.hpp"
+
+#include "core/client/node/node.hpp"
+
+namespace core::client {
+
+void HardwareReload::on(Turn& turn, const VolumePluginsChanged&) {
+  if (node_.get().id.empty()) return;  // the first fingerprint is under way
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{}, "the fingerprint of the host",
+                                 [this](Turn& next, const world::HostFingerprinted& host) {
+                                   node_.change(next, [&](model::Node& node) { set_hardware(node, config_, host); });
+                                 });
+}
+
+}  // namespace core::client

@@ -1,0 +1,23 @@
+// At a reload, fingerprints the host's processors, memory and addresses again: a virtual machine can grow while it
+// runs.
+#pragma once
+
+#include "core/client/calls.hpp"
+#include "core/client/node/local_node.hpp"
+
+namespace core::client {
+
+class HardwareReload {
+ public:
+  HardwareReload(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
+
+  /// The agent sends this at each reload.
+  void on(Turn& turn, const VolumePluginsChanged&);
+
+ private:
+  const Config& config_;
+  LocalNode& node_;
+  Calls::Owner calls_;
+};
+
+}  // namespace core::client
