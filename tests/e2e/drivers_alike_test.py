@@ -25,6 +25,7 @@ NETWORKS = {
 MODES = {"host": None, "none": None, "bridge": "172.26.", "cni/lan": "10.9.", "cni/old": "10.8.", "cni/six": "fd00:6:"}
 
 LOOK = """#!/bin/sh
+echo "login=$USER $LOGNAME"
 echo "user=$(id -un) home=$HOME"
 echo "key=$(cat $NOMAD_TASK_DIR/key)"
 echo "variables=$1 $(echo $TOKEN | cut -c1-3) $(echo $API | cut -c1-5)"
@@ -174,6 +175,7 @@ plugin "docker" {{
     def judge(self, said: str, driver: str, mode: str, address: str) -> None:
         home = "/" if driver == "docker" else pwd.getpwnam("nobody").pw_dir
         self.assertIn(f"user=nobody home={home}\nkey=secret\nvariables=shop eyJ unix:\n", said)
+        self.assertEqual("login=nobody nobody\n" in said, driver != "docker", said)
         self.assertEqual("hostname=till-0\n" in said, mode != "host", said)
         has_root = driver != "raw_exec"
         self.assertEqual("nameserver 10.0.0.53\n" in said, has_root, said)

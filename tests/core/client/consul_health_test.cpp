@@ -1,7 +1,9 @@
 // Whether an allocation is healthy, by the checks of Consul's.
 #include <algorithm>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <malloc.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -170,6 +172,46 @@ TEST(ConsulHealth, IsAskedNoMoreOnceItIsKnown) {
     return call != nullptr && call->url.ends_with("/v1/agent/checks");
   };
   EXPECT_LE(std::ranges::count_if(rig.effects_seen_, reads_checks), 5);
+}
+
+TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {
+  constexpr std::size_t allocations = 1000;
+  BesideConsul rig;
+  boost::json::object listed;
+  rig.intercept_ = [&](const world::Effect& effect) {
+    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    if (call == nullptr || call->method != "PUT") return false;
+    if (call->url.contains("/service/register")) {
+      boost::json::value service = boost::json::parse(call->body);
+      listed[service.at("ID").as_string()] = service;
+    } else {
+      listed.erase(call->url.substr(call->url.rfind('/') + 1));
+    }
+    rig.http_bodies_["/v1/agent/services"] = boost::json::serialize(listed);
+    return false;
+  };
+  std::size_t early_waits = 0, early_bytes = 0;
+  for (std::size_t number = 0; number < allocations; ++number) {
+    const std::string id = fmt::format("11111111-aaaa-bbbb-cccc-{:012}", number);
+    model::Job job = job_with_consul_check();
+    job.task_groups[0].services[0].name = fmt::format("s{:04}", number);
+    rig.place(id, std::move(job));
+    rig.run(1s);
+    ASSERT_EQ(listed.size(), 1U) << number;
+    rig.now_ = {rig.now_.instant + 11min, rig.now_.wall + 11min};  // a thousand times is more than a week
+    rig.purge(id);
+    rig.run(1s);
+    ASSERT_TRUE(listed.empty()) << number;
+    rig.processes_.clear();
+    std::erase_if(rig.http_bodies_, [](const auto& entry) { return entry.first.contains("/deregister/"); });
+    rig.forget_history();
+    if (number == allocations / 10) {
+      early_waits = rig.client_->waits().size();
+      early_bytes = mallinfo2().uordblks;
+    }
+  }
+  EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and a report may be under way
+  EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);    // an ID that is kept of each would be twice that
 }
 
 }  // namespace

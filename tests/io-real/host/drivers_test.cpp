@@ -27,6 +27,7 @@ class DriversTest : public HostTest {
   }
   // scripts/setup installs what the drivers run, so a driver that is not healthy is a failure.
   void use(const std::string& name) {
+    driver_name = name;
     driver = core::drivers::find_row(name)->make({.alloc_dir = sandbox.config().alloc_dir});
     agent->carry_out(FingerprintHost{HostToken{1}, driver->probes()});
     Effects effects;
@@ -42,6 +43,7 @@ class DriversTest : public HostTest {
     core::model::TaskGroup group;
     core::model::Task task;
     task.name = "web";
+    task.driver = driver_name;
     Effects effects;
     std::vector<core::drivers::News> news;
     core::drivers::Out out{effects, news};
@@ -64,6 +66,7 @@ class DriversTest : public HostTest {
 
   TaskKey key{alloc_id, "web"};
   std::optional<Agent> agent;
+  std::string driver_name;
   std::unique_ptr<core::drivers::Driver> driver;
   std::map<std::string, std::string> attributes;
 };
