@@ -120,7 +120,13 @@ Json with_omitted_fields(Json value) {
 
 core::templates::Value template_data(const Json& value) { return field_value(FieldKinds(), "", value); }
 
-Json with_all_alloc_fields(Json alloc) { return with_omitted_fields<core::model::Allocation>(std::move(alloc)); }
+Json with_all_alloc_fields(Json alloc) {
+  Json out = with_omitted_fields<core::model::Allocation>(std::move(alloc));
+  // The model has a list of this name. Go's field is a map that is never filled, and cannot be decoded from a list.
+  if (auto* const fields = out.if_object()) (*fields)["Services"] = nullptr;
+  return out;
+}
+
 Json with_all_eval_fields(Json evals) { return with_omitted_fields<core::model::Evaluation>(std::move(evals)); }
 
 }  // namespace agent::cli

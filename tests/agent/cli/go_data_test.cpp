@@ -5,6 +5,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "agent/cli/output/go_data.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "tests/agent/cli/fake.hpp"
 
@@ -50,6 +51,12 @@ TEST(TemplateData, HasTheFieldsThatTheApiLeavesOut) {
       fake.run({"eval", "list", "-t", "{{range .}}<{{.BlockedEval}}> {{.NextEval}} {{len .FailedTGAllocs}}{{end}}"}),
       0);
   EXPECT_EQ(fake.both, "<> b 0\n");
+}
+
+TEST(JsonOutput, AnAllocationHasNoListWhereGoDecodesAMap) {
+  const boost::json::value alloc = agent::cli::with_all_alloc_fields(boost::json::parse(R"({"ID":"a"})"));
+  EXPECT_TRUE(alloc.at("Services").is_null());
+  EXPECT_EQ(alloc.at("FollowupEvalID"), "");
 }
 
 TEST(JobOutput, LeavesWhatIsInheritedToWhoeverReadsIt) {
