@@ -57,7 +57,7 @@ std::optional<world::CallHttp> Session::take_due(Now now, const Config& config) 
   json::object body{{"jwt", jwt_}};
   if (const std::string& role = wish_.role.empty() ? config.role : wish_.role; !role.empty()) body["role"] = role;
   return put(config, {.token = {}, .name_space = name_space(config)},
-             "auth/" + escaped_path(config.auth_path) + "/login", body);
+             escaped_path(cleaned_path("auth/" + config.auth_path + "/login")), body);
 }
 
 Session::News Session::answered(Now now, const world::HttpAnswered& answer, Rng& rng) {

@@ -186,6 +186,18 @@ RC_GTEST_PROP(VaultSession, KeepsAValidTokenWhileVaultAnswers, ()) {
   RC_ASSERT(wrong.empty());
 }
 
+// Vault refuses a path with an empty part.
+TEST(VaultSession, LogsInAtAMountThatIsWrittenWithSlashesAroundIt) {
+  vault::Session session{{.role = "", .name_space = "", .may_expire = false}};
+  const Now now{{1'000'000'000}, {1'700'000'000'000'000'000}};
+  session.set_identity("jwt");
+  session.need(now);
+  vault::Config config;
+  config.url = "http://vault";
+  config.auth_path = "/teams/jwt/";
+  EXPECT_EQ(session.take_due(now, config).value().url, "http://vault/v1/auth/teams/jwt/login");
+}
+
 // Vault counts in whole seconds, and says 0 also of a token that has no end.
 TEST(VaultSession, LogsInAnewWhenARenewalGivesLessThanASecond) {
   vault::Session session{{.role = "", .name_space = "", .may_expire = false}};
