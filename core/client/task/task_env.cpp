@@ -84,7 +84,7 @@ TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? Added
   for (const auto& [key, value] : node.attributes) node_values_.emplace("attr." + key, value);
   for (const auto& [key, value] : node.meta) node_values_.emplace("meta." + key, value);
   add_place(place);
-  if (!place.is_group()) add_folders(place);
+  add_folders(place);
   add_limits(place);
   add_task_ports(place);
   add_group_ports(place.alloc);
@@ -123,6 +123,11 @@ void TaskEnv::add_env_block(const model::Task& task) {
 
 // A task with a root of its own finds its folders at the top of it.
 void TaskEnv::add_folders(const TaskPlace& place) {
+  // As in Nomad, it is the folder above the tasks' own for a group: CNI plugins are told of them that way.
+  if (place.is_group()) {
+    variables_["NOMAD_ALLOC_DIR"] = fmt::format("{}/{}", place.alloc_dir, place.alloc.id);
+    return;
+  }
   const bool on_host = place.files == drivers::Files::host;
   const std::string root = on_host ? fmt::format("{}/{}", place.alloc_dir, place.alloc.id) : "";
   const std::string of_task = on_host ? fmt::format("{}/{}", root, place.task.name) : "";

@@ -3,7 +3,7 @@
 //
 // Of two variables with one name, the later in this list counts:
 //   the agent's own (not in containers); NOMAD_*; what steps provide (tokens); `meta`; the `env` block; templates.
-// `meta` and `env` are interpolated with what comes before them. A group has no folders, limits or `env` block.
+// `meta` and `env` are interpolated with what comes before them. A group has no task folders, limits or `env` block.
 #pragma once
 
 #include <map>

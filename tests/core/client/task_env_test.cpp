@@ -197,6 +197,7 @@ TEST(TaskEnv, OfAGroupHasNothingOfItsTasks) {
   at.host_env = &host;
   const TaskEnv env(group_place(at));
   EXPECT_EQ(env.variables().at("NOMAD_META_level"), "group");
+  EXPECT_EQ(env.variables().at("NOMAD_ALLOC_DIR"), "/var/allocs/013d598a-b28f-452a-a784-e2ca1668756f");
   EXPECT_EQ(env.variables().at("NOMAD_PORT_http"), "8080");
   EXPECT_EQ(env.variables().at("NOMAD_PORT_server_admin"), "9000");
   for (const char* const name : {"COLOR", "PATH", "NOMAD_TASK_NAME", "NOMAD_TASK_DIR", "NOMAD_MEMORY_LIMIT"})
