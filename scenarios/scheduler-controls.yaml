@@ -31,5 +31,5 @@ until: 90s
 expect:
   - {always: job fleet running = 8 and job later live = 0, from: 50s, to: 74s}
   - {eventually: job fleet running = 0 and job later running = 2, from: 75s, within: 10s}
-  - {logs: the node has no introduction token}
+  - {logs: node registration without introduction token}
 require: [an evaluation was blocked]

@@ -138,8 +138,14 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
   if (shows_one && keyring::introduces(leader_.state(), body.introduction, node, now.wall)) return true;
   const std::string why =
       shows_one ? "the introduction token of the node is not valid for it" : "the node has no introduction token";
-  log(effects, world::LogLevel::warn, "nomad", why,
-      {{"node_id", node.id}, {"node_name", node.name}, {"node_pool", node.node_pool}, {"enforcement", enforcement}});
+  // Nomad's line, level and keys: alerts look for them before an operator moves from `warn` to `strict`.
+  log(effects, enforcement == "warn" ? world::LogLevel::warn : world::LogLevel::error, "nomad.client",
+      shows_one ? "node registration introduction claims mismatch" : "node registration without introduction token",
+      {{"enforcement_level", enforcement},
+       {"node_id", node.id},
+       {"node_pool", node.node_pool},
+       {"node_name", node.name},
+       {"reason", why}});
   if (enforcement == "warn") return true;
   refuse(caller, FailureCode::refused, "Permission denied: " + why, effects);
   return false;

@@ -156,6 +156,9 @@ class VariablesTest(support.TestCase):
         servers = f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{server.rpc}"]\n}}\n'
         stranger = self.agent("stranger", servers).start()
         wait_until(lambda: "the node has no introduction token" in stranger.output(), "it hears why")
+        self.assertIn('client: error registering: error="rpc error: Permission denied"', stranger.output())
+        wait_until(lambda: "[ERROR] nomad.client: node registration without introduction token" in server.output(),
+                   "the server logs it in Nomad's words")
         self.assertNotIn("stranger", server.nodes())
         wait_until(lambda: server.nomad("node", "intro", "create", "-node-name", "guest")[0] == 0, "there is a leader")
         token = json.loads(self.ok(server, "node", "intro", "create", "-node-name", "guest", "-json"))["JWT"]

@@ -1,6 +1,7 @@
 #include "core/client/servers/registration.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 namespace core::client {
 namespace {
@@ -88,7 +89,13 @@ void Registration::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
 
 void Registration::failed(Turn& turn, const CallFailure& failure) {
   if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
-  turn.log(world::LogLevel::error, "error registering", {{"error", failure.message}});
+  // A refusal is logged in Nomad's words, which scripts match, and its reason beside them.
+  constexpr std::string_view denied = "Permission denied: ";
+  if (failure.message.starts_with(denied))
+    turn.log(world::LogLevel::error, "error registering",
+             {{"error", "rpc error: Permission denied"}, {"reason", failure.message.substr(denied.size())}});
+  else
+    turn.log(world::LogLevel::error, "error registering", {{"error", failure.message}});
   register_at_ = turn.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(turn, retry));
 }
 
