@@ -205,9 +205,13 @@ class LoginTest(support.TestCase):
                 self.provider.signer = Key(forged, algorithm)
                 self.assert_refused(self.log_in(), "no known key")
 
-    def test_an_unknown_signing_algorithm_is_refused(self) -> None:
+    def test_an_unknown_signing_algorithm_is_stored_and_reported_at_login(self) -> None:
+        login = {"AuthMethodName": "people", "RedirectURI": CALLBACK, "ClientNonce": "n" * 20}
         for algorithm in ("RS257", "HS256", "none"):
-            self.assert_refused(self.configure(SigningAlgs=["RS256", algorithm]), f'signing algorithm "{algorithm}"', 400)
+            self.accepted(self.configure(SigningAlgs=[algorithm]))
+            self.assert_refused(self.ours.request("PUT", "/v1/acl/oidc/auth-url", login), f'signing algorithm "{algorithm}"')
+            self.accepted(self.configure(SigningAlgs=["RS256", algorithm]))
+            self.assert_logs_in()
 
     def test_a_client_assertion_is_refused(self) -> None:
         self.assert_refused(self.configure(OIDCClientAssertion={"KeySource": "nomad"}), "OIDCClientAssertion", 400)

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
@@ -19,6 +20,7 @@
 #include "core/base/base64.hpp"
 #include "core/base/url.hpp"
 #include "core/crypto/seal.hpp"
+#include "core/crypto/signature.hpp"
 
 namespace core::api {
 namespace {
@@ -113,6 +115,11 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
   auto method = call.state().row<state::AuthMethods>(name);
   if (method == nullptr)
     return std::unexpected(Outcome{failure(400, fmt::format("auth-method \"{}\" not found", name))});
+  // Nomad stores any names, and tools rely on that. So the first login is where a mistake in them is reported.
+  const std::vector<std::string>& algorithms = method->config.signing_algs;
+  if (!algorithms.empty() && std::ranges::none_of(algorithms, &crypto::is_known_algorithm))
+    return std::unexpected(
+        Outcome{failure(500, fmt::format("unsupported signing algorithm \"{}\"", algorithms.front()))});
   return method;
 }
 

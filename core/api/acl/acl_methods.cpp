@@ -11,7 +11,6 @@
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/search/filter.hpp"
-#include "core/crypto/signature.hpp"
 #include "core/describe/text.hpp"
 #include "core/state/watch.hpp"
 
@@ -44,9 +43,6 @@ std::vector<std::string> errors_of(const Call& call, const model::AuthMethod& me
           "invalid config: exactly one of OIDCDiscoveryURL, JWKSURL, or JWTValidationPubKeys must be set for JWT auth "
           "method");
   }
-  for (const std::string& algorithm : config.signing_algs)
-    if (!crypto::is_known_algorithm(algorithm))
-      errors.push_back(fmt::format("invalid config: unsupported signing algorithm \"{}\"", algorithm));
   if (method.max_token_ttl < settings.token_min_expiration_ttl ||
       method.max_token_ttl > settings.token_max_expiration_ttl)
     errors.push_back(fmt::format("invalid MaxTokenTTL value '{}' (should be between {} and {})",
