@@ -122,6 +122,13 @@ std::optional<Outcome> unknown_to_task_api(const View& view, const Request& requ
   return identity->has_value() ? std::nullopt : std::optional<Outcome>(failure(403, "Forbidden"));
 }
 
+// Tools recognise a refused token by Nomad's words, "Permission denied". The reason after them is for people.
+Answer unknown_caller(const std::string& reason) {
+  Answer denied = permission_denied();
+  if (reason != denied.body) denied.body += ": " + reason;
+  return denied;
+}
+
 // The one place where it is asked who may do what. Nothing: the caller may.
 std::optional<Outcome> refused(Call& call, const Needs& needs) {
   if (call.request.trusted) return std::nullopt;
@@ -143,7 +150,7 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
     if (is_for_all) return std::nullopt;
     return AskIdentity{secret};
   }
-  if (!identity->has_value()) return failure(403, std::move(identity->error()));
+  if (!identity->has_value()) return unknown_caller(identity->error());
   call.identity = std::move(**identity);
   if (!are_met(needs, call)) return permission_denied();
   return std::nullopt;

@@ -68,6 +68,8 @@ json::value job_json(const model::Job& job) {
   if (job.version_tag) out["VersionTag"].as_object().erase("Kept");
   if (!out["TaskGroups"].is_array()) return value;
   for (json::value& group : out["TaskGroups"].get_array()) {
+    // Nomad's servers have the namespace in `Target` alone, and Terraform's provider compares whole policies.
+    if (auto* const scaling = group.at("Scaling").if_object()) (*scaling)["Namespace"] = "";
     if (!group.at("Tasks").is_array()) continue;
     for (json::value& task : group.at("Tasks").get_array()) task.get_object().emplace("CSIPluginConfig", nullptr);
   }

@@ -63,9 +63,10 @@ class AllocTellTest(support.TestCase):
             self.assertIn(why, errors)
         agent.nomad("job", "stop", "-detach", "loop")
         agent.in_state("loop", "complete")
-        code, _, errors = agent.nomad("alloc", "restart", alloc["ID"])
-        self.assertEqual(code, 1)
-        self.assertIn("Task not running", errors)
+        for task, why in (((), "restart of an alloc that should not run"), (("main",), "Task not running")):
+            code, _, errors = agent.nomad("alloc", "restart", alloc["ID"], *task)
+            self.assertEqual(code, 1)
+            self.assertIn(why, errors)
 
 
 if __name__ == "__main__":

@@ -27,7 +27,8 @@ std::optional<api::Answer> refusal_to_tell(const ClientHalf& client, const api::
   if (!what.signal.empty() && signals != client->node().attributes.end() &&
       !("," + signals->second + ",").contains("," + what.signal + ","))
     return api::failure(400, fmt::format("invalid signal \"{}\"", what.signal));
-  if (what.in_turn && (alloc->server_terminal() || alloc->client_terminal()))
+  const bool restarts_allocation = what.in_turn || (what.signal.empty() && what.task.empty());
+  if (restarts_allocation && (alloc->server_terminal() || alloc->client_terminal()))
     return api::failure(500, "restart of an alloc that should not run");
   const bool any_runs =
       what.in_turn || std::ranges::any_of(alloc->task_states, [&](const auto& task) {

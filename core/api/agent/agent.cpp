@@ -58,7 +58,7 @@ json::array texts_json(const std::vector<std::string>& texts) {
 struct Health {
   bool ok;
   std::string message;
-  json::object shown() const { return {{"ok", ok}, {"message", message}}; }
+  json::object shown() const { return {{"message", message}, {"ok", ok}}; }
 };
 
 }  // namespace

@@ -61,7 +61,7 @@ TEST_F(NewTokens, EndAtAFollowerWhenTheyAreDeleted) {
   run(300ms);
   const Reply refused = answer(late_, "GET", "/v1/agent/members");
   EXPECT_EQ(refused.status, 403);
-  EXPECT_EQ(refused.body, "ACL token not found");
+  EXPECT_EQ(refused.body, "Permission denied: ACL token not found");
 }
 
 TEST_F(NewTokens, AreNeitherTakenNorCalledUnknownWhenTheLeaderIsSilent) {

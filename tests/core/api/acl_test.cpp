@@ -99,7 +99,7 @@ TEST_F(Acl, NobodyMayDoAnythingWithoutAToken) {
   EXPECT_EQ(get("/v1/jobs").body, "Permission denied");
   EXPECT_EQ(get("/v1/agent/health").status, 200);
   token = "7f4fd1ca-2a7c-4a6c-9d5c-0e6ae0b1a8f2";
-  EXPECT_EQ(get("/v1/jobs").body, "ACL token not found");
+  EXPECT_EQ(get("/v1/jobs").body, "Permission denied: ACL token not found");
   token = root;
   put_policy("anonymous", R"(namespace "default" { policy = "read" })");
   token.clear();
@@ -157,7 +157,7 @@ TEST_F(Acl, TokensEnd) {
   token = made.at("SecretID").as_string();
   EXPECT_EQ(get("/v1/nodes").status, 200);
   view.wall.unix_ns += std::int64_t{120} * 1'000'000'000;
-  EXPECT_EQ(get("/v1/nodes").body, "ACL token expired");
+  EXPECT_EQ(get("/v1/nodes").body, "Permission denied: ACL token expired");
   token = root;
   const Answer long_one = write("POST", "/v1/acl/token", R"({"Type": "management", "ExpirationTTL": "48h"})");
   EXPECT_NE(long_one.body.find("expiration time cannot be more than 24h0m0s in the future (was 48h0m0s)"),

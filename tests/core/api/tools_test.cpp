@@ -79,6 +79,13 @@ TEST_F(Tools, ActionsLinksAndTagsHaveNomadsFields) {
   EXPECT_EQ(read("/v1/job/say/versions?diffs=true").at_pointer("/Diffs/0/Objects"), nullptr);
 }
 
+TEST_F(Tools, AJobsScalingPolicyHasItsNamespaceInItsTargetOnly) {
+  send("/v1/jobs", {{"Job", parsed(true)}});
+  const json::value scaling = read("/v1/job/say").at_pointer("/TaskGroups/0/Scaling");
+  EXPECT_EQ(scaling.at("Namespace"), "");
+  EXPECT_EQ(scaling.at("Target").at("Namespace"), "default");
+}
+
 TEST_F(Tools, ScalingPoliciesAreSearched) {
   send("/v1/jobs", {{"Job", parsed(true)}});
   const json::value id = read("/v1/scaling/policies").at(0).at("ID");
@@ -110,6 +117,11 @@ TEST_F(Tools, AFileHasAContentType) {
   EXPECT_EQ(content_type("a", "\n<Html>"), "text/html; charset=utf-8");
   EXPECT_EQ(content_type("a", "\x89PNG\r\n\x1A\n"), "image/png");
   EXPECT_EQ(content_type("a", "a\x02"), "application/octet-stream");
+}
+
+TEST_F(Tools, HealthHasItsKeysInNomadsOrder) {
+  fill();
+  EXPECT_TRUE(get("/v1/agent/health").body.contains(R"("server":{"message":"ok","ok":true})"));
 }
 
 TEST_F(Tools, ALimitOfZeroReadsTheWholeFile) {
