@@ -99,14 +99,10 @@ void check_scaling(const model::TaskGroup& group, const model::Job& job, Errors&
     out.emplace_back("task group count must not be greater than maximum count in scaling policy");
 }
 
-bool has_lifecycle(const model::Task& task) { return task.lifecycle.has_value(); }
-
 void check_tasks(const model::TaskGroup& group, const model::Job& job, Errors& out) {
   // The server makes the task of a gateway.
   const bool gateway = std::ranges::any_of(group.services, is_gateway);
   if (group.tasks.empty() && !gateway) out.emplace_back("Missing tasks for task group");
-  if (!group.tasks.empty() && std::ranges::all_of(group.tasks, &has_lifecycle))
-    out.push_back(fmt::format("Task group {} must have at least one main task", group.name));
   std::map<std::string, std::size_t> seen;
   std::size_t leaders = 0;
   for (std::size_t i = 0; i < group.tasks.size(); ++i) {

@@ -78,7 +78,8 @@ bool AllocTasks::may_start(const Task& task, bool is_stopping) const {
   if (is_stopping) return false;
   if (has_hook(task.spec(), "prestart"))
     return each([](const Task& other) { return !other.runner().restarts_with_group(); });
-  if (has_hook(task.spec(), "poststart"))
+  // Without a main task, a poststart task starts when a main task would.
+  if (has_hook(task.spec(), "poststart") && !each([](const Task& other) { return other.spec().lifecycle.has_value(); }))
     return each([](const Task& other) { return other.spec().lifecycle || other.runner().has_started(); });
   return each([](const Task& other) {
     if (!has_hook(other.spec(), "prestart")) return true;

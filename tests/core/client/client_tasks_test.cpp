@@ -172,6 +172,22 @@ TEST(ClientTasks, HooksRunInTheirOrder) {
   EXPECT_EQ(rig.told(web).client_status, model::ClientStatus::complete);
 }
 
+TEST(ClientTasks, HooksRunInTheirOrderWithoutAMainTask) {
+  Rig rig;
+  rig.run(1s);
+  std::vector<model::Task> tasks;
+  for (const char* const hook : {"prestart", "poststart", "poststop"})
+    tasks.emplace_back(Rig::task(hook)).lifecycle = model::TaskLifecycle{hook, false};
+  rig.place(web, Rig::job_of(tasks));
+  for (const model::Task& due : tasks) {
+    rig.run(1s);
+    for (const model::Task& task : tasks) EXPECT_EQ(rig.running(web, task.name) > 0, &task == &due) << task.name;
+    rig.exit_task(web, due.name, 0);
+  }
+  rig.run(1s);
+  EXPECT_EQ(rig.told(web).client_status, model::ClientStatus::complete);
+}
+
 TEST(ClientTasks, AllBeginAgainInTheirOrder) {
   Rig rig;
   rig.run(1s);

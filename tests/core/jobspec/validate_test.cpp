@@ -102,7 +102,6 @@ TEST(Validate, FindsMoreThanOneThing) {
       {small_job("", "", "vault { change_mode = \"odd\" }"), "Unknown change mode \"odd\""},
       {small_job("type = \"sysbatch\"", "reschedule { attempts = 1 }"),
        "System or sysbatch jobs should not have a reschedule policy"},
-      {small_job("", "", "lifecycle { hook = \"prestart\" }"), "Task group g must have at least one main task"},
       {small_job("", "", "resources { secrets = 500 }"),
        "SecretsMB value (500) must be between 0 and the MemoryMB value"},
       {small_job("", "",
