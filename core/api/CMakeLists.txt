@@ -17,7 +17,7 @@ target_sources(core_api
     admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp shapes.hpp stubs.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
-    allocs/content_type.hpp
+    allocs/content_type.hpp allocs/purged.hpp
     jobs/job_intake.hpp jobs/job_source.hpp jobs/parsed_job.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/usage.hpp

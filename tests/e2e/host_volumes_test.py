@@ -67,6 +67,18 @@ class HostVolumesTest(volumes.TestCase):
         self.ok(agent, "volume", "delete", "-type", "host", "data")
         self.assertFalse(folder.exists())
 
+    @volumes.needs_root
+    def test_a_volume_is_deleted_once_the_tasks_of_a_purged_job_have_ended(self):
+        agent = self.dev_agent()
+        folder = Path(self.create(agent, spec())["HostPath"])
+        stubborn = volumes.writer("slow", SINGLE).replace("echo slow", "trap '' INT TERM; echo slow")
+        self.run_job(agent, "slow", stubborn.replace("100ms", "2s"))
+        self.written(folder, "slow")
+        self.ok(agent, "job", "stop", "-purge", "-detach", "slow")
+        self.ok(agent, "volume", "delete", "-type", "host", "data")
+        self.assertEqual([alloc["ClientStatus"] for alloc in agent.allocs("slow")], ["complete"])
+        self.assertFalse(folder.exists())
+
     def test_mistakes_leave_nothing_behind(self):
         agent = self.dev_agent()
         for text, why in [(spec('capacity_min = "lots"'), "stdin:4"), (spec('nod_id = "x"'), "node_id"),

@@ -37,6 +37,28 @@ class ToolsTest(support.TestCase):
         stat = agent.read(f"/v1/client/fs/stat/{alloc['ID']}?path=alloc/logs/main.stdout.0")
         self.assertEqual(stat["ContentType"], "text/plain; charset=utf-8")
 
+    def test_a_service_without_a_main_task_is_not_placed_again_and_again(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "hook", script="true", group="update { max_parallel = 0 }", task='lifecycle { hook = "prestart" }')
+        agent.in_state("hook", "complete")
+        # The report and an evaluation that it causes are one entry of the log.
+        self.assertNotIn("alloc-failure", [one["TriggeredBy"] for one in agent.read("/v1/job/hook/evaluations")])
+
+    def test_a_namespace_is_deleted_right_after_its_job_is_purged(self) -> None:
+        agent = self.dev_agent()
+        self.assertEqual(agent.nomad("namespace", "apply", "team")[0], 0)
+        self.run_job(agent, "slow", more='namespace = "team"',
+                     script="trap '' INT TERM; exec sleep 3600", task='kill_timeout = "2s"')
+
+        def status() -> str:
+            return str(agent.read("/v1/allocations?namespace=*")[0]["ClientStatus"])
+
+        support.wait_until(lambda: status() == "running", "it runs")
+        self.assertIn("non-terminal allocations", agent.nomad("namespace", "delete", "team")[2])
+        self.assertEqual(agent.nomad("job", "stop", "-purge", "-detach", "-namespace", "team", "slow")[0], 0)
+        self.assertEqual(agent.nomad("namespace", "delete", "team")[0], 0)
+        support.wait_until(lambda: status() == "complete", "its task is stopped all the same")
+
     def test_variables_are_searched_by_prefix(self) -> None:
         agent = self.dev_agent()
         for path in ("app/a", "other"):

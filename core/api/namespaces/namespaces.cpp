@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/api/allocs/purged.hpp"
 #include "core/api/call.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/namespaces/other_regions.hpp"
@@ -70,8 +71,10 @@ std::string uses_of(const Call& call, const std::string& name) {
   call.state().jobs(name, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
   if (found) add("non-terminal jobs");
   found = false;
-  call.state().allocs(
-      "", [&](const auto& alloc) { return !(found = alloc->namespace_ == name && !alloc->client_terminal()); });
+  call.state().allocs("", [&](const auto& alloc) {
+    found = alloc->namespace_ == name && !alloc->client_terminal() && !is_of_purged_job(call.state(), *alloc);
+    return !found;
+  });
   if (found) add("non-terminal allocations");
   found = false;
   call.state().rows<state::Variables>(state::pair_key(name, ""), [&](const auto&) { return !(found = true); });

@@ -4,10 +4,12 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <array>
+#include "core/api/allocs/purged.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/shapes.hpp"
 #include "core/api/volumes/steps.hpp"
 #include "core/jobspec/validate.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/constraint.hpp"
 
 namespace core::api::volumes {
@@ -16,6 +18,9 @@ namespace {
 using model::DynamicHostVolume;
 using wire::rpc::VolumeOperation;
 using Stored = state::Ref<DynamicHostVolume>;
+
+/// How long a deletion waits for the tasks of purged jobs to end. It is above a client's default `max_kill_timeout`.
+constexpr Duration purge_patience = 45s;
 
 std::string why_invalid(const DynamicHostVolume& volume) {
   static constexpr auto access_modes = std::to_array<std::string_view>(
@@ -192,6 +197,16 @@ Outcome write_host_volume(Call& call, VolumeOperation operation, acl::NamespaceC
   return provision(call, operation, volume, before);
 }
 
+bool is_used_only_by_purged_jobs(const state::State& state, const DynamicHostVolume& volume) {
+  bool purged = false;
+  state.allocs_of_node(volume.node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->client_terminal() || !model::volume_uses(*alloc, "host").contains(volume.name)) return true;
+    purged = is_of_purged_job(state, *alloc);
+    return purged;
+  });
+  return purged;
+}
+
 }  // namespace
 
 Outcome host_create(Call& call) {
@@ -207,6 +222,10 @@ Outcome host_delete(Call& call) {
   if (!force) return failure(400, "invalid force value");
   const Stored volume = call.state().row<state::HostVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "no such volume: " + call.id);
+  // Nomad deletes the data under such tasks. They are about to end, so waiting gives the same answer safely.
+  const Instant until = call.first_asked + purge_patience;
+  if (!call.timed_out && call.now.instant < until && is_used_only_by_purged_jobs(call.state(), *volume))
+    return Wait{{state::watch::node_allocs(volume->node_id)}, until};
 
   const auto forget = [volume](Call& later, const Result& result) {
     if (!result) return undo(later, *volume, volume, result.error());
