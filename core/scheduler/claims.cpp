@@ -73,7 +73,7 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
   if (job_.type != "batch" || is_older(alloc, job_)) return;
   if (alloc.desired_transition.reschedule.value_or(false))
     reschedule(claim, next_attempt(alloc, now_));
-  else if (ends_batch_work(node, now_))
+  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())  // or else another one does the work
     claim.standing = Standing::done;
 }
 

@@ -11,6 +11,13 @@ namespace {
 using model::DeploymentStatus;
 namespace text = model::deployment_text;
 
+// A system job may lose all its nodes first. Success would make a version stable that has never been healthy.
+model::DeploymentChange end_of(const model::Deployment& complete) {
+  if (std::ranges::all_of(complete.task_groups, [](const auto& group) { return group.second.healthy_allocs == 0; }))
+    return {complete.id, DeploymentStatus::cancelled, "Cancelled because no node can run the job"};
+  return {complete.id, DeploymentStatus::successful, std::string(text::successful)};
+}
+
 }  // namespace
 
 bool is_well(const model::Allocation& alloc) {
@@ -118,7 +125,7 @@ void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool
 
 Rollout::Result Rollout::finish() {
   if (current_ != nullptr && current_->active() && !is_paused() && begun_ == nullptr && complete_)
-    changes_.push_back({current_->id, DeploymentStatus::successful, std::string(text::successful)});
+    changes_.push_back(end_of(*current_));
   if (begun_ != nullptr && begun_->requires_promotion())
     begun_->status_description = begun_->promotes_itself() ? text::promotes_itself : text::needs_promotion;
   const bool goes_on = current_ != nullptr && current_->active();

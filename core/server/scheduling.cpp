@@ -129,8 +129,11 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             const auto stored = leader_.state().alloc(alloc.id);
             if (stored == nullptr || !stored->client_terminal()) continue;
             capacity_changed(now, stored->node_id);
-            // Its node takes nothing, but the instance is empty now, and another version of the job may fill it.
-            if (stored->desired_transition.migrate == true) look_again_at_job(now, stored->namespace_, stored->job_id);
+            // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
+            // no longer counts for distinct_property.
+            const auto node = leader_.state().node(stored->node_id);
+            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready())
+              look_again_at_job(now, stored->namespace_, stored->job_id);
           }
         }
       },

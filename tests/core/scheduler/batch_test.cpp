@@ -93,4 +93,17 @@ TEST_F(BatchWork, IsDoneWhenTheOriginalEndedWellOnALostNode) {
   EXPECT_EQ(world.allocs("web").size(), 2U);
 }
 
+TEST_F(BatchWork, IsNotEndedByTheDrainOfASilentNodeFromWhichItHasMoved) {
+  model::Job job = batch(1);
+  job.task_groups[0].disconnect.emplace().lost_after = 1h;
+  world.run(job);
+  set_node(first->node_id, model::NodeStatus::disconnected);
+  pass_time(30s);
+  const Alloc second = world.state.alloc(world.state.alloc(first->id)->next_allocation);
+  ASSERT_NE(second, nullptr);
+  world.report(second->id, ClientStatus::running);
+  drain(world.state.alloc(first->id), 0s);
+  EXPECT_FALSE(world.state.alloc(second->id)->terminal());
+}
+
 }  // namespace

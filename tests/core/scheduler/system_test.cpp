@@ -412,4 +412,16 @@ TEST_F(OnAllNodes, AnAilingAllocationThatIsUpdatedInPlaceCountsAgainstTheLimit) 
   EXPECT_EQ(of_release("2").size(), 2U);
 }
 
+TEST_F(OnAllNodes, AVersionThatLosesItsNodesBeforeItIsHealthyIsNotStable) {
+  run_first(1, version("1"));
+  world.run(version("2"));
+  model::Node moved = *world.state.node("n0");
+  moved.datacenter = "elsewhere";
+  world.add(moved);
+  evaluate();
+  EXPECT_TRUE(world.live("logs").empty());
+  EXPECT_EQ(deployment().status, DeploymentStatus::cancelled);
+  EXPECT_FALSE(world.state.job("default", "logs")->stable);
+}
+
 }  // namespace

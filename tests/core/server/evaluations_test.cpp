@@ -125,4 +125,22 @@ TEST(BlockedEvaluation, LeavesNothingQueuedWhenItIsCanceledLate) {
   EXPECT_EQ(world.state.job_summary("default", "job")->summary.at("web").queued, 0);
 }
 
+TEST(BlockedEvaluation, IsWokenWhenAnAllocationOfItsJobEndsOnAnIneligibleNode) {
+  DutyBench<core::server::Scheduling> bench;
+  World& world = bench.world;
+  world.add_nodes(2);
+  model::Job job = make_job("job", 2);
+  job.type = "batch";
+  job.constraints.push_back({"${node.datacenter}", "1", "distinct_property"});
+  world.run(job);
+  model::Allocation alloc = *world.live("job").at(0);
+  world.apply(state::UpdateNodeEligibility{alloc.node_id, model::Eligibility::ineligible, {}, {}, world.now});
+  const model::Evaluation blocked = *world.evals(model::EvalStatus::blocked).at(0);
+  bench.apply(state::UpdateEvals{{blocked}, world.now});
+  ASSERT_EQ(bench.duty.blocked(), 1U);
+  alloc.client_status = ClientStatus::complete;
+  bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+  EXPECT_EQ(bench.duty.blocked(), 0U);
+}
+
 }  // namespace
