@@ -84,7 +84,11 @@ class Deployments final : public Promise {
       });
     };
     if (after.status == Status::successful && !was(may_succeed)) return "succeeds before its allocations are healthy";
-    if (after.status == Status::cancelled && !was(is_superseded)) return "is cancelled, and its job has not changed";
+    const bool was_healthy =
+        std::ranges::any_of(after.task_groups, [](const auto& group) { return group.second.healthy_allocs > 0; });
+    if (after.status == Status::successful && !was_healthy) return "succeeds, and nothing of it has been healthy";
+    if (after.status == Status::cancelled && !was(is_superseded) && (was_healthy || !was(has_lost_its_nodes)))
+      return "is cancelled, and its job has not changed";
     if (after.status != Status::failed) return std::nullopt;
     const auto has_cause = [&](const State& state, const model::Deployment& then) {
       return may_fail(change.now, state, then);

@@ -61,8 +61,15 @@ class Instances final : public Promise {
       const Alloc later = change.after.alloc(alloc->id);
       return counts(*alloc) && is_on_ready_node(state, *alloc) && later != nullptr && is_live(*later);
     });
-    for (const auto& [before, after] : change.allocs)
-      live += before == nullptr && after->task_group == placed.task_group && counts(*after) ? 1 : 0;
+    bool adds = false;
+    for (const auto& [before, after] : change.allocs) {
+      if (before != nullptr || after->task_group != placed.task_group || !counts(*after)) continue;
+      ++live;
+      const Alloc previous = change.before.alloc(after->previous_allocation);
+      adds = adds || previous == nullptr || !is_live(*previous) || is_live(*change.after.alloc(previous->id));
+    }
+    // A node may refuse the part of a plan that stops what a promotion has made surplus.
+    if (!adds && !change.is_undisturbed_since(change.oldest_index)) return true;
     return live <= (!is_canary(placed) ? group.count() : group.spec->update ? group.spec->update->canary : 0);
   }
 
@@ -106,8 +113,9 @@ class Instances final : public Promise {
     std::set<std::string_view> names;
     const bool ends = is_batch(*group.job);
     for (const Alloc& alloc : group.allocs) {
-      if (is_on_trial(moment.state, *alloc) || (alloc->terminal() && !alloc->next_allocation.empty())) continue;
       const bool is_done = ends && alloc->client_status == model::ClientStatus::complete;
+      const bool is_replaced = alloc->terminal() && !alloc->next_allocation.empty();
+      if (is_on_trial(moment.state, *alloc) || (is_replaced && !(is_done && ended_by_itself(*alloc)))) continue;
       const bool is_lost = alloc->client_status == model::ClientStatus::lost || !alloc->alloc_states.empty();
       if (!alloc->terminal() || (is_done && has_version(*alloc, *group.job)) ||
           (is_lost && is_left_alone(moment, group, *alloc)))

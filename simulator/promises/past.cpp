@@ -15,15 +15,6 @@ std::optional<WallTime> time_in(const std::map<std::string, WallTime>& times, co
 // A system job's canary takes the place of what ran on its node.
 bool runs_beside(const model::Allocation& alloc) { return is_canary(alloc) && !is_per_node(*alloc.job); }
 
-// Some main task ended without being killed.
-bool ended_by_itself(const model::Allocation& alloc) {
-  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
-    const auto state = alloc.task_states.find(task.name);
-    return !task.lifecycle && state != alloc.task_states.end() && state->second.started_at.is_set() &&
-           std::ranges::find(state->second.events, "Killing", &model::TaskEvent::type) == state->second.events.end();
-  });
-}
-
 }  // namespace
 
 void Past::asked(WallTime now, std::string_view target) {
@@ -66,6 +57,11 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
       ending.mapped().version = after.job->version;
       endings_[{after.job->create_index, after.task_group}].insert(std::move(ending));
     }
+  const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
+  disturbances_ += is_evicted ? 1 : 0;
+  // It failed while the plan that preempts it was under way.
+  if (is_evicted && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
+    endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
   if (before->terminal() || !after.terminal() || runs_beside(after) || !after.next_allocation.empty()) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {

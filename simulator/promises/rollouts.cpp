@@ -77,6 +77,11 @@ bool is_whole_job(const State& state, const model::Deployment& deployment) {
   });
 }
 
+bool has_lost_its_nodes(const State& state, const model::Deployment& deployment) {
+  const auto job = state.job(deployment.namespace_, deployment.job_id);
+  return job != nullptr && is_per_node(*job) && may_succeed(state, deployment);
+}
+
 bool may_succeed(const State& state, const model::Deployment& deployment) {
   if (is_superseded(state, deployment)) return false;
   const auto job = state.job(deployment.namespace_, deployment.job_id);
@@ -90,6 +95,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
     const auto is_behind = [&](const Alloc& alloc) {
       if (!is_settled(state, *alloc) || !state.node(alloc->node_id)->ready()) return false;
       if (proven.contains(Past::place_of(*alloc))) return false;
+      if (is_per_node(*job) && may_run_on(*job, *group.spec, *state.node(alloc->node_id)) == false) return false;
       // A node without room for the new version of a system job keeps the old one. Another group may take the room.
       if (is_per_node(*job) && !has_version(*alloc, *job))
         return job->task_groups.size() == 1 && has_room(state, *job, *group.spec, *state.node(alloc->node_id));

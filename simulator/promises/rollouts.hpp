@@ -19,5 +19,7 @@ bool is_complete(const State& state, const model::Deployment& deployment, const 
 bool is_whole_job(const State& state, const model::Deployment& deployment);
 /// No canary waits for its promotion, and no allocation that could have is without the version or its health.
 bool may_succeed(const State& state, const model::Deployment& deployment);
+/// Of a system job: no node is left that it could wait for.
+bool has_lost_its_nodes(const State& state, const model::Deployment& deployment);
 
 }  // namespace simulator::promises

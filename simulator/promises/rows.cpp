@@ -124,6 +124,14 @@ bool is_live(const model::Allocation& alloc) {
 bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool ended_by_itself(const model::Allocation& alloc) {
+  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
+    const auto state = alloc.task_states.find(task.name);
+    return !task.lifecycle && state != alloc.task_states.end() && state->second.started_at.is_set() &&
+           std::ranges::find(state->second.events, "Killing", &model::TaskEvent::type) == state->second.events.end();
+  });
+}
+
 bool is_on_draining_node(const State& state, const model::Allocation& alloc) {
   const auto node = state.node(alloc.node_id);
   return node != nullptr && node->drain_strategy;

@@ -59,6 +59,8 @@ bool has_version(const model::Deployment& deployment, const model::Job& job);
 /// Its node is ready, eligible or not.
 bool is_on_ready_node(const State& state, const model::Allocation& alloc);
 bool is_on_draining_node(const State& state, const model::Allocation& alloc);
+/// Some main task ended without being killed.
+bool ended_by_itself(const model::Allocation& alloc);
 /// It is live on a ready node, and nobody has asked for it to move.
 bool is_settled(const State& state, const model::Allocation& alloc);
 /// When its last task ended, and at the latest when the row was last written.

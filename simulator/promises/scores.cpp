@@ -168,6 +168,7 @@ class Scores final : public Promise {
           outlook.removed.push_back(before);
         // One that moves is stopped before all placements or just before its own, which the rows do not tell.
         moves = moves || (after != nullptr && is_migrating(*after));
+        if (after != nullptr && is_migrating(*after) && !is_replaced(change, *after)) return std::nullopt;
         // An update in place may move an allocation in or out of a spread.
         if (after != nullptr && !has_version(*before, *after->job)) return std::nullopt;
       } else if (after->metrics == nullptr || is_per_node(*after->job) || !after->preempted_allocations.empty()) {

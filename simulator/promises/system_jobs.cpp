@@ -51,7 +51,8 @@ class SystemJobs final : public Promise {
           if (is_wanted && !has_ended_on(group, *node) && has_room(moment.state, *group.job, *group.spec, *node))
             debts.push_back(fmt::format("{} does not run on {}, which has room", group.title(), node->name));
         } else if (node->ready() && !past_.is_held(moment.state, group) &&
-                   (group.count() == 0 || may_run_on(*group.job, *group.spec, *node) == false)) {
+                   (group.count() == 0 ||
+                    (!may_finish(group, **there) && may_run_on(*group.job, *group.spec, *node) == false))) {
           debts.push_back(fmt::format("{} stays on {}, where it is not wanted", title_of(**there), node->name));
         }
       }
@@ -63,6 +64,10 @@ class SystemJobs final : public Promise {
     std::uint64_t disturbances = 0;
     std::deque<WallTime> times;
   };
+
+  static bool may_finish(const Group& group, const model::Allocation& alloc) {
+    return is_batch(*group.job) && has_version(alloc, *group.job);
+  }
 
   bool has_ended_on(const Group& group, const model::Node& node) const {
     const Endings& endings = past_.endings(*group.job, group.spec->name);
