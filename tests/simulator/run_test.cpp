@@ -268,7 +268,7 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
                                 scenario_path("mutants-reads") + " " + scenario_path("mutants-snapshots");
   const Output bench =
       run_program(std::string(NOMAD_SIM_MUTANTS) + " mutants " + scenarios +
-                  " --only K01,K03,K04,K06,K09,K12,K16,K17,K22,K23,K27,K32,K37,K43,M02,M05,M10,M16,M41,M42"
+                  " --only K01,K03,K04,K06,K09,K12,K16,K17,K20,K22,K23,K27,K32,K37,K43,M02,M05,M10,M16,M41,M42"
                   " --base-seeds 1 --budget 120s --no-control");
   EXPECT_EQ(bench.code, 0) << bench.text;
   for (const char* invariant : {"MONO", "COMPLETE", "ELECT", "STEADY", "HEAL", "SMSAFE", "IMMUTABLE", "QUORUM", "LIN",
