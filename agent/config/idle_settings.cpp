@@ -47,7 +47,6 @@ constexpr IdleSettings idle_rows[] = {
     {"services and templates use the agent's Consul token",
      "consul.service_identity consul.task_identity consul.service_auth_method consul.task_auth_method "
      "client.template.use_client_consul_token=true"},
-    {"identities get extra claims from their namespace only", "vault.default_identity.extra_claims"},
     {"CSI claims are released at once, and plugins are not stored",
      "server.csi_volume_claim_gc_interval server.csi_volume_claim_gc_threshold server.csi_plugin_gc_threshold"},
     {"metrics are not sent to Circonus", "telemetry.circonus_*"},

@@ -317,6 +317,8 @@ constexpr Setting rows[] = {
     {"vault.default_identity.file", "Tasks have it in `secrets/nomad_vault_NAME.jwt`, too."},
     {"vault.default_identity.filepath", "Another path for that file."},
     {"vault.default_identity.ttl", "How long it is valid. It is renewed in time. Default: for ever."},
+    {"vault.default_identity.extra_claims",
+     "Claims that all tokens for this Vault get, such as `workload = \"${job.namespace}:${job.id}\"`."},
 };
 
 }  // namespace

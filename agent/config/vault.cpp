@@ -75,6 +75,7 @@ core::jobspec::VaultClusters vaults_of_server(const AgentConfig& config) {
     auto& identity = out[vault.name].default_identity;
     const VaultIdentity& wanted = vault.default_identity;
     if (core::describe::equal(wanted, VaultIdentity{})) continue;
+    out[vault.name].extra_claims = wanted.extra_claims;
     identity.emplace();
     identity->audience = wanted.aud;
     identity->env = wanted.env;

@@ -15,8 +15,10 @@ namespace core::jobspec {
 struct VaultCluster {
   /// For tasks that have none of their own; its name is made of the cluster's.
   std::optional<model::WorkloadIdentity> default_identity;
+  /// Added to each token that a task logs in with, also to that of its own identity. They are not stored in jobs.
+  std::map<std::string, std::string> extra_claims;
 };
-BOOST_DESCRIBE_STRUCT(VaultCluster, (), (default_identity))
+BOOST_DESCRIBE_STRUCT(VaultCluster, (), (default_identity, extra_claims))
 using VaultClusters = std::map<std::string, VaultCluster>;
 
 /// "vault_default": the identity that a task logs in with.

@@ -52,7 +52,8 @@ const model::Vault* vault_block_for(const model::Allocation& alloc, const model:
 }
 
 boost::json::object extra_claims(const state::State& state, const model::Allocation& alloc, const model::Job& job,
-                                 const std::string& task, const model::WorkloadIdentity& identity) {
+                                 const std::string& task, const model::WorkloadIdentity& identity,
+                                 const std::map<std::string, std::string>& of_servers) {
   boost::json::object out;
   const auto namespace_ = state.find_namespace(alloc.namespace_);
   if (namespace_ == nullptr) return out;
@@ -60,6 +61,7 @@ boost::json::object extra_claims(const state::State& state, const model::Allocat
   for (const std::string& name : identity.extra_claims)
     if (const auto one = namespace_->optional_extra_claims.find(name); one != namespace_->optional_extra_claims.end())
       wanted[name] = one->second;
+  for (const auto& [name, value] : of_servers) wanted[name] = value;
   if (wanted.empty()) return out;
   Values values = values_of(state, alloc, job, task);
   const model::Vault* const vault = vault_block_for(alloc, job, task, identity);

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import json
 import os
 import stat
 import threading
@@ -71,6 +73,16 @@ class Matters(support.TestCase):
         self.vault.trust(agent, lease)
         return agent
 
+    def a_token_for_vault_has_the_extra_claims_of_the_servers(self) -> None:
+        agent = self.trusted_agent(more='vault { default_identity { extra_claims { who = "${job.namespace}:${job.id}" } } }')
+        self.run_job(agent, "reader", task="""vault {}
+identity { name = "vault_default" aud = ["%s"] file = true }
+identity { name = "other" aud = ["other"] file = true }""" % vault_double.AUDIENCE)
+        alloc, = agent.running("reader")
+        for name, wanted in (("vault_default", {"who": "default:reader"}), ("other", None)):
+            claims = self.text(agent, alloc, f"secrets/nomad_{name}.jwt").split(".")[1]
+            self.assertEqual(json.loads(base64.urlsafe_b64decode(claims + "==")).get("extra_claims"), wanted)
+
     def a_task_has_a_token_and_reads_secrets(self) -> None:
         agent = self.trusted_agent()
         self.vault.put_secret("db", password="first")
@@ -118,6 +130,9 @@ class DoubleTest(Matters):
         super().setUp()
         self.vault = VaultDouble().start()
         self.addCleanup(self.vault.stop)
+
+    def test_a_token_for_vault_has_the_extra_claims_of_the_servers(self) -> None:
+        self.a_token_for_vault_has_the_extra_claims_of_the_servers()
 
     def test_a_task_has_a_token_and_reads_secrets(self) -> None:
         self.a_task_has_a_token_and_reads_secrets()

@@ -37,6 +37,12 @@ std::string lasting_token_id(const model::Allocation& alloc, const std::string& 
   return base::uuid_of(describe::hash_of(whose), describe::hash_of(whose + '/'));
 }
 
+std::map<std::string, std::string> claims_for_vault(const View& view, const model::WorkloadIdentity& identity) {
+  for (const auto& [name, cluster] : view.vaults())
+    if (identity.name == jobspec::vault_identity_name(name)) return cluster.extra_claims;
+  return {};
+}
+
 }  // namespace
 
 Outcome first_root_key(Call& call) {
@@ -89,7 +95,8 @@ Outcome task_identities(Call& call) {
     const bool ends = identity.ttl > Duration{};
     const std::string token_id = ends ? call.rng.uuid() : lasting_token_id(*alloc, name, identity.name);
     const WallTime begins = ends ? call.now.wall : WallTime{alloc->create_time};
-    json::object extra = keyring::extra_claims(call.state(), *alloc, *alloc->job, name, identity);
+    json::object extra =
+        keyring::extra_claims(call.state(), *alloc, *alloc->job, name, identity, claims_for_vault(call.view, identity));
     const json::object claims =
         keyring::claims_of(*alloc, *alloc->job, name, identity, issuer, token_id, begins, std::move(extra));
     tokens[identity.name.empty() ? "default" : identity.name] = keyring::sign_claims(call.state(), claims);

@@ -81,8 +81,7 @@ TEST(VaultSettings, AreCheckedWhereTheyAreUsed) {
             "https://v:1");
   EXPECT_EQ(wrong("vault { enabled = true address = \"http:// x\" }").size(), 1U);
   EXPECT_EQ(wrong("vault { enabled = true name = \"a b\" }").size(), 1U);
-  EXPECT_EQ(wrong("vault { enabled = true default_identity { extra_claims { a = \"b\" } } }").size(), 0U)
-      << "it is warned of";
+  EXPECT_EQ(wrong("vault { enabled = true default_identity { extra_claims { a = \"b\" } } }").size(), 0U);
 }
 
 }  // namespace

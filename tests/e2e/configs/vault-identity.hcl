@@ -1,4 +1,3 @@
-# warns vault.default_identity.extra_claims
 data_dir = "/srv/nomad"
 
 server {
