@@ -171,6 +171,10 @@ void Cluster::place(SlotIndex index, std::string_view alloc_id, std::string_view
   if (const auto at = holdings_.find(index); at != holdings_.end()) holdings_.erase(at);
 }
 
+void Cluster::place_elsewhere(const model::Node& node, std::string_view alloc_id, std::string_view group) {
+  live_.insert_or_assign(std::string(alloc_id), Live{no_slot, &node, group});
+}
+
 Holdings& Cluster::holdings(SlotIndex index) {
   if (const auto at = holdings_.find(index); at != holdings_.end()) return at->second;
   Holdings& made = holdings_.emplace(index, Holdings(*slots_[index].node)).first->second;

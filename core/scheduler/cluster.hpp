@@ -81,6 +81,8 @@ class Cluster {
   /// The plan places an allocation. `group` must outlive this.
   void place(SlotIndex index, std::string_view alloc_id, std::string_view group,
              const model::AllocatedResources& resources);
+  /// The same on a node that only another version of the job may use.
+  void place_elsewhere(const model::Node& node, std::string_view alloc_id, std::string_view group);
   /// Ports and cores held on a node.
   Holdings& holdings(SlotIndex index);
 

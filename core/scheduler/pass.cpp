@@ -91,6 +91,8 @@ void Pass::switch_to(const model::Job& older) {
     const model::TaskGroup& group = *(alloc.job != nullptr ? *alloc.job : job_).find_group(alloc.task_group);
     if (const SlotIndex slot = cluster_->find(alloc.node_id); slot != no_slot)
       cluster_->place(slot, alloc.id, group.name, alloc.allocated_resources);
+    else
+      cluster_->place_elsewhere(*snapshot_.node(alloc.node_id), alloc.id, group.name);
     cluster_->volumes().place(alloc.node_id, group, alloc.name);
   }
   selector_.emplace(*cluster_, older, algorithm_, node_limit_, rng_);

@@ -291,4 +291,24 @@ TEST_F(ServiceRepair, IsDeadWhenItIsStoppedDuringADelay) {
   EXPECT_EQ(job_status(), model::JobStatus::dead);
 }
 
+TEST_F(ServiceRepair, CountsWhatItPlacesForOneVersionInTheSpreadOfAnother) {
+  add_node_in("dc2");
+  model::Job job = service(2, "a", 1, 1);
+  job.spreads.push_back({"${node.unique.name}", 100, {}});
+  deploy(job);
+  job.datacenters = {"dc2"};
+  world.run(job);
+  for (const Alloc& alloc : world.live("web"))
+    if (alloc->job->version == 1) fail_and_allow_another(alloc->id);
+  for (const Alloc& alloc : world.live("web")) crash(alloc->id);
+  world.now = world.now + 30s;
+  evaluate();
+  ASSERT_EQ(live(), "0:a 0:a 1:a");
+  // The canary is placed first, so even the first old one has a value to differ from.
+  for (const Alloc& alloc : world.live("web")) {
+    if (alloc->job->version == 1) continue;
+    EXPECT_TRUE(alloc->metrics->score_meta_data.at(0).scores.contains("allocation-spread"));
+  }
+}
+
 }  // namespace
