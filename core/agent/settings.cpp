@@ -23,7 +23,7 @@ void Settings::on(Turn& turn, const world::Reloaded& event) {
     server_.feed(turn, server::SettingsChanged{event.raft_snapshot_threshold, event.raft_snapshot_interval,
                                                event.raft_trailing_logs});
   if (event.settings) replace(turn, *event.settings);
-  if (client_) client_.feed(turn, client::VolumePluginsChanged{});
+  if (client_) client_.feed(turn, client::LookAtHostAgain{});
   turn.log(world::LogLevel::info, "agent", "configuration reloaded");
 }
 

@@ -199,8 +199,8 @@ struct VolumeAnswered {
   world::HostToken token;
   std::expected<std::string, std::string> result;
 };
-/// The operator may have installed or removed host volume plugins.
-struct VolumePluginsChanged {};
+/// After a reload: the operator may have changed hardware, addresses, or plugins of CNI and of host volumes.
+struct LookAtHostAgain {};
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 struct EventKinds
@@ -212,7 +212,7 @@ struct EventKinds
                          world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
                          world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession,
                          world::MeasureTask, world::HostMeasured, world::TaskSocketFailed, VolumeCalled,
-                         VolumePluginsChanged, world::Computed, world::TasksFound> {};
+                         LookAtHostAgain, world::Computed, world::TasksFound> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.

@@ -92,7 +92,7 @@ void CniHost::on(Turn& turn, const ClientStarted&) {
                                  });
 }
 
-void CniHost::on(Turn& turn, const VolumePluginsChanged&) {
+void CniHost::on(Turn& turn, const LookAtHostAgain&) {
   if (!judged_) return;
   send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, folders()},
                                  "the CNI plugins to print their versions",

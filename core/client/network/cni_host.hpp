@@ -23,7 +23,7 @@ class CniHost {
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
   /// The agent sends this at each reload. Plugins and networks are looked for again.
-  void on(Turn& turn, const VolumePluginsChanged&);
+  void on(Turn& turn, const LookAtHostAgain&);
 
   /// The plugins have answered: before that no network is made or removed.
   bool judged() const { return judged_; }

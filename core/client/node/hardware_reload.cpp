@@ -4,7 +4,7 @@
 
 namespace core::client {
 
-void HardwareReload::on(Turn& turn, const VolumePluginsChanged&) {
+void HardwareReload::on(Turn& turn, const LookAtHostAgain&) {
   if (node_.get().id.empty()) return;  // the first fingerprint is under way
   send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{}, "the fingerprint of the host",
                                  [this](Turn& next, const world::HostFingerprinted& host) {

@@ -12,7 +12,7 @@ class HardwareReload {
   HardwareReload(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
 
   /// The agent sends this at each reload.
-  void on(Turn& turn, const VolumePluginsChanged&);
+  void on(Turn& turn, const LookAtHostAgain&);
 
  private:
   const Config& config_;

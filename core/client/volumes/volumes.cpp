@@ -62,7 +62,7 @@ void Volumes::describe(Turn& turn) {
   });
 }
 
-void Volumes::on(Turn& turn, const VolumePluginsChanged&) {
+void Volumes::on(Turn& turn, const LookAtHostAgain&) {
   if (has_started_) host_.fingerprint(turn);
 }
 

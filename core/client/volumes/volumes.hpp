@@ -19,7 +19,7 @@ class Volumes {
 
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const VolumeCalled& called);
-  void on(Turn& turn, const VolumePluginsChanged&);
+  void on(Turn& turn, const LookAtHostAgain&);
   void wake(Turn& turn);
   Instant deadline() const;
 

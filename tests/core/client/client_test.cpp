@@ -31,7 +31,7 @@ TEST(ClientRegistration, AReloadFindsWhatTheHostHasGainedAndLost) {
   rig.has_plugins_ = true;
   rig.run(1min);
   const std::size_t before = rig.calls<rpc::NodeRegister>().size();
-  rig.tell(client::VolumePluginsChanged{});
+  rig.tell(client::LookAtHostAgain{});
   rig.run(1min);
   EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), before) << "nothing has changed";
 
@@ -41,7 +41,7 @@ TEST(ClientRegistration, AReloadFindsWhatTheHostHasGainedAndLost) {
     if (fingerprint != nullptr) asked.push_back(*fingerprint);
     return fingerprint != nullptr;
   };
-  rig.tell(client::VolumePluginsChanged{});
+  rig.tell(client::LookAtHostAgain{});
   rig.run(0s);
   world::HostFingerprinted host = rig.fingerprint();
   host.memory_mb = 16000;
