@@ -16,6 +16,7 @@ class HealthVerdicts final : public Promise {
 
   Wrong starting(const Moment& moment, const Process& process) override {
     plays_processes_ = true;
+    ended(moment, process, false);  // a machine that goes down tells of no end
     runs_[{process.alloc_id, process.task}].since = moment.now;
     return std::nullopt;
   }

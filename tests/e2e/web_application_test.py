@@ -30,19 +30,20 @@ job "backend" {
       mode = "bridge"
       port "http" { to = 8080 }
     }
-    service {
-      name     = "backend"
-      provider = "nomad"
-      port     = "http"
-      check {
-        type     = "http"
-        path     = "/"
-        interval = "1s"
-        timeout  = "1s"
-      }
-    }
     task "server" {
       driver = "raw_exec"
+      # A group's service would stay in the list while its task restarts.
+      service {
+        name     = "backend"
+        provider = "nomad"
+        port     = "http"
+        check {
+          type     = "http"
+          path     = "/"
+          interval = "1s"
+          timeout  = "1s"
+        }
+      }
       config {
         command = "/bin/sh"
         args    = ["-c", "cd $NOMAD_TASK_DIR; echo on $(hostname) >index.html; exec python3 -m http.server 8080"]

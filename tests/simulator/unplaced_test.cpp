@@ -37,8 +37,8 @@ class Unproven : public testing::Test {
     return run_in_folder(folder_, "GITHUB_ACTIONS= " NOMAD_SIM " a.yaml --shrink-time 0s " + flags);
   }
   Output with(const std::string& timeline, const std::string& expect = "", const std::string& flags = "") const {
-    return sim("cluster: {servers: 1, clients: 2}\nuntil: 40s\ntimeline: [" + timeline + "]\n" +
-                   (expect.empty() ? "" : "expect: [" + expect + "]\n"),
+    return sim("cluster: {servers: 1, clients: 2, config: {min_heartbeat_ttl: 2s}}\nuntil: 40s\ntimeline: [" +
+                   timeline + "]\n" + (expect.empty() ? "" : "expect: [" + expect + "]\n"),
                flags);
   }
   std::string file(const std::string& name) const { return run_in_folder(folder_, "cat " + name).text; }
