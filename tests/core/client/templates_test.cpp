@@ -404,5 +404,21 @@ TEST(Templates, CannotReadOrWriteElsewhere) {
   }
 }
 
+TEST(Templates, RestartNoTaskThatCouldNotStartAgain) {
+  Templated rig({made_of("{{ file \"local/a\" }}", "local/a.txt"), made_of("{{ file \"local/b\" }}", "local/b.txt")});
+  start_with(rig, {{"a", "one"}, {"b", "one"}});
+  rig.crash();
+  rig.files_.erase({"a1", "t/local/a"});
+  rig.files_[{"a1", "t/local/b"}] = "two";
+  rig.boot();
+  rig.run(seconds(60));
+  EXPECT_EQ(rig.file("t/local/b.txt"), "two");
+  EXPECT_EQ(rig.running("a1"), 1);
+  EXPECT_EQ(rig.starts(), 1U);
+  rig.files_[{"a1", "t/local/a"}] = "one";
+  rig.run(seconds(60));
+  EXPECT_EQ(rig.starts(), 2U);
+}
+
 }  // namespace
 }  // namespace tests

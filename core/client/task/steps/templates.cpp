@@ -102,9 +102,10 @@ class Templates final : public Step {
     Instant earliest = std::min(tell_missing_at_, inputs_.deadline());
     const bool renders = may_render();
     const bool acts = may_act();
+    const bool may_restart = all_have_rendered();
     for (const One& one : all_) {
       if (renders) earliest = std::min(earliest, one.state.render_at());
-      if (acts) earliest = std::min(earliest, one.state.act_at());
+      if (acts && (may_restart || !one.restarts)) earliest = std::min(earliest, one.state.act_at());
     }
     return earliest;
   }
@@ -136,6 +137,7 @@ class Templates final : public Step {
     std::uint32_t mode = default_mode;
     TemplateState state;
     bool overwrites_source = false;  // so the source is read once
+    bool restarts = false;           // its action is neither a signal nor a script
     TemplateSource::Answer source{};
     std::vector<templates::Dependency> used{};       // for its last text
     std::vector<std::string> missing{};              // in its last rendering
@@ -182,7 +184,8 @@ class Templates final : public Step {
       const TemplateState::Config timing = timing_of(spec, turn.config.templates);
       all_.push_back({all_.size(), *destination, *mode,
                       task_waits_ ? TemplateState(timing) : TemplateState(timing, own, turn.now.instant, turn.rng),
-                      !spec.source_path.empty() && paths.in_alloc(spec.source_path, true) == destination});
+                      !spec.source_path.empty() && paths.in_alloc(spec.source_path, true) == destination,
+                      signal_of(spec).empty() && !runs_script(spec)});
       use(turn, all_.back(), {});
     }
     return {};
@@ -271,7 +274,8 @@ class Templates final : public Step {
   void take_pass(StepTurn& turn) {
     for (TemplateRendering::Result& result : std::exchange(pass_, nullptr)->take()) {
       if (!result.error.empty() && !result.asked_for_more) return fail(turn, result.error);
-      take(turn, all_[result.index], std::move(result));
+      One& one = all_[result.index];
+      take(turn, one, std::move(result));
     }
     if (!task_waits_) add_variables(turn);
     advance(turn);
@@ -316,21 +320,21 @@ class Templates final : public Step {
 
   // ---- the task
 
-  // A restart makes signals and scripts needless: the task begins with what is new.
+  // A restart makes signals and scripts needless: the task begins with what is new. It waits for a template that
+  // lacks its inputs since the agent started, because the next start would, with the task down.
   void act(StepTurn& turn) {
     std::set<std::string> signals;
     std::vector<One*> scripted;
     for (One& one : all_) {
-      if (one.state.act_at() > turn.now.instant) continue;
+      if (one.state.act_at() > turn.now.instant || (one.restarts && !all_have_rendered())) continue;
       // Between two runs. The next one begins with the file as it is then.
       holds_actions_ = !turn.is_running;
       if (holds_actions_) return;
-      if (const std::string signal = signal_of(one.spec(turn)); !signal.empty())
-        signals.insert(signal);
-      else if (runs_script(one.spec(turn)))
+      if (one.restarts) return restart(turn);
+      if (runs_script(one.spec(turn)))
         scripted.push_back(&one);
       else
-        return restart(turn);
+        signals.insert(signal_of(one.spec(turn)));
     }
     for (One& one : all_)
       if (one.state.is_pending() && signals.contains(signal_of(one.spec(turn)))) one.state.acted();
