@@ -113,7 +113,7 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
   hand_over_secrets(task_dir, start.user, user->ids);
   // An agent that is not root can start tasks as the user it is itself.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
-  set_user_variables(spec.env, *user);
+  (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
   return {};
 }
 

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstdio>
+#include <cstdlib>
 #include <iterator>
 #include <memory>
 #include <string_view>
@@ -65,6 +66,18 @@ bool is_user_variable(const std::string& pair) {
 
 void set_user_variables(std::vector<std::string>& env, const User& user) {
   copy_user_variables(env, {"USER=" + user.name, "LOGNAME=" + user.name, "HOME=" + user.home});
+}
+
+void complete_user_variables(std::vector<std::string>& env, const User& user) {
+  std::vector<std::string> chosen;
+  for (const auto& [name, value] : {std::pair{"USER", user.name}, {"LOGNAME", user.name}, {"HOME", user.home}}) {
+    const std::string start = std::string(name) + "=";
+    const auto given = std::ranges::find_if(env, [&](const std::string& pair) { return pair.starts_with(start); });
+    const char* const agents = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nothing sets one
+    const bool is_from_job = given != env.end() && (agents == nullptr || *given != start + agents);
+    chosen.push_back(is_from_job ? *given : start + value);
+  }
+  copy_user_variables(env, chosen);
 }
 
 void copy_user_variables(std::vector<std::string>& env, const std::vector<std::string>& of_task) {

@@ -26,6 +26,8 @@ std::expected<User, NoUser> find_user(const std::string& name, const std::string
 
 /// Replaces USER, LOGNAME and HOME in `env` ("NAME=value").
 void set_user_variables(std::vector<std::string>& env, const User& user);
+/// The same for those that `env` lacks or has inherited from the agent.
+void complete_user_variables(std::vector<std::string>& env, const User& user);
 /// Replaces them in `env` by those that `of_task` has.
 void copy_user_variables(std::vector<std::string>& env, const std::vector<std::string>& of_task);
 

@@ -232,6 +232,15 @@ TEST_F(TaskTest, RunsAsItsUserWhoOwnsItsSecrets) {
   EXPECT_EQ(log("web.stdout.0"), "nobody\nx\n");
 }
 
+TEST_F(TaskTest, KeepsTheHomeThatItsJobSetsForItsUser) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, to start programs as another user";
+  auto task = shell_task("echo $HOME $USER");
+  task.user = "nobody";
+  task.env["HOME"] = "/srv/shop";
+  EXPECT_EQ(run(task).exit_code, 0) << log("web.stderr.0");
+  EXPECT_EQ(log("web.stdout.0"), "/srv/shop nobody\n");
+}
+
 TEST_F(TaskTest, TakesSignalsAndIsKilledAlthoughItIgnoresThem) {
   Agent agent(sandbox.config());
   make_alloc_dir(agent);
