@@ -69,7 +69,7 @@ class SystemGroupPass {
   bool needs_deployment(const model::Deployment* deployment) const {
     if (!rollout_.governs(group_) || (deployment != nullptr && !deployment->active())) return false;
     const bool changes = !found_.outdated.empty() || !found_.in_place.empty();
-    return !found_.has_run() || (changes && !job_.stable);  // stable: its deployment has been collected
+    return changes ? !job_.stable : !found_.has_run();  // stable: its deployment has been collected
   }
 
   void take_stock() {

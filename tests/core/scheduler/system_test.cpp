@@ -424,4 +424,20 @@ TEST_F(OnAllNodes, AVersionThatLosesItsNodesBeforeItIsHealthyIsNotStable) {
   EXPECT_FALSE(world.state.job("default", "logs")->stable);
 }
 
+TEST_F(OnAllNodes, AStableVersionGetsNoSecondDeploymentWhenAllTracesOfItAreCollected) {
+  run_first(2, version("1"));
+  world.apply(state::UpdateNodeEligibility{"n1", model::Eligibility::ineligible, {}, {}, world.now});
+  world.run(version("2"));
+  const Alloc tried = of_release("2").at(0);
+  report_healthy(*tried);
+  evaluate();
+  ASSERT_EQ(deployment().status, DeploymentStatus::successful);
+  world.report(tried->id, ClientStatus::failed);
+  world.apply(state::DeleteEvals{{}, {tried->id}, {deployment().id}});
+  world.apply(state::UpdateNodeEligibility{"n1", model::Eligibility::eligible, {}, {}, world.now});
+  evaluate();
+  EXPECT_FALSE(of_release("2").empty());
+  EXPECT_FALSE(deployment().active());
+}
+
 }  // namespace
