@@ -83,7 +83,8 @@ std::expected<std::optional<Value>, std::string> Context::find(const Dependency&
 Result Context::read(const Dependency& wanted, const Value& otherwise) {
   auto found = find(wanted);
   if (!found) return Fault(found.error());
-  return *found && !(*found)->is_nil() ? std::move(**found) : otherwise;
+  if (!*found || (*found)->is_nil()) return otherwise;
+  return std::move(**found);
 }
 
 std::string Context::draw(std::size_t size, std::string_view purpose) {

@@ -105,10 +105,10 @@ std::string removal_of_rules(std::string_view listed) {
 
 // In this order, because a network gets its namespace and its address before its rules.
 world::RunProgram list_rules_and_users() {
-  return {.argv = {"sh", "-c",
-                   "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "
-                   "cat /var/run/cni/nomad/* /var/lib/cni/networks/nomad/*; true; }",
-                   "sh", std::string(users_heading)},
+  constexpr const char* script =
+      "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "
+      "cat /var/run/cni/nomad/* /var/lib/cni/networks/nomad/*; true; }";
+  return {.argv = {"sh", "-c", script, "sh", std::string(users_heading)},
           .timeout = listing_patience,
           .output_limit = longest_listing};
 }
