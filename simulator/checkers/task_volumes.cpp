@@ -36,9 +36,9 @@ std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world:
   auto& moves = moves_[node];
   Folders& folders = folders_[node];
   if (const auto* made = std::get_if<world::AllocDirMade>(&event); made != nullptr && made->error.empty()) {
-    folders[made->alloc_id] = true;
     const auto move = moves.find(made->alloc_id);
     if (move != moves.end() && !move->second.empty()) {
+      folders[made->alloc_id] = true;
       if (const auto from = folders.find(move->second); from != folders.end()) from->second = false;
       coverage_.reached("an allocation took over the data of the one before it");
     }
@@ -85,8 +85,9 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
                            mount.source);
   if (!task->volume_mounts.empty()) coverage_.reached("a task started with a host volume");
   if (!keeps_data(*group)) return std::nullopt;
-  // The last one before it that had folders here has the data. Those that never came to have any are passed over.
-  const Folders& folders = folders_[id];
+  // The last one before it that ran here, or took data over, has the data. The others are passed over.
+  Folders& folders = folders_[id];
+  folders.try_emplace(alloc->id, true);
   const model::Allocation* before = client->alloc(alloc->previous_allocation);
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
   if (before == nullptr || !folders.at(before->id)) return std::nullopt;

@@ -33,10 +33,11 @@ class Handover final : public Promise {
   }
 
  private:
-  // Null if it is gone, or was ever unknown or lost.
+  // Null if it is gone, has failed, or was ever unknown or lost.
   static Alloc heard(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
-    return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;
+    const bool is_heard = alloc != nullptr && alloc->alloc_states.empty();
+    return is_heard && alloc->client_status != model::ClientStatus::failed ? alloc : nullptr;
   }
 
   static std::int64_t memory_of_task(const model::Allocation& alloc, const std::string& name) {

@@ -37,7 +37,7 @@ class Launches final : public Promise {
       const auto period = period_of(*job.periodic);
       const auto busy = busy_at_.find(job.id);
       if (!period || busy == busy_at_.end() || !is_over(moment.now, busy->second, *period)) continue;
-      if (!job.periodic->prohibit_overlap || !has_open_child(moment.state, job))
+      if (!job.periodic->prohibit_overlap || !(has_open_child(moment.state, job) || has_stopping_child(moment, job)))
         debts.push_back(fmt::format("periodic job {} is not launched", job.id));
     }
   }
@@ -57,6 +57,13 @@ class Launches final : public Promise {
       return !found;
     });
     return found;
+  }
+
+  static bool has_stopping_child(const Moment& moment, const model::Job& parent) {
+    return std::ranges::any_of(moment.groups, [&](const Group& group) {
+      return group.job != nullptr && group.job->parent_id == parent.id &&
+             !std::ranges::all_of(group.allocs, [](const Alloc& alloc) { return alloc->client_terminal(); });
+    });
   }
 
   Wrong judge_launch(const Change& change, const model::Job& child) {

@@ -59,8 +59,9 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
     }
   const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
   disturbances_ += is_evicted ? 1 : 0;
-  // It failed while the plan that preempts it was under way.
-  if (is_evicted && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
+  // It failed while the plan that preempts or moves it was under way.
+  const bool is_moved = !before->server_terminal() && after.desired_description == "alloc is being migrated";
+  if ((is_evicted || is_moved) && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
     endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
   if (before->terminal() || !after.terminal() || runs_beside(after) || !after.next_allocation.empty()) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};

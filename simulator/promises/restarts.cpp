@@ -123,6 +123,9 @@ class Restarts final : public Promise {
     const model::TaskGroup& group = spec_of(alloc);
     return !group.volumes.empty() || std::ranges::any_of(group.tasks, [&](const model::Task& task) {
       if (!task.templates.empty() || !task.artifacts.empty() || task.vault) return true;
+      // A wait that has begun goes on after an update in place.
+      const auto runs = runs_.find({alloc.id, task.name});
+      if (runs != runs_.end() && runs->second.ended_at && runs->second.version != alloc.job->version) return true;
       const model::RestartPolicy policy = policy_of(alloc, task);
       const Duration longest = policy.mode == "delay" ? policy.interval : 2 * policy.delay;
       return active != active_at_.end() && !is_over(moment.now, active->second, longest);

@@ -193,6 +193,15 @@ bool may_preempt(const State& state, const model::Job& job) {
 void owe_placement(const Moment& moment, const Group& group, const model::Job* older, const std::string& what,
                    Debts& debts) {
   if (!group.is_blocked) return debts.push_back(what + ", and no evaluation waits for room");
+  // One whose plans lost against others is tried again within a minute.
+  bool has_lost = false;
+  moment.state.evals_of_job(group.job->namespace_, group.job->id, [&](const Ref<model::Evaluation>& eval) {
+    has_lost = eval->status == model::EvalStatus::blocked &&
+               eval->triggered_by == model::EvalTrigger::max_plan_attempts &&
+               moment.now < WallTime{eval->modify_time} + 1min;
+    return !has_lost;
+  });
+  if (has_lost) return;
   const auto takes = [&](const model::Job& job) {
     return std::ranges::find_if(moment.nodes, [&](const Ref<model::Node>& node) {
       return has_room(moment.state, job, *job.find_group(group.spec->name), *node);

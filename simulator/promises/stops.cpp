@@ -65,17 +65,18 @@ class Stops final : public Promise {
     if (!is_per_node(*group.job) && !is_canary(*alloc) && alloc->index() >= group.count()) return true;
     if ((is_old || is_per_node(*group.job)) && may_run_on(*group.job, *group.spec, *state.node(alloc->node_id)) != true)
       return true;
-    return is_surplus(group, *alloc);
+    return is_surplus(state, group, *alloc);
   }
 
-  bool is_surplus(const Group& group, const model::Allocation& alloc) const {
+  bool is_surplus(const State& state, const Group& group, const model::Allocation& alloc) const {
     const std::string& place = Past::place_of(alloc);
     const Endings& endings = past_.endings(*group.job, alloc.task_group);
     std::int64_t others = 0;
     for (const Alloc& other : group.allocs) {
       const bool is_done = is_batch(*group.job) && other->client_status == model::ClientStatus::complete;
       if (other->id == alloc.id || (other->server_terminal() && !is_done)) continue;
-      if (is_canary(*other) != is_canary(alloc) || (other->terminal() && !is_done && !other->next_allocation.empty()))
+      if (is_on_trial(state, *other) != is_on_trial(state, alloc) ||
+          (other->terminal() && !is_done && !other->next_allocation.empty()))
         continue;
       if (Past::place_of(*other) == place && (!other->terminal() || is_done)) return true;
       ++others;

@@ -72,7 +72,8 @@ class SystemJobs final : public Promise {
   bool has_ended_on(const Group& group, const model::Node& node) const {
     const Endings& endings = past_.endings(*group.job, group.spec->name);
     const auto found = endings.find(node.id);
-    return found != endings.end() && found->second.version == group.job->version;
+    return found != endings.end() && (found->second.version == group.job->version ||
+                                      (!is_batch(*group.job) && found->second.index > group.job->job_modify_index));
   }
 
   bool is_looping(WallTime now, const model::Allocation& placed) {
