@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/scheduler/reconcile.hpp"
+
 namespace core::scheduler {
 
 bool was_healthy(const model::Allocation& alloc) {
@@ -17,6 +19,7 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
   for (const model::Allocation* alloc : allocs) {
     if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
     if (has_canary_mark(*alloc) && alloc->terminal()) continue;  // it never took the place of an old allocation
+    if (alloc->desired_description == not_needed) continue;      // nor did one that a promotion made surplus
     proven_.insert(alloc->index());
     if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
   }

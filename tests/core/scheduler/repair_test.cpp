@@ -1,6 +1,7 @@
 // A service stays at its count, with the right version and each index once, whatever its deployment does.
 #include <gtest/gtest.h>
 
+#include "core/scheduler/progress.hpp"
 #include "tests/core/scheduler/web_job.hpp"
 
 namespace {
@@ -309,6 +310,20 @@ TEST_F(ServiceRepair, CountsWhatItPlacesForOneVersionInTheSpreadOfAnother) {
     if (alloc->job->version == 1) continue;
     EXPECT_TRUE(alloc->metrics->score_meta_data.at(0).scores.contains("allocation-spread"));
   }
+}
+
+TEST_F(ServiceRepair, CountsNoSurplusCanaryAsProgress) {
+  deploy(service(1, "a", 1, 2));
+  world.run(service(1, "b", 1, 2));
+  report_all_healthy();
+  promote();
+  evaluate();
+  ASSERT_EQ(live(), "0:b");
+  std::vector<const model::Allocation*> allocs;
+  for (const Alloc& alloc : world.allocs("web")) allocs.push_back(alloc.get());
+  const core::scheduler::Progress progress(deployment().id, allocs);
+  EXPECT_TRUE(progress.is_proven(0));
+  EXPECT_FALSE(progress.is_proven(1));
 }
 
 }  // namespace
