@@ -45,6 +45,9 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
     if (!alloc->next_allocation.empty()) return true;  // it is unknown, and another has its place
     // A system job wants nothing on a node that is silent.
     if (plan->job->type == "system" && !promises::is_on_ready_node(*commit.before, *alloc)) return true;
+    // Nor does it wait for a node that has no room for the new version, or was silent when the plan was made.
+    const bool stays_old = alloc->job->version != plan->job->version && !updated.contains(alloc->id);
+    if (plan->job->type == "system" && stays_old) return true;
     Group& group = groups[alloc->task_group];
     if (!core::scheduler::is_well(*alloc))
       ++group.unhealthy;

@@ -84,10 +84,10 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
         return fmt::format("{} of {} starts, and no CSI volume is mounted at {}", task->name, alloc->name,
                            mount.source);
   if (!task->volume_mounts.empty()) coverage_.reached("a task started with a host volume");
-  if (!keeps_data(*group)) return std::nullopt;
-  // The last one before it that ran here, or took data over, has the data. The others are passed over.
   Folders& folders = folders_[id];
   folders.try_emplace(alloc->id, true);
+  if (!keeps_data(*group)) return std::nullopt;
+  // The last one before it that ran here, or took data over, has the data. The others are passed over.
   const model::Allocation* before = client->alloc(alloc->previous_allocation);
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
   if (before == nullptr || !folders.at(before->id)) return std::nullopt;

@@ -24,7 +24,8 @@ std::optional<std::string> Woken::committed(const Commit& commit) {
       commit.command == nullptr ? nullptr : std::get_if<core::state::DeleteEvals>(commit.command);
   if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
   for (const std::string& id : garbage->alloc_ids)
-    if (const auto alloc = commit.before->alloc(id); alloc && alloc->client_status == core::model::ClientStatus::failed)
+    if (const auto alloc = commit.before->alloc(id);
+        alloc && alloc->client_status != core::model::ClientStatus::complete)
       collected_at_[alloc->job_id] = commit.entry.index.value;
   return std::nullopt;
 }

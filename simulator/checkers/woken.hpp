@@ -30,7 +30,7 @@ class Woken final : public Checker {
   core::raft::Term term_;
   std::uint64_t index_ = 0;                // of the state that was looked at last
   std::map<std::string, TrueTime> since_;  // evaluations: the leader idle, and room for them, at each look since then
-  // By job: when a failed allocation of it was last collected. Its instance is then empty, which wakes nothing.
+  // By job: when a failed or lost allocation of it was last collected. Its instance is then empty, which wakes nothing.
   std::map<std::string, std::uint64_t> collected_at_;
 };
 

@@ -22,7 +22,8 @@ class Handover final : public Promise {
     for (const Process& other : *processes) {
       const Alloc owner = heard(moment.state, other.alloc_id);
       if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
-      if (owner->id == alloc->previous_allocation && !past_.silent_since(owner->node_id))
+      const bool has_failed = owner->client_status == model::ClientStatus::failed;
+      if (owner->id == alloc->previous_allocation && !past_.silent_since(owner->node_id) && !has_failed)
         return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
                            alloc->node_name, title_of(*owner), owner->node_name);
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
@@ -33,11 +34,10 @@ class Handover final : public Promise {
   }
 
  private:
-  // Null if it is gone, has failed, or was ever unknown or lost.
+  // Null if it is gone, or was ever unknown or lost.
   static Alloc heard(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
-    const bool is_heard = alloc != nullptr && alloc->alloc_states.empty();
-    return is_heard && alloc->client_status != model::ClientStatus::failed ? alloc : nullptr;
+    return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;
   }
 
   static std::int64_t memory_of_task(const model::Allocation& alloc, const std::string& name) {

@@ -122,12 +122,14 @@ class Lifecycle final : public Promise {
   }
 
   Wrong judge_complete(const model::Allocation& alloc, const Seen& seen) const {
+    const bool has_begun =
+        std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
     for (const model::Task& task : spec_of(alloc).tasks) {
       const auto state = alloc.task_states.find(task.name);
       if (state == alloc.task_states.end() || state->second.state != model::TaskRunState::dead)
         return fmt::format("and its task {} is not dead", task.name);
       if (state->second.failed) return fmt::format("and its task {} has failed", task.name);
-      if (has_hook(task, "poststop") && is_plain(alloc) && !seen.started.contains(task.name))
+      if (has_hook(task, "poststop") && has_begun && is_plain(alloc) && !seen.started.contains(task.name))
         return fmt::format("and its poststop task {} has not run", task.name);
     }
     return std::nullopt;

@@ -109,7 +109,10 @@ class Restarts final : public Promise {
   bool may_wait(const Moment& moment, const model::Allocation& alloc) const {
     bool is_room_held = false;
     moment.state.allocs_of_node(alloc.node_id, [&](const Alloc& other) {
-      is_room_held = other->server_terminal() && !other->client_terminal();
+      const auto goes_on = [](const auto& task) { return task.second.state != model::TaskRunState::dead; };
+      is_room_held = other->client_status == model::ClientStatus::failed
+                         ? std::ranges::any_of(other->task_states, goes_on)
+                         : other->server_terminal() && !other->client_terminal();
       return !is_room_held;
     });
     const Alloc previous = moment.state.alloc(alloc.previous_allocation);

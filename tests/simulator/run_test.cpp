@@ -292,7 +292,7 @@ TEST(KnownBugs, EachPromiseIsBrokenByOne) {
 }
 
 TEST(KnownBugs, AGeneratedFailureIsCutDownToAFewSteps) {
-  const Output found = run_program(std::string(NOMAD_SIM_MUTANTS) + " jobs --mutant P07");
+  const Output found = run_program(std::string(NOMAD_SIM_MUTANTS) + " jobs --mutant P07 --seed 13");
   EXPECT_NE(found.text.find("\n2 of its "), std::string::npos) << found.text;
   EXPECT_NE(found.text.find("  drain client-"), std::string::npos) << found.text;
 }

@@ -164,7 +164,9 @@ RC_GTEST_PROP(SchedulerProperty, GivesEveryFailureAReason, ()) {
   const auto eval = happen(world, nodes);
   const auto scheduled = world.plan(eval);
   for (const auto& [group, queued] : scheduled.eval.queued_allocations) {
-    RC_ASSERT((queued > 0) == scheduled.eval.failed_tg_allocs.contains(group));
+    // A job for all nodes also says why it fits none, and has nothing queued then.
+    const bool has_reason = scheduled.eval.failed_tg_allocs.contains(group);
+    RC_ASSERT((queued > 0 ? has_reason : !has_reason || eval.type.starts_with("sys")));
     if (queued == 0) continue;
     const model::AllocMetric& metric = scheduled.eval.failed_tg_allocs.at(group);
     RC_ASSERT(metric.coalesced_failures == queued - 1);
