@@ -48,7 +48,8 @@ class SystemGroupPass {
     const model::DeploymentState before = part_.state;
     const bool begins = !part_.known && needs_deployment(deployment);
     is_deployed_ = begins || (part_.known && deployment != nullptr && deployment->active());
-    if (begins) part_.state.desired_canaries = canaries_for(*group_.update, found_.outdated.size());
+    // A stable version has been tried: it was only scaled since, or all traces of that are collected.
+    if (begins && !job_.stable) part_.state.desired_canaries = canaries_for(*group_.update, found_.outdated.size());
     take_stock();
     fill_vacancies();
     replace_outdated();
@@ -69,7 +70,7 @@ class SystemGroupPass {
   bool needs_deployment(const model::Deployment* deployment) const {
     if (!rollout_.governs(group_) || (deployment != nullptr && !deployment->active())) return false;
     const bool changes = !found_.outdated.empty() || !found_.in_place.empty();
-    return changes ? !job_.stable : !found_.has_run();  // stable: its deployment has been collected
+    return !found_.has_run() || (changes && !job_.stable);  // stable: its deployment has been collected
   }
 
   void take_stock() {

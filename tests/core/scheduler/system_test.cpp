@@ -424,12 +424,13 @@ TEST_F(OnAllNodes, AVersionThatLosesItsNodesBeforeItIsHealthyIsNotStable) {
   EXPECT_FALSE(world.state.job("default", "logs")->stable);
 }
 
-TEST_F(OnAllNodes, AStableVersionGetsNoSecondDeploymentWhenAllTracesOfItAreCollected) {
+TEST_F(OnAllNodes, AStableVersionNeedsNoSecondPromotionWhenAllTracesOfItAreCollected) {
   run_first(2, version("1"));
   world.apply(state::UpdateNodeEligibility{"n1", model::Eligibility::ineligible, {}, {}, world.now});
-  world.run(version("2"));
+  world.run(version("2", 1, 50));
   const Alloc tried = of_release("2").at(0);
   report_healthy(*tried);
+  promote();
   evaluate();
   ASSERT_EQ(deployment().status, DeploymentStatus::successful);
   world.report(tried->id, ClientStatus::failed);
@@ -437,7 +438,7 @@ TEST_F(OnAllNodes, AStableVersionGetsNoSecondDeploymentWhenAllTracesOfItAreColle
   world.apply(state::UpdateNodeEligibility{"n1", model::Eligibility::eligible, {}, {}, world.now});
   evaluate();
   EXPECT_FALSE(of_release("2").empty());
-  EXPECT_FALSE(deployment().active());
+  EXPECT_FALSE(deployment().requires_promotion());
 }
 
 }  // namespace
