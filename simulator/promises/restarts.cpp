@@ -115,9 +115,10 @@ class Restarts final : public Promise {
                          : other->server_terminal() && !other->client_terminal();
       return !is_room_held;
     });
-    const Alloc previous = moment.state.alloc(alloc.previous_allocation);
-    if (is_room_held || (previous != nullptr && previous->server_terminal() && !previous->client_terminal()))
-      return true;
+    if (is_room_held) return true;
+    for (Alloc previous = moment.state.alloc(alloc.previous_allocation); previous != nullptr;
+         previous = moment.state.alloc(previous->previous_allocation))
+      if (previous->server_terminal() && !previous->client_terminal()) return true;
     const auto awaits_driver = [](const auto& task) {  // it pulls an image, and has said so
       return !task.second.events.empty() && task.second.events.back().type == "Driver";
     };
