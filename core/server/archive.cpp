@@ -62,7 +62,10 @@ class Headers {
   /// Whether more is still to come than an archive may hold: then nothing of it need be unpacked.
   bool promise_too_much(std::string_view tar) {
     while (next_ <= max_archive_bytes && next_ + tar_block <= tar.size()) {
-      const auto size = octal(tar.substr(next_ + 124, 12));
+      // A damaged header promises nothing. It is reported when all is unpacked.
+      const std::string_view header = tar.substr(next_, tar_block);
+      const bool is_whole = octal(header.substr(148, 8)) == tar_header_sum(header);
+      const auto size = is_whole ? octal(header.substr(124, 12)) : std::nullopt;
       next_ += tar_block + std::min<std::uint64_t>(size.value_or(0), max_archive_bytes + 1);
       next_ = (next_ + tar_block - 1) / tar_block * tar_block;
     }

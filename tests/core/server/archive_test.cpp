@@ -6,6 +6,7 @@
 
 #include "core/server/archive.hpp"
 #include "core/server/snapshots.hpp"
+#include "core/server/tar.hpp"
 
 namespace tests {
 namespace {
@@ -145,6 +146,10 @@ TEST(Archive, ThatPromisesTooMuchIsNotUnpacked) {
   std::string tar(512, '\0');
   tar.replace(0, 9, "state.bin");
   tar.replace(124, 11, "30000000000");
+  const auto damaged = open_archive(packed(tar + std::string(1 << 20, 'x')));
+  ASSERT_FALSE(damaged);
+  EXPECT_EQ(damaged.error(), "the archive holds no tar header at offset 0 (unpacked)") << "it lacks its checksum";
+  tar.replace(148, 7, fmt::format("{:07o}", core::server::tar_header_sum(tar)));
   const auto opened = open_archive(packed(tar + std::string(1 << 20, 'x')));
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error(), "the archive holds more than 1073741824 bytes");
