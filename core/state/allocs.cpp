@@ -1,4 +1,5 @@
 // Allocations as their clients and operators change them (client-internals; server-internals §10).
+#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -131,7 +132,11 @@ void Apply::touch_services(const model::Allocation* before, const model::Allocat
   const auto offered = [](const model::Allocation* alloc) -> const std::vector<model::ServiceInstance>& {
     return alloc != nullptr && alloc->lists_services() ? alloc->services : nothing;
   };
-  if (offered(before) == offered(after)) return;
+  const auto is_same = [](model::ServiceInstance one, const model::ServiceInstance& other) {
+    one.while_pending = other.while_pending;
+    return one == other;
+  };
+  if (std::ranges::equal(offered(before), offered(after), is_same)) return;
   touch_table(Table::services);
   for (const model::Allocation* alloc : {before, after})
     for (const model::ServiceInstance& service : offered(alloc)) touch(watch::service(alloc->namespace_, service.name));

@@ -105,6 +105,7 @@ class ServicesTest(support.TestCase):
         agent = self.dev_agent()
         self.run_job(agent, "greeter", group=GROUP)
         wait_until(lambda: self.instances(agent, "greeter"), "it is listed")
+        agent.running("greeter")  # an instance has the ModifyIndex of its allocation
         answer = agent.get("/v1/service/greeter")
         index = answer.headers["X-Nomad-Index"]
         self.run_job(agent, "other")
