@@ -163,7 +163,8 @@ void StartedTask::expect_templates() {
   for (const model::Template& one : task_.templates) {
     if (!one.envvars) continue;
     const std::string& text = one.embedded_tmpl;
-    if (text.empty() || !one.left_delim.empty() || text.find_first_of("{\"'#\\ ") != std::string::npos) {
+    const bool has_own_delimiter = !one.left_delim.empty() && one.left_delim != "{{";
+    if (text.empty() || has_own_delimiter || text.find_first_of("{\"'#\\ ") != std::string::npos) {
       may_have_more_ = true;
       for (auto& [name, value] : wanted_)
         if (text.contains(name + '=') || !name.starts_with("NOMAD_")) value.reset();

@@ -27,6 +27,9 @@ class Statuses final : public Promise {
         return fmt::format("evaluation {} of job {} lacks its times", after->id, after->job_id);
       if (before == nullptr && !after->wait_until.is_set() && ++evaluated_in_vain_[after->job_id] > most_in_vain)
         return fmt::format("job {} is evaluated again and again, though nothing changes", after->job_id);
+      if (before != nullptr && !before->terminal() && after->status == model::EvalStatus::complete &&
+          leaves_follow_up(change.after, *after))
+        return fmt::format("job {} is stopped, and an evaluation still waits to replace an allocation", after->job_id);
     }
     return std::nullopt;
   }
@@ -42,6 +45,19 @@ class Statuses final : public Promise {
   }
 
  private:
+  bool leaves_follow_up(const State& state, const model::Evaluation& done) const {
+    const auto job = state.job(done.namespace_, done.job_id);
+    if (terms_.has_older_servers || job == nullptr || !job->stop || job->job_modify_index > done.snapshot_index)
+      return false;
+    bool found = false;
+    state.evals_of_job(done.namespace_, done.job_id, [&](const Ref<model::Evaluation>& eval) {
+      found = eval->status == model::EvalStatus::pending && eval->triggered_by == model::EvalTrigger::alloc_failure &&
+              eval->wait_until.is_set() && eval->create_index <= done.snapshot_index;
+      return !found;
+    });
+    return found;
+  }
+
   static void owe_summary(const State& state, const Group& group, Debts& debts) {
     const auto summary = state.job_summary(group.job->namespace_, group.job->id);
     if (summary == nullptr) return debts.push_back(fmt::format("job {} has no summary", group.job->id));
