@@ -55,7 +55,7 @@ struct HostFingerprinted {
   std::uint64_t cpu_mhz = 0;                      // all cores together
   std::uint32_t cpu_cores = 0;
   std::uint64_t memory_mb = 0;
-  std::uint64_t disk_mb = 0;  // free space where allocations live
+  std::uint64_t disk_mb = 0;  // size of the disk where allocations live
   std::vector<NetworkInterface> interfaces;
   std::string default_interface;
   bool is_root = false;                            // the agent may do what only root may
