@@ -1,10 +1,10 @@
 // What the templates of one task read from Vault. Each question is asked once, however often a template has it.
 //
-// A secret with a lease that can be renewed is renewed at two thirds of it, and read anew when that is refused or gives
-// little more; so is the token that a login gives. Others are read anew as consul-template does: near the end of their
-// lease, of a certificate, at the rotation of a static role's password; those of the engine "kv" version 2, which have
-// no lease, and lists every five minutes. When the task's token is another one, all is read anew: leases end with the
-// token that they were given to.
+// A secret with a lease that can be renewed is renewed at two thirds of it, and read again when that is refused or
+// gives little more; so is the token that a login gives. Others are read again as consul-template does: near the end of
+// their lease, of a certificate, at the rotation of a static role's password; those of the engine "kv" version 2, which
+// have no lease, and lists every five minutes. When the task's token is another one, all is read again: leases end with
+// the token that they were given to.
 #pragma once
 
 #include <compare>

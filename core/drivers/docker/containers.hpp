@@ -85,7 +85,7 @@ class Containers {
     Instant due = Instant::never();
     Next next = nullptr;
     Instant lost_at = Instant::never();
-    bool said_waiting = false;  // the task has an event for this outage of the engine
+    bool said_waiting = false;              // the task has an event for this outage of the engine
     std::optional<std::int32_t> exit_code;  // as `wait` said
     std::optional<world::TaskExited> exit;
     bool exit_told = false;

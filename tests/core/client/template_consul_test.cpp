@@ -14,6 +14,7 @@ namespace tests {
 namespace {
 
 using namespace core;
+namespace json = boost::json;
 
 // A client with one template, beside a Consul that holds a query until its index moves or a minute has passed.
 class FollowingConsul : public Rig {

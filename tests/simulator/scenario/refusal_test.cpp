@@ -32,11 +32,12 @@ INSTANTIATE_TEST_SUITE_P(
     Scenario, WrongScenario,
     testing::Values(
         Wrong{"Empty", "", "a.yaml:1:1: found nothing, wanted a scenario"},
-        Wrong{"UnknownKey", "clustr: {servers: 3}\nuntil: 1m\n",
-              "a.yaml:1:1: found \"clustr\", wanted a key of the scenario: about, artifacts, clocks, cluster, "
-              "consul_keys, converges, disks, expect, hosts, images, include, liveness, name, nemeses, network, "
-              "outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until or workload (did you mean "
-              "cluster?)"},
+        Wrong{
+            "UnknownKey", "clustr: {servers: 3}\nuntil: 1m\n",
+            "a.yaml:1:1: found \"clustr\", wanted a key of the scenario: about, artifacts, clocks, cluster, "
+            "consul_keys, converges, disks, expect, hosts, images, include, liveness, name, nemeses, network, "
+            "outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until or workload (did you mean "
+            "cluster?)"},
         Wrong{"NoEnd", "cluster: {servers: 3}\n",
               "a.yaml:1:1: found no end, wanted \"until:\" with a duration, such as 6m"},
         Wrong{"NoCluster", "until: 1m\n", "a.yaml:1:1: found no cluster, wanted \"cluster:\" with servers and clients"},
