@@ -14,3 +14,10 @@ add_library(tests_failing_read STATIC failing_read.cpp failing_read.hpp)
 target_include_directories(tests_failing_read PUBLIC ${PROJECT_SOURCE_DIR})
 add_executable(failing_read failing_read_main.cpp)
 target_link_libraries(failing_read PRIVATE tests_failing_read)
+
+# Counts allocations. It replaces operator new, so a program that links it must not link the target `allocator`.
+add_library(tests_allocation_count STATIC allocation_count.cpp allocation_count.hpp)
+target_include_directories(tests_allocation_count PUBLIC ${PROJECT_SOURCE_DIR})
+if(NOMAD_SANITIZE)
+  target_compile_definitions(tests_allocation_count PRIVATE NOMAD_SANITIZER_ALLOCATES)
+endif()
