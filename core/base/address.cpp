@@ -30,14 +30,17 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 }
 
 std::optional<std::string> parse_ipv4(std::string_view text) {
-  const auto parts = split(text, '.');
-  if (parts.size() != ipv4_length) return std::nullopt;
   std::string bytes;
-  for (const auto part : parts) {
+  for (std::size_t start = 0; start <= text.size() && bytes.size() <= ipv4_length;) {
+    std::size_t end = start;
+    while (end < text.size() && text[end] != '.') ++end;
+    const std::string_view part = text.substr(start, end - start);
     const auto number = whole_number<std::uint8_t>(part, 10);
     if (!number || (part.size() > 1 && part[0] == '0')) return std::nullopt;
     bytes += static_cast<char>(*number);
+    start = end + 1;
   }
+  if (bytes.size() != ipv4_length) return std::nullopt;
   return bytes;
 }
 
@@ -112,12 +115,13 @@ bool Address::is_unspecified() const { return !ip.empty() && ip.find_first_not_o
 
 std::string Address::ip_text() const {
   if (ip.size() == ipv4_length) {
-    std::string out;
+    std::array<char, 16> text{};
+    char* end = text.data();
     for (const char byte : ip) {
-      if (!out.empty()) out += '.';
-      out += std::to_string(static_cast<unsigned char>(byte));
+      end = std::to_chars(end, end + 3, static_cast<unsigned char>(byte)).ptr;
+      *end++ = '.';
     }
-    return out;
+    return {text.data(), end - 1};
   }
   if (ip.size() != ipv6_length) return "";
   // The longest run of two or more zero groups becomes "::", the first one of equals (RFC 5952 §4.2).
@@ -152,7 +156,10 @@ std::string Address::ip_text() const {
 
 std::string Address::text() const {
   if (!is_set()) return "";
-  return (ip.size() == ipv6_length ? "[" + ip_text() + "]" : ip_text()) + ":" + std::to_string(port);
+  std::string out = ip.size() == ipv6_length ? "[" + ip_text() + "]" : ip_text();
+  std::array<char, 6> ending{':'};
+  out.append(ending.data(), std::to_chars(ending.data() + 1, ending.data() + ending.size(), port).ptr);
+  return out;
 }
 
 }  // namespace core::base

@@ -30,6 +30,9 @@ std::vector<Entry> entries(const Type& type, const void* map) {
 }
 
 std::strong_ordering compare_maps(const Type& type, const void* a, const void* b) {
+  const std::size_t size_a = type.map_size(a);
+  const std::size_t size_b = type.map_size(b);
+  if (size_a == 0 || size_b == 0) return size_a <=> size_b;
   const auto all_a = entries(type, a);
   const auto all_b = entries(type, b);
   for (std::size_t i = 0; i < all_a.size() && i < all_b.size(); ++i) {

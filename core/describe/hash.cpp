@@ -1,7 +1,10 @@
 #include "core/describe/hash.hpp"
 
 #include <bit>
+#include <cstring>
 
+// Most strings are short, and for those the call into the library costs more than the hash.
+#define XXH_INLINE_ALL
 #include <xxhash.h>
 #include <boost/json/serialize.hpp>
 
@@ -9,17 +12,24 @@
 
 namespace core::describe {
 
-void Hasher::add(std::uint64_t value) {
-  // Multiply-and-fold: each step depends on all before it.
-  __extension__ using Wide = unsigned __int128;
-  const Wide product = static_cast<Wide>(state_ ^ value) * 0xa0761d6478bd642fULL;
-  state_ = std::rotl(state_, 23) ^ static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
-}
-
 void Hasher::add(std::string_view bytes) {
   add(static_cast<std::uint64_t>(bytes.size()));
   add(static_cast<std::uint64_t>(XXH3_64bits(bytes.data(), bytes.size())));
 }
+
+namespace {
+
+// hash(), with the most frequent kinds in line.
+inline void hash_member(Hasher& into, const Type& type, const void* at) {
+  const bool is_number = type.kind == Kind::natural || type.kind == Kind::integer;
+  if (type.kind == Kind::text) return into.add(std::string_view(*static_cast<const std::string*>(at)));
+  if (!is_number || type.size != sizeof(std::uint64_t)) return hash(into, type, at);
+  std::uint64_t number = 0;
+  std::memcpy(&number, at, sizeof number);
+  into.add(number);
+}
+
+}  // namespace
 
 void hash(Hasher& into, const Type& type, const void* at) {
   switch (type.kind) {
@@ -56,23 +66,28 @@ void hash(Hasher& into, const Type& type, const void* at) {
       return;
     }
     case Kind::map: {
+      const std::size_t size = type.map_size(at);
+      into.add(std::uint64_t{size});
+      if (size == 0) return;
       struct Context {
         Hasher& into;
-        const Type& type;
-      } context{into, type};
-      into.add(std::uint64_t{type.map_size(at)});
+        const Type& key;
+        const Type& value;
+      } context{into, type.key(), type.element()};
       type.map_each(at, &context, [](void* raw, const void* key, const void* value) {
-        auto& [hasher, map] = *static_cast<Context*>(raw);
-        hash(hasher, map.key(), key);
-        hash(hasher, map.element(), value);
+        const Context& map = *static_cast<Context*>(raw);
+        hash_member(map.into, map.key, key);
+        hash_member(map.into, map.value, value);
       });
       return;
     }
-    case Kind::variant:
-      into.add(std::uint64_t{type.index(at)});
-      return hash(into, type.alternatives[type.index(at)](), type.alternative(at));
+    case Kind::variant: {
+      const std::size_t index = type.index(at);
+      into.add(std::uint64_t{index});
+      return hash(into, type.alternatives[index](), type.alternative(at));
+    }
     case Kind::structure:
-      for (const Field& field : type.fields) hash(into, field.type(), field.in(at));
+      for (const Field& field : type.fields) hash_member(into, field.type(), field.in(at));
       return;
   }
 }

@@ -43,7 +43,8 @@ Type& new_structure(const char* signature, std::size_t size, std::initializer_li
   type.name = short_name(signature);
   type.fields.reserve(members.size());
   for (const Member& member : members) {
-    Field field{member.name, json_name(member.name), member.type, static_cast<std::size_t>(member.offset)};
+    // This ends: a struct can hold itself only through a container, whose table does not ask for that of its items.
+    Field field{member.name, json_name(member.name), &member.type(), static_cast<std::size_t>(member.offset)};
     for (const JsonRule& rule : std::span(rules, rule_count)) {
       if (rule.field != field.name) continue;
       if (!rule.name.empty()) field.json_name = rule.name;
@@ -68,6 +69,22 @@ Type& new_variant(std::size_t size, std::initializer_list<TypeRef> alternatives)
   return type;
 }
 
+Type& make_type(base::TextMap*) {
+  using base::TextMap;
+  Type& type = new_type(Kind::map, sizeof(TextMap));
+  type.element = type.key = &type_of<std::string>;
+  type.map_size = [](const void* at) { return static_cast<const TextMap*>(at)->size(); };
+  type.map_each = [](const void* at, void* context, void (*visit)(void*, const void*, const void*)) {
+    for (const auto& entry : *static_cast<const TextMap*>(at)) visit(context, &entry.first, &entry.second);
+  };
+  type.map_at = [](void* at, const void* key) -> void* {
+    return &(*static_cast<TextMap*>(at))[*static_cast<const std::string*>(key)];
+  };
+  type.map_reserve = [](void* at, std::size_t entries) { static_cast<TextMap*>(at)->reserve(entries); };
+  type.reset = [](void* at) { static_cast<TextMap*>(at)->clear(); };
+  return type;
+}
+
 }  // namespace detail
 
 template const Type& type_of<bool>();
@@ -84,6 +101,7 @@ template const Type& type_of<WallTime>();
 template const Type& type_of<boost::json::value>();
 template const Type& type_of<std::vector<std::string>>();
 template const Type& type_of<std::map<std::string, std::string>>();
+template const Type& type_of<base::TextMap>();
 template const Type& type_of<std::optional<bool>>();
 template const Type& type_of<std::optional<std::string>>();
 template const Type& type_of<std::optional<Duration>>();

@@ -5,8 +5,9 @@
 // a new facility costs no type anything.
 //
 // Understood: bool, integers, double, std::string, Bytes, Duration, WallTime, base::Strong, described enums
-// and structs, std::optional, std::vector and what is like one, std::map with text or integer keys, std::variant and
-// base::Variant of structs, std::shared_ptr<const T> (an immutable value that may be absent), boost::json::value.
+// and structs, std::optional, std::vector and what is like one, std::map with text or integer keys, base::TextMap,
+// std::variant and base::Variant of structs, std::shared_ptr<const T> (an immutable value that may be absent),
+// boost::json::value.
 #pragma once
 
 #include <array>
@@ -31,6 +32,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/base/strong.hpp"
+#include "core/base/text_map.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
 
@@ -56,7 +58,7 @@ enum class Kind : std::uint8_t {
   optional,     // std::optional
   shared,       // std::shared_ptr<const T>
   list,         // std::vector, and what is like one
-  map,          // std::map
+  map,          // std::map, base::TextMap
   variant,      // std::variant of structs
   json,         // boost::json::value: free-form data
 };
@@ -82,11 +84,12 @@ struct JsonRules {
 struct Field {
   std::string_view name;  // as in C++: snake_case
   std::string json_name;
-  TypeRef type;
+  const Type* table;  // not null
   std::size_t offset;
   bool omit_empty = false;
   bool empty_not_null = false;
 
+  const Type& type() const { return *table; }
   const void* in(const void* object) const { return static_cast<const char*>(object) + offset; }
   void* in(void* object) const { return static_cast<char*>(object) + offset; }
 };
@@ -110,11 +113,13 @@ struct Type {
   std::size_t (*list_size)(const void*) = nullptr;
   const void* (*list_at)(const void*, std::size_t) = nullptr;
   void* (*list_append)(void*) = nullptr;
-  // map: `visit` is called with each key and value, in order; `map_at` makes the value if need be
+  // map: `visit` is called with each key and value, in order; `map_at` makes the value if need be, and what it
+  // returns is good until the map changes again
   std::size_t (*map_size)(const void*) = nullptr;
   void (*map_each)(const void*, void* context,
                    void (*visit)(void* context, const void* key, const void* value)) = nullptr;
   void* (*map_at)(void*, const void* key) = nullptr;
+  void (*map_reserve)(void*, std::size_t entries) = nullptr;  // null where that saves nothing
   // optional and shared: null when absent
   const void* (*get)(const void*) = nullptr;
   void* (*emplace)(void*) = nullptr;
@@ -282,6 +287,8 @@ Type& make_type(std::map<K, V>*) {
   return type;
 }
 
+Type& make_type(base::TextMap*);
+
 template <class Item>
 Type& make_type(std::optional<Item>*) {
   using T = std::optional<Item>;
@@ -368,6 +375,7 @@ extern template const Type& type_of<WallTime>();
 extern template const Type& type_of<boost::json::value>();
 extern template const Type& type_of<std::vector<std::string>>();
 extern template const Type& type_of<std::map<std::string, std::string>>();
+extern template const Type& type_of<base::TextMap>();
 extern template const Type& type_of<std::optional<bool>>();
 extern template const Type& type_of<std::optional<std::string>>();
 extern template const Type& type_of<std::optional<Duration>>();

@@ -11,6 +11,7 @@
 #include <boost/describe/enum.hpp>
 
 #include "core/base/compiled_once.hpp"
+#include "core/base/text_map.hpp"
 #include "core/model/csi_info.hpp"
 #include "core/model/resources.hpp"
 
@@ -87,7 +88,7 @@ struct NodeReservedResources {
 BOOST_DESCRIBE_STRUCT(NodeReservedResources, (), (cpu, memory, disk, networks))
 
 struct DriverInfo {
-  std::map<std::string, std::string> attributes;
+  base::TextMap attributes;
   bool detected = false;
   bool healthy = false;
   std::string health_description;
@@ -157,11 +158,11 @@ struct Node {
   std::string name;
   std::string http_addr;
   bool tls_enabled = false;
-  std::map<std::string, std::string> attributes;
+  base::TextMap attributes;
   NodeResources node_resources;
   NodeReservedResources reserved_resources;
-  std::map<std::string, std::string> links;
-  std::map<std::string, std::string> meta;
+  base::TextMap links;
+  base::TextMap meta;
   std::string node_class;
   std::string node_pool;
   std::string computed_class;

@@ -65,7 +65,7 @@ std::unique_ptr<re2::RE2> compile(std::string_view pattern) {
   return compiled->ok() ? std::move(compiled) : nullptr;
 }
 
-std::optional<std::string_view> found_in(const std::map<std::string, std::string>& map, const std::string& key) {
+std::optional<std::string_view> found_in(const base::TextMap& map, const std::string& key) {
   const auto at = map.find(key);
   if (at == map.end()) return std::nullopt;
   return at->second;

@@ -13,6 +13,7 @@
 #include <boost/describe/class.hpp>
 
 #include "core/base/strong.hpp"
+#include "core/base/text_map.hpp"
 #include "core/base/time.hpp"
 #include "core/world/error_code.hpp"
 
@@ -51,8 +52,8 @@ struct NetworkInterface {
 struct HostFingerprinted {
   HostToken token;
   std::string hostname;
-  std::map<std::string, std::string> attributes;  // "cpu.arch", "kernel.name", ...
-  std::uint64_t cpu_mhz = 0;                      // all cores together
+  base::TextMap attributes;   // "cpu.arch", "kernel.name", ...
+  std::uint64_t cpu_mhz = 0;  // all cores together
   std::uint32_t cpu_cores = 0;
   std::uint64_t memory_mb = 0;
   std::uint64_t disk_mb = 0;  // size of the disk where allocations live

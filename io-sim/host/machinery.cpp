@@ -10,31 +10,30 @@ namespace world = core::world;
 
 namespace {
 
-std::map<std::string, std::string> attributes_of(const Machinery& machinery, const std::string& name,
-                                                 const std::string& address) {
+core::base::TextMap attributes_of(const Machinery& machinery, const std::string& name, const std::string& address) {
   const std::string disk_bytes = std::to_string(machinery.disk_mb << 20);
-  std::map<std::string, std::string> out = machinery.attributes;
-  out.insert({{"cpu.arch", "amd64"},
-              {"cpu.frequency", std::to_string(machinery.cpu_mhz / std::max(machinery.cpu_cores, 1U))},
-              {"cpu.modelname", "Simulated CPU"},
-              {"cpu.numcores", std::to_string(machinery.cpu_cores)},
-              {"cpu.totalcompute", std::to_string(machinery.cpu_mhz)},
-              {"kernel.arch", "x86_64"},
-              {"kernel.landlock", "v2"},
-              {"kernel.name", "linux"},
-              {"kernel.version", "6.1.0"},
-              {"memory.totalbytes", std::to_string(machinery.memory_mb << 20)},
-              {"os.cgroups.version", "2"},
-              {"os.name", "debian"},
-              {"os.signals", signal_names()},
-              {"os.version", "12"},
-              {"unique.cgroup.mountpoint", "/sys/fs/cgroup"},
-              {"unique.cgroup.version", "v2"},
-              {"unique.hostname", name},
-              {"unique.network.ip-address", address},
-              {"unique.storage.bytesfree", disk_bytes},
-              {"unique.storage.bytestotal", disk_bytes},
-              {"unique.storage.volume", "/dev/sda1"}});
+  core::base::TextMap out{{"cpu.arch", "amd64"},
+                          {"cpu.frequency", std::to_string(machinery.cpu_mhz / std::max(machinery.cpu_cores, 1U))},
+                          {"cpu.modelname", "Simulated CPU"},
+                          {"cpu.numcores", std::to_string(machinery.cpu_cores)},
+                          {"cpu.totalcompute", std::to_string(machinery.cpu_mhz)},
+                          {"kernel.arch", "x86_64"},
+                          {"kernel.landlock", "v2"},
+                          {"kernel.name", "linux"},
+                          {"kernel.version", "6.1.0"},
+                          {"memory.totalbytes", std::to_string(machinery.memory_mb << 20)},
+                          {"os.cgroups.version", "2"},
+                          {"os.name", "debian"},
+                          {"os.signals", signal_names()},
+                          {"os.version", "12"},
+                          {"unique.cgroup.mountpoint", "/sys/fs/cgroup"},
+                          {"unique.cgroup.version", "v2"},
+                          {"unique.hostname", name},
+                          {"unique.network.ip-address", address},
+                          {"unique.storage.bytesfree", disk_bytes},
+                          {"unique.storage.bytestotal", disk_bytes},
+                          {"unique.storage.volume", "/dev/sda1"}};
+  for (const auto& [key, value] : machinery.attributes) out[key] = value;
   return out;
 }
 

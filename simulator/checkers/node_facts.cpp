@@ -47,7 +47,7 @@ std::string_view untrue_fact(const core::model::Node& node, const NodePlan& plan
   const std::vector<std::pair<std::string_view, bool>> facts{
       {"datacenter", node.datacenter == plan.config->datacenter},
       {"class or pool", node.node_class == client.node_class && node.node_pool == client.node_pool},
-      {"metadata", std::ranges::includes(node.meta, client.meta)},
+      {"metadata", std::ranges::includes(node.meta, core::base::TextMap(client.meta))},
       {"address", node.http_addr.starts_with(plan.ip + ':') && says("unique.advertise.address", node.http_addr) &&
                       says("unique.network.ip-address", plan.ip) && has_network(node, "default", plan.ip)},
       {"processor", is(has.cpu.cpu_shares, client.cpu_total_compute, plan.machinery.cpu_mhz) &&

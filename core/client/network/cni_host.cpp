@@ -191,7 +191,7 @@ bool CniHost::can_bridge() const {
 
 void CniHost::describe(model::Node& node) const {
   if (!is_root_) return;
-  std::erase_if(node.attributes, [](const auto& entry) { return entry.first.starts_with("plugins.cni.version."); });
+  node.attributes.erase_if([](const auto& entry) { return entry.first.starts_with("plugins.cni.version."); });
   for (const auto& [type, plugin] : plugins_)
     if (!plugin.version.empty()) node.attributes["plugins.cni.version." + type] = plugin.version;
   auto& has = node.node_resources;

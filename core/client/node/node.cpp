@@ -65,7 +65,7 @@ void set_hardware(model::Node& node, const Config& config, const world::HostFing
   const auto is_of_hardware = [](const auto& entry) {
     return entry.first.starts_with("cpu.") || entry.first.starts_with("numa.") || entry.first.starts_with("memory.");
   };
-  std::erase_if(node.attributes, is_of_hardware);
+  node.attributes.erase_if(is_of_hardware);
   for (const auto& entry : host.attributes)
     if (is_of_hardware(entry)) node.attributes.insert(entry);
   auto& has = node.node_resources;
@@ -124,8 +124,8 @@ void set_group_networks(model::Node& node) {
 
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
   const std::string own = "driver." + found.driver;
-  std::erase_if(node.attributes,
-                [&](const auto& entry) { return entry.first == own || entry.first.starts_with(own + '.'); });
+  const std::string prefix = own + '.';
+  node.attributes.erase_if([&](const auto& entry) { return entry.first == own || entry.first.starts_with(prefix); });
   if (!found.detected) {
     node.drivers.erase(found.driver);
   } else {
@@ -147,7 +147,7 @@ void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
 }
 
 void set_consul(model::Node& node, const std::map<std::string, std::string>& attributes) {
-  std::erase_if(node.attributes, [](const auto& entry) {
+  node.attributes.erase_if([](const auto& entry) {
     return entry.first.starts_with("consul.") || entry.first.starts_with("unique.consul.");
   });
   for (const auto& [key, value] : attributes) node.attributes[key] = value;
@@ -185,7 +185,7 @@ std::string computed_class(const model::Node& node) {
   hasher.add(node.datacenter);
   hasher.add(node.node_class);
   hasher.add(node.node_pool);
-  const auto add_all = [&](const std::map<std::string, std::string>& values) {
+  const auto add_all = [&](const base::TextMap& values) {
     for (const auto& [key, value] : values) {
       if (key.starts_with("unique.") || key == "nomad.advertise.address") continue;
       hasher.add(key);

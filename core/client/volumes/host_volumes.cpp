@@ -120,7 +120,7 @@ void HostVolumes::finish(Operation& operation, std::string error) {
 void HostVolumes::describe(model::Node& node) const {
   for (const auto& [id, known] : volumes_)
     if (known.usable) node.host_volumes[known.volume.name] = {known.volume.name, known.volume.host_path, false, id};
-  std::erase_if(node.attributes, [](const auto& attribute) { return attribute.first.starts_with(plugin_attributes); });
+  node.attributes.erase_if([](const auto& attribute) { return attribute.first.starts_with(plugin_attributes); });
   if (settings_.host_volumes_dir.empty()) return;
   for (const auto& [id, version] : versions_)
     node.attributes[fmt::format("{}{}.version", plugin_attributes, id)] = version;
