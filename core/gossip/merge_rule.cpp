@@ -82,10 +82,13 @@ std::expected<Claim, std::string> check_claim(const Config& config, const wire::
     return std::unexpected("its metadata has " + std::to_string(alive.meta.size()) + " bytes");
   const auto address = Address::from_bytes(alive.address, alive.port == 0 ? config.advertise.port : alive.port);
   if (!address) return std::unexpected("its address has " + std::to_string(alive.address.size()) + " bytes");
-  if (!wire::serf::decode_tags(alive.meta)) return std::unexpected(std::string("its tags cannot be read"));
+  // The rule reads the tags, too, and refuses those that cannot be read.
+  const auto refusal = refused_by_rule(config.merge_rule, alive.node, alive.meta);
+  if ((refusal || config.merge_rule == MergeRule::any) && !wire::serf::decode_tags(alive.meta))
+    return std::unexpected(std::string("its tags cannot be read"));
   const auto versions = check_versions(config, alive);
   if (!versions) return std::unexpected(versions.error());
-  if (auto refusal = refused_by_rule(config.merge_rule, alive.node, alive.meta)) return std::unexpected(*refusal);
+  if (refusal) return std::unexpected(*refusal);
   return Claim{alive.node, *address, alive.meta, *versions};
 }
 

@@ -10,6 +10,7 @@ namespace {
 
 // Below it packets hardly shrink, and trying takes longer than sending the few bytes.
 constexpr std::size_t worth_compressing_bytes = 512;
+constexpr std::size_t most_remembered_bytes = 8 << 10;
 
 }  // namespace
 
@@ -38,15 +39,27 @@ std::size_t Outbox::packet_room() const {
   return config_.profile.packet_bytes > overhead ? config_.profile.packet_bytes - overhead : 0;
 }
 
+const std::string& Outbox::compressed(const std::string& message) {
+  if (last_packed_.empty() || message != last_plain_) {
+    last_packed_ = wire::serf::compress(message);
+    last_plain_ = message;
+  }
+  return last_packed_;
+}
+
 void Outbox::send(Turn& turn, const Address& to, std::string packet, bool crc) {
-  const bool compress = config_.compress && packet.size() >= worth_compressing_bytes;
-  std::string bytes = wire::serf::wrap_packet(std::move(packet), {compress, crc}, security_, nonce(turn));
+  if (config_.compress && packet.size() >= worth_compressing_bytes)
+    if (const std::string& packed = compressed(packet); packed.size() < packet.size()) packet = packed;
+  std::string bytes = wire::serf::wrap_packet(std::move(packet), {false, crc}, security_, nonce(turn));
   counts_.udp_sent.add(static_cast<double>(bytes.size()));
   turn.out.push_back(SendDatagram{to, std::move(bytes)});
 }
 
 void Outbox::write(Turn& turn, StreamId stream, std::string message, wire::serf::StreamEnd from) {
-  std::string bytes = wire::serf::wrap_stream(std::move(message), from, config_.compress, security_, nonce(turn));
+  const bool is_small = message.size() <= most_remembered_bytes;
+  if (config_.compress && is_small) message = compressed(message);
+  std::string bytes =
+      wire::serf::wrap_stream(std::move(message), from, config_.compress && !is_small, security_, nonce(turn));
   counts_.tcp_sent.add(static_cast<double>(bytes.size()));
   turn.out.push_back(SendStream{stream, std::move(bytes)});
 }

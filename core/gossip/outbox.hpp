@@ -32,10 +32,14 @@ class Outbox {
 
  private:
   wire::serf::Nonce nonce(Turn& turn) const;
+  /// The same broadcasts, and the same state, go to several members in a row: they are compressed once.
+  const std::string& compressed(const std::string& message);
 
   const Config& config_;  // of the Gossip that owns us
   wire::serf::Security security_;
   Counts counts_;
+  std::string last_plain_;
+  std::string last_packed_;
 };
 
 }  // namespace core::gossip

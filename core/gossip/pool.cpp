@@ -85,8 +85,12 @@ std::string Pool::push_pull(bool join) const {
 std::optional<std::string> Pool::merge(Turn& turn, wire::serf::PushPull state, bool join) {
   if (auto complaint = incompatible(swim_.table(), state.nodes)) return complaint;
   if (join)
-    for (const wire::serf::NodeState& node : state.nodes)
+    for (const wire::serf::NodeState& node : state.nodes) {
+      // Tags that are in the table were checked when they came.
+      const Node* const known = swim_.table().find(node.name);
+      if (known != nullptr && node.name != config_.name && known->identity->meta == node.meta) continue;
       if (auto refusal = refused_by_rule(config_.merge_rule, node.name, node.meta)) return refusal;
+    }
   swim_.merge(turn, std::move(state.nodes));
   pass_on(turn);
   serf_.merge(turn, state.user_state);

@@ -28,7 +28,10 @@ std::optional<std::uint64_t> segment_number(std::string_view name) {
   return number;
 }
 
-bool all_zero(std::string_view bytes) { return bytes.find_first_not_of('\0') == std::string_view::npos; }
+// Each byte equals the next: one memcmp over megabytes of reserved room.
+bool all_zero(std::string_view bytes) {
+  return bytes.empty() || (bytes.front() == '\0' && bytes.substr(1) == bytes.substr(0, bytes.size() - 1));
+}
 
 // Whether some sector's share of bytes [begin, end) still holds zeros only.
 bool lacks_a_sector(std::string_view file, std::uint64_t begin, std::uint64_t end) {

@@ -15,8 +15,12 @@ namespace {
 
 using Reason = DecodeError::Reason;
 
+constexpr std::size_t most_reserved_entries = 256;  // before any is charged to the limits
+
 // proto3 does not write zeros, so what is read starts as zero, whatever value its type is born with.
 void zero(const MessagePlan& plan, void* at);
+
+bool is_word(Code code) { return code == Code::int64 || code == Code::uint64; }
 
 void zero_item(const FieldPlan& f, void* at) {
   switch (f.code) {
@@ -55,7 +59,11 @@ bool is_empty(const FieldPlan& f, const void* at) {
 void zero(const MessagePlan& plan, void* at) {
   for (const FieldPlan& f : plan.fields) {
     void* field = static_cast<char*>(at) + f.offset;
-    if (f.shape == Shape::plain)
+    if (f.shape == Shape::plain && f.code == Code::text)  // the most frequent first, without a call
+      static_cast<std::string*>(field)->clear();
+    else if (f.shape == Shape::plain && is_word(f.code))
+      std::memset(field, 0, sizeof(std::uint64_t));
+    else if (f.shape == Shape::plain)
       zero_item(f, field);
     else if (f.shape != Shape::variant && !is_empty(f, field))  // a variant is made anew when it is read, and must be
       f.type->reset(field);
@@ -76,6 +84,10 @@ struct Slice {
 struct Key {
   std::string text;
   alignas(std::uint64_t) char number[sizeof(std::uint64_t)] = {};
+  void clear() {
+    text.clear();
+    std::memset(number, 0, sizeof number);
+  }
   void* at(Code code) { return code == Code::text ? static_cast<void*>(&text) : static_cast<void*>(number); }
 };
 
@@ -105,6 +117,9 @@ class Decoder {
       void* field_at = static_cast<char*>(at) + f.offset;
       if (wire != expected_wire(f, slot) && !(f.packed && wire == item_wire(f)))
         return fail(Reason::wrong_wire_type, start), below(f.name);
+      if (f.shape == Shape::plain && takes_simple(f, in, field_at)) continue;
+      if (first && f.shape == Shape::map && f.type->map_reserve != nullptr)
+        f.type->map_reserve(field_at, entries_from(f, in));
       if (!field(f, slot.alternative, wire, in, field_at, depth, first)) return below(f.name);
     }
     // A message without its oneof is from a version that knows more alternatives, or from nobody we know.
@@ -114,6 +129,42 @@ class Decoder {
   DecodeError take_error() { return std::move(error_); }
 
  private:
+  // Most fields are short strings and numbers. False: it is another, or wrong, and nothing was read.
+  static bool takes_simple(const FieldPlan& f, Slice& in, void* at) {
+    if (f.code != Code::text && !is_word(f.code)) return false;
+    const char* next = in.at;
+    std::uint64_t value = 0;
+    if (!protobuf::read_varint(next, in.end, value)) return false;
+    if (f.code != Code::text) {
+      std::memcpy(at, &value, sizeof value);
+    } else {
+      if (value > static_cast<std::size_t>(in.end - next)) return false;
+      assign(*static_cast<std::string*>(at), {next, value});
+      next += value;
+    }
+    in.at = next;
+    return true;
+  }
+
+  // Constructing is quicker than growing, and allocates no more than is needed.
+  static void assign(std::string& out, std::string_view text) {
+    if (text.size() <= out.capacity())
+      out.assign(text.data(), text.size());
+    else
+      out = std::string(text);
+  }
+
+  // How many entries of the map follow each other here, the first without its tag. It is only a hint.
+  static std::size_t entries_from(const FieldPlan& f, Slice in) {
+    std::size_t count = 0;
+    for (std::uint64_t tag = f.tag, size = 0; tag == f.tag && count < most_reserved_entries; ++count) {
+      if (!protobuf::read_varint(in.at, in.end, size) || size > in.size()) break;
+      in.at += size;
+      if (!protobuf::read_varint(in.at, in.end, tag)) tag = 0;
+    }
+    return count;
+  }
+
   bool fail(Reason reason, const char* at) {
     error_ = {reason, static_cast<std::size_t>(at - begin_), {}};
     return false;
@@ -263,13 +314,15 @@ class Decoder {
     Slice parts{};
     if (!read_slice(in, parts)) return false;
     if (!charge(f.type->element().size + sizeof(std::string), parts.at)) return false;
-    Key key;
+    Key& key = key_;  // the map has it before a map in the value needs it
+    key.clear();
     std::optional<Slice> value;
     while (!parts.empty()) {
       const char* start = parts.at;
       std::uint64_t tag = 0;
       if (!read_tag(parts, tag)) return false;
       if (tag == key_plan.tag) {
+        if (takes_simple(key_plan, parts, key.at(key_plan.code))) continue;
         if (!item(key_plan, parts, key.at(key_plan.code), depth, true)) return below(key_plan.name);
         continue;
       }
@@ -278,6 +331,7 @@ class Decoder {
       if (!skip(parts, tag, depth)) return false;
     }
     void* inside = f.type->map_at(at, key.at(key_plan.code));
+    if (value && takes_simple(value_plan, *value, inside)) return true;
     zero_item(value_plan, inside);
     if (value) return item(value_plan, *value, inside, depth, true) || below(value_plan.name);
     return value_plan.message == nullptr || value_plan.message->required == 0 || fail(Reason::missing, parts.at);
@@ -312,7 +366,7 @@ class Decoder {
   bool text(Slice& in, std::string& out) {
     Slice held{};
     if (!read_slice(in, held)) return false;
-    out.assign(held.at, held.size());
+    assign(out, {held.at, held.size()});
     return true;
   }
 
@@ -369,6 +423,7 @@ class Decoder {
   std::size_t elements_ = 0;
   std::size_t memory_ = 0;
   DecodeError error_{};
+  Key key_;  // kept for its room
 };
 
 }  // namespace

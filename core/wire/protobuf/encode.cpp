@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <cstring>
 
 #include <boost/json/serialize.hpp>
@@ -11,17 +12,23 @@
 namespace core::wire::protobuf {
 namespace {
 
-constexpr std::size_t first_room = 256;
+constexpr std::size_t first_room = 8 << 10;
 constexpr std::size_t outer_bytes = 128;
 constexpr std::size_t head_room = 2 * max_varint_length;  // a tag, and a number or a length
 
-// Text grows in place: a string is kept larger than what is written, and cut at the end.
+// Most values are written to a buffer, and appended to the string when their size is known. A larger one grows in
+// place: the string is kept larger than what is written, and cut at the end.
 class Writer {
  public:
-  Writer(std::string& out, std::size_t expected) : out_(out), used_(out.size()) {
-    grow(std::max(first_room, expected));
+  Writer(std::string& out, std::size_t expected) : out_(out), before_(out.size()) {
+    if (expected > first_room) grow(expected);
   }
-  ~Writer() { out_.resize(used()); }
+  void finish() {
+    if (begin_ == buffer_.data())
+      out_.append(begin_, used());
+    else
+      out_.resize(before_ + used());
+  }
   Writer(const Writer&) = delete;
   Writer& operator=(const Writer&) = delete;
 
@@ -41,8 +48,8 @@ class Writer {
     at_ += size;
   }
 
-  std::size_t used() const { return static_cast<std::size_t>(at_ - out_.data()); }
-  void cut(std::size_t used) { at_ = out_.data() + used; }
+  std::size_t used() const { return static_cast<std::size_t>(at_ - begin_); }
+  void cut(std::size_t used) { at_ = begin_ + used; }
 
   // So many bytes are left for the length; when it takes another number of them, the body moves.
   std::size_t begin_length(std::size_t width) {
@@ -56,26 +63,30 @@ class Writer {
     if (taken > width) need(taken - width);
     const std::size_t length_at = body - width;
     if (taken != width) {
-      std::memmove(out_.data() + length_at + taken, out_.data() + body, size);
+      std::memmove(begin_ + length_at + taken, begin_ + body, size);
       cut(length_at + taken + size);
     }
-    write_varint(out_.data() + length_at, size);
+    write_varint(begin_ + length_at, size);
     return taken;
   }
 
  private:
   void grow(std::size_t room) {
-    if (at_ != nullptr) used_ = used();
-    const std::size_t wanted = std::max(used_ + room + head_room, 2 * out_.size());
+    const std::size_t written = used();
+    if (begin_ == buffer_.data()) out_.append(begin_, written);
+    const std::size_t wanted = std::max(before_ + written + room + head_room, 2 * out_.size());
     out_.resize_and_overwrite(wanted, [](char*, std::size_t size) { return size; });
-    at_ = out_.data() + used_;
+    begin_ = out_.data() + before_;
+    at_ = begin_ + written;
     end_ = out_.data() + out_.size();
   }
 
   std::string& out_;
-  std::size_t used_;
-  char* at_ = nullptr;
-  char* end_ = nullptr;
+  std::size_t before_;  // what the string held
+  std::array<char, first_room> buffer_;
+  char* begin_ = buffer_.data();
+  char* at_ = begin_;
+  char* end_ = begin_ + first_room;
 };
 
 template <class Number>
@@ -119,18 +130,35 @@ std::uint64_t varint_of(const FieldPlan& f, const void* at) {
 class Encoder {
  public:
   Encoder(std::string& out, std::size_t expected, std::uint8_t most)
-      : out_(out, expected), most_(most), outer_(out_.used() + outer_bytes), outer_width_(varint_length(expected)) {}
+      : out_(out, expected), most_(most), outer_width_(varint_length(expected)) {}
 
   void message(const MessagePlan& plan, const void* at) {
     const FieldPlan* f = plan.fields.data();
     const FieldPlan* const newer = f + plan.oldest;
     const FieldPlan* const end = f + plan.fields.size();
-    for (; f != newer; ++f) field(*f, static_cast<const char*>(at) + f->offset);
-    for (; f != end; ++f) newer_field(*f, static_cast<const char*>(at) + f->offset);
+    for (; f != newer; ++f) {
+      const void* const value = static_cast<const char*>(at) + f->offset;
+      if (!is_left_out(*f, value)) field(*f, value);
+    }
+    for (; f != end; ++f) {
+      const void* const value = static_cast<const char*>(at) + f->offset;
+      if (!is_left_out(*f, value)) newer_field(*f, value);
+    }
   }
-  std::uint8_t level() const { return level_; }
+  /// Gives the level that a reader must know.
+  std::uint8_t finish() {
+    out_.finish();
+    return level_;
+  }
 
  private:
+  // Most fields are empty strings or zeros. They are passed over here, without a call.
+  static bool is_left_out(const FieldPlan& f, const void* at) {
+    if (f.shape != Shape::plain || f.always) return false;
+    if (f.code == Code::text) return static_cast<const std::string*>(at)->empty();
+    return (f.code == Code::uint64 || f.code == Code::int64) && load<std::uint64_t>(at) == 0;
+  }
+
   // What is written needs this level. Most fields are of level 1, and none of them asks.
   void needs(std::uint8_t level) { level_ = std::max(level_, level); }
 
@@ -209,7 +237,7 @@ class Encoder {
   }
 
   // Most nested messages are shorter than 128 bytes, but for those that hold nearly all there is.
-  void nested(const FieldPlan& f, const void* at) { nested(f, at, out_.used() < outer_ ? outer_width_ : 1); }
+  void nested(const FieldPlan& f, const void* at) { nested(f, at, out_.used() < outer_bytes ? outer_width_ : 1); }
   // Gives how many bytes its length took.
   std::size_t nested(const FieldPlan& f, const void* at, std::size_t width) {
     const std::size_t before = out_.used();
@@ -273,8 +301,7 @@ class Encoder {
   Writer out_;
   std::uint8_t most_;
   std::uint8_t level_ = 1;
-  std::size_t outer_;        // where what holds nearly all there is begins before
-  std::size_t outer_width_;  // and what its length takes
+  std::size_t outer_width_;  // of the length of what holds nearly all there is, which begins within outer_bytes
 };
 
 }  // namespace
@@ -282,7 +309,7 @@ class Encoder {
 std::uint8_t Codec::append(std::string& out, const void* at, std::size_t expected, std::uint8_t most) const {
   Encoder encoder(out, expected, most);
   encoder.message(*plans_->root, at);
-  return encoder.level();
+  return encoder.finish();
 }
 
 }  // namespace core::wire::protobuf

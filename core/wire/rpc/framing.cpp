@@ -65,13 +65,15 @@ std::expected<void, std::string> FrameReader::read(std::string_view bytes, std::
                     "frame of {} bytes: at most {} are taken. Is this the other's RPC port (4647 unless configured)?",
                     length, max_bytes_));
     if (bytes.size() - length_bytes < length) break;
-    auto envelope = protobuf::decode<Envelope>(bytes.substr(length_bytes, length));
-    if (!envelope) return std::unexpected("malformed frame: " + envelope.error().text());
-    out.push_back(std::move(*envelope));
+    const auto decoded = protobuf::codec_of<Envelope>().decode(bytes.substr(length_bytes, length), &out.emplace_back());
+    if (!decoded) {
+      out.pop_back();
+      return std::unexpected("malformed frame: " + decoded.error().text());
+    }
     max_bytes_ = max_frame_bytes;
     bytes.remove_prefix(length_bytes + length);
   }
-  buffer_ = bytes;
+  if (!bytes.empty()) buffer_ = bytes;
   return {};
 }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <utility>
 
@@ -42,90 +44,113 @@ class CodeReader {
 
 class CodeWriter {
  public:
+  /// Each byte gives a code at most, of two bytes at most, and a few more codes begin and end.
+  explicit CodeWriter(std::size_t plain_bytes) : out_(2 * plain_bytes + 16, '\0'), at_(out_.data()) {}
+
+  // Without a branch: bytes that are not complete yet are written again with the next code.
   void put(unsigned code, unsigned width) {
     pending_ |= code << bits_;
     bits_ += width;
-    for (; bits_ >= 8; bits_ -= 8, pending_ >>= 8) out_ += static_cast<char>(pending_);
+    at_[0] = static_cast<char>(pending_);
+    at_[1] = static_cast<char>(pending_ >> 8);
+    at_ += bits_ / 8;
+    pending_ >>= bits_ / 8 * 8;
+    bits_ %= 8;
   }
   std::string take() {
-    if (bits_ > 0) out_ += static_cast<char>(pending_);
+    if (bits_ > 0) *at_++ = static_cast<char>(pending_);
+    out_.resize(static_cast<std::size_t>(at_ - out_.data()));
     return std::move(out_);
   }
 
  private:
   std::string out_;
+  char* at_;
   std::uint32_t pending_ = 0;
   unsigned bits_ = 0;
 };
 
-/// The strings the encoder knows, as a tree: each is another string and one byte more.
+/// The strings the encoder knows, in a hash table: each is another string and one byte more.
 class Strings {
  public:
-  /// The code of "string `code`, then `byte`", or nothing.
-  std::optional<unsigned> longer(unsigned code, std::uint8_t byte) const {
-    for (unsigned at = first_[code]; at != 0; at = next_[at])
-      if (byte_[at] == byte) return at;
-    return std::nullopt;
+  /// A short text defines few strings, and pays for a small table only.
+  explicit Strings(std::size_t plain_bytes) : mask_(std::min(std::bit_ceil(8 * plain_bytes + 1), most_slots) - 1) {
+    clear();
   }
-  void define(unsigned code, unsigned prefix, std::uint8_t byte) {
-    byte_[code] = byte;
-    first_[code] = 0;
-    next_[code] = first_[prefix];
-    first_[prefix] = static_cast<std::uint16_t>(code);
+
+  /// The slot of "string `code`, then `byte`". It is 0 if that string is not defined.
+  std::uint32_t& slot(unsigned code, std::uint8_t byte) {
+    const std::uint32_t key = code << 8 | byte;
+    for (std::size_t at = (key * 0x9e3779b1U) >> 16;; ++at) {
+      std::uint32_t& slot = slots_[at & mask_];
+      if (slot == 0 || slot >> last_width == key) return slot;
+    }
   }
-  void clear() { std::fill_n(first_.begin(), clear_code, std::uint16_t{0}); }
+  static std::uint32_t defined(unsigned code, unsigned prefix, std::uint8_t byte) {
+    return (prefix << 8 | byte) << last_width | code;
+  }
+  static unsigned code_in(std::uint32_t slot) { return slot & (table_size - 1); }
+  void clear() { std::fill_n(slots_.begin(), mask_ + 1, std::uint32_t{0}); }
 
  private:
-  // No string's code is 0 but that of the zero byte, which continues none. What is above the literals is written
-  // when it is defined.
-  std::array<std::uint16_t, table_size> first_;
-  std::array<std::uint16_t, table_size> next_;
-  std::array<std::uint8_t, table_size> byte_;
+  static constexpr std::size_t most_slots = 2 * table_size;
+  std::size_t mask_;
+  std::array<std::uint32_t, most_slots> slots_;
 };
 
-/// Every entry is a stretch of the output: where it starts, and how long it is.
+/// Every entry is a stretch of the output: where it starts, and how long it is. Without initialisers, because a table
+/// of them takes longer to clear than a packet to decode.
 struct Entry {
-  std::size_t start = 0;
-  std::size_t length = 0;
+  std::size_t start;
+  std::size_t length;
 };
+
+constexpr std::size_t copy_step = 16;
 
 }  // namespace
 
 Decoded<std::string> lzw_decompress(std::string_view packed, std::size_t max_bytes) {
   using Reason = DecodeError::Reason;
   CodeReader codes(packed);
-  std::array<Entry, table_size> table;
-  std::string out;
-  Entry previous;       // what the last code stood for; length 0 after a clear
-  unsigned high = 257;  // the last code in use
+  std::array<Entry, table_size> table;  // only codes up to `high` are read, and those are written
+  std::string out(2 * packed.size() + copy_step, '\0');
+  std::size_t size = 0;  // of the output; the string has room beyond it
+  Entry previous{};      // what the last code stood for; length 0 after a clear
+  unsigned high = 257;   // the last code in use
   unsigned width = first_width;
   const auto refuse = [&](Reason reason) { return std::unexpected(DecodeError{reason, codes.offset()}); };
   while (true) {
     const auto code = codes.next(width);
     if (!code) return refuse(Reason::truncated);
-    if (*code == end_code) return out;
+    if (*code == end_code) {
+      out.resize(size);
+      return out;
+    }
     if (*code == clear_code) {
       previous = {};
       high = 257;
       width = first_width;
       continue;
     }
-    const Entry current{out.size(), 0};
-    if (*code < clear_code) {
-      out += static_cast<char>(*code);
-    } else {
-      // The one code not yet known is the one being defined: the last string and its own first byte.
-      const bool unfinished = *code == high && previous.length > 0;
-      if (*code > high) return refuse(Reason::bad_compression);
-      const Entry known = unfinished ? Entry{previous.start, previous.length + 1} : table[*code];
-      if (known.length == 0) return refuse(Reason::bad_compression);
-      if (known.length > max_bytes - out.size()) return refuse(Reason::too_large);
-      // Byte by byte: an unfinished entry reads what this loop writes.
-      for (std::size_t i = 0; i < known.length; ++i) out += out[known.start + i];
-    }
-    if (out.size() > max_bytes) return refuse(Reason::too_large);
+    if (*code > high) return refuse(Reason::bad_compression);
+    // The one code not yet known is the one being defined: the last string and its own first byte.
     if (previous.length > 0) table[high] = Entry{previous.start, previous.length + 1};
-    previous = Entry{current.start, out.size() - current.start};
+    const std::size_t length = *code < clear_code ? 1 : table[*code].length;
+    if (length > max_bytes - size) return refuse(Reason::too_large);
+    if (out.size() < size + length + copy_step) out.resize(2 * (size + length) + copy_step);
+    char* const to = out.data() + size;
+    if (*code < clear_code) {
+      *to = static_cast<char>(*code);
+    } else {
+      const char* const from = out.data() + table[*code].start;
+      if (length <= copy_step)
+        std::memmove(to, from, copy_step);  // a size known here takes two instructions
+      else
+        std::memmove(to, from, length);
+      to[length - 1] = from[length - 1];  // of the string being defined, this is the byte that was just written
+    }
+    previous = Entry{size, length};
+    size += length;
     if (high < table_size - 1) {
       ++high;
       if (high == (1u << width) && width < last_width) ++width;
@@ -137,9 +162,8 @@ Decoded<std::string> lzw_decompress(std::string_view packed, std::size_t max_byt
 }
 
 std::string lzw_compress(std::string_view plain) {
-  CodeWriter out;
-  Strings strings;
-  strings.clear();
+  CodeWriter out(plain.size());
+  Strings strings(plain.size());
   unsigned high = end_code;
   unsigned width = first_width;
   out.put(clear_code, width);
@@ -159,11 +183,12 @@ std::string lzw_compress(std::string_view plain) {
     unsigned code = static_cast<std::uint8_t>(plain.front());
     for (const char c : plain.substr(1)) {
       const auto byte = static_cast<std::uint8_t>(c);
-      if (const auto longer = strings.longer(code, byte)) {
-        code = *longer;
+      std::uint32_t& longer = strings.slot(code, byte);
+      if (longer != 0) {
+        code = Strings::code_in(longer);
         continue;
       }
-      if (sent(code)) strings.define(high, code, byte);
+      if (sent(code)) longer = Strings::defined(high, code, byte);
       code = byte;
     }
     sent(code);

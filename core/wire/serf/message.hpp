@@ -178,4 +178,7 @@ std::string encode_push_pull_header(bool join, std::size_t nodes, std::size_t us
 /// One message of a datagram, type byte in front. Bytes behind it are ignored, as the agents do.
 Decoded<Message> decode_message(std::string_view bytes);
 
+/// The message within a compress message, for a packet or a stream.
+std::string compress(std::string_view message);
+
 }  // namespace core::wire::serf

@@ -92,6 +92,7 @@ void read(Reader& in, QueryResponse& to) {
 
 void read_tags(Reader& in, std::vector<std::pair<std::string, std::string>>& to) {
   const std::size_t count = in.read_map(max_tags);
+  to.reserve(to.size() + count);
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
     std::string key = in.read_text();
     std::string value = in.read_text();
