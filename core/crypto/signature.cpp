@@ -186,13 +186,27 @@ std::optional<PublicKey> public_key_of_pem(std::string_view pem) {
   return told(Key(X509_get_pubkey(certificate.get())));
 }
 
+std::optional<SigningKey> SigningKey::read(std::string_view private_key) {
+  Key key = read_private(private_key);
+  auto public_part = told(key);
+  if (!public_part) return std::nullopt;
+  SigningKey out;
+  out.key_ = std::move(key);
+  out.public_ = std::move(*public_part);
+  return out;
+}
+
 std::string sign(std::string_view private_key, std::string_view text) {
-  const Key key = read_private(private_key);
-  const std::string algorithm = algorithm_of(key.get());
-  if (algorithm.empty() || algorithm.starts_with("ES")) return "";
+  const auto key = SigningKey::read(private_key);
+  return key ? key->sign(text) : "";
+}
+
+std::string SigningKey::sign(std::string_view text) const {
+  const std::string& algorithm = public_.algorithm;
+  if (algorithm.starts_with("ES")) return "";
   const DigestContext context(EVP_MD_CTX_new());
   std::size_t size = 0;
-  if (EVP_DigestSignInit(context.get(), nullptr, digest_of(algorithm), nullptr, key.get()) != 1 ||
+  if (EVP_DigestSignInit(context.get(), nullptr, digest_of(algorithm), nullptr, key_.get()) != 1 ||
       EVP_DigestSign(context.get(), nullptr, &size, octets(text), text.size()) != 1)
     return "";
   std::string out(size, '\0');

@@ -2,11 +2,14 @@
 // DER, public ones as SubjectPublicKeyInfo.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include <boost/json/object.hpp>
+
+struct evp_pkey_st;
 
 namespace core::crypto {
 
@@ -14,6 +17,20 @@ struct PublicKey {
   std::string algorithm;  // EdDSA, RS256 (any RSA key), ES256, ES384, ES512
   std::string der;
   friend bool operator==(const PublicKey&, const PublicKey&) = default;
+};
+
+/// A private key, parsed. That takes as long as a signature.
+class SigningKey {
+ public:
+  /// Nothing: it is no private key, or of another kind.
+  static std::optional<SigningKey> read(std::string_view private_key);
+  const PublicKey& public_part() const { return public_; }
+  /// As sign() below.
+  std::string sign(std::string_view text) const;
+
+ private:
+  std::shared_ptr<evp_pkey_st> key_;
+  PublicKey public_;
 };
 
 /// The private Ed25519 key that these 32 bytes are.

@@ -27,12 +27,15 @@ std::string text_member(const json::object& object, std::string_view name) {
 }  // namespace
 
 std::string sign_token(std::string_view private_key, std::string_view key_id, const json::object& claims) {
-  const auto key = public_key(private_key);
-  if (!key) return "";
-  const json::object head{{"alg", key->algorithm}, {"kid", key_id}, {"typ", "JWT"}};
+  const auto key = SigningKey::read(private_key);
+  return key ? sign_token(*key, key_id, claims) : "";
+}
+
+std::string sign_token(const SigningKey& key, std::string_view key_id, const json::object& claims) {
+  const json::object head{{"alg", key.public_part().algorithm}, {"kid", key_id}, {"typ", "JWT"}};
   const std::string text =
       base::to_base64url(json::serialize(head)) + '.' + base::to_base64url(json::serialize(claims));
-  const std::string signature = sign(private_key, text);
+  const std::string signature = key.sign(text);
   return signature.empty() ? "" : text + '.' + base::to_base64url(signature);
 }
 

@@ -16,6 +16,7 @@ inline constexpr std::size_t longest_token = 16 * 1024;
 
 /// Empty: the key does not sign.
 std::string sign_token(std::string_view private_key, std::string_view key_id, const boost::json::object& claims);
+std::string sign_token(const SigningKey& key, std::string_view key_id, const boost::json::object& claims);
 
 /// A token as it was given: who is to believe it asks is_signed_by, and looks at its times and its audience.
 struct Token {

@@ -1,6 +1,6 @@
 # What root keys do: they seal variables and sign workload identities. Functions over the state.
 add_library(core_keyring STATIC)
 target_sources(core_keyring
-  PRIVATE extra_claims.cpp identities.cpp items.cpp node_identities.cpp root_keys.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES extra_claims.hpp identities.hpp items.hpp node_identities.hpp root_keys.hpp)
-target_link_libraries(core_keyring PUBLIC core_state Boost::json PRIVATE core_crypto fmt::fmt)
+  PRIVATE extra_claims.cpp identities.cpp items.cpp node_identities.cpp root_keys.cpp signer.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES extra_claims.hpp identities.hpp items.hpp node_identities.hpp root_keys.hpp signer.hpp)
+target_link_libraries(core_keyring PUBLIC core_crypto core_state Boost::json PRIVATE fmt::fmt)

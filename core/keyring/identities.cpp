@@ -5,10 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "core/crypto/seal.hpp"
 #include "core/crypto/token.hpp"
 #include "core/keyring/extra_claims.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/signer.hpp"
 
 namespace core::keyring {
 namespace {
@@ -77,11 +77,7 @@ json::object claims_of(const model::Allocation& alloc, const model::Job& job, co
   return out;
 }
 
-std::string sign_claims(const state::State& state, const json::object& claims) {
-  const auto root = active_key(state);
-  const auto key = root != nullptr ? signing_key(*root) : std::nullopt;
-  return key ? crypto::sign_token(*key, root->key_id, claims) : "";
-}
+std::string sign_claims(const state::State& state, const json::object& claims) { return Signer().sign(state, claims); }
 
 std::string Believed::text(std::string_view name) const {
   const json::value* const found = claims.if_contains(name);
@@ -89,15 +85,14 @@ std::string Believed::text(std::string_view name) const {
 }
 
 std::optional<Believed> believe(const state::State& state, std::string_view text, WallTime now) {
+  Signer signer;
+  return believe(signer, state, text, now);
+}
+
+std::optional<Believed> believe(Signer& signer, const state::State& state, std::string_view text, WallTime now) {
   auto token = crypto::parse_token(text);
   const auto root = token ? state.row<state::RootKeys>(token->key_id) : nullptr;
-  if (root == nullptr) return std::nullopt;
-  const auto has_signed = [&](const describe::Bytes& wrapped) {
-    const auto key = crypto::unwrap_key(root->wrapping_key.data, wrapped.data);
-    const auto public_key = key ? crypto::public_key(*key) : std::nullopt;
-    return public_key && crypto::is_signed_by(*token, *public_key);
-  };
-  if (!has_signed(root->wrapped_rsa) && !has_signed(root->wrapped_signer)) return std::nullopt;
+  if (root == nullptr || !signer.has_signed(*root, text, *token)) return std::nullopt;
   const auto ends = time_claim(token->claims, "exp");
   if (!is_for_nomad(token->claims) || (ends && *ends <= now.unix_ns / second)) return std::nullopt;
   Believed out{.claims = std::move(token->claims), .key_id = root->key_id, .ends = {}};

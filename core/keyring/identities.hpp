@@ -14,6 +14,8 @@
 
 namespace core::keyring {
 
+class Signer;
+
 /// What every token says.
 struct CommonClaims {
   std::string subject;
@@ -35,6 +37,7 @@ struct Believed {
 };
 /// Nothing: it is no such token.
 std::optional<Believed> believe(const state::State& state, std::string_view token, WallTime now);
+std::optional<Believed> believe(Signer& signer, const state::State& state, std::string_view token, WallTime now);
 
 /// Whom tokens that are for Nomad itself are for.
 inline constexpr std::string_view own_audience = "nomadproject.io";

@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/signer.hpp"
 
 namespace core::keyring {
 
@@ -28,7 +29,13 @@ json::object node_claims(const model::Node& node, Duration ttl, const Issuer& is
 }
 
 std::optional<NodeIdentity> node_identity(const state::State& state, std::string_view token, WallTime now) {
-  const auto believed = believe(state, token, now);
+  Signer signer;
+  return node_identity(signer, state, token, now);
+}
+
+std::optional<NodeIdentity> node_identity(Signer& signer, const state::State& state, std::string_view token,
+                                          WallTime now) {
+  const auto believed = believe(signer, state, token, now);
   if (!believed || !believed->text("sub").starts_with("node:")) return std::nullopt;
   NodeIdentity out{.node_id = believed->text("nomad_node_id"),
                    .node_pool = believed->text("nomad_node_pool"),

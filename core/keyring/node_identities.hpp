@@ -26,6 +26,8 @@ struct NodeIdentity {
 };
 /// Of a token that is a node's, of now, and signed by one of our keys. Nothing: it is none.
 std::optional<NodeIdentity> node_identity(const state::State& state, std::string_view token, WallTime now);
+std::optional<NodeIdentity> node_identity(Signer& signer, const state::State& state, std::string_view token,
+                                          WallTime now);
 
 /// How long identities of this pool's nodes are valid.
 Duration node_identity_ttl(const state::State& state, std::string_view node_pool);

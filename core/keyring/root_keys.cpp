@@ -66,8 +66,10 @@ std::optional<std::string> sealing_key(const model::RootKey& key) {
   return crypto::unwrap_key(key.wrapping_key.data, key.wrapped_key.data);
 }
 std::optional<std::string> signing_key(const model::RootKey& key) {
-  return crypto::unwrap_key(key.wrapping_key.data,
-                            key.wrapped_rsa.data.empty() ? key.wrapped_signer.data : key.wrapped_rsa.data);
+  return crypto::unwrap_key(key.wrapping_key.data, wrapped_signing_key(key).data);
+}
+const describe::Bytes& wrapped_signing_key(const model::RootKey& key) {
+  return key.wrapped_rsa.data.empty() ? key.wrapped_signer : key.wrapped_rsa;
 }
 
 bool seals_variables(const state::State& state, std::string_view key_id) {

@@ -29,6 +29,8 @@ state::SnapshotEntry row_of(model::RootKey key);
 /// Its secrets. Nothing: what stands in the state is damaged.
 std::optional<std::string> sealing_key(const model::RootKey& key);
 std::optional<std::string> signing_key(const model::RootKey& key);
+/// The key that signs, as the state has it.
+const describe::Bytes& wrapped_signing_key(const model::RootKey& key);
 
 /// Whether there are variables that it has sealed.
 bool seals_variables(const state::State& state, std::string_view key_id);

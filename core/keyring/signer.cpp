@@ -1,0 +1,47 @@
+#include "core/keyring/signer.hpp"
+
+#include "core/crypto/seal.hpp"
+#include "core/keyring/root_keys.hpp"
+
+namespace core::keyring {
+namespace {
+
+constexpr std::size_t max_opened_keys = 16;  // only a rotation adds one
+
+}  // namespace
+
+const crypto::SigningKey* Signer::open(const model::RootKey& root, const describe::Bytes& wrapped) {
+  if (wrapped.data.empty()) return nullptr;
+  auto found = opened_.find(wrapped.data);
+  if (found == opened_.end() || found->second.wrapping_key != root.wrapping_key.data) {
+    if (opened_.size() >= max_opened_keys) opened_.clear();
+    const auto der = crypto::unwrap_key(root.wrapping_key.data, wrapped.data);
+    Opened opened{root.wrapping_key.data, der ? crypto::SigningKey::read(*der) : std::nullopt};
+    found = opened_.insert_or_assign(wrapped.data, std::move(opened)).first;
+  }
+  const std::optional<crypto::SigningKey>& key = found->second.key;
+  return key ? &*key : nullptr;
+}
+
+std::string Signer::sign(const state::State& state, const boost::json::object& claims) {
+  const auto root = active_key(state);
+  const crypto::SigningKey* const key = root != nullptr ? open(*root, wrapped_signing_key(*root)) : nullptr;
+  if (key == nullptr) return "";
+  std::string token = crypto::sign_token(*key, root->key_id, claims);
+  if (known_ != nullptr && !token.empty()) known_->add_valid(key->public_part(), token);
+  return token;
+}
+
+bool Signer::has_signed(const model::RootKey& root, std::string_view text, const crypto::Token& token) {
+  for (const describe::Bytes* const wrapped : {&root.wrapped_rsa, &root.wrapped_signer}) {
+    const crypto::SigningKey* const key = open(root, *wrapped);
+    if (key == nullptr) continue;
+    if (known_ != nullptr && known_->is_valid(key->public_part(), text)) return true;
+    if (!crypto::is_signed_by(token, key->public_part())) continue;
+    if (known_ != nullptr) known_->add_valid(key->public_part(), text);
+    return true;
+  }
+  return false;
+}
+
+}  // namespace core::keyring

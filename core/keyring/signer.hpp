@@ -1,0 +1,47 @@
+// Signs tokens with the root keys, and verifies them. Unwrapping and parsing a key costs more than a signature, so
+// whoever handles many tokens keeps one Signer, which does it once for each key.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <boost/json/object.hpp>
+
+#include "core/crypto/token.hpp"
+#include "core/state/state.hpp"
+
+namespace core::keyring {
+
+/// Signatures that need no verification, because they were made or verified in this process.
+class KnownSignatures {
+ public:
+  virtual ~KnownSignatures() = default;
+  virtual bool is_valid(const crypto::PublicKey& key, std::string_view token) const = 0;
+  virtual void add_valid(const crypto::PublicKey& key, std::string_view token) = 0;
+};
+
+class Signer {
+ public:
+  /// `known` may be null, and must outlive this.
+  explicit Signer(KnownSignatures* known = nullptr) : known_(known) {}
+
+  /// With the active root key. Empty: there is none yet.
+  std::string sign(const state::State& state, const boost::json::object& claims);
+  /// Whether one of the root key's signing keys has signed `text`, which was parsed as `token`.
+  bool has_signed(const model::RootKey& root, std::string_view text, const crypto::Token& token);
+
+ private:
+  struct Opened {
+    std::string wrapping_key;
+    std::optional<crypto::SigningKey> key;
+  };
+  /// Null: there is no such key, or it is damaged.
+  const crypto::SigningKey* open(const model::RootKey& root, const describe::Bytes& wrapped);
+
+  KnownSignatures* known_;
+  std::map<std::string, Opened> opened_;  // by the wrapped key
+};
+
+}  // namespace core::keyring
