@@ -22,7 +22,7 @@ target_sources(simulator
     checkers/quorum.cpp checkers/rate.cpp checkers/reach.cpp checkers/readable.cpp checkers/rollout.cpp checkers/room.cpp checkers/shared.cpp checkers/single_writer.cpp checkers/state_hash.cpp checkers/steady.cpp checkers/task_checks.cpp checkers/task_sockets.cpp checkers/task_starts.cpp checkers/task_volumes.cpp
     checkers/check_restarts.cpp checkers/check_verdicts.cpp checkers/listings.cpp checkers/service_facts.cpp checkers/task_environment.cpp
     checkers/task_templates.cpp checkers/trust.cpp checkers/unplaced.cpp checkers/watch.cpp checkers/woken.cpp
-    cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/terminal.cpp cluster/topology.cpp
+    cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/remembered_results.cpp cluster/terminal.cpp cluster/topology.cpp
     commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/mutant_option.cpp
     commands/mutants.cpp commands/progress.cpp commands/replay.cpp commands/replay_input.cpp commands/reporting.cpp
     commands/run.cpp commands/schema.cpp commands/shrink.cpp
@@ -42,7 +42,7 @@ target_sources(simulator
     checkers/prefix.hpp checkers/promise_watch.hpp checkers/quorum.hpp checkers/rate.hpp checkers/reach.hpp checkers/readable.hpp checkers/rollout.hpp checkers/room.hpp checkers/shared.hpp checkers/single_writer.hpp checkers/sound.hpp checkers/state_hash.hpp checkers/steady.hpp
     checkers/check_restarts.hpp checkers/check_verdicts.hpp checkers/listings.hpp checkers/service_facts.hpp checkers/task_environment.hpp
     checkers/placements.hpp checkers/trust.hpp checkers/unplaced.hpp checkers/watch.hpp checkers/woken.hpp
-    cluster/cluster.hpp cluster/command_line.hpp cluster/fiber.hpp cluster/links.hpp cluster/operator.hpp cluster/terminal.hpp
+    cluster/cluster.hpp cluster/command_line.hpp cluster/fiber.hpp cluster/links.hpp cluster/operator.hpp cluster/remembered_results.hpp cluster/terminal.hpp
     cluster/topology.hpp commands/commands.hpp commands/interrupt.hpp commands/mutant_option.hpp
     commands/progress.hpp commands/replay_input.hpp commands/reporting.hpp
     commands/run_settings.hpp coverage/command_points.hpp coverage/coverage.hpp coverage/event_points.hpp

@@ -119,6 +119,8 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
                                      {"last-term", std::to_string(snapshot->meta->term.value)}}});
   if (forced) apply_recovery(*forced, recovered->state.entries, snapshot->meta);
   state_ = std::move(snapshot->state);
+  if (snapshot->meta) origin_ = unknown_origin;
+  share_payloads(recovered->state.entries);
   recovered->state.snapshot = std::move(snapshot->meta);
   raft::Raft::Config config{.self = config_.self, .address = config_.address};
   config.max_payload_bytes = state::max_entry_bytes;
@@ -197,7 +199,18 @@ void Consensus::digest(Now now, std::vector<Snapshotting::Output> said, std::vec
 void Consensus::deliver(Now now, const raft::ServerId& from, raft::Message message, std::vector<Output>& out,
                         world::Effects& effects) {
   if (broken_ || !raft_ || !may_deliver(from, message, out, effects)) return;
+  auto* const append = std::get_if<raft::AppendEntries>(&message);
+  if (config_.pure_results != nullptr && append != nullptr && !append->entries.empty()) {
+    std::vector<raft::Entry> entries(append->entries.begin(), append->entries.end());
+    share_payloads(entries);
+    append->entries = std::move(entries);
+  }
   run(now, raft::MessageReceived{from, std::move(message)}, out, effects);
+}
+
+void Consensus::share_payloads(std::vector<raft::Entry>& entries) const {
+  if (config_.pure_results == nullptr) return;
+  for (raft::Entry& entry : entries) entry.payload = config_.pure_results->shared(std::move(entry.payload));
 }
 
 CommitMark Consensus::mark_for(const raft::Message& message) const {
@@ -351,6 +364,7 @@ raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector
     }
   }
   for (const std::string& what : encoded->left_out) tell_waiting(what, true, effects);
+  if (config_.pure_results != nullptr) encoded->payload = config_.pure_results->shared(std::move(encoded->payload));
   gathered_bytes_ += encoded->payload->size();
   gathered_.proposals.push_back({id, std::move(encoded->payload), encoded->kind});
   if (gathered_.proposals.size() >= max_gathered || gathered_bytes_ >= max_gathered_bytes)
@@ -398,6 +412,7 @@ void Consensus::run(Now now, const raft::Event& event, std::vector<Output>& out,
   raft::Effects said = std::move(said_);
   metrics_.told(now.instant, event, *raft_);
   raft_->handle(now.instant, event, said);
+  if (out.empty()) out.reserve(said.size());
   for (raft::Effect& effect : said) {
     metrics_.said(now.instant, effect, *raft_);
     carry(effect, out, effects);
@@ -440,6 +455,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
           snapshots_.received(std::move(what.snapshot));
         } else if constexpr (std::same_as<T, raft::SnapshotInstalled>) {
           state_ = snapshots_.installed(what.meta);
+          origin_ = unknown_origin;
           out.push_back(StateReplaced{});
         } else if constexpr (std::same_as<T, raft::ProposalAccepted>) {
           // Older ones end with the office they were accepted in, so none is left at this index or past it.
@@ -492,7 +508,8 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
   if (entry.kind == raft::EntryKind::configuration) {
     out.push_back(ConfigurationCommitted{proposal});
   } else if (is_command(entry)) {
-    auto read = decode_command(entry, config_.level);
+    PureResults* const known = config_.pure_results;
+    auto read = known != nullptr ? known->decode(entry, config_.level) : decode_command(entry, config_.level);
     if (!read && read.error().newer) {
       // To skip it would make this server's state another than the others' for ever.
       broken_ = true;
@@ -511,7 +528,8 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
     }
     if (read->level.level > 1) state_.raise_level(std::move(read->level));
     events_.before(*read->command, state_);
-    state::Applied result = state_.apply(entry.index.value, *read->command);
+    state::Applied result = known != nullptr ? known->apply(state_, origin_, entry.index.value, read->command)
+                                             : state_.apply(entry.index.value, *read->command);
     events_.applied(state_.index(), *read->command, result, state_);
     metrics_.applied();
     out.push_back(Applied{state_.index(), proposal, std::move(read->command), std::move(result)});

@@ -19,6 +19,7 @@
 #include "core/server/entries.hpp"
 #include "core/server/event_log.hpp"
 #include "core/server/peers_file.hpp"
+#include "core/server/pure_results.hpp"
 #include "core/server/raft_metrics.hpp"
 #include "core/server/snapshotting.hpp"
 #include "core/state/state.hpp"
@@ -45,6 +46,7 @@ class Consensus {
     std::string version{};                               // for those who know less
     Snapshotting::Config snapshots;
     std::string commit_mark{};  // as the disk has it (CommitWitness)
+    PureResults* pure_results = nullptr;
   };
 
   /// A committed command was applied. `proposal` is set on the server that proposed it.
@@ -151,6 +153,7 @@ class Consensus {
   void carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects);
   void tell_waiting(const std::string& what, bool left_out, world::Effects& effects);
   void apply(const raft::Entry& entry, std::vector<Output>& out, world::Effects& effects);
+  void share_payloads(std::vector<raft::Entry>& entries) const;
   bool may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
                    world::Effects& effects);
   void write_log(world::Effects& effects);
@@ -172,6 +175,7 @@ class Consensus {
   bool has_caught_up_ = false;
   std::unique_ptr<raft::Raft> raft_;
   state::State state_;
+  Origin origin_ = empty_origin;  // of the state; only `pure_results` reads it
   EventLog events_;
   Instant last_now_;
   std::uint64_t last_proposal_ = 0;

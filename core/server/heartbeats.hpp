@@ -1,9 +1,9 @@
 // The leader's watch over its nodes: who has not been heard of in time (server-internals.md §9).
 #pragma once
 
-#include <map>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -52,7 +52,7 @@ class Heartbeats {
   Rng& rng_;
   // Each node once, in either; what one knows points into the other.
   using ByTime = std::set<std::pair<Instant, std::string>>;
-  std::map<std::string, ByTime::iterator> by_node_;
+  std::unordered_map<std::string, ByTime::iterator> by_node_;  // looked up, never walked
   ByTime by_time_;
   Instant not_before_{};
 };

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/queue.hpp"
 #include "core/server/archive.hpp"
 #include "core/server/consensus.hpp"
 #include "core/server/entries.hpp"
@@ -161,7 +162,7 @@ class Server::Impl final : public Leader {
   bool is_beyond(const raft::ServerId& to, const raft::Message& message, Effects& effects);
 
   // requests.cpp
-  void asked(Now now, Asked asked, Effects& effects);
+  void asked(Now now, const Asked& asked, Effects& effects);
   void misdirected(Now now, const wire::rpc::RaftCarried& carried, Effects& effects);
   void serve(Now now, const Asked& asked, Effects& effects);
   void hold(Now now, Asked asked, Effects& effects);
@@ -181,9 +182,9 @@ class Server::Impl final : public Leader {
   Config config_;
   Rng rng_;
   Chances chances_;
-  NodeCredentials credentials_;
+  NodeCredentials credentials_{config_.pure_results};
   std::string id_;
-  std::deque<Consensus::Output> inbox_;  // what consensus said and is yet to be dealt with
+  base::Queue<Consensus::Output> inbox_;  // what consensus said and is yet to be dealt with
   bool digesting_ = false;
 
   // Start-up: five folders are read before anything else happens.

@@ -13,7 +13,7 @@ const keyring::NodeIdentity* NodeCredentials::identity(const state::State& state
     const bool is_of_now = !identity.ends || now < *identity.ends;
     return is_of_now && state.row<state::RootKeys>(identity.key_id) != nullptr ? &identity : nullptr;
   }
-  auto identity = keyring::node_identity(state, shown, now);
+  auto identity = keyring::node_identity(signer_, state, shown, now);
   if (!identity || identity->node_id != node.id) return nullptr;
   if (known_.size() >= sweep_at_) {
     std::erase_if(known_, [&](const auto& one) { return state.node(one.first) == nullptr; });

@@ -6,18 +6,24 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "core/keyring/node_identities.hpp"
+#include "core/keyring/signer.hpp"
 #include "core/wire/rpc/messages.hpp"
 
 namespace core::server {
 
 class NodeCredentials {
  public:
+  /// `signatures` may be null.
+  explicit NodeCredentials(keyring::KnownSignatures* signatures = nullptr) : signer_(signatures) {}
+
+  /// Signs the identities of nodes.
+  keyring::Signer& signer() { return signer_; }
   /// Null: it is not the node's, or no longer valid. It counts until the next call.
   const keyring::NodeIdentity* identity(const state::State& state, const model::Node& node, std::string_view shown,
                                         WallTime now);
@@ -30,8 +36,9 @@ class NodeCredentials {
     std::string token;
     keyring::NodeIdentity identity;
   };
-  std::map<std::string, Known, std::less<>> known_;  // by node
-  std::size_t sweep_at_ = 64;                        // then those of nodes that are gone are forgotten
+  keyring::Signer signer_;
+  std::unordered_map<std::string, Known> known_;  // by node; its order decides nothing
+  std::size_t sweep_at_ = 64;                     // then those of nodes that are gone are forgotten
 };
 
 }  // namespace core::server

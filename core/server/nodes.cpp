@@ -123,7 +123,7 @@ bool Nodes::is_identity_due(Now now, const model::Node& node, std::string_view s
 
 std::string Nodes::sign_identity(Now now, const model::Node& node) {
   const keyring::Issuer issuer{leader_.config().region, leader_.config().keyring.issuer};
-  return keyring::sign_claims(
+  return leader_.credentials().signer().sign(
       leader_.state(), keyring::node_claims(node, keyring::node_identity_ttl(leader_.state(), node.node_pool), issuer,
                                             leader_.chances().identities.uuid(), now.wall));
 }

@@ -1,5 +1,7 @@
 // What comes of Raft's outputs: commands that were applied or refused, for those who wait for them and for the leader's
 // own work.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/server/impl.hpp"
@@ -19,12 +21,14 @@ wire::rpc::FailureCode failure_code(state::ErrorCode code) {
 
 void Server::Impl::digest(Now now, std::vector<Consensus::Output> outputs, Effects& effects) {
   // What is done about one output may add others; they come after those that are here already.
-  for (auto& output : outputs) inbox_.push_back(std::move(output));
-  if (digesting_) return;
+  if (digesting_) {
+    for (auto& output : outputs) inbox_.push(std::move(output));
+    return;
+  }
   digesting_ = true;
+  for (auto& output : outputs) digest_one(now, output, effects);
   while (!inbox_.empty()) {
-    Consensus::Output output = std::move(inbox_.front());
-    inbox_.pop_front();
+    Consensus::Output output = inbox_.take();
     digest_one(now, output, effects);
   }
   digesting_ = false;
@@ -92,11 +96,9 @@ void Server::Impl::state_replaced(Now now, Effects& effects) {
 }
 
 void Server::Impl::applied(Now now, Consensus::Applied& applied, Effects& effects) {
-  for (state::Touched& row : applied.result.touched) {
+  for (const state::Touched& row : applied.result.touched)
     if (row.table == state::Table::allocs && row.key.starts_with(node_allocs_key))
       answer_waiting(now, row.key.substr(node_allocs_key.size()), effects);
-    effects.touched.push_back(row);
-  }
   if (is_established()) leadership_->applied(now, *applied.command, applied.result, effects);
   // Whoever asked for it makes the answer of it himself.
   const bool of_a_user = applied.proposal && writes_.contains(*applied.proposal);
@@ -105,6 +107,7 @@ void Server::Impl::applied(Now now, Consensus::Applied& applied, Effects& effect
   if (applied.proposal)
     settled(now, *applied.proposal, {applied.index, applied.result.error, failure_code(applied.result.code)},
             &applied.result, effects);
+  std::ranges::move(applied.result.touched, std::back_inserter(effects.touched));
   if (!applied.result.replaced) return;
   state_replaced(now, effects);
   if (is_established()) start_over(now, effects);

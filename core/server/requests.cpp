@@ -39,9 +39,9 @@ void Server::Impl::fail(const Asked& asked, FailureCode code, std::string messag
   reply(asked, Failure{std::move(message), code}, effects);
 }
 
-void Server::Impl::asked(Now now, Asked asked, Effects& effects) {
+void Server::Impl::asked(Now now, const Asked& asked, Effects& effects) {
   if (any_server_may_answer(asked.body) || is_established()) return serve(now, asked, effects);
-  ask_leader(now, std::move(asked), Duration{}, effects);
+  ask_leader(now, asked, Duration{}, effects);
 }
 
 void Server::Impl::ask_leader(Now now, Asked asked, Duration wait, Effects& effects) {
@@ -64,7 +64,7 @@ void Server::Impl::ask_new_leader(Now now, Effects& effects) {
     again.push_back(std::move(forwarded->asked));
     return true;
   });
-  for (Asked& one : again) asked(now, std::move(one), effects);
+  for (const Asked& one : again) asked(now, one, effects);
 }
 
 // True when the client has seen a newer state than this server's, which then must not answer by it: it has not caught
@@ -90,7 +90,7 @@ void Server::Impl::release_held(Now now, Effects& effects) {
     Asked next = std::move(held_.front().asked);
     held_.pop_front();
     if (can_go)
-      asked(now, std::move(next), effects);
+      asked(now, next, effects);
     else if (consensus_->is_leader())
       fail(next, FailureCode::unavailable, "Not ready to serve consistent reads", effects);
     else

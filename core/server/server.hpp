@@ -39,6 +39,8 @@
 
 namespace core::server {
 
+class PureResults;
+
 struct Config {
   std::string region = "global";
   std::string datacenter = "dc1";
@@ -79,6 +81,8 @@ struct Config {
   IntroductionConfig introduction;
   JobLimits jobs;
   ReplicationConfig replication;
+  /// No setting, and not described: the simulator lets its servers share work. It must outlive the server.
+  PureResults* pure_results = nullptr;
 
   NOMAD_COMPILED_ONCE(Config)
 };

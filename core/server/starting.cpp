@@ -273,7 +273,8 @@ void Server::Impl::finish_boot(Now now, Effects& effects) {
                                                      .interval = config_.snapshot_interval,
                                                      .chunk_bytes = config_.snapshot_chunk_bytes,
                                                      .level = config_.level},
-                                       .commit_mark = commit_mark_read_},
+                                       .commit_mark = commit_mark_read_,
+                                       .pure_results = config_.pure_results},
                      rng_.fork());
   std::vector<Consensus::Output> outputs;
   consensus_->recover(now, log_read_, snapshots_read_, recovery_, outputs, effects.world);

@@ -6,8 +6,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
+#include <unordered_map>
 
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
@@ -42,7 +42,7 @@ class Twins {
   };
 
   Rng& rng_;
-  std::map<std::string, Node> nodes_;
+  std::unordered_map<std::string, Node> nodes_;  // looked up, never walked
 };
 
 }  // namespace core::server

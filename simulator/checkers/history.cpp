@@ -37,7 +37,9 @@ std::optional<std::string> History::saw(const Sight& sight) {
     const core::raft::Entry& entry = sight.raft.log().at({index});
     if (index <= entries_.size()) {
       const Kept& kept = entries_[index - 1];
-      if (!(kept.entry == entry))
+      const bool has_same_bytes = kept.entry.payload == entry.payload || kept.entry.bytes() == entry.bytes();
+      if (!has_same_bytes || kept.entry.term != entry.term || kept.entry.index != entry.index ||
+          kept.entry.kind != entry.kind)
         return fmt::format("at index {} {} has committed a {} of term {}, where {} had committed a {} of term {}",
                            index, sight.name, core::describe::text_of(entry.kind), entry.term.value, kept.server,
                            core::describe::text_of(kept.entry.kind), kept.entry.term.value);
@@ -52,7 +54,8 @@ std::optional<std::string> History::saw(const Sight& sight) {
     last_decided_[sight.raft.term()] = index;
     if (!on_commit) continue;
     if (core::server::is_command(entry)) {
-      const auto decoded = core::server::decode_command(entry);
+      const auto decoded =
+          pure_results != nullptr ? pure_results->decode(entry, 0) : core::server::decode_command(entry);
       on_commit({sight, entry, decoded ? decoded->command.get() : nullptr});
     } else {
       on_commit({sight, entry, nullptr});

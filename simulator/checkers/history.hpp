@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/server/pure_results.hpp"
 #include "simulator/checkers/checker.hpp"
 
 namespace simulator::checkers {
@@ -22,6 +23,8 @@ class History final : public Checker {
 
   /// Called for each entry that is committed for the first time, in order.
   std::function<void(const Commit&)> on_commit;
+  /// Where the servers have decoded the commands already; may be null.
+  core::server::PureResults* pure_results = nullptr;
   std::uint64_t length() const { return entries_.size(); }
   /// Of the entry that is committed at an index from 1 to length().
   core::raft::Term term_at(core::raft::Index index) const { return entries_[index.value - 1].entry.term; }

@@ -48,6 +48,7 @@ std::optional<std::string> Mono::of_followers(Seen& seen, const Sight& sight) {
       return fmt::format("{} would send {} index {} next, and no longer {}, for no more than that a connection closed",
                          sight.name, peer.id.get(), peer.next().value, before.next.value);
   }
+  if (seen.followers.size() == raft.progress().size()) return std::nullopt;
   // Who was taken out and comes back begins anew.
   std::erase_if(seen.followers, [&](const auto& known) {
     return std::none_of(raft.progress().begin(), raft.progress().end(),

@@ -26,25 +26,40 @@ void NodeState::note(Client& client, Client::Is is, TrueTime at) const {
   client.since = at;
 }
 
+void NodeState::look_for_down_nodes(const core::state::State& state) {
+  const std::uint64_t index = state.table_index(core::state::Table::nodes);
+  if (std::exchange(nodes_index_, index) == index) return;
+  is_any_down_ = false;
+  state.nodes("", [&](const core::state::Ref<core::model::Node>& node) {
+    is_any_down_ = node->status == core::model::NodeStatus::down;
+    return !is_any_down_;
+  });
+}
+
 std::optional<std::string> NodeState::at_intervals(const Round& round) {
   const Cluster& cluster = round.cluster;
   const io_sim::World& world = cluster.world();
   const auto leader = cluster.established_leader(region_);
   const core::raft::Term term = leader ? cluster.server(*leader)->raft()->term() : core::raft::Term{};
   if (leader != leader_ || term != term_ || !leader || world.is_paused(*leader)) led_since_ = round.at;
+  if (leader != leader_ || term != term_) nodes_index_.reset();
   leader_ = leader;
   term_ = term;
+  const core::state::State* const state = leader ? &cluster.server(*leader)->state() : nullptr;
+  // Before that judge() accuses nobody.
+  if (leader && round.at - led_since_ > patience_) look_for_down_nodes(*state);
+  const bool has_cuts = world.network().cuts() != 0;
   std::optional<std::string> wrong;
   for (Client& client : clients_) {
     const NodeId node = client.node;
     // A client may speak to any server, and that one to the leader: well is who has no faults around.
     // One that is leaving says itself that it is down.
-    const bool reachable = world.network().cuts() == 0 && !world.is_paused(node) &&
-                           world.lag(node) == core::Duration{} && !cluster.has_left(node);
+    const bool reachable =
+        !has_cuts && !world.is_paused(node) && world.lag(node) == core::Duration{} && !cluster.has_left(node);
     // It may have been up between two looks.
     if (std::exchange(client.life, world.life(node)) != world.life(node) && !world.is_up(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);
-    if (leader && !wrong) wrong = judge(round, client, cluster.server(*leader)->state());
+    if (leader && !wrong) wrong = judge(round, client, *state);
   }
   return wrong;
 }
@@ -57,6 +72,7 @@ std::optional<std::string> NodeState::judge(const Round& round, const Client& cl
   if (passed <= (gone ? failover_ : patience_)) return std::nullopt;
   const auto seconds = passed.count() / 1'000'000'000;
   if (!gone) {
+    if (!is_any_down_) return std::nullopt;
     const core::agent::Agent* const agent = round.cluster.agent(client.node);
     const auto held = agent != nullptr && agent->client() != nullptr ? state.node(agent->client()->node().id) : nullptr;
     if (held == nullptr || held->status != core::model::NodeStatus::down) return std::nullopt;

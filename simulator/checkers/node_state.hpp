@@ -25,6 +25,7 @@ class NodeState final : public Checker {
     TrueTime since;
     std::uint64_t life = 0;  // at the last look
   };
+  void look_for_down_nodes(const core::state::State& state);
   void note(Client& client, Client::Is is, TrueTime at) const;
   std::optional<std::string> judge(const Round& round, const Client& client, const core::state::State& state) const;
 
@@ -35,6 +36,9 @@ class NodeState final : public Checker {
   std::optional<NodeId> leader_;
   core::raft::Term term_;
   TrueTime led_since_;
+  // Whether the leader holds any node to be down, as of this index of its table.
+  bool is_any_down_ = false;
+  std::optional<std::uint64_t> nodes_index_;
 };
 
 }  // namespace simulator::checkers

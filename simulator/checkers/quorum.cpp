@@ -34,15 +34,17 @@ std::optional<core::raft::Index> first_of_own_term(const core::raft::Raft& raft)
 }  // namespace
 
 std::optional<std::string> Quorum::saw(const Sight& sight) {
-  ids_[sight.server] = sight.id;
+  if (ids_[sight.server] != sight.id) ids_[sight.server] = sight.id;
   Leading& leading = leading_[sight.server];
   if (!sight.raft.is_leader()) {
     leading = {sight.life, sight.raft.term(), sight.raft.commit_index()};
     return std::nullopt;
   }
   // The configuration may have been changed by the very event that committed.
-  core::raft::Configuration now = sight.raft.configuration();
-  const core::raft::Configuration before = std::exchange(before_, now);
+  const core::raft::Configuration& now = sight.raft.configuration();
+  std::optional<core::raft::Configuration> replaced;
+  if (!(before_ == now)) replaced = std::exchange(before_, now);
+  const core::raft::Configuration& before = replaced ? *replaced : now;
   const core::raft::Index commit = sight.raft.commit_index();
   if (commit <= checked_) return std::nullopt;
   const core::raft::Index first = std::max(std::exchange(checked_, commit).next(), sight.raft.log().first_index());

@@ -20,7 +20,8 @@ namespace simulator::checkers {
 
 class TaskStarts {
  public:
-  TaskStarts(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
+  TaskStarts(const Cluster& cluster, coverage::Coverage& coverage)
+      : cluster_(cluster), coverage_(coverage), nodes_(cluster.size()) {}
 
   void saw(NodeId node, const core::world::Event& event, const core::world::Effects& effects);
   /// What is wrong with a start. `alloc` is null when no agent knows it.
@@ -52,7 +53,7 @@ class TaskStarts {
 
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
-  std::map<NodeId, Node> nodes_;
+  std::vector<Node> nodes_;
 };
 
 }  // namespace simulator::checkers

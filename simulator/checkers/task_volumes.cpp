@@ -33,9 +33,9 @@ std::optional<std::string> missing_mount(const model::TaskGroup& group, const mo
 
 std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world::Event& event,
                                           const world::Effects& effects) {
-  auto& moves = moves_[node];
-  Folders& folders = folders_[node];
   if (const auto* made = std::get_if<world::AllocDirMade>(&event); made != nullptr && made->error.empty()) {
+    auto& moves = moves_[node];
+    Folders& folders = folders_[node];
     const auto move = moves.find(made->alloc_id);
     if (move != moves.end() && !move->second.empty()) {
       folders[made->alloc_id] = true;
@@ -46,7 +46,7 @@ std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world:
   }
   std::optional<std::string> wrong;
   for (const world::Effect& effect : effects) {
-    if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) folders.erase(gone->alloc_id);
+    if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) folders_[node].erase(gone->alloc_id);
     if (const auto* make = std::get_if<world::MakeAllocDir>(&effect); make != nullptr && !wrong)
       wrong = moved(node, *make);
   }

@@ -97,6 +97,7 @@ Watch::Checkers Watch::of_region(std::size_t region, const Scenario& scenario) {
   out.push_back(std::make_unique<Elect>(servers));
   out.push_back(std::make_unique<LogMatch>(servers));
   auto history = std::make_unique<History>(servers);
+  history->pure_results = cluster_.pure_results();
   history->on_commit = [this](const Commit& commit) { committed(commit); };
   const History& committed = *history;
   out.push_back(std::move(history));

@@ -7,6 +7,7 @@
 #include "agent/config/core_config.hpp"
 #include "agent/config/merge.hpp"
 #include "simulator/cluster/links.hpp"
+#include "simulator/cluster/remembered_results.hpp"
 
 namespace simulator {
 namespace {
@@ -16,7 +17,8 @@ constexpr core::Duration start_spread{1'000'000'000};
 
 }  // namespace
 
-Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit& limit, io_sim::Choices& choices)
+Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit& limit, io_sim::Choices& choices,
+                 bool remembers)
     : world_(world), scenario_(scenario), plans_(draw_topology(scenario.cluster, limit, choices)) {
   io_sim::Stream limits = choices.stream("world", "limits");
   append_entries_ = draw(limits, scenario_.cluster.append_entries);
@@ -30,6 +32,7 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     if (known == regions_.end()) regions_.push_back(plan.region);
     founders_.resize(regions_.size());
     if (plan.server && !plan.spare) founders_[region_of_.back()].push_back(plan.ip);
+    by_name_.emplace(plan.name, node);
     left_.push_back(plan.spare);
     levels_.push_back(static_cast<std::uint32_t>(scenario_.cluster.level));
     world_.add_node(plan.name, plan.ip, plan.machinery, [this, node](std::uint64_t seed) {
@@ -60,6 +63,9 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
       if (!plans_[node].spare && region_of_[node] == region) copies.push_back(node);
     world_.damage().add_group(copies);
   }
+  std::size_t fewest_servers = servers_;
+  for (const std::vector<std::string>& founders : founders_) fewest_servers = std::min(fewest_servers, founders.size());
+  if (remembers) pure_results_ = std::make_unique<RememberedResults>(fewest_servers);
 }
 
 void Cluster::set_clock(NodeId node, io_sim::Stream chance) {
@@ -106,6 +112,7 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   // Small segments: the log goes from one to the next within a run, and a restart does not read 16 MiB of zeros.
   if (out.server) out.server->log_segment_bytes = scenario_.cluster.log_segment.bytes;
   if (out.server) out.server->append_entries = append_entries_;
+  if (out.server) out.server->pure_results = pure_results_.get();
   if (out.server) out.server->level = levels_[node];
   if (out.server) out.server->keyring.rsa = scenario_.cluster.rsa;
   if (out.server) out.server->append_bytes = scenario_.cluster.append_bytes.bytes;
@@ -164,9 +171,8 @@ void Cluster::set_settings(NodeId node, const Settings& settings) {
 }
 
 std::optional<NodeId> Cluster::find(std::string_view name) const {
-  for (NodeId node = 0; node < size(); ++node)
-    if (world_.name(node) == name) return node;
-  return std::nullopt;
+  const auto found = by_name_.find(name);
+  return found == by_name_.end() ? std::nullopt : std::optional(found->second);
 }
 
 const core::agent::Agent* Cluster::agent(NodeId node) const {

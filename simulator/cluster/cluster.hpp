@@ -3,6 +3,8 @@
 // at 10.1.0.1.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +12,7 @@
 #include <vector>
 
 #include "core/agent/agent.hpp"
+#include "core/server/pure_results.hpp"
 #include "io-sim/world.hpp"
 #include "simulator/cluster/topology.hpp"
 #include "simulator/scenario/scenario.hpp"
@@ -21,8 +24,13 @@ using io_sim::TrueTime;
 
 class Cluster {
  public:
-  /// Draws what the scenario leaves to chance, and adds the nodes to the world, all switched off.
-  Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit& limit, io_sim::Choices& choices);
+  /// Draws what the scenario leaves to chance, and adds the nodes to the world, all switched off. With `remembers` its
+  /// servers share the results of pure functions, which changes nothing in the run.
+  Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit& limit, io_sim::Choices& choices,
+          bool remembers = true);
+
+  /// Null unless it remembers.
+  core::server::PureResults* pure_results() const { return pure_results_.get(); }
 
   /// Switches all nodes but the spares on, each a drawn moment after now.
   void start_all();
@@ -97,6 +105,8 @@ class Cluster {
 
   std::vector<std::vector<std::string>> founders_;  // by region: the addresses of the servers that are no spares
   std::vector<io_sim::Stream> dns_chance_;          // by region
+  std::unique_ptr<core::server::PureResults> pure_results_;
+  std::map<std::string, NodeId, std::less<>> by_name_;
   std::vector<bool> left_;
   std::set<NodeId> replaced_;
   std::vector<bool> core_;  // by node; empty: all

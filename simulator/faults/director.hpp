@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -223,7 +224,10 @@ class Director {
   std::vector<io_sim::DiskFaults> usual_disks_;  // by node
   std::map<Pair, Worse> worse_;                  // links that are flaky
   std::map<std::string, std::string> parsed_;    // job files, as the API answered
-  std::map<std::string, std::size_t> drained_;   // ids of clients that have been drained, and their regions
+  // The requests that were made of them, by action, count and memory. Looked up, never walked.
+  std::map<std::tuple<const RunJob*, std::optional<std::uint64_t>, std::optional<std::uint64_t>>, std::string>
+      registrations_;
+  std::map<std::string, std::size_t> drained_;  // ids of clients that have been drained, and their regions
   std::map<std::string, std::string> submitted_;
   std::set<NodeId> engines_down_;
   std::string scenario_error_;

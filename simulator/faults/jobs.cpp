@@ -42,8 +42,12 @@ void Director::act(const Doing&, const RunJob& run) {
   if (id.ends_with('*')) id = fmt::format("{}{}", id.substr(0, id.size() - 1), last_job_);
   const auto count = run.count ? std::optional(draw(rng_, *run.count)) : std::nullopt;
   const auto memory = run.memory_mb ? std::optional(draw(rng_, *run.memory_mb)) : std::nullopt;
-  if (const auto known = parsed_.find(run.file); known != parsed_.end())
-    return register_job(run, registration(known->second, id, cluster_.region_name(run.region), count, memory));
+  if (const auto known = parsed_.find(run.file); known != parsed_.end()) {
+    std::string& body = registrations_[{&run, count, memory}];
+    if (body.empty() || id != run.id)
+      body = registration(known->second, id, cluster_.region_name(run.region), count, memory);
+    return register_job(run, body);
+  }
   const json::object body{{"JobHCL", scenario_.files.at(run.file)}, {"Canonicalize", true}};
   operator_.request(
       "POST", "/v1/jobs/parse", json::serialize(body),

@@ -26,6 +26,8 @@ std::string describe_difference(const std::vector<Mark>& a, const std::vector<Ma
 
 std::string find_difference(const Scenario& scenario, const RunResult& first) {
   RunOptions options{.seed = first.lineage.at(0), .descent = {first.lineage.begin() + 1, first.lineage.end()}};
+  // Each server computes for itself this time, so a function that is wrongly taken to be pure shows, too.
+  options.remembers = false;
   const RunResult again = run_once(scenario, options);
   if (again.trace_hash == first.trace_hash && again.events == first.events) return "";
   // Two more runs, event by event: memory is spent only on the seeds that need it.
@@ -34,6 +36,7 @@ std::string find_difference(const Scenario& scenario, const RunResult& first) {
   options.marks = &a;
   run_once(scenario, options);
   options.marks = &b;
+  options.remembers = true;
   run_once(scenario, options);
   const std::string hashes = fmt::format("trace hashes {:016x} and {:016x}", first.trace_hash, again.trace_hash);
   const std::string where = describe_difference(a, b);

@@ -95,7 +95,7 @@ class Run {
         scenario_(turned_ ? *turned_ : scenario),
         story_(options.story, options.timeline == nullptr ? nullptr : &story_lines_),
         world_(choices_, timings_of(scenario_.disks, scenario_.hosts, choices_.stream("world", "disks"))),
-        cluster_(world_, scenario_, options.limit, choices_),
+        cluster_(world_, scenario_, options.limit, choices_, options.remembers),
         operator_(cluster_, choices_),
         watch_(cluster_, scenario_, faults_),
         unplaced_(cluster_, scenario_),

@@ -61,6 +61,7 @@ struct RunOptions {
   std::vector<Mark>* marks = nullptr;
   report::Timeline* timeline = nullptr;  // null: none is recorded
   Visitor* visitor = nullptr;
+  bool remembers = true;  // servers share the results of pure functions; without that the run is the same, but slower
 };
 
 /// Held: no invariant failed; see also RunResult::unproven().
