@@ -62,7 +62,8 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
 }
 
 bool Lifecycle::work(Turn& turn) {
-  if (std::string failure = client_.take_failure(); !failure.empty()) {
+  if (client_.has_failed()) {
+    std::string failure = client_.take_failure();
     turn.log(world::LogLevel::error, "client", "the client stops", {{"error", failure}});
     on(turn, ExitWanted{1, std::move(failure)});
     return true;

@@ -27,7 +27,7 @@ CallTable::Call CallTable::close(std::map<Ticket, Call>::iterator call) {
 bool CallTable::deliver(void* turn, Ticket ticket, const Kind& kind, void* answer, bool more) {
   const auto found = open_.find(ticket);
   if (found == open_.end() || found->second.kind != &kind) return false;
-  const Then then = more ? found->second.then : close(found).then;
+  const Then then = more ? Then(found->second.then) : std::move(close(found).then);
   then(turn, answer);
   return true;
 }
@@ -86,6 +86,7 @@ std::vector<Waiting> CallTable::wake(void* turn, Instant now) {
 }
 
 void CallTable::flush(void* turn) {
+  if (cancelled_.empty()) return;
   for (const auto& [ticket, kind] : std::exchange(cancelled_, {})) kind->cancel(turn, ticket);
 }
 

@@ -7,17 +7,16 @@
 namespace core::agent {
 
 bool ClientCalls::work(Turn& turn) {
-  if (auto call = client_.take_call()) {
+  if (client_.has_call()) {
+    client::Call call = client_.take_call();
     if (server_)
-      ask_own_server(turn, *call);
+      ask_own_server(turn, call);
     else
-      ask_other_server(turn, *call);
+      ask_other_server(turn, call);
     return true;
   }
   if (answers_.empty()) return false;
-  client::Replied answer = std::move(answers_.front());
-  answers_.pop_front();
-  client_.feed(turn, std::move(answer));
+  client_.feed(turn, answers_.take());
   return true;
 }
 
@@ -26,7 +25,7 @@ void ClientCalls::ask_own_server(Turn& turn, client::Call& call) {
   if (read == nullptr) return server_.feed(turn, server::Asked{{}, call.call, std::move(call.body)});
   const Caller caller = local_caller(
       turn, calls_, "an answer from this agent's own server",
-      [this, id = call.call](Turn&, LocalAnswer& answer) { answers_.push_back({id, std::move(answer.reply)}); });
+      [this, id = call.call](Turn&, LocalAnswer& answer) { answers_.push({id, std::move(answer.reply)}); });
   ApiRequest request{
       .caller = caller,
       .request = {std::move(read->method), std::move(read->target), std::move(read->headers), std::move(read->body)},

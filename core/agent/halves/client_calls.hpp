@@ -2,11 +2,10 @@
 // client as one Replied.
 #pragma once
 
-#include <deque>
-
 #include "core/agent/halves/client_half.hpp"
 #include "core/agent/halves/server_half.hpp"
 #include "core/agent/rpc/rpc.hpp"
+#include "core/base/queue.hpp"
 
 namespace core::agent {
 
@@ -25,7 +24,7 @@ class ClientCalls {
   ServerHalf& server_;
   ClientHalf& client_;
   Rpc& rpc_;
-  std::deque<client::Replied> answers_;  // of this agent's own API; they wait until the client's calls are taken
+  base::Queue<client::Replied> answers_;  // of this agent's own API; they wait until the client's calls are taken
 };
 
 }  // namespace core::agent

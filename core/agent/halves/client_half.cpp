@@ -35,11 +35,9 @@ const client::Client* ClientHalf::operator->() const {
 void ClientHalf::feed(Turn& turn, const client::Event& event) {
   check(client_.has_value(), "only an agent with a client feeds it");
   const std::size_t from = turn.out.size();
-  std::vector<client::Call> calls;
-  client::Effects effects{turn.out, calls};
+  client::Effects effects{turn.out, calls_.back_end()};
   client_->handle(turn.now, event, effects);
   tokens_.map(turn, from);
-  for (client::Call& call : calls) calls_.push_back(std::move(call));
   hand_over_answers(turn, effects);
   left_ = left_ || effects.left;
   if (!effects.broken.empty()) failure_ = std::move(effects.broken);
@@ -70,13 +68,6 @@ void ClientHalf::set_api_tls(const world::ClientTls& tls) {
 
 void ClientHalf::set_configured_metadata(Now now, const std::map<std::string, std::string>& meta) {
   if (client_) client_->set_configured_metadata(now, meta);
-}
-
-std::optional<client::Call> ClientHalf::take_call() {
-  if (calls_.empty()) return std::nullopt;
-  std::optional<client::Call> call = std::move(calls_.front());
-  calls_.pop_front();
-  return call;
 }
 
 void ClientHalf::wake(Turn& turn) {

@@ -4,7 +4,6 @@
 // (a task's usage, metadata, volumes) go to their owners before feed() returns.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,6 +12,7 @@
 #include "core/agent/agent.hpp"
 #include "core/agent/halves/token_map.hpp"
 #include "core/agent/turn.hpp"
+#include "core/base/queue.hpp"
 
 namespace core::agent {
 
@@ -33,8 +33,10 @@ class ClientHalf {
   void set_api_tls(const world::ClientTls& tls);
   void set_configured_metadata(Now now, const std::map<std::string, std::string>& meta);
 
-  std::optional<client::Call> take_call();
+  bool has_call() const { return !calls_.empty(); }
+  client::Call take_call() { return calls_.take(); }
   /// Why the client cannot go on; empty if it can. It is told once.
+  bool has_failed() const { return !failure_.empty(); }
   std::string take_failure() { return std::exchange(failure_, {}); }
   /// Whether it has finished leaving or shutting down. It is told once.
   bool take_left() { return std::exchange(left_, false); }
@@ -54,7 +56,7 @@ class ClientHalf {
   Calls& table_;
   std::optional<client::Client> client_;
   TokenMap tokens_;
-  std::deque<client::Call> calls_;
+  base::Queue<client::Call> calls_;
   std::string node_id_;  // as announced last
   std::string failure_;
   bool left_ = false;

@@ -28,20 +28,12 @@ bool ServerHalf::is_client_of(const model::Node& node, std::string_view shown, W
 void ServerHalf::feed(Turn& turn, const server::Event& event) {
   check(server_.has_value(), "only an agent with a server feeds it");
   const std::size_t from = turn.out.size();
-  std::vector<server::Output> outputs;
-  server::Effects effects{turn.out, outputs, touched_};
+  server::Effects effects{turn.out, outputs_.back_end(), touched_};
   server_->handle(turn.now, event, effects);
+  if (turn.out.size() == from) return;
   tokens_.map(turn, from);
   for (std::size_t at = from; at < turn.out.size(); ++at)
     if (const auto* close = std::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
-  for (server::Output& output : outputs) outputs_.push_back(std::move(output));
-}
-
-std::optional<server::Output> ServerHalf::take_output() {
-  if (outputs_.empty()) return std::nullopt;
-  std::optional<server::Output> output = std::move(outputs_.front());
-  outputs_.pop_front();
-  return output;
 }
 
 // Of the even ids, which core chooses, Rpc has the multiples of four and gossip the others.

@@ -4,7 +4,6 @@
 // empty the queues before the turn ends.
 #pragma once
 
-#include <deque>
 #include <expected>
 #include <optional>
 #include <set>
@@ -14,6 +13,7 @@
 #include "core/agent/agent.hpp"
 #include "core/agent/halves/token_map.hpp"
 #include "core/agent/turn.hpp"
+#include "core/base/queue.hpp"
 
 namespace core::agent {
 /// An output of the server that has a tag.
@@ -64,7 +64,9 @@ class ServerHalf {
     feed(turn, std::move(question));
   }
 
-  std::optional<server::Output> take_output();
+  bool has_output() const { return !outputs_.empty(); }
+  server::Output take_output() { return outputs_.take(); }
+  bool has_touched() const { return !touched_.empty(); }
   std::vector<state::Touched> take_touched() { return std::exchange(touched_, {}); }
 
   // Gossip's packets and streams. Other streams are Rpc's.
@@ -81,7 +83,7 @@ class ServerHalf {
 
   std::optional<server::Server> server_;
   TokenMap tokens_;
-  std::deque<server::Output> outputs_;
+  base::Queue<server::Output> outputs_;
   std::vector<state::Touched> touched_;
   std::set<world::StreamId> accepted_;  // on the Serf port
 };

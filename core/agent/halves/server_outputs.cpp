@@ -7,7 +7,8 @@
 namespace core::agent {
 
 bool ServerOutputs::work(Turn& turn) {
-  if (auto output = server_.take_output()) {
+  if (server_.has_output()) {
+    server::Output output = server_.take_output();
     std::visit(
         [&]<class T>(T& what) {
           if constexpr (requires { what.tag; }) {
@@ -17,7 +18,7 @@ bool ServerOutputs::work(Turn& turn) {
             take(turn, what);
           }
         },
-        *output);
+        output);
     return true;
   }
   if (answers_.empty()) return false;
@@ -66,8 +67,8 @@ void ServerOutputs::take(Turn& turn, server::Broken& broken) {
 void ServerOutputs::take(Turn& turn, server::Left&) { turn.notify(ExitWanted{0, "left"}); }
 
 bool ChangedRows::work(Turn& turn) {
+  if (!server_.has_touched()) return false;
   const std::vector<state::Touched> rows = server_.take_touched();
-  if (rows.empty()) return false;
   turn.notify(RowsChanged{rows});
   return true;
 }

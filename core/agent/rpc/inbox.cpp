@@ -7,9 +7,9 @@
 namespace core::agent {
 
 bool Inbox::work(Turn& turn) {
-  auto output = rpc_.take_output();
-  if (!output) return false;
-  std::visit([&](auto& what) { take(turn, what); }, *output);
+  if (!rpc_.has_output()) return false;
+  Transport::Output output = rpc_.take_output();
+  std::visit([&](auto& what) { take(turn, what); }, output);
   return true;
 }
 
@@ -76,7 +76,7 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
 
 // Only API requests and the ping cross regions.
 bool Inbox::refuse_other_region(Turn& turn, const Transport::Asked& asked) {
-  const std::string region = rpc_.connections().region_of(asked.connection);
+  const std::string& region = rpc_.connections().region_of(asked.connection);
   if (region.empty() || region == config_.region) return false;
   if (std::holds_alternative<wire::rpc::RaftPeersWanted>(asked.body)) return false;
   const std::string why =

@@ -7,6 +7,11 @@ template <>
 struct core::parts::CallKind<core::agent::RpcAnswer> : core::agent::EndedByCallee<core::agent::RpcAnswer> {};
 
 namespace core::agent {
+namespace {
+
+constexpr std::size_t address_room = sizeof " at 255.255.255.255:65535";
+
+}  // namespace
 
 Rpc::Rpc(const Config& config, Calls& calls)
     : table_(calls),
@@ -17,7 +22,10 @@ Rpc::Rpc(const Config& config, Calls& calls)
 
 wire::rpc::CallId Rpc::call(Turn& turn, const Address& to, Question question, Then then) {
   const auto id = transport_.call(turn.now, to, std::move(question.body), question.wait, next_stream_, turn.out);
-  enter(turn, id, std::string(question.what) + " at " + to.text(), question, std::move(then));
+  std::string what;
+  what.reserve(question.what.size() + address_room);
+  what.append(question.what).append(" at ").append(to.text());
+  enter(turn, id, std::move(what), question, std::move(then));
   return id;
 }
 
@@ -36,7 +44,7 @@ void Rpc::enter(Turn& turn, wire::rpc::CallId call, std::string what, const Ques
   open_.emplace_hint(open_.end(), call, Open{ticket, question.in_parts});
 }
 
-void Rpc::deliver(Turn& turn, RpcAnswer answer) {
+void Rpc::deliver(Turn& turn, RpcAnswer&& answer) {
   const auto found = open_.find(answer.call);
   if (found == open_.end()) return;  // it was cancelled while its reply was queued
   const parts::Ticket ticket = found->second.ticket;
@@ -60,23 +68,12 @@ void Rpc::cancel(Turn& turn, wire::rpc::CallId call) {
   if (const auto entry = open_.extract(call); !entry.empty()) calls_.forget(entry.mapped().ticket);
 }
 
-void Rpc::tell(Turn& turn, const Address& to, wire::rpc::Body body) {
+void Rpc::tell(Turn& turn, const Address& to, wire::rpc::Body&& body) {
   transport_.tell(turn.now, to, std::move(body), next_stream_, turn.out);
 }
 
 void Rpc::reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more) {
   transport_.reply(connection, call, std::move(body), more, turn.out);
-}
-
-void Rpc::queue(std::vector<Transport::Output>& outputs) {
-  for (Transport::Output& output : outputs) outputs_.push_back(std::move(output));
-}
-
-std::optional<Transport::Output> Rpc::take_output() {
-  if (outputs_.empty()) return std::nullopt;
-  std::optional<Transport::Output> output = std::move(outputs_.front());
-  outputs_.pop_front();
-  return output;
 }
 
 void Rpc::on(Turn& turn, const world::StreamAccepted& event) {
@@ -86,37 +83,25 @@ void Rpc::on(Turn& turn, const world::StreamAccepted& event) {
 void Rpc::on(Turn& turn, const world::StreamConnected& event) { transport_.connected(event.stream, turn.out); }
 
 void Rpc::on(Turn& turn, const world::StreamSecured& event) {
-  std::vector<Transport::Output> outputs;
-  transport_.secured(turn.now, event, outputs, turn.out);
-  queue(outputs);
+  transport_.secured(turn.now, event, outputs_.back_end(), turn.out);
 }
 
 void Rpc::on(Turn& turn, const world::StreamReceived& event) {
-  std::vector<Transport::Output> outputs;
-  transport_.received(turn.now, event.stream, event.bytes, outputs, turn.out);
-  queue(outputs);
+  transport_.received(turn.now, event.stream, event.bytes, outputs_.back_end(), turn.out);
 }
 
 void Rpc::on(Turn& turn, const world::StreamClosed& event) {
   if (transport_.speaks_plain(event, next_stream_, turn.out)) return;
-  std::vector<Transport::Output> outputs;
-  transport_.closed(turn.now, event.stream, event.reason, outputs);
-  queue(outputs);
+  transport_.closed(turn.now, event.stream, event.reason, outputs_.back_end());
 }
 
 void Rpc::on(Turn& turn, const world::Reloaded& event) {
-  std::vector<Transport::Output> outputs;
-  transport_.set_tls(turn.now, event.rpc_tls, outputs, turn.out);
-  queue(outputs);
+  transport_.set_tls(turn.now, event.rpc_tls, outputs_.back_end(), turn.out);
 }
 
 void Rpc::on(Turn& turn, const NodeIdChanged& event) { transport_.introduce(event.node_id, turn.out); }
 
-void Rpc::wake(Turn& turn) {
-  std::vector<Transport::Output> outputs;
-  transport_.wake(turn.now, outputs, turn.out);
-  queue(outputs);
-}
+void Rpc::wake(Turn& turn) { transport_.wake(turn.now, outputs_.back_end(), turn.out); }
 
 void Rpc::add_metrics(Now, std::vector<base::Metric>& out) const {
   for (base::Metric& metric : transport_.metrics()) out.push_back(std::move(metric));

@@ -5,7 +5,6 @@
 // What arrives is queued; Inbox takes it from here.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -16,6 +15,7 @@
 #include "core/agent/agent.hpp"
 #include "core/agent/rpc/transport.hpp"
 #include "core/agent/turn.hpp"
+#include "core/base/queue.hpp"
 
 namespace core::agent {
 
@@ -45,7 +45,7 @@ class Rpc {
   /// Its continuation hears nothing more, and the other side is told.
   void cancel(Turn& turn, wire::rpc::CallId call);
   /// Sends a message that has no reply. It may be lost.
-  void tell(Turn& turn, const Address& to, wire::rpc::Body body);
+  void tell(Turn& turn, const Address& to, wire::rpc::Body&& body);
   /// Does nothing if the connection is gone.
   void reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more = false);
   /// Connects unless there is a connection, so that the other side can call this agent.
@@ -53,9 +53,10 @@ class Rpc {
   void expect_region(const Address& to, const std::string& region) { transport_.expect_region(to, region); }
   const Transport& connections() const { return transport_; }
 
-  std::optional<Transport::Output> take_output();
+  bool has_output() const { return !outputs_.empty(); }
+  Transport::Output take_output() { return outputs_.take(); }
   /// Hands a reply that was taken from the queue to the continuation of its call.
-  void deliver(Turn& turn, RpcAnswer answer);
+  void deliver(Turn& turn, RpcAnswer&& answer);
 
   // Streams that are not Transport's are gossip's, and are ignored here.
   void on(Turn& turn, const world::StreamAccepted& event);
@@ -75,14 +76,13 @@ class Rpc {
     bool in_parts = false;
   };
   void enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then);
-  void queue(std::vector<Transport::Output>& outputs);
 
   Calls& table_;
   Calls::Owner calls_;
   Transport transport_;
   world::StreamId next_stream_{4};  // multiples of four: gossip has the other even numbers
   std::map<wire::rpc::CallId, Open> open_;
-  std::deque<Transport::Output> outputs_;
+  base::Queue<Transport::Output> outputs_;
 };
 
 }  // namespace core::agent

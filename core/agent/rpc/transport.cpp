@@ -121,7 +121,7 @@ void Transport::refuse(Now now, ConnectionId id, const std::string& why, std::ve
   drop(id, why, out);
 }
 
-void Transport::take(Now, ConnectionId id, Connection& connection, Envelope envelope, std::vector<Output>& out) {
+void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& envelope, std::vector<Output>& out) {
   if (auto* hello = std::get_if<wire::rpc::Hello>(&envelope.body)) {
     // Who connected before its node had an id says so later, and a node may become another one.
     if (!connection.accepted || hello->node_id.empty() || connection.node_id == hello->node_id) return;
@@ -224,7 +224,8 @@ void Transport::wake(Now now, std::vector<Output>& out, world::Effects& effects)
     refuse(now, greetings_.begin()->second, "it has not said who it is in time (limits.rpc_handshake_timeout)", out,
            effects);
   }
-  ping_the_silent(now, out, effects);
+  if (awaits_anybody()) ping_the_silent(now, out, effects);
+  if (retired_.empty()) return;
   for (const ConnectionId id : std::set<ConnectionId>(retired_)) close_when_done(now, id, out, effects);
 }
 
@@ -259,7 +260,8 @@ void Transport::ping_the_silent(Now now, std::vector<Output>& out, world::Effect
 Instant Transport::deadline() const {
   Instant next = deadlines_.empty() ? Instant::never() : deadlines_.begin()->first;
   if (!greetings_.empty()) next = std::min(next, greetings_.begin()->first);
-  for (const auto& [address, id] : opened_) next = std::min(next, look_at(connections_.at(id)));
+  if (awaits_anybody())
+    for (const auto& [address, id] : opened_) next = std::min(next, look_at(connections_.at(id)));
   for (const ConnectionId id : retired_)
     if (const Connection& connection = connections_.at(id); owes_nothing(connection))
       next = std::min(next, *connection.retired_until);
@@ -302,7 +304,7 @@ std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope
   return {};
 }
 
-CallId Transport::start(Now now, ConnectionId id, Body body, Duration wait, world::Effects& effects) {
+CallId Transport::start(Now now, ConnectionId id, Body&& body, Duration wait, world::Effects& effects) {
   const CallId call = ++last_call_;
   Connection& connection = connections_.at(id);
   connection.calls.insert(call);
@@ -342,9 +344,11 @@ CallId Transport::call_back(Now now, ConnectionId connection, Body body, Duratio
   return start(now, connection, std::move(body), wait, effects);
 }
 
-void Transport::tell(Now now, const Address& to, Body body, world::StreamId& next_stream, world::Effects& effects) {
-  if (!why_not_dialled(now, to).empty()) return;
-  send(connection_to(to, next_stream, effects), Envelope{{}, false, std::move(body)}, effects);
+void Transport::tell(Now now, const Address& to, Body&& body, world::StreamId& next_stream, world::Effects& effects) {
+  const auto open = opened_.find(to);
+  if (open == opened_.end() && !why_not_dialled(now, to).empty()) return;
+  send(open != opened_.end() ? open->second : connection_to(to, next_stream, effects),
+       Envelope{{}, false, std::move(body)}, effects);
 }
 
 void Transport::reply(ConnectionId connection, CallId call, Body body, bool more, world::Effects& effects) {
@@ -362,9 +366,10 @@ std::vector<base::Metric> Transport::metrics() const {
           base::Metric::counter_of("nomad.rpc.handshake_timeout", silent_)};
 }
 
-std::string Transport::region_of(ConnectionId connection) const {
+const std::string& Transport::region_of(ConnectionId connection) const {
+  static const std::string none;
   const auto found = connections_.find(connection);
-  return found == connections_.end() ? std::string{} : found->second.region;
+  return found == connections_.end() ? none : found->second.region;
 }
 
 void Transport::add(CallId call, wire::rpc::ApiMore more, world::Effects& effects) {

@@ -110,7 +110,7 @@ class Transport {
     connection_to(to, next_stream, effects);
   }
   /// Says without waiting for an answer. Lost where the other side has just refused us, as on a broken network.
-  void tell(Now now, const Address& to, wire::rpc::Body body, world::StreamId& next_stream, world::Effects& effects);
+  void tell(Now now, const Address& to, wire::rpc::Body&& body, world::StreamId& next_stream, world::Effects& effects);
   /// Answers a call; nothing happens when the connection is gone.
   void reply(ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more, world::Effects& effects);
   /// More of what a call asked, while it is being answered.
@@ -124,7 +124,7 @@ class Transport {
   std::vector<base::Metric> metrics() const;
 
   /// What whoever made that connection says of itself; empty where it has said nothing.
-  std::string region_of(ConnectionId connection) const;
+  const std::string& region_of(ConnectionId connection) const;
   bool is_open(ConnectionId connection) const { return connections_.contains(connection); }
   /// Whether this agent has made the connection.
   bool is_ours(ConnectionId connection) const {
@@ -168,17 +168,19 @@ class Transport {
   ConnectionId connection_to(const Address& to, world::StreamId& next_stream, world::Effects& effects);
   /// Why it cannot be sent; nothing when it is, or waits for its connection.
   std::optional<wire::rpc::Failure> send(ConnectionId id, const wire::rpc::Envelope& envelope, world::Effects& effects);
-  wire::rpc::CallId start(Now now, ConnectionId id, wire::rpc::Body body, Duration wait, world::Effects& effects);
+  wire::rpc::CallId start(Now now, ConnectionId id, wire::rpc::Body&& body, Duration wait, world::Effects& effects);
   /// Why no connection to it is made now; empty: there is one, or may be.
   std::string why_not_dialled(Now now, const Address& to) const;
   /// A call that ends at once, with this error.
   wire::rpc::CallId fail_at_once(Now now, std::string why);
-  void take(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope envelope, std::vector<Output>& out);
+  void take(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope, std::vector<Output>& out);
   void end_call(wire::rpc::CallId call);
   /// Why the first that came on an accepted connection is no greeting of ours; empty: it is one.
   std::string greet(ConnectionId id, Connection& connection, const wire::rpc::Envelope& first);
   void refuse(Now now, ConnectionId id, const std::string& why, std::vector<Output>& out, world::Effects& effects);
   Instant look_at(const Connection& connection) const;
+  /// False if look_at() gives no time for any connection.
+  bool awaits_anybody() const { return !pending_.empty() || !regions_.empty(); }
   void ping_the_silent(Now now, std::vector<Output>& out, world::Effects& effects);
   bool is_in_another_region(const Connection& connection) const {
     return !connection.accepted && regions_.contains(connection.peer);
