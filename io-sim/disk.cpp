@@ -11,10 +11,11 @@ namespace {
 
 constexpr const char* io_error = "Input/output error";
 constexpr const char* no_space = "No space left on device";
+constexpr std::uint64_t most_unpacked_bytes = 2 << 20;  // of a disk; small runs spend no time on packing
 
-std::string parent(const std::string& path) {
+std::string_view parent(std::string_view path) {
   const auto slash = path.rfind('/');
-  return slash == std::string::npos ? "" : path.substr(0, slash);
+  return slash == std::string_view::npos ? "" : path.substr(0, slash);
 }
 
 bool below(const std::string& path, const std::string& directory) {
@@ -29,24 +30,6 @@ std::uint64_t end_of(const world::DiskOp& op) {
 }
 
 }  // namespace
-
-void Disk::Content::write(std::uint64_t offset, std::string_view bytes) {
-  const std::uint64_t end = offset + bytes.size();
-  if (data.size() < end) data.resize(end, '\0');
-  std::copy(bytes.begin(), bytes.end(), data.begin() + static_cast<std::ptrdiff_t>(offset));
-  size = std::max(size, end);
-}
-
-void Disk::Content::apply(const world::DiskOp& op) {
-  if (const auto* write_at = std::get_if<world::WriteAt>(&op)) {
-    write(write_at->offset, write_at->bytes);
-  } else if (const auto* cut = std::get_if<world::Truncate>(&op)) {
-    size = cut->size;
-    if (data.size() > size) data.resize(size);
-  } else if (const auto* reserve = std::get_if<world::Preallocate>(&op)) {
-    size = std::max(size, reserve->size);
-  }
-}
 
 Disk::File& Disk::open(const std::string& path) {
   if (const auto found = names_.find(path); found != names_.end()) return files_.at(found->second);
@@ -143,7 +126,7 @@ std::string Disk::sync(const std::string& path, const Fate* fate) {
   File& file = files_.at(found->second);
   if (fate != nullptr && fate->chance.chance(faults_.sync_error)) {
     settle(file, fate->chance);
-    file.size = file.platter.size;
+    file.size = file.platter.size();
     return "fdatasync " + path + ": " + io_error;
   }
   const bool may_lie = fate != nullptr && fate->may_lie && faults_.lies() > 0;
@@ -155,14 +138,17 @@ std::string Disk::sync(const std::string& path, const Fate* fate) {
     else
       to_platter(file, op);
   }
-  file.unsynced.clear();
+  file.unsynced = std::vector<world::DiskOp>();  // with its room: most files are written once
+  if (unpacked_bytes_ < most_unpacked_bytes) return "";
+  unpacked_bytes_ = 0;
+  for (auto& [inode, each] : files_) each.platter.pack();
   return "";
 }
 
 // With those above it.
 void Disk::make_folder(const std::string& path) {
   if (path.empty()) return;
-  make_folder(parent(path));
+  make_folder(std::string(parent(path)));
   if (folders_.insert(path).second) unsynced_folders_.insert(path);
 }
 
@@ -180,6 +166,7 @@ void Disk::sync_names(const std::string& directory) {
   for (const NameChange& change : unsynced_names_)
     if (change.file_before != 0 && parent(change.path) == directory) maybe_gone.push_back(change.file_before);
   std::erase_if(unsynced_names_, [&](const NameChange& change) { return parent(change.path) == directory; });
+  unsynced_names_.shrink_to_fit();
   for (const std::uint64_t inode : maybe_gone)
     if (!is_named(inode)) files_.erase(inode);
   tell_watcher_of_names();
@@ -189,6 +176,7 @@ void Disk::to_platter(File& file, const world::DiskOp& op) {
   file.platter.apply(op);
   if (const auto* write = std::get_if<world::WriteAt>(&op)) {
     file.last_write = write->offset;
+    unpacked_bytes_ += write->bytes.size();
     // What a write covers or stands behind is noticed from now on.
     std::erase_if(file.withheld,
                   [&](const world::WriteAt& one) { return write->offset + write->bytes.size() > one.offset; });
@@ -201,7 +189,7 @@ void Disk::lie(File& file, const world::WriteAt& write, Stream& chance) {
   ++lies_told_;
   const double which = chance.unit() * faults_.lies();
   // The file grows to its right length whatever happens to the bytes.
-  file.platter.size = std::max(file.platter.size, write.offset + write.bytes.size());
+  file.platter.grow_to(write.offset + write.bytes.size());
   if (which < faults_.lost) {
   } else if (which < faults_.lost + faults_.misdirected) {
     const std::uint64_t sectors = write.offset / sector_bytes;  // it lands before its place
@@ -225,10 +213,11 @@ std::vector<world::FileContents> Disk::read(const std::string& directory) {
     if (parent(path) != directory) continue;
     File& file = files_.at(inode);
     put_right(file);
-    Content cache = file.platter;
-    for (const world::DiskOp& op : file.unsynced) cache.apply(op);
-    cache.data.resize(cache.size, '\0');
-    out.push_back({path.substr(directory.empty() ? 0 : directory.size() + 1), std::move(cache.data)});
+    FileContent changed;
+    if (!file.unsynced.empty()) changed = file.platter;
+    for (const world::DiskOp& op : file.unsynced) changed.apply(op);
+    const FileContent& cache = file.unsynced.empty() ? file.platter : changed;
+    out.push_back({path.substr(directory.empty() ? 0 : directory.size() + 1), cache.whole()});
   }
   return out;
 }
@@ -268,8 +257,7 @@ void Disk::settle(File& file, Stream& chance) {
     if (kept == 0) continue;
     file.platter.write(write->offset, std::string_view(write->bytes).substr(0, kept));
     // What was lost may have been zeros, as what stands there is.
-    std::string there = file.platter.data.substr(write->offset, write->bytes.size());
-    there.resize(write->bytes.size(), '\0');
+    std::string there = file.platter.read(write->offset, write->bytes.size());
     tell_watcher(world::WriteAt{write->path, write->offset, std::move(there)});
   }
 }
@@ -277,7 +265,7 @@ void Disk::settle(File& file, Stream& chance) {
 void Disk::lose_power(Stream& chance) {
   for (auto& [inode, file] : files_) {
     settle(file, chance);
-    file.size = file.platter.size;
+    file.size = file.platter.size();
   }
   // Names come back in the order they were changed; those of one operation together.
   auto changes = std::exchange(unsynced_names_, {});
@@ -315,7 +303,7 @@ void Disk::copy(const Disk& other) {
     File& mine = files_[inode];
     mine.platter = file.platter;
     for (const world::DiskOp& op : file.unsynced) mine.platter.apply(op);
-    mine.size = mine.platter.size;
+    mine.size = mine.platter.size();
   }
   watch(watcher_);
 }
@@ -323,12 +311,11 @@ void Disk::copy(const Disk& other) {
 bool Disk::rot(Stream& chance) {
   std::vector<File*> old;
   for (auto& [inode, file] : files_)
-    if (std::min<std::uint64_t>(file.last_write, file.platter.data.size()) > 0) old.push_back(&file);
+    if (std::min<std::uint64_t>(file.last_write, file.platter.written_size()) > 0) old.push_back(&file);
   if (old.empty()) return false;
   File& file = *old[chance.below(old.size())];
-  const std::uint64_t bytes = std::min<std::uint64_t>(file.last_write, file.platter.data.size());
-  const std::uint64_t bit = chance.below(bytes * 8);
-  file.platter.data[bit / 8] = static_cast<char>(file.platter.data[bit / 8] ^ (1 << bit % 8));
+  const std::uint64_t bytes = std::min<std::uint64_t>(file.last_write, file.platter.written_size());
+  file.platter.flip(chance.below(bytes * 8));
   ++lies_told_;
   return true;
 }
@@ -353,8 +340,8 @@ std::uint64_t Disk::used_bytes() const {
 
 bool Disk::keeps(const std::string& path) const {
   if (!names_.contains(path)) return false;
-  for (std::string folder = parent(path); !unsynced_folders_.empty() && !folder.empty(); folder = parent(folder))
-    if (unsynced_folders_.contains(folder)) return false;
+  for (std::string_view folder = parent(path); !unsynced_folders_.empty() && !folder.empty(); folder = parent(folder))
+    if (unsynced_folders_.contains(std::string(folder))) return false;
   return std::none_of(unsynced_names_.begin(), unsynced_names_.end(),
                       [&](const NameChange& change) { return change.path == path; });
 }
@@ -366,17 +353,15 @@ std::vector<std::string> Disk::kept_names(const std::string& directory) const {
   return out;
 }
 
-std::string Disk::platter(const std::string& path) const {
-  const Content& content = files_.at(names_.at(path)).platter;
-  std::string out = content.data;
-  out.resize(content.size, '\0');
-  return out;
-}
+std::string Disk::platter(const std::string& path) const { return files_.at(names_.at(path)).platter.whole(); }
 
 void Disk::watch(PlatterWatcher* watcher) {
   watcher_ = watcher;
   if (watcher == nullptr) return;
-  for (const auto& [path, inode] : names_) tell_watcher(world::WriteAt{path, 0, files_.at(inode).platter.data});
+  for (const auto& [path, inode] : names_) {
+    const FileContent& content = files_.at(inode).platter;
+    tell_watcher(world::WriteAt{path, 0, content.read(0, content.written_size())});
+  }
   tell_watcher_of_names();
 }
 

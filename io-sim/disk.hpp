@@ -22,6 +22,7 @@
 #include "core/world/disk.hpp"
 #include "io-sim/choices.hpp"
 #include "io-sim/distribution.hpp"
+#include "io-sim/file_content.hpp"
 
 namespace io_sim {
 
@@ -106,16 +107,8 @@ class Disk {
   std::uint64_t lies_told() const { return lies_told_; }
 
  private:
-  // Bytes that may be fewer than the size: the rest reads as zero.
-  struct Content {
-    std::string data;
-    std::uint64_t size = 0;
-
-    void apply(const core::world::DiskOp& op);
-    void write(std::uint64_t offset, std::string_view bytes);
-  };
   struct File {
-    Content platter;
+    FileContent platter;
     std::uint64_t size = 0;  // as programs see it: with what is unsynced, which with the platter makes the cache
     std::vector<core::world::DiskOp> unsynced;
     std::vector<core::world::WriteAt> withheld;  // what the platter should hold and does not; may be put right yet
@@ -153,6 +146,7 @@ class Disk {
   std::uint64_t last_inode_ = 0;
   std::uint64_t last_group_ = 0;
   std::uint64_t lies_told_ = 0;
+  std::uint64_t unpacked_bytes_ = 0;  // written since the files were last packed
   std::string failure_;
   PlatterWatcher* watcher_ = nullptr;
 };

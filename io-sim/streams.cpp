@@ -1,6 +1,7 @@
 // Datagrams, and streams: bytes in order each way, late while the way is cut, broken when it stays cut.
 #include <algorithm>
 
+#include "core/base/check.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -29,9 +30,15 @@ void World::send_datagram(NodeId from, world::SendDatagram& send) {
   }
 }
 
+World::Connection& World::open_connection(std::uint64_t id) {
+  core::check(streams_[id] != nullptr, "a stream is used while it is open");
+  return *streams_[id];
+}
+
 void World::open_stream(NodeId from, const world::OpenStream& open, bool tls) {
-  const std::uint64_t id = ++last_stream_;
-  nodes_[from]->streams[open.stream.value] = id;
+  if (streams_.empty()) streams_.emplace_back();
+  const std::uint64_t id = streams_.size();
+  nodes_[from]->streams.add(open.stream.value, id);
   const auto to = node_at(open.to);
   Connection stream{.opener = from,
                     .acceptor = to.value_or(from),
@@ -45,33 +52,31 @@ void World::open_stream(NodeId from, const world::OpenStream& open, bool tls) {
                     .to_opener = {},
                     .stuck_to_acceptor = {},
                     .stuck_to_opener = {}};
-  streams_.emplace(id, std::move(stream));
+  streams_.push_back(std::make_unique<Connection>(std::move(stream)));
   if (!to) {
     at(now_ + timings_.connect_timeout, [this, id] { break_stream(id, "connect: no route to host", true, false); });
     return;
   }
   push(id, false, {{}, Chunk::What::connect, ""});
   at(now_ + timings_.connect_timeout, [this, id] {
-    const auto found = streams_.find(id);
-    if (found != streams_.end() && !found->second.open) break_stream(id, "connect: connection timed out", true, true);
+    if (streams_[id] != nullptr && !streams_[id]->open) break_stream(id, "connect: connection timed out", true, true);
   });
 }
 
 void World::send_stream(NodeId node, world::SendStream& send) {
-  const auto found = nodes_[node]->streams.find(send.stream.value);
-  if (found == nodes_[node]->streams.end()) return;
-  const Connection& stream = streams_.at(found->second);
+  const std::uint64_t id = nodes_[node]->streams.find(send.stream.value);
+  if (id == 0) return;
+  Connection& stream = open_connection(id);
   const bool to_opener = stream.acceptor == node && stream.acceptor_id == send.stream.value;
-  push(found->second, to_opener, {{}, Chunk::What::bytes, std::move(send.bytes)});
+  push(id, stream, to_opener, {{}, Chunk::What::bytes, std::move(send.bytes)});
 }
 
 void World::close_stream(NodeId node, world::StreamId id) {
-  const auto found = nodes_[node]->streams.find(id.value);
-  if (found == nodes_[node]->streams.end()) return;
-  const std::uint64_t stream_id = found->second;
-  Connection& stream = streams_.at(stream_id);
+  const std::uint64_t stream_id = nodes_[node]->streams.find(id.value);
+  if (stream_id == 0) return;
+  Connection& stream = open_connection(stream_id);
   const bool to_opener = stream.acceptor == node && stream.acceptor_id == id.value;
-  nodes_[node]->streams.erase(found);
+  nodes_[node]->streams.erase(id.value);
   (to_opener ? stream.acceptor_life : stream.opener_life) = 0;
   push(stream_id, to_opener, {{}, Chunk::What::close, "EOF"});
 }
@@ -84,8 +89,7 @@ core::Duration World::sent_again(Stream& chance, double loss) const {
   return out;
 }
 
-void World::push(std::uint64_t id, bool to_opener, Chunk chunk) {
-  Connection& stream = streams_.at(id);
+void World::push(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk) {
   auto& way = to_opener ? stream.to_opener : stream.to_acceptor;
   const NodeId from = to_opener ? stream.acceptor : stream.opener;
   const NodeId to = to_opener ? stream.opener : stream.acceptor;
@@ -101,13 +105,12 @@ void World::push(std::uint64_t id, bool to_opener, Chunk chunk) {
   if (!way.empty()) chunk.arrives = std::max(chunk.arrives, way.back().arrives);
   const TrueTime arrives = chunk.arrives;
   way.push_back(std::move(chunk));
-  schedule(arrives, StreamMove{id, to_opener});
+  schedule_move(arrives, id, to_opener);
 }
 
 void World::move(std::uint64_t id, bool to_opener) {
-  const auto found = streams_.find(id);
-  if (found == streams_.end()) return;
-  Connection& stream = found->second;
+  if (streams_[id] == nullptr) return;
+  Connection& stream = *streams_[id];
   auto& way = to_opener ? stream.to_opener : stream.to_acceptor;
   auto& stuck = to_opener ? stream.stuck_to_opener : stream.stuck_to_acceptor;
   if (way.empty() || way.front().arrives > now_) return;
@@ -124,23 +127,22 @@ void World::move(std::uint64_t id, bool to_opener) {
     if (!stuck) stuck = now_;
     if (now_ - *stuck >= timings_.stream_timeout) return break_stream(id, "read: connection timed out", true, true);
     // Sent again now and then, as TCP does.
-    schedule(now_ + core::Duration{250'000'000}, StreamMove{id, to_opener});
+    schedule_move(now_ + core::Duration{250'000'000}, id, to_opener);
     return;
   }
   stuck.reset();
-  std::vector<Chunk> here;
-  while (!way.empty() && way.front().arrives <= now_) {
-    here.push_back(std::move(way.front()));
-    way.erase(way.begin());
-  }
-  for (Chunk& chunk : here) {
-    const auto still = streams_.find(id);
-    if (still == streams_.end()) return;
-    arrive(id, still->second, to_opener, std::move(chunk));
+  const auto later = std::ranges::find_if(way, [&](const Chunk& chunk) { return chunk.arrives > now_; });
+  Chunk first = std::move(way.front());
+  std::vector<Chunk> more(std::make_move_iterator(way.begin() + 1), std::make_move_iterator(later));
+  way.erase(way.begin(), later);
+  arrive(id, stream, to_opener, std::move(first));
+  for (Chunk& chunk : more) {
+    if (streams_[id] == nullptr) return;
+    arrive(id, *streams_[id], to_opener, std::move(chunk));
   }
 }
 
-void World::arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk chunk) {
+void World::arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk) {
   const NodeId to = to_opener ? stream.opener : stream.acceptor;
   const std::uint64_t stream_id = to_opener ? stream.opener_id : stream.acceptor_id;
   const std::uint64_t life = to_opener ? stream.opener_life : stream.acceptor_life;
@@ -154,7 +156,7 @@ void World::arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk c
       stream.acceptor_life = node.life;
       stream.acceptor_id = node.next_accepted;
       node.next_accepted += 2;
-      node.streams[stream.acceptor_id] = id;
+      node.streams.add(stream.acceptor_id, id);
       stream.open = true;
       const world::StreamAccepted accepted{{stream.acceptor_id}, stream.listener, address(stream.opener, 40000)};
       push(id, true, {{}, Chunk::What::connected, ""});
@@ -182,7 +184,7 @@ void World::arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk c
         push(id, !to_opener, {{}, Chunk::What::close, "read: connection reset by peer"});
       return;
     case Chunk::What::close:
-      streams_.erase(id);
+      streams_[id].reset();
       if (life != node.life || !node.machine) return;
       node.streams.erase(stream_id);
       receive(to, world::StreamClosed{{stream_id}, std::move(chunk.bytes)});
@@ -191,13 +193,12 @@ void World::arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk c
 }
 
 void World::break_stream(std::uint64_t id, const std::string& reason, bool tell_opener, bool tell_acceptor) {
-  const auto found = streams_.find(id);
-  if (found == streams_.end()) return;
-  const Connection stream = std::move(found->second);
-  streams_.erase(found);
+  if (streams_[id] == nullptr) return;
+  const Connection stream = std::move(*streams_[id]);
+  streams_[id].reset();
   const auto tell = [&](NodeId to, std::uint64_t life, std::uint64_t stream_id) {
     Node& node = *nodes_[to];
-    if (life == 0 || node.life != life || !node.machine || node.streams.erase(stream_id) == 0) return;
+    if (life == 0 || node.life != life || !node.machine || !node.streams.erase(stream_id)) return;
     deliver(to, world::StreamClosed{{stream_id}, reason}, now_);
   };
   if (tell_opener) tell(stream.opener, stream.opener_life, stream.opener_id);
@@ -205,13 +206,9 @@ void World::break_stream(std::uint64_t id, const std::string& reason, bool tell_
 }
 
 void World::break_streams_of(NodeId node, bool peers_hear) {
-  std::vector<std::uint64_t> theirs;
-  for (const auto& [own, id] : nodes_[node]->streams) theirs.push_back(id);
-  std::sort(theirs.begin(), theirs.end());
-  for (const std::uint64_t id : theirs) {
-    const auto found = streams_.find(id);
-    if (found == streams_.end()) continue;
-    Connection& stream = found->second;
+  for (const std::uint64_t id : nodes_[node]->streams.all()) {
+    if (streams_[id] == nullptr) continue;
+    Connection& stream = *streams_[id];
     const bool to_opener = stream.acceptor == node && stream.acceptor_life == nodes_[node]->life;
     if (peers_hear) {
       (to_opener ? stream.acceptor_life : stream.opener_life) = 0;

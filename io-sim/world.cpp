@@ -51,15 +51,33 @@ std::optional<NodeId> World::node_at(const core::Address& address) const {
   return found == by_ip_.end() ? std::nullopt : std::optional(found->second);
 }
 
-void World::schedule(TrueTime when, What what) {
-  queue_.push_back({std::max(when, now_), ++order_, std::make_unique<What>(std::move(what))});
+void World::schedule(Scheduled what) {
+  queue_.push_back(what);
   std::push_heap(queue_.begin(), queue_.end(), Later{});
 }
 
-void World::at(TrueTime when, std::function<void()> what) { schedule(when, Call{std::move(what)}); }
+World::Pending& World::schedule_pending(TrueTime when) {
+  if (free_pending_.empty()) {
+    free_pending_.push_back(pending_.size());
+    pending_.emplace_back();
+  }
+  const std::uint64_t number = free_pending_.back();
+  free_pending_.pop_back();
+  schedule({due_at(when), number});
+  return pending_[number];
+}
 
-void World::deliver(NodeId node, world::Event event, TrueTime when) {
-  schedule(when, Deliver{node, nodes_[node]->life, std::move(event)});
+void World::schedule_move(TrueTime when, std::uint64_t stream, bool to_opener) {
+  schedule({due_at(when), stream, to_opener ? Scheduled::Kind::to_opener : Scheduled::Kind::to_acceptor});
+}
+
+void World::at(TrueTime when, std::function<void()> what) { schedule_pending(when).call = std::move(what); }
+
+void World::deliver(NodeId node, world::Event&& event, TrueTime when) {
+  Pending& pending = schedule_pending(when);
+  pending.event.emplace(std::move(event));
+  pending.node = node;
+  pending.life = nodes_[node]->life;
 }
 
 World::Lookup World::look_up(const std::string& name) const {
@@ -93,6 +111,7 @@ void World::die(NodeId id) {
   Node& node = *nodes_[id];
   abandon_batches(id);
   node.machine.reset();
+  wakes_.cancel(id);
   node.paused = false;
   node.while_paused.clear();
   node.datagrams_held = 0;
@@ -102,7 +121,7 @@ void World::die(NodeId id) {
     node.cpu->backlog.clear();
   }
   ++node.life;
-  node.streams.clear();
+  node.streams = {};
   node.callers.agent_ended();
 }
 
@@ -251,45 +270,49 @@ void World::hang_up(NodeId id, world::RequestId request) {
   if (nodes_[id]->callers.remove(request)) deliver(id, world::ApiCancelled{request}, now_);
 }
 
-void World::schedule_wake(NodeId id) {
+void World::schedule_wake(NodeId id, core::Instant deadline) {
   Node& node = *nodes_[id];
-  if (!node.machine) return;
-  node.wake_at = node.machine->deadline();
-  ++node.wake_version;
-  if (node.wake_at == core::Instant::never()) return;
-  schedule(node.clock.when(node.wake_at), Wake{id, node.life, node.wake_version});
+  node.wake_at = deadline;
+  if (deadline == core::Instant::never())
+    wakes_.cancel(id);
+  else
+    wakes_.set(id, due_at(node.clock.when(deadline)));
 }
 
 bool World::step() {
+  if (is_wake_next()) {
+    const Wakes::Wake wake = *wakes_.first();
+    wakes_.cancel(wake.node);
+    now_ = wake.due.when;
+    if (!nodes_[wake.node]->paused) receive(wake.node, world::Woken{});
+    return true;
+  }
   if (queue_.empty()) return false;
   std::pop_heap(queue_.begin(), queue_.end(), Later{});
-  Scheduled next = std::move(queue_.back());
+  const Scheduled next = queue_.back();
   queue_.pop_back();
-  now_ = next.when;
-  std::visit(
-      [&]<class T>(T& what) {
-        if constexpr (std::same_as<T, Deliver>) {
-          if (nodes_[what.node]->life == what.life) receive(what.node, std::move(what.event));
-        } else if constexpr (std::same_as<T, Wake>) {
-          Node& node = *nodes_[what.node];
-          if (node.life != what.life || node.wake_version != what.version || node.paused) return;
-          receive(what.node, world::Woken{});
-        } else if constexpr (std::same_as<T, Call>) {
-          what.what();
-        } else {
-          move(what.stream, what.to_opener);
-        }
-      },
-      *next.what);
+  now_ = next.due.when;
+  if (next.kind != Scheduled::Kind::pending) {
+    move(next.number, next.kind == Scheduled::Kind::to_opener);
+    return true;
+  }
+  Pending& pending = pending_[next.number];  // a deque keeps it in place
+  if (!pending.event)
+    std::exchange(pending.call, nullptr)();
+  else if (nodes_[pending.node]->life == pending.life)
+    receive(pending.node, std::move(*pending.event));
+  pending.event.reset();
+  free_pending_.push_back(next.number);
   return true;
 }
 
 void World::run_until(TrueTime until) {
-  while (!queue_.empty() && queue_.front().when <= until) step();
+  while (next() <= until && step()) {
+  }
   now_ = std::max(now_, until);
 }
 
-void World::receive(NodeId id, world::Event event) {
+void World::receive(NodeId id, world::Event&& event) {
   Node& node = *nodes_[id];
   if (!node.machine) return;
   if (node.paused)
@@ -350,7 +373,7 @@ void World::set_cpu(NodeId id, double factor, Distribution an_event) {
 void World::handle(NodeId id, const world::Event& event) {
   Node& node = *nodes_[id];
   ++events_;
-  world::Effects effects;
+  world::Effects effects = std::move(spare_effects_);
   node.machine->handle(node.clock.read(now_), event, effects);
   trace_.add(static_cast<std::uint64_t>(now_.ns));
   trace_.add(std::uint64_t{id});
@@ -368,8 +391,11 @@ void World::handle(NodeId id, const world::Event& event) {
   on_sync_ = persisted;
   carry_out(id, effects);
   on_sync_ = false;
+  effects.clear();
+  spare_effects_ = std::move(effects);
   if (node.life != life || !node.machine) return;
-  if (node.machine->deadline() != node.wake_at || std::holds_alternative<world::Woken>(event)) schedule_wake(id);
+  const core::Instant deadline = node.machine->deadline();
+  if (deadline != node.wake_at || std::holds_alternative<world::Woken>(event)) schedule_wake(id, deadline);
   keep_busy(id);
 }
 

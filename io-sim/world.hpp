@@ -5,15 +5,17 @@
 // The order of events at one moment is the order in which they were scheduled.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
-#include <queue>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -33,7 +35,9 @@
 #include "io-sim/network.hpp"
 #include "io-sim/outside/troubles.hpp"
 #include "io-sim/outside/web.hpp"
+#include "io-sim/stream_numbers.hpp"
 #include "io-sim/vault.hpp"
+#include "io-sim/wakes.hpp"
 
 namespace io_sim {
 
@@ -177,7 +181,9 @@ class World {
   Clock& clock(NodeId node) { return nodes_[node]->clock; }
   core::Now clock_reading(NodeId node) const { return nodes_[node]->clock.read(now_); }
   /// The clock was changed: deadlines are looked at anew.
-  void clock_changed(NodeId node) { schedule_wake(node); }
+  void clock_changed(NodeId node) {
+    if (is_up(node)) schedule_wake(node, nodes_[node]->machine->deadline());
+  }
   Network& network() { return network_; }
   const Network& network() const { return network_; }
   Choices& choices() { return choices_; }
@@ -201,7 +207,10 @@ class World {
 
   TrueTime now() const { return now_; }
   /// When the next thing happens.
-  TrueTime next() const { return queue_.empty() ? TrueTime::never() : queue_.front().when; }
+  TrueTime next() const {
+    if (is_wake_next()) return wakes_.first()->due.when;
+    return queue_.empty() ? TrueTime::never() : queue_.front().due.when;
+  }
   /// Does the next thing. False when nothing will ever happen again.
   bool step();
   /// Does everything up to and at `until`; the time is then `until`.
@@ -221,34 +230,23 @@ class World {
   friend class AgentLink;
   class Carrier;
 
-  struct Deliver {
-    NodeId node;
-    std::uint64_t life;
-    core::world::Event event;
+  // What is due: an event for one life of a node, or else a call.
+  struct Pending {
+    std::optional<core::world::Event> event{};
+    NodeId node = 0;
+    std::uint64_t life = 0;
+    std::function<void()> call{};
   };
-  struct Wake {
-    NodeId node;
-    std::uint64_t life;
-    std::uint64_t version;
-  };
-  struct Call {
-    std::function<void()> what;
-  };
-  // Something on its way along a stream, to be delivered when the way is open.
-  struct StreamMove {
-    std::uint64_t stream;
-    bool to_opener;
-  };
-  using What = std::variant<Deliver, Wake, Call, StreamMove>;
+  // Small and plain, because the heap moves it about.
   struct Scheduled {
-    TrueTime when;
-    std::uint64_t order;
-    std::unique_ptr<What> what;
+    // The first two: something on its way along a stream is to be delivered, if the way is open.
+    enum class Kind : std::uint8_t { to_opener, to_acceptor, pending };
+    Due due;
+    std::uint64_t number = 0;  // of the stream, or in pending_
+    Kind kind = Kind::pending;
   };
   struct Later {
-    bool operator()(const Scheduled& a, const Scheduled& b) const {
-      return a.when != b.when ? a.when > b.when : a.order > b.order;
-    }
+    bool operator()(const Scheduled& a, const Scheduled& b) const { return b.due.is_before(a.due); }
   };
   struct DiskWork {
     core::world::DiskBatch batch;
@@ -284,8 +282,7 @@ class World {
     Disk disk;
     Host host;
     Clock clock;
-    std::uint64_t life = 0;          // of the process: what is meant for an earlier one is dropped
-    std::uint64_t wake_version = 0;  // only the latest scheduled wake counts
+    std::uint64_t life = 0;  // of the process: what is meant for an earlier one is dropped
     core::Instant wake_at = core::Instant::never();
     bool paused = false;
     TrueTime runs_since;
@@ -294,14 +291,14 @@ class World {
     std::vector<core::world::Event> while_paused;
     std::size_t datagrams_held = 0;  // bytes
     TrueTime disk_free;              // batches are carried out one after the other
-    std::deque<DiskWork> disk_queue;
+    std::list<DiskWork> disk_queue;
     core::Duration lag{};
     std::unique_ptr<Cpu> cpu;  // of slow machines only
     std::unique_ptr<Consul> consul;
     std::size_t syncs_open = 0;  // batches with a sync that are under way
     std::optional<core::world::Exited> exited;
-    std::unordered_map<std::uint64_t, std::uint64_t> streams;  // its stream ids to ours; walked in sorted order only
-    std::uint64_t next_accepted = 1;                           // odd ids
+    StreamNumbers streams;
+    std::uint64_t next_accepted = 1;  // odd ids
     ApiCallers callers;
     std::vector<std::string> names;  // in its certificate
     bool speaks_tls = false;
@@ -333,10 +330,17 @@ class World {
     bool open = false;
   };
 
-  void schedule(TrueTime when, What what);
-  void deliver(NodeId node, core::world::Event event, TrueTime when);
-  void schedule_wake(NodeId node);
-  void receive(NodeId node, core::world::Event event);
+  Due due_at(TrueTime when) { return {std::max(when, now_), ++order_}; }
+  void schedule(Scheduled what);
+  /// To be filled in at once.
+  Pending& schedule_pending(TrueTime when);
+  void schedule_move(TrueTime when, std::uint64_t stream, bool to_opener);
+  bool is_wake_next() const {
+    return wakes_.first() != nullptr && (queue_.empty() || wakes_.first()->due.is_before(queue_.front().due));
+  }
+  void deliver(NodeId node, core::world::Event&& event, TrueTime when);
+  void schedule_wake(NodeId node, core::Instant deadline);
+  void receive(NodeId node, core::world::Event&& event);
   void hold(Node& node, core::world::Event event);
   void take_in(NodeId node, const core::world::Event& event);
   void next_of_backlog(NodeId node);
@@ -359,13 +363,17 @@ class World {
 
   // streams.cpp
   void open_stream(NodeId node, const core::world::OpenStream& open, bool tls);
+  Connection& open_connection(std::uint64_t id);
   void send_stream(NodeId node, core::world::SendStream& send);
   void close_stream(NodeId node, core::world::StreamId id);
   Lookup look_up(const std::string& name) const;
   core::Duration sent_again(Stream& chance, double loss) const;
-  void push(std::uint64_t stream, bool to_opener, Chunk chunk);
+  void push(std::uint64_t stream, bool to_opener, Chunk chunk) {
+    push(stream, open_connection(stream), to_opener, std::move(chunk));
+  }
+  void push(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk);
   void move(std::uint64_t stream, bool to_opener);
-  void arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk chunk);
+  void arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk);
   void break_stream(std::uint64_t id, const std::string& reason, bool tell_opener, bool tell_acceptor);
   void break_streams_of(NodeId node, bool peers_hear);
   void send_datagram(NodeId node, core::world::SendDatagram& send);
@@ -383,10 +391,13 @@ class World {
   Troubles troubles_;
   bool on_sync_ = false;  // what is carried out just now answers a sync
   std::vector<std::unique_ptr<Node>> nodes_;
-  std::unordered_map<std::string, NodeId> by_ip_;          // looked up, never walked
-  std::unordered_map<std::uint64_t, Connection> streams_;  // looked up, never walked
-  std::uint64_t last_stream_ = 0;
-  std::vector<Scheduled> queue_;  // a heap
+  std::unordered_map<std::string, NodeId> by_ip_;     // looked up, never walked
+  std::vector<std::unique_ptr<Connection>> streams_;  // by number, from 1; null: it has ended
+  std::vector<Scheduled> queue_;                      // a heap
+  std::deque<Pending> pending_;
+  std::vector<std::uint64_t> free_pending_;
+  Wakes wakes_;
+  core::world::Effects spare_effects_;  // kept for its room
   std::uint64_t order_ = 0;
   TrueTime now_;
   std::vector<Watcher*> watchers_;
