@@ -33,6 +33,7 @@ Drivers::Drivers(const Config& config, Calls& calls, LocalNode& node) : node_(no
                                       .alloc_dir = config.alloc_dir,
                                       .node_name = config.node_name});
   }
+  find_deadline();
 }
 
 void Drivers::on(Turn& turn, const HostKnown& known) {
@@ -62,15 +63,19 @@ void Drivers::on(Turn& turn, const drivers::Found& found) {
 }
 
 void Drivers::wake(Turn& turn) {
+  if (deadline_ > turn.now.instant) return;
   for (auto& [name, entry] : drivers_)
     if (entry.driver->deadline() <= turn.now.instant)
       use(turn, entry, [&](drivers::Driver& driver, drivers::Out& out) { driver.wake(turn.now, out); });
 }
 
-Instant Drivers::deadline() const {
-  Instant earliest = Instant::never();
-  for (const auto& [name, entry] : drivers_) earliest = std::min(earliest, entry.driver->deadline());
-  return earliest;
+void Drivers::find_deadline() {
+  deadline_ = Instant::never();
+  for (const auto& [name, entry] : drivers_) deadline_ = std::min(deadline_, entry.driver->deadline());
+}
+
+bool Drivers::are_all_detected() const {
+  return std::ranges::all_of(drivers_, [](const auto& entry) { return entry.second.is_detected; });
 }
 
 bool Drivers::is_detected(const std::string& name) const {
@@ -89,6 +94,7 @@ void Drivers::use(Turn& turn, Entry& entry, Use what) {
   std::vector<drivers::News> news;
   drivers::Out out{effects, news};
   what(*entry.driver, out);
+  find_deadline();
   for (world::Effect& effect : effects) pass_on(turn, entry, std::move(effect));
   for (drivers::News& one : news) std::visit([&](auto& told) { turn.tell(std::move(told)); }, one);
 }

@@ -23,11 +23,13 @@ class Drivers {
   void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const drivers::Found& found);
   void wake(Turn& turn);
-  Instant deadline() const;
+  Instant deadline() const { return deadline_; }
 
   bool has(const std::string& name) const { return drivers_.contains(name); }
   /// It has told what it can do here. One that does not exist has nothing to tell.
   bool is_detected(const std::string& name) const;
+
+  bool are_all_detected() const;
 
   using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
   /// Calls the driver, and passes on its effects and news. False: there is no such driver.
@@ -41,6 +43,7 @@ class Drivers {
   };
 
   void use(Turn& turn, Entry& entry, Use what);
+  void find_deadline();
   void pass_on(Turn& turn, Entry& entry, world::Effect effect);
   void open_engine_call(Turn& turn, Entry& entry, world::EngineCallId& call, parts::Wait wait);
   void run_program(Turn& turn, Entry& entry, world::RunProgram program);
@@ -48,6 +51,7 @@ class Drivers {
   LocalNode& node_;
   Calls::Owner calls_;
   std::map<std::string, Entry> drivers_;
+  Instant deadline_ = Instant::never();  // the earliest of theirs
 };
 
 }  // namespace core::client

@@ -8,12 +8,13 @@ namespace {
 
 constexpr Duration register_timeout = 30s;
 constexpr Duration longest_wait_for_drivers = 5s;
+constexpr Duration longest_wait_for_attributes = 250ms;
 
 }  // namespace
 
 void Registration::on(Turn& turn, const ClientStarted&) {
   while (life_ == 0) life_ = turn.rng.next();
-  drivers_due_at_ = turn.now.instant + longest_wait_for_drivers;
+  started_at_ = turn.now.instant;
   on(turn, NodeIdsReplaced{});
 }
 
@@ -25,6 +26,7 @@ void Registration::on(Turn& turn, const NodeIdsReplaced&) {
 
 void Registration::on(Turn&, const NodeIdsInUse&) {
   state_ = State::without_stored_ids;
+  is_held_ = false;
   register_at_ = Instant::never();
   call_.cancel();
 }
@@ -42,7 +44,12 @@ void Registration::on(Turn& turn, const NodeChanged&) {
 }
 
 void Registration::on(Turn& turn, const DriverDetected&) {
-  if (register_at_ == drivers_due_at_ && !waits_for_drivers(turn.now)) register_at_ = turn.now.instant;
+  if (is_held_) register_at_ = turn.now.instant;
+}
+
+void Registration::on(Turn& turn, const CniPluginsDetected&) {
+  has_cni_answered_ = true;
+  on(turn, DriverDetected{});
 }
 
 void Registration::lost(Instant when) {
@@ -51,20 +58,22 @@ void Registration::lost(Instant when) {
   if (!call_.is_open() && register_at_ == Instant::never()) register_at_ = when;
 }
 
-// Servers stop the system tasks of a node that lacks their driver. After a restart they run on meanwhile.
-bool Registration::waits_for_drivers(Now now) const {
-  return !has_ever_registered_ && now.instant < drivers_due_at_ &&
-         std::ranges::any_of(allocs_.all(), [](const auto& entry) { return entry.second->waits_for_drivers(); });
+Instant Registration::held_until() const {
+  if (has_ever_registered_) return started_at_;
+  // Servers stop the system tasks of a node that lacks their driver. After a restart they run on meanwhile.
+  if (std::ranges::any_of(allocs_.all(), [](const auto& entry) { return entry.second->waits_for_drivers(); }))
+    return started_at_ + longest_wait_for_drivers;
+  // Each later answer would write the whole node to the servers' log again. A development agent is ready at once.
+  const bool is_complete = has_cni_answered_ && drivers_.are_all_detected();
+  return is_complete || config_.dev ? started_at_ : started_at_ + longest_wait_for_attributes;
 }
 
 void Registration::wake(Turn& turn) {
   if (register_at_ > turn.now.instant) return;
   check(state_ != State::without_stored_ids, "no server hears of IDs that are not on the disk");
-  if (waits_for_drivers(turn.now)) {
-    register_at_ = drivers_due_at_;
-    return;
-  }
-  register_at_ = Instant::never();
+  is_held_ = held_until() > turn.now.instant;
+  register_at_ = is_held_ ? held_until() : Instant::never();
+  if (is_held_) return;
   if (call_.is_open() || !link_.can_call()) return;
   is_outdated_ = false;
   call_.send<wire::rpc::NodeHeard>(

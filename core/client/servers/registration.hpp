@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/node/drivers.hpp"
 #include "core/client/servers/server_link.hpp"
 
 namespace core::client {
@@ -12,8 +13,14 @@ namespace core::client {
 class Registration {
  public:
   Registration(const Config& config, Calls& calls, LocalNode& node, NodeIdentity& identity, ServerLink& link,
-               const Allocations& allocs)
-      : config_(config), node_(node), identity_(identity), link_(link), allocs_(allocs), call_(calls, link) {}
+               const Drivers& drivers, const Allocations& allocs)
+      : config_(config),
+        node_(node),
+        identity_(identity),
+        link_(link),
+        drivers_(drivers),
+        allocs_(allocs),
+        call_(calls, link) {}
 
   /// The backoff while no server takes this node.
   static constexpr Duration retry = 15s;
@@ -22,6 +29,7 @@ class Registration {
   void on(Turn& turn, const ServersKnown&);
   void on(Turn& turn, const NodeChanged&);
   void on(Turn& turn, const DriverDetected&);
+  void on(Turn& turn, const CniPluginsDetected&);
   void on(Turn& turn, const NodeIdsInUse&);
   void on(Turn& turn, const NodeIdsReplaced&);
   void wake(Turn& turn);
@@ -37,7 +45,8 @@ class Registration {
  private:
   enum class State { without_stored_ids, unregistered, registered };
 
-  bool waits_for_drivers(Now now) const;
+  /// Until when the first registration waits for what is still being detected. It may have passed.
+  Instant held_until() const;
   void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
   void failed(Turn& turn, const CallFailure& failure);
 
@@ -45,12 +54,15 @@ class Registration {
   LocalNode& node_;
   NodeIdentity& identity_;
   ServerLink& link_;
+  const Drivers& drivers_;
   const Allocations& allocs_;
   ServerCall call_;
   State state_ = State::without_stored_ids;
   bool has_ever_registered_ = false;
   bool is_outdated_ = false;  // the node has changed since the open call was sent
-  Instant drivers_due_at_;    // the first registration waits no longer for them
+  bool has_cni_answered_ = false;
+  bool is_held_ = false;  // register_at_ is held_until()
+  Instant started_at_;
   Instant register_at_ = Instant::never();
   std::uint64_t life_ = 0;
 };

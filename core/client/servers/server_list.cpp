@@ -5,6 +5,8 @@
 namespace core::client {
 
 void ServerList::set(std::vector<Address> servers, Rng& rng) {
+  // Each heartbeat's answer names them.
+  if (servers.size() == servers_.size() && std::ranges::is_permutation(servers, servers_)) return;
   std::erase_if(servers, [](const Address& server) { return !server.is_set() || server.port == 0; });
   std::sort(servers.begin(), servers.end());
   servers.erase(std::unique(servers.begin(), servers.end()), servers.end());
@@ -22,6 +24,7 @@ void ServerList::set(std::vector<Address> servers, Rng& rng) {
 
 void ServerList::set(const std::vector<std::string>& servers, Rng& rng) {
   std::vector<Address> addresses;
+  addresses.reserve(servers.size());
   for (const std::string& text : servers)
     if (const auto address = Address::parse(text)) addresses.push_back(*address);
   set(std::move(addresses), rng);

@@ -12,7 +12,7 @@ namespace {
 
 class Exec final : public ProcessDriver {
  public:
-  explicit Exec(const Setup& setup) : root_(root_of(setup)) {
+  explicit Exec(const Setup& setup) : chroot_env_(setup.chroot_env) {
     auto plugin = read_config<PluginConfig>(setup.plugin);
     if (!plugin) {
       trouble_ = std::move(plugin.error());
@@ -41,7 +41,7 @@ class Exec final : public ProcessDriver {
     auto isolation = isolate(
         defaults_, {config->pid_mode, config->ipc_mode, std::move(config->cap_add), std::move(config->cap_drop)});
     if (!isolation) return std::unexpected(std::move(isolation.error()));
-    isolation->root = root_;
+    isolation->root = root_of(chroot_env_);
     start.isolation = std::move(*isolation);
     start.command = std::move(*config->command);
     start.args = std::move(config->args);
@@ -51,7 +51,7 @@ class Exec final : public ProcessDriver {
     return {};
   }
 
-  std::map<std::string, std::string> root_;
+  std::map<std::string, std::string> chroot_env_;
   PluginConfig plugin_;
   IsolationDefaults defaults_;
   std::string trouble_;  // what is wrong with the agent's configuration of the driver

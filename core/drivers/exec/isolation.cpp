@@ -111,8 +111,8 @@ std::expected<world::TaskIsolation, Refused> isolate(const IsolationDefaults& de
                               .host_ipc = (wish.ipc_mode.empty() ? defaults.ipc_mode : wish.ipc_mode) == "host"};
 }
 
-std::map<std::string, std::string> root_of(const Setup& setup) {
-  if (!setup.chroot_env.empty()) return setup.chroot_env;
+std::map<std::string, std::string> root_of(const std::map<std::string, std::string>& chroot_env) {
+  if (!chroot_env.empty()) return chroot_env;
   std::map<std::string, std::string> root;
   for (const char* path :
        {"/bin", "/etc", "/lib", "/lib32", "/lib64", "/run/resolvconf", "/run/systemd/resolve", "/sbin", "/usr"})

@@ -34,7 +34,7 @@ std::string check(const IsolationDefaults& defaults);
 std::expected<world::TaskIsolation, Refused> isolate(const IsolationDefaults& defaults, const IsolationWish& wish);
 
 /// What of the host a task finds in its root, unless the agent's `chroot_env` says otherwise.
-std::map<std::string, std::string> root_of(const Setup& setup);
+std::map<std::string, std::string> root_of(const std::map<std::string, std::string>& chroot_env);
 
 /// What a driver that needs root and control groups can do on this host.
 Found judge_isolation(const world::HostFingerprinted& host, std::string driver);

@@ -30,7 +30,7 @@ std::vector<std::string> arguments(TaskConfig& config) {
 
 class Java final : public ProcessDriver {
  public:
-  explicit Java(const Setup& setup) : root_(exec::root_of(setup)) {
+  explicit Java(const Setup& setup) : chroot_env_(setup.chroot_env) {
     auto plugin = read_config<PluginConfig>(setup.plugin);
     if (!plugin) {
       trouble_ = std::move(plugin.error());
@@ -68,7 +68,7 @@ class Java final : public ProcessDriver {
     auto isolation = exec::isolate(
         defaults_, {config->pid_mode, config->ipc_mode, std::move(config->cap_add), std::move(config->cap_drop)});
     if (!isolation) return std::unexpected(std::move(isolation.error()));
-    isolation->root = root_;
+    isolation->root = exec::root_of(chroot_env_);
     start.isolation = std::move(*isolation);
     start.command = program_;
     start.work_dir = std::move(config->work_dir);
@@ -76,7 +76,7 @@ class Java final : public ProcessDriver {
     return {};
   }
 
-  std::map<std::string, std::string> root_;
+  std::map<std::string, std::string> chroot_env_;
   exec::IsolationDefaults defaults_;
   std::string trouble_;  // what is wrong with the agent's configuration of the driver
   std::string program_ = "java";
