@@ -18,12 +18,6 @@ ValueId PropertyUse::id_of(const model::Node& node) {
   return at->second;
 }
 
-ValueId PropertyUse::value_of(SlotIndex slot) {
-  ValueId& value = by_slot_[slot];
-  if (value == unknown) value = id_of(cluster_->node(slot));
-  return value;
-}
-
 void PropertyUse::change(const Live& live, int by) {
   if (live.node == nullptr || (!group_.empty() && live.group != group_)) return;
   const ValueId value = live.slot == no_slot ? id_of(*live.node) : value_of(live.slot);

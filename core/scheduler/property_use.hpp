@@ -22,7 +22,10 @@ class PropertyUse {
   /// Counts the live allocations of `group`, or with an empty name those of the whole job.
   PropertyUse(Cluster& cluster, std::string_view attribute, std::string_view group);
 
-  ValueId value_of(SlotIndex slot);
+  ValueId value_of(SlotIndex slot) {
+    if (by_slot_[slot] == unknown) by_slot_[slot] = id_of(cluster_->node(slot));
+    return by_slot_[slot];
+  }
   std::int64_t used(ValueId value) const { return counts_[static_cast<std::size_t>(value)]; }
   std::string_view name_of(ValueId value) const { return names_[static_cast<std::size_t>(value)]; }
   std::size_t values() const { return counts_.size(); }

@@ -81,7 +81,8 @@ Selector::Group& Selector::group_of(const model::TaskGroup& group) {
                                            .limit = least_ranked,
                                            .collisions = std::vector<std::uint32_t>(cluster_->size()),
                                            .affinity = std::vector<double>(cluster_->size(), unknown),
-                                           .known = std::vector<Known>(cluster_->size())});
+                                           .known = std::vector<Known>(cluster_->size()),
+                                           .infeasible = std::vector<Exclusions::Id>(cluster_->size(), not_asked)});
   made.ask = used_by(made.resources);
   const auto take_affinities = [&](const std::vector<model::Affinity>& affinities) {
     for (const model::Affinity& affinity : affinities) {
@@ -129,8 +130,7 @@ void Selector::restore(const model::Allocation& alloc) {
 void Selector::start(Group& group) {
   current_ = &group;
   evaluated_ = 0;
-  filtered_.clear();
-  exhausted_.clear();
+  exclusions_.clear();
   best_.clear();
 }
 
@@ -198,26 +198,26 @@ std::optional<Selector::Ranked> Selector::best_of_walk(Group& group, const Wishe
   return best;
 }
 
+Exclusions::Id Selector::refusal_of_plan(Group& group, SlotIndex slot) {
+  std::string why;
+  if (!group.group->volumes.empty()) why = cluster_->refuses_volumes(slot);
+  if (why.empty() && !distinct_.empty()) why = distinct_.refuses(*group.group, slot, group.collisions[slot]);
+  return exclusion(Exclusions::Kind::filtered, why, slot);
+}
+
 std::optional<Selector::Ranked> Selector::rank(Group& group, SlotIndex slot, const Wishes& wishes) {
-  if (const std::string_view why = feasibility_.refuses(*group.group, slot); !why.empty()) {
-    count(filtered_, reason(why), slot);
-    return std::nullopt;
+  if (group.infeasible[slot] == not_asked)
+    group.infeasible[slot] = exclusion(Exclusions::Kind::filtered, feasibility_.refuses(*group.group, slot), slot);
+  Exclusions::Id excluded = group.infeasible[slot];
+  if (excluded == Exclusions::none && (!group.group->volumes.empty() || !distinct_.empty()))
+    excluded = refusal_of_plan(group, slot);
+  const Known& known = group.known[slot];
+  if (excluded == Exclusions::none) {
+    if (known.generation != cluster_->slot(slot).generation) judge(group, slot);
+    excluded = known.exhausted;
   }
-  if (!group.group->volumes.empty()) {
-    if (const std::string why = cluster_->refuses_volumes(slot); !why.empty()) {
-      count(filtered_, reason(why), slot);
-      return std::nullopt;
-    }
-  }
-  if (!distinct_.empty()) {
-    if (const std::string why = distinct_.refuses(*group.group, slot, group.collisions[slot]); !why.empty()) {
-      count(filtered_, reason(why), slot);
-      return std::nullopt;
-    }
-  }
-  const Known& known = know(group, slot);
-  if (known.exhausted != no_reason) {
-    count(exhausted_, known.exhausted, slot);
+  if (excluded != Exclusions::none) {
+    exclusions_.count(excluded);
     return std::nullopt;
   }
   Ranked ranked{.slot = slot};
@@ -236,24 +236,23 @@ std::optional<Selector::Ranked> Selector::rank(Group& group, SlotIndex slot, con
     }
   }
   ranked.score = sum / scores;
-  remember(ranked);
+  if (best_.size() < scores_kept || ranked.score > best_.back().score) remember(ranked);
   return ranked;
 }
 
-const Selector::Known& Selector::know(Group& group, SlotIndex slot) {
+void Selector::judge(Group& group, SlotIndex slot) {
   Known& known = group.known[slot];
   const Slot& at = cluster_->slot(slot);
-  if (known.generation == at.generation) return known;
   known = {.generation = at.generation};
   const Capacity used = at.used + (group.cores > 0 ? ask_with_cores(*group.group, *at.node) : group.ask);
   if (const char* dimension = exhausted_dimension(at.total, used)) {
-    known.exhausted = reason(dimension);
-    return known;
+    known.exhausted = exclusion(Exclusions::Kind::exhausted, dimension, slot);
+    return;
   }
   if (group.holdings) {
     if (const auto why = cluster_->holdings(slot).refuses(*group.group)) {
-      known.exhausted = reason(*why);
-      return known;
+      known.exhausted = exclusion(Exclusions::Kind::exhausted, *why, slot);
+      return;
     }
   }
   known.binpack = binpack(at, used);
@@ -269,7 +268,6 @@ const Selector::Known& Selector::know(Group& group, SlotIndex slot) {
     known.sum += affinity_of(group, slot);
     ++known.scores;
   }
-  return known;
 }
 
 double Selector::affinity_of(Group& group, SlotIndex slot) {
@@ -290,39 +288,28 @@ double Selector::binpack(const Slot& slot, const Capacity& used) const {
 }
 
 void Selector::remember(const Ranked& ranked) {
-  if (best_.size() == scores_kept && ranked.score <= best_.back().score) return;
   if (best_.size() == scores_kept) best_.pop_back();
   const auto at = std::ranges::find_if(best_, [&](const Ranked& other) { return other.score < ranked.score; });
   best_.insert(at, ranked);
 }
 
-Selector::ReasonId Selector::reason(std::string_view text) {
-  if (const auto at = reason_ids_.find(text); at != reason_ids_.end()) return at->second;
-  const auto id = static_cast<ReasonId>(reasons_.size());
-  reasons_.emplace_back(text);
-  reason_ids_.emplace(text, id);
-  return id;
-}
-
-void Selector::count(std::vector<Count>& counts, ReasonId reason, SlotIndex slot) {
-  const std::string_view node_class = cluster_->node(slot).node_class;
-  for (Count& known : counts) {
-    if (known.reason != reason || known.node_class != node_class) continue;
-    ++known.times;
-    return;
-  }
-  counts.push_back({reason, node_class, 1});
+Exclusions::Id Selector::exclusion(Exclusions::Kind kind, std::string_view reason, SlotIndex slot) {
+  return reason.empty() ? Exclusions::none : exclusions_.id_of(kind, reason, cluster_->node(slot).node_class);
 }
 
 model::NodeScore Selector::explain(const Ranked& ranked) const {
   const Known& known = current_->known[ranked.slot];
   model::NodeScore score{cluster_->node(ranked.slot).id, {}, ranked.score};
-  score.scores.emplace("binpack", known.binpack);
-  score.scores.emplace("job-anti-affinity", known.anti_affinity);
-  score.scores.emplace("node-reschedule-penalty", ranked.penalised ? -1.0 : 0.0);
   const double affinity = current_->affinity[ranked.slot];
-  score.scores.emplace("node-affinity", std::isnan(affinity) ? 0.0 : affinity);
-  if (ranked.spread != 0) score.scores.emplace("allocation-spread", ranked.spread);
+  // In the order of the names, so that none is searched for.
+  const auto add = [&](std::string_view name, double value) {
+    score.scores.emplace_hint(score.scores.end(), name, value);
+  };
+  if (ranked.spread != 0) add("allocation-spread", ranked.spread);
+  add("binpack", known.binpack);
+  add("job-anti-affinity", known.anti_affinity);
+  add("node-affinity", std::isnan(affinity) ? 0.0 : affinity);
+  add("node-reschedule-penalty", ranked.penalised ? -1.0 : 0.0);
   return score;
 }
 
@@ -331,16 +318,7 @@ model::AllocMetric Selector::metrics() const {
   metric.nodes_evaluated = evaluated_;
   metric.nodes_in_pool = cluster_->nodes_in_pool();
   metric.nodes_available = cluster_->ready_by_datacenter();
-  for (const Count& count : filtered_) {
-    metric.nodes_filtered += count.times;
-    metric.constraint_filtered[reasons_[count.reason]] += count.times;
-    if (!count.node_class.empty()) metric.class_filtered[std::string(count.node_class)] += count.times;
-  }
-  for (const Count& count : exhausted_) {
-    metric.nodes_exhausted += count.times;
-    metric.dimension_exhausted[reasons_[count.reason]] += count.times;
-    if (!count.node_class.empty()) metric.class_exhausted[std::string(count.node_class)] += count.times;
-  }
+  exclusions_.add_to(metric);
   metric.score_meta_data.reserve(best_.size());
   for (const Ranked& ranked : best_) metric.score_meta_data.push_back(explain(ranked));
   return metric;

@@ -14,6 +14,7 @@
 #include "core/model/job.hpp"
 #include "core/scheduler/cluster.hpp"
 #include "core/scheduler/distinct.hpp"
+#include "core/scheduler/exclusions.hpp"
 #include "core/scheduler/feasibility.hpp"
 #include "core/scheduler/spread.hpp"
 
@@ -56,13 +57,12 @@ class Selector {
   const Feasibility& feasibility() const { return feasibility_; }
 
  private:
-  using ReasonId = std::uint32_t;
-  static constexpr ReasonId no_reason = 0;
+  static constexpr Exclusions::Id not_asked = ~Exclusions::Id{0};
 
   /// What is known of a slot for a group; holds while the slot's generation stays.
   struct Known {
     std::uint32_t generation = ~std::uint32_t{0};
-    ReasonId exhausted = no_reason;
+    Exclusions::Id exhausted = Exclusions::none;
     double binpack = 0;
     double anti_affinity = 0;
     double sum = 0;            // of binpack, anti-affinity and affinity
@@ -78,9 +78,10 @@ class Selector {
     double affinity_weights = 0;
     SpreadScorer spread;
     std::size_t limit = 0;
-    std::vector<std::uint32_t> collisions;  // live allocations of the group, by slot
-    std::vector<double> affinity;           // by slot; NaN: not known yet
-    std::vector<Known> known;               // by slot
+    std::vector<std::uint32_t> collisions;   // live allocations of the group, by slot
+    std::vector<double> affinity;            // by slot; NaN: not known yet
+    std::vector<Known> known;                // by slot
+    std::vector<Exclusions::Id> infeasible;  // by slot: why the node can never run the group; or none, or not_asked
   };
   struct Ranked {
     SlotIndex slot = no_slot;
@@ -88,18 +89,15 @@ class Selector {
     double spread = 0;
     bool penalised = false;
   };
-  struct Count {
-    ReasonId reason;
-    std::string_view node_class;
-    std::int32_t times;
-  };
 
   Group& group_of(const model::TaskGroup& group);
   void change(const Live& live, int by);
   void start(Group& group);
   /// Ranks a node, or counts why it was left out.
   std::optional<Ranked> rank(Group& group, SlotIndex slot, const Wishes& wishes);
-  const Known& know(Group& group, SlotIndex slot);
+  /// Why the volumes or the distinct constraints of the plan so far keep the group from a node.
+  Exclusions::Id refusal_of_plan(Group& group, SlotIndex slot);
+  void judge(Group& group, SlotIndex slot);
   double affinity_of(Group& group, SlotIndex slot);
   double binpack(const Slot& slot, const Capacity& used) const;
   std::optional<Ranked> best_of_walk(Group& group, const Wishes& wishes);
@@ -107,8 +105,8 @@ class Selector {
   Choice choose(Group& group, SlotIndex slot);
   model::NodeScore explain(const Ranked& ranked) const;
 
-  ReasonId reason(std::string_view text);
-  void count(std::vector<Count>& counts, ReasonId reason, SlotIndex slot);
+  /// None for an empty reason.
+  Exclusions::Id exclusion(Exclusions::Kind kind, std::string_view reason, SlotIndex slot);
 
   Cluster* cluster_;
   const model::Job* job_;
@@ -120,14 +118,11 @@ class Selector {
   std::vector<SlotIndex> order_;
   std::size_t offset_ = 0;  // the walk goes on where the last one ended
   std::vector<Group> groups_;
-  std::map<std::string, ReasonId, std::less<>> reason_ids_;
-  std::vector<std::string> reasons_{""};
 
   // The last select().
   const Group* current_ = nullptr;
   std::int32_t evaluated_ = 0;
-  std::vector<Count> filtered_;
-  std::vector<Count> exhausted_;
+  Exclusions exclusions_;
   std::vector<Ranked> best_;  // the first few, best first
 };
 

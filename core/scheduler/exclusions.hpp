@@ -1,0 +1,47 @@
+// Counts the nodes that one search has left out, by reason and node class, for the allocation's metrics.
+//
+// A search with a spread looks at thousands of nodes for each allocation. So a reason and a class are looked up once,
+// and whoever meets the same node again counts it by number.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "core/model/allocation.hpp"
+
+namespace core::scheduler {
+
+class Exclusions {
+ public:
+  enum class Kind : std::uint8_t { filtered, exhausted };
+  using Id = std::uint32_t;
+  static constexpr Id none = 0;
+
+  /// Never `none`. The node must outlive this.
+  Id id_of(Kind kind, std::string_view reason, std::string_view node_class);
+  void count(Id id) {
+    if (counters_[id].times++ == 0) counted_.push_back(id);
+  }
+  /// A new search begins. IDs stay valid.
+  void clear();
+  void add_to(model::AllocMetric& metric) const;
+
+ private:
+  struct Counter {
+    Kind kind{};
+    std::string reason;
+    std::string_view node_class;
+    std::int32_t times = 0;
+  };
+
+  std::vector<Counter> counters_{Counter{}};  // by ID
+  std::map<std::tuple<Kind, std::string, std::string_view>, Id, std::less<>> ids_;
+  Id last_id_ = none;        // that id_of() gave: the next node is mostly left out alike
+  std::vector<Id> counted_;  // in this search
+};
+
+}  // namespace core::scheduler
