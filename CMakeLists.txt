@@ -47,6 +47,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wno-stringop-overread -Wno-dangling-pointer -Wno-missing-field-initializers -fpch-preprocess)
   # GCC collects garbage from 128 MiB on, which a precompiled header alone fills: a sixth of the time, for some 200 MB more.
   add_compile_options("SHELL:--param ggc-min-heapsize=1500000")
+  # Calls into shared libraries go through their address, without a stub: new, delete and memcmp are called all the time.
+  add_compile_options(-fno-plt)
   find_program(MOLD mold)
   if(MOLD)
     add_link_options(-fuse-ld=mold)
@@ -119,9 +121,10 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 # What runs once a command, a start or a request is optimised less: it compiles a sixth faster. What the simulator and a busy
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
-  nomad_targets_of(targets agent core/acl core/agent core/api core/artifact core/client core/consul core/cron core/drivers core/hcl
+  nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl
     core/jobspec core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
-    io-real/net/http io-real/outgoing)
+    io-real/net/http io-real/outgoing simulator/debug simulator/generated simulator/report)
+  list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O1)
   endforeach()
