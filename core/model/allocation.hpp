@@ -13,6 +13,7 @@
 
 #include "core/base/compiled_once.hpp"
 #include "core/model/job.hpp"
+#include "core/model/scores.hpp"
 
 namespace core::model {
 
@@ -104,7 +105,7 @@ BOOST_DESCRIBE_STRUCT(AllocDeploymentStatus, (), (healthy, timestamp, canary, mo
 
 struct NodeScore {
   std::string node_id;
-  std::map<std::string, double> scores;
+  Scores scores;
   double norm_score = 0;
 };
 BOOST_DESCRIBE_STRUCT(NodeScore, (), (node_id, scores, norm_score))

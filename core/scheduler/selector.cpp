@@ -301,15 +301,12 @@ model::NodeScore Selector::explain(const Ranked& ranked) const {
   const Known& known = current_->known[ranked.slot];
   model::NodeScore score{cluster_->node(ranked.slot).id, {}, ranked.score};
   const double affinity = current_->affinity[ranked.slot];
-  // In the order of the names, so that none is searched for.
-  const auto add = [&](std::string_view name, double value) {
-    score.scores.emplace_hint(score.scores.end(), name, value);
-  };
-  if (ranked.spread != 0) add("allocation-spread", ranked.spread);
-  add("binpack", known.binpack);
-  add("job-anti-affinity", known.anti_affinity);
-  add("node-affinity", std::isnan(affinity) ? 0.0 : affinity);
-  add("node-reschedule-penalty", ranked.penalised ? -1.0 : 0.0);
+  score.scores.reserve(ranked.spread != 0 ? 5 : 4);
+  if (ranked.spread != 0) score.scores["allocation-spread"] = ranked.spread;
+  score.scores["binpack"] = known.binpack;
+  score.scores["job-anti-affinity"] = known.anti_affinity;
+  score.scores["node-affinity"] = std::isnan(affinity) ? 0.0 : affinity;
+  score.scores["node-reschedule-penalty"] = ranked.penalised ? -1.0 : 0.0;
   return score;
 }
 

@@ -81,7 +81,8 @@ TEST(ProtobufWire, AMapsKeyMayComeLastAndTheLastEntryOfAKeyCounts) {
       "a\x11\x00\x00\x00\x00\x00\x00\x00\x40"sv;
   const auto read = decode<model::NodeScore>(bytes);
   ASSERT_TRUE(read) << read.error().text();
-  EXPECT_EQ(read->scores, (std::map<std::string, double>{{"a", 2.0}}));
+  EXPECT_EQ(read->scores.size(), 1U);
+  EXPECT_EQ(read->scores.at("a"), 2.0);
 }
 
 TEST(ProtobufWire, AMessageWrittenInTwoPiecesIsMerged) {
