@@ -16,16 +16,11 @@
 #include <fmt/format.h>
 
 #include "simulator/run/run.hpp"
+#include "tests/benchmarks/sim_scenarios.hpp"
 
 namespace {
 
-struct Load {
-  std::size_t clients = 0;
-  int seconds = 180;
-  double changes = 1;
-  int low = 5;
-  int high = 15;
-};
+using Load = tests::SimulatedLoad;
 
 double processor_seconds() {
   rusage used{};
@@ -42,33 +37,6 @@ long peak_kib() {
   return used.ru_maxrss;
 }
 
-std::string scenario_text(const Load& load) {
-  const std::string timeline =
-      load.changes <= 0
-          ? ""
-          : fmt::format("timeline:\n  - {{every: {}us, from: 30s, run: jobs/fleet.nomad, count: {}..{}}}\n",
-                        static_cast<long>(1e6 / load.changes), load.low, load.high);
-  return fmt::format("cluster: {{servers: 5, clients: {}}}\n{}until: {}s\nconverges: false\n", load.clients, timeline,
-                     load.seconds);
-}
-
-// Every kind of fault, often: a seed of the hunt for bugs.
-constexpr const char* fault_laden =
-    "cluster: {servers: 5, clients: 0}\n"
-    "network: {latency: 200us..5ms, loss: 0..2%, duplication: 1%, reordering: 1%}\n"
-    "disks: {write: 50us..200us, sync: 200us..4ms, slow: 1%, slow_by: 50ms}\n"
-    "clocks: {drift: 0.01%, offset: 500ms}\n"
-    "timeline:\n"
-    "  - {every: 1s, from: 5s, run: jobs/fleet.nomad, count: 0..1}\n"
-    "  - {every: 3s..9s, from: 5s, crash: 1 random server, for: 1s..4s}\n"
-    "  - {every: 8s..20s, from: 8s, power_loss: 1 random server, for: 1s..4s}\n"
-    "  - {every: 5s..15s, from: 5s, partition: a minority of servers | rest, for: 1s..6s}\n"
-    "  - {every: 9s..20s, from: 9s, pause: leader, for: 1s..4s}\n"
-    "  - {every: 10s..20s, from: 10s, slow: 1 random server, by: 20ms, for: 3s}\n"
-    "  - {every: 20s..30s, from: 10s, clock: 1 random server, step: 1s..10s}\n"
-    "until: 60s\n"
-    "converges: false\n";
-
 bool run(const std::string& text, std::uint64_t seed, simulator::RunResult& result) {
   const auto scenario = simulator::read_scenario(NOMAD_SOURCE_DIR "/scenarios/bench.yaml", text);
   if (!scenario) {
@@ -84,7 +52,7 @@ bool run(const std::string& text, std::uint64_t seed, simulator::RunResult& resu
 int measure(const Load& load) {
   simulator::RunResult result;
   const double before = processor_seconds();
-  if (!run(scenario_text(load), 1, result)) return 1;
+  if (!run(tests::busy_cluster(load), 1, result)) return 1;
   const double took = processor_seconds() - before;
   const double time = static_cast<double>(result.virtual_time.count()) / 1e9;
   const auto nodes = static_cast<double>(load.clients + 5);
@@ -103,7 +71,7 @@ int measure_seeds(std::uint64_t count) {
   std::uint64_t events = 0;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     simulator::RunResult result;
-    if (!run(fault_laden, seed, result)) return 1;
+    if (!run(tests::fault_laden_servers, seed, result)) return 1;
     events += result.events;
   }
   const double took = processor_seconds() - before;

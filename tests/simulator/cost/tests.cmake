@@ -1,0 +1,1 @@
+nomad_test(tests_simulator_cost simulator/cost LINK simulator tests_allocation_count)
