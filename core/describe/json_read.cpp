@@ -25,8 +25,23 @@ std::string shown(const json::value& value) {
   return out;
 }
 
-Read refuse(const std::string& path, std::string_view wanted, const json::value& found) {
-  return std::unexpected(JsonError{path, fmt::format("found {}, wanted {}", shown(found), wanted)});
+// The way to a value. It becomes text only for an error.
+struct JsonPath {
+  enum class Step : std::uint8_t { root, member, key, index };
+  const JsonPath* outer = nullptr;
+  Step step = Step::root;
+  std::string_view name{};
+  std::size_t index = 0;
+
+  std::string text() const {
+    if (step == Step::root) return std::string(name);
+    if (step == Step::member) return fmt::format("{}.{}", outer->text(), name);
+    return step == Step::key ? fmt::format("{}[{}]", outer->text(), name) : fmt::format("{}[{}]", outer->text(), index);
+  }
+};
+
+Read refuse(const JsonPath& path, std::string_view wanted, const json::value& found) {
+  return std::unexpected(JsonError{path.text(), fmt::format("found {}, wanted {}", shown(found), wanted)});
 }
 
 bool same_word(std::string_view a, std::string_view b) {
@@ -35,6 +50,18 @@ bool same_word(std::string_view a, std::string_view b) {
   for (std::size_t i = 0; i < a.size(); ++i)
     if (lower(a[i]) != lower(b[i])) return false;
   return true;
+}
+
+// By its exact name, or else in any case. Keys mostly come in the order of the fields, so the search begins at `next`.
+const Field* field_named(const Type& type, std::string_view name, std::size_t& next) {
+  const std::size_t count = type.fields.size();
+  for (std::size_t tried = 0; tried < count; ++tried) {
+    if (next == count) next = 0;
+    if (const Field& field = type.fields[next++]; field.json_name == name) return &field;
+  }
+  for (const Field& field : type.fields)
+    if (same_word(field.json_name, name)) return &field;
+  return nullptr;
 }
 
 // For other kinds null means "not given", as to Go's decoder. Nomad's clients send it for each field that a block
@@ -49,8 +76,8 @@ class Reader {
  public:
   explicit Reader(const JsonOptions& options) : options_(options) {}
 
-  Read read(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
-    if (depth > depth_limit) return std::unexpected(JsonError{path, "nested too deeply"});
+  Read read(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
+    if (depth > depth_limit) return std::unexpected(JsonError{path.text(), "nested too deeply"});
     if (value.is_null() && type.kind != Kind::json) {
       if (is_written_as_null(type.kind)) type.reset(at);
       return {};
@@ -112,7 +139,7 @@ class Reader {
   }
 
  private:
-  Read read_number(const Type& type, const json::value& value, void* at, const std::string& path) {
+  Read read_number(const Type& type, const json::value& value, void* at, const JsonPath& path) {
     const char* const wanted = type.kind == Kind::integer ? "a whole number" : "a whole number, not negative";
     if (value.is_double()) {
       // 3.0 is 3; anything with a fraction is refused.
@@ -133,7 +160,7 @@ class Reader {
     return fits ? Read{} : refuse(path, wanted, value);
   }
 
-  Read read_duration(const json::value& value, void* at, const std::string& path) {
+  Read read_duration(const json::value& value, void* at, const JsonPath& path) {
     if (value.is_string() && options_.durations_as_text) {
       const auto duration = parse_duration(value.get_string());
       if (!duration) return refuse(path, "a duration such as \"30s\"", value);
@@ -149,29 +176,30 @@ class Reader {
     return {};
   }
 
-  Read read_enumeration(const Type& type, const json::value& value, void* at, const std::string& path) {
-    std::string known;
+  Read read_enumeration(const Type& type, const json::value& value, void* at, const JsonPath& path) {
     for (const Enumerator& enumerator : type.enumerators) {
       if (value.is_string() && value.get_string() == enumerator.name) {
         write_integer(type, at, enumerator.value);
         return {};
       }
-      known += (known.empty() ? "" : ", ") + enumerator.name;
     }
+    std::string known;
+    for (const Enumerator& enumerator : type.enumerators) known += (known.empty() ? "" : ", ") + enumerator.name;
     return refuse(path, "one of " + known, value);
   }
 
-  Read read_list(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
+  Read read_list(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
     if (!value.is_array()) return refuse(path, "a list", value);
     type.reset(at);
     std::size_t i = 0;
     for (const json::value& item : value.get_array())
-      if (auto r = read(type.element(), item, type.list_append(at), fmt::format("{}[{}]", path, i++), depth + 1); !r)
+      if (auto r = read(type.element(), item, type.list_append(at), {&path, JsonPath::Step::index, {}, i++}, depth + 1);
+          !r)
         return r;
     return {};
   }
 
-  Read read_map(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
+  Read read_map(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
     if (!value.is_object()) return refuse(path, "an object", value);
     type.reset(at);
     for (const auto& [name, item] : value.get_object()) {
@@ -185,40 +213,38 @@ class Reader {
         if (auto r = read(type.key(), number, &key, path, depth + 1); !r) return r;
         slot = type.map_at(at, &key);
       }
-      if (auto r = read(type.element(), item, slot, path + "[" + std::string(name) + "]", depth + 1); !r) return r;
+      if (auto r = read(type.element(), item, slot, {&path, JsonPath::Step::key, name}, depth + 1); !r) return r;
     }
     return {};
   }
 
-  Read read_variant(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
+  Read read_variant(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
     if (!value.is_object() || value.get_object().size() != 1)
       return refuse(path, "an object with one key, the alternative's name", value);
     const auto& [name, inner] = *value.get_object().begin();
     for (std::size_t i = 0; i < type.alternatives.size(); ++i)
       if (type.alternatives[i]().name == name)
-        return read(type.alternatives[i](), inner, type.emplace_alternative(at, i), path + "." + std::string(name),
-                    depth + 1);
+        return read(type.alternatives[i](), inner, type.emplace_alternative(at, i),
+                    {&path, JsonPath::Step::member, name}, depth + 1);
     return refuse(path, "a known alternative", value);
   }
 
-  Read read_structure(const Type& type, const json::value& value, void* at, const std::string& path, int depth) {
-    if (!value.is_object()) return refuse(path.empty() ? type.name : path, "an object", value);
-    const std::string base = path.empty() ? type.name : path;
+  Read read_structure(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
+    const JsonPath named{.name = type.name};
+    const JsonPath& base = path.step == JsonPath::Step::root ? named : path;
+    if (!value.is_object()) return refuse(base, "an object", value);
+    std::size_t next = 0;
     for (const auto& [name, inner] : value.get_object()) {
-      const Field* found = nullptr;
-      for (const Field& field : type.fields) {
-        if (field.json_name == name) {
-          found = &field;
-          break;
-        }
-        if (found == nullptr && same_word(field.json_name, name)) found = &field;
-      }
+      const Field* const found = field_named(type, name, next);
       if (found == nullptr) {
         if (options_.refuse_unknown)
-          return std::unexpected(JsonError{base, "unknown key \"" + std::string(name) + "\""});
+          return std::unexpected(JsonError{base.text(), "unknown key \"" + std::string(name) + "\""});
         continue;
       }
-      if (auto r = read(found->type(), inner, found->in(at), base + "." + found->json_name, depth + 1); !r) return r;
+      if (auto r =
+              read(found->type(), inner, found->in(at), {&base, JsonPath::Step::member, found->json_name}, depth + 1);
+          !r)
+        return r;
     }
     return {};
   }
@@ -229,7 +255,7 @@ class Reader {
 }  // namespace
 
 Read from_json(const Type& type, const json::value& value, void* at, const JsonOptions& options) {
-  return Reader(options).read(type, value, at, "", 0);
+  return Reader(options).read(type, value, at, {}, 0);
 }
 
 std::optional<std::string> from_base64(std::string_view text) { return base::from_base64(text); }

@@ -2,8 +2,6 @@
 #include <chrono>
 #include <cmath>
 
-#include <fmt/format.h>
-
 #include "core/describe/text.hpp"
 
 namespace core::describe {
@@ -101,16 +99,22 @@ std::string wall_time_text(WallTime time) {
   const auto day = floor<days>(moment);
   const year_month_day date{day};
   const hh_mm_ss clock{moment - day};
-  std::string out = fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}", static_cast<int>(date.year()),
-                                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                                clock.hours().count(), clock.minutes().count(), clock.seconds().count());
-  std::int64_t rest = clock.subseconds().count();
-  if (rest > 0) {
-    std::string places = fmt::format("{:09}", rest);
-    while (places.back() == '0') places.pop_back();
-    out += "." + places;
-  }
-  return out + "Z";
+  // Lists have thousands of these, so the digits are put in place.
+  std::string out = "0000-00-00T00:00:00.000000000Z";
+  const auto put = [&out](std::size_t end, std::int64_t number) {
+    for (; number > 0; number /= 10) out[--end] = static_cast<char>('0' + number % 10);
+  };
+  put(4, static_cast<int>(date.year()));
+  put(7, static_cast<unsigned>(date.month()));
+  put(10, static_cast<unsigned>(date.day()));
+  put(13, clock.hours().count());
+  put(16, clock.minutes().count());
+  put(19, clock.seconds().count());
+  put(29, clock.subseconds().count());
+  const std::size_t last = out.find_last_not_of('0', 28);
+  out.resize(out[last] == '.' ? last : last + 1);
+  out += 'Z';
+  return out;
 }
 
 std::optional<WallTime> parse_wall_time(std::string_view text) {

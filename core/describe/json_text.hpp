@@ -1,0 +1,56 @@
+// JSON text, written straight from values by their shapes. It is valid UTF-8 whatever the values hold: other bytes
+// become U+FFFD.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "core/describe/json_shape.hpp"
+
+namespace core::describe {
+
+class JsonWriter {
+ public:
+  /// `pretty`: with four blanks a level and a newline at the end, as Nomad indents. `context` is for the getters.
+  explicit JsonWriter(bool pretty, const void* context = nullptr) : context_(context), pretty_(pretty) {}
+
+  void write(JsonView view);
+  /// A list whose items come one by one.
+  void begin_list() { open('['); }
+  void add_item(JsonView view);
+  void end_list() { close(']'); }
+
+  /// The bytes written so far.
+  std::size_t size() const { return text_.size() + used_; }
+  std::string finish();
+
+ private:
+  void write_object(JsonView object);
+  void write_map(JsonView map);
+  void write_scalar(const Type& type, const void* at);
+  void write_tree(const boost::json::value& tree);
+  void write_string(std::string_view text);
+  void write_key(std::string_view key);
+  template <class Number>
+  void write_number(Number number);
+
+  void open(char bracket);
+  void separate();
+  void close(char bracket);
+  void new_line();
+  void put(char c);
+  void put(std::string_view bytes);
+  void flush();
+
+  std::string text_;
+  std::array<char, 2048> buffer_{};  // small pieces gather here, which costs less than appending each to a string
+  std::size_t used_ = 0;
+  std::size_t depth_ = 0;
+  const void* context_;
+  bool pretty_;
+  bool is_empty_ = false;  // the innermost list or object has nothing yet
+};
+
+}  // namespace core::describe
