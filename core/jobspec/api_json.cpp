@@ -25,7 +25,7 @@ bool same_name(std::string_view a, std::string_view b) {
 json::value* member(json::object& object, std::string_view name) {
   if (auto* exact = object.if_contains(name)) return exact;
   for (auto& item : object)
-    if (same_name(item.key(), name)) return &item.value();
+    if (item.key().size() == name.size() && same_name(item.key(), name)) return &item.value();
   return nullptr;
 }
 
@@ -72,11 +72,11 @@ void for_each_object(json::object& holder, std::string_view name, const Visit& v
 }
 
 void complete_services(json::object& holder) {
-  const json::object grace{{"Grace", Duration(1s).count()}};
   for_each_object(holder, "Services", [&](json::object& service) {
+    const json::value grace = json::object{{"Grace", Duration(1s).count()}};
     complete_block(service, "CheckRestart", grace, false);
     const json::value* const shared = member(service, "CheckRestart");
-    const json::value defaults = shared && shared->is_object() ? *shared : json::value(grace);
+    const json::value defaults = shared && shared->is_object() ? *shared : grace;
     for_each_object(service, "Checks",
                     [&](json::object& check) { complete_block(check, "CheckRestart", defaults, false); });
   });
@@ -203,7 +203,7 @@ std::expected<model::Job, std::string> job_from_json(json::object job) {
   complete_job(job);
   // An unregistered job has no status: "" stands for it (http-api.md, parse).
   if (json::value* status = member(job, "Status"); status && *status == json::value("")) *status = nullptr;
-  auto read = describe::from_json<model::Job>(job);
+  auto read = describe::from_json<model::Job>(json::value(std::move(job)));
   if (!read) return std::unexpected(read.error().text());
   if (auto done = complete_connect(*read); !done) return std::unexpected(done.error());
   for (model::TaskGroup& group : read->task_groups) {

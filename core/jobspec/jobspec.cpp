@@ -12,9 +12,12 @@ namespace {
 
 namespace json = boost::json;
 
-std::shared_ptr<hcl::EvalContext> root_context(const hcl::Functions& functions, hcl::Budget& budget) {
+// `functions` go before the standard ones.
+std::shared_ptr<hcl::EvalContext> root_context(const hcl::Functions* functions, hcl::Budget& budget) {
+  static const auto* const standard = new hcl::EvalContext{.functions = new hcl::Functions(hcl::standard_functions())};
   auto root = std::make_shared<hcl::EvalContext>();
-  root->functions = &functions;
+  root->parent = standard;
+  root->functions = functions;
   root->budget = &budget;
   // As in Nomad, what is no variable is left for the task's own environment.
   root->runtime_roots = {"*"};
@@ -97,11 +100,8 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   hcl::Diagnostics out = std::move(parsed.diagnostics);
   if (hcl::has_errors(out)) return std::unexpected(std::move(out));
 
-  hcl::Functions functions = hcl::standard_functions();
-  if (options.functions)
-    for (const auto& [name, function] : *options.functions) functions.insert_or_assign(name, function);
   hcl::Budget own;
-  const auto root = root_context(functions, options.budget != nullptr ? *options.budget : own);
+  const auto root = root_context(options.functions, options.budget != nullptr ? *options.budget : own);
 
   const hcl::Body& body = *parsed.file.body;
   hcl::report_unknown(body, {{}, {"job", "variable", "variables", "locals"}}, out);

@@ -68,13 +68,18 @@ void fill_missing(json::object& into, const json::object& more) {
 
 std::vector<BodyReader::Key> BodyReader::keys_of(std::span<const Type* const> types) const {
   std::vector<Key> keys;
+  std::vector<const KeyRule*> rules;
   for (const Type* type : types) {
+    rules.clear();
+    for (const KeyRule& rule : options_.rules)
+      if (rule.type == type->name) rules.push_back(&rule);
+    keys.reserve(keys.size() + type->fields.size());
     for (const Field& field : type->fields) {
       Key key{&field, key_name(field.name), {}, is_block(field.type())};
-      for (const KeyRule& rule : options_.rules) {
-        if (rule.type != type->name || rule.field != field.name) continue;
-        key.name = rule.key;
-        key.label = rule.label;
+      for (const KeyRule* const rule : rules) {
+        if (rule->field != field.name) continue;
+        key.name = rule->key;
+        key.label = rule->label;
       }
       if (!key.name.empty()) keys.push_back(std::move(key));
     }
@@ -83,6 +88,13 @@ std::vector<BodyReader::Key> BodyReader::keys_of(std::span<const Type* const> ty
 }
 
 void BodyReader::check_known(const hcl::Body& body, const std::vector<Key>& keys) {
+  // Nearly every body has nothing to report, and that is seen without a schema.
+  const auto is_known = [&](const std::string& name, bool is_block) {
+    return std::ranges::any_of(keys, [&](const Key& key) { return key.is_block == is_block && key.name == name; });
+  };
+  if (std::ranges::all_of(body.attributes(), [&](const auto& one) { return is_known(one.name, false); }) &&
+      std::ranges::all_of(body.blocks(), [&](const auto& one) { return is_known(one.type, true); }))
+    return;
   hcl::Schema schema;
   for (const Key& key : keys) (key.is_block ? schema.blocks : schema.attributes).push_back(key.name);
   if (!options_.plain_unknown_keys) {

@@ -1,6 +1,8 @@
 #include "core/jobspec/support.hpp"
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -127,6 +129,24 @@ const IgnoredField* ignored_row(const Type& type, const Field& field) {
   return found == std::end(ignored_rows) ? nullptr : &*found;
 }
 
+// The fields of a type that are ignored, or below which one is. Others are not looked at.
+struct IgnoredWithin {
+  const Field* field = nullptr;
+  const IgnoredField* row = nullptr;   // null: only some of `below` are
+  std::vector<IgnoredWithin> below{};  // of the struct that the field holds
+};
+
+std::vector<IgnoredWithin> ignored_within(const Type& type) {
+  if (type.element != nullptr) return ignored_within(type.element());
+  std::vector<IgnoredWithin> out;
+  for (const Field& field : type.fields) {
+    IgnoredWithin one{&field, ignored_row(type, field)};
+    if (one.row == nullptr) one.below = ignored_within(field.type());
+    if (one.row != nullptr || !one.below.empty()) out.push_back(std::move(one));
+  }
+  return out;
+}
+
 // A service that speaks Connect itself needs none.
 bool wants_proxy(const model::Service& service) {
   const auto* const connect = service.connect.if_object();
@@ -136,9 +156,12 @@ bool wants_proxy(const model::Service& service) {
 
 // Goes through a job and notes, for each row, who uses its field.
 class IgnoredFinder {
+  using Wanted = std::vector<IgnoredWithin>;
+
  public:
   std::vector<std::string> find(const model::Job& job) {
-    visit(describe::type_of<model::Job>(), &job);
+    static const auto& of_jobs = *new Wanted(ignored_within(describe::type_of<model::Job>()));
+    visit(describe::type_of<model::Job>(), &job, of_jobs);
     // Two rows may say the same, of a group and of its tasks.
     std::vector<std::string> out;
     for (const auto& [words, places] : found_) {
@@ -153,51 +176,54 @@ class IgnoredFinder {
  private:
   static constexpr std::ptrdiff_t most_shown = 3;
 
-  void visit(const Type& type, const void* at) {
+  void visit(const Type& type, const void* at, const Wanted& wanted) {
     switch (type.kind) {
       case Kind::optional:
       case Kind::shared:
-        if (const void* held = type.get(at)) visit(type.element(), held);
+        if (const void* held = type.get(at)) visit(type.element(), held, wanted);
         return;
       case Kind::list:
-        for (std::size_t i = 0; i < type.list_size(at); ++i) visit(type.element(), type.list_at(at, i));
+        for (std::size_t i = 0; i < type.list_size(at); ++i) visit(type.element(), type.list_at(at, i), wanted);
         return;
       case Kind::map: {
         struct Context {
           IgnoredFinder& finder;
           const Type& element;
-        } context{*this, type.element()};
+          const Wanted& below;
+        } context{*this, type.element(), wanted};
         type.map_each(at, &context, [](void* raw, const void*, const void* value) {
-          static_cast<Context*>(raw)->finder.visit(static_cast<Context*>(raw)->element, value);
+          const auto& of = *static_cast<Context*>(raw);
+          of.finder.visit(of.element, value, of.below);
         });
         return;
       }
       case Kind::structure:
-        return visit_fields(type, at);
+        return visit_fields(type, at, wanted);
       default:
         return;
     }
   }
 
-  void visit_fields(const Type& type, const void* at) {
-    const std::string before = place_;
+  void visit_fields(const Type& type, const void* at, const Wanted& wanted) {
+    const auto before = std::pair(group_, task_);
     if (type.name == "TaskGroup") group_ = static_cast<const model::TaskGroup*>(at);
-    if (type.name == "TaskGroup") place_ = fmt::format("group \"{}\"", group_->name);
-    if (type.name == "Task") place_ += fmt::format(" task \"{}\"", static_cast<const model::Task*>(at)->name);
-    for (const Field& field : type.fields) {
-      const IgnoredField* row = ignored_row(type, field);
-      if (row == nullptr)
-        visit(field.type(), field.in(at));
-      else if (says_something(type, field, at))
-        note(row->warning);
+    if (type.name == "Task") task_ = static_cast<const model::Task*>(at);
+    for (const IgnoredWithin& one : wanted) {
+      if (one.row == nullptr)
+        visit(one.field->type(), one.field->in(at), one.below);
+      else if (says_something(type, *one.field, at))
+        note(one.row->warning);
     }
-    place_ = before;
+    std::tie(group_, task_) = before;
   }
 
   void note(std::string_view words) {
     const auto known = std::ranges::find(found_, words, &Found::words);
     Found& found = known == found_.end() ? found_.emplace_back(Found{words, {}}) : *known;
-    if (!place_.empty() && (found.places.empty() || found.places.back() != place_)) found.places.push_back(place_);
+    if (group_ == nullptr) return;
+    std::string place = fmt::format("group \"{}\"", group_->name);
+    if (task_ != nullptr) place += fmt::format(" task \"{}\"", task_->name);
+    if (found.places.empty() || found.places.back() != place) found.places.push_back(std::move(place));
   }
 
   bool says_something(const Type& type, const Field& field, const void* at) const {
@@ -218,7 +244,7 @@ class IgnoredFinder {
   };
 
   const model::TaskGroup* group_ = nullptr;
-  std::string place_;
+  const model::Task* task_ = nullptr;
   std::vector<Found> found_;
 };
 
