@@ -2,7 +2,7 @@
 add_library(core_api STATIC)
 target_sources(core_api
   PRIVATE
-    call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp query.cpp router.cpp shapes.cpp table.cpp
+    call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
     acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp
@@ -14,7 +14,7 @@ target_sources(core_api
     search/filter.cpp search/filter_parse.cpp search/fuzzy_search.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp shapes.hpp stubs.hpp
+    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/content_type.hpp allocs/purged.hpp
@@ -25,4 +25,5 @@ target_sources(core_api
     search/filter.hpp search/filter_expression.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
+target_sources(core_api PRIVATE search/filter_value.cpp PUBLIC FILE_SET HEADERS FILES read_ahead.hpp search/filter_value.hpp search/row_filter.hpp)
 add_subdirectory(volumes)

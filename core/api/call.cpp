@@ -1,17 +1,11 @@
 #include "core/api/call.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <tuple>
 
 #include <fmt/format.h>
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 #include <boost/json/stream_parser.hpp>
 
-#include "core/api/variables/variable_access.hpp"
 #include "core/base/base64.hpp"
-#include "core/base/utf8.hpp"
 #include "core/server/evaluations.hpp"
 #include "core/state/watch.hpp"
 
@@ -20,34 +14,9 @@ namespace json = boost::json;
 namespace {
 
 constexpr int jitter_fraction = 16;
+constexpr std::size_t copied_bytes_a_step = 12;  // with what it costs to send them
 constexpr std::size_t uuid_length = 36;
 constexpr std::size_t uuid_digits = 32;
-
-void write_pretty(std::string& out, const json::value& value, std::size_t depth) {
-  const std::string inner((depth + 1) * 4, ' ');
-  const std::string outer(depth * 4, ' ');
-  if (const auto* object = value.if_object(); object != nullptr && !object->empty()) {
-    out += "{\n";
-    bool first = true;
-    for (const auto& [key, held] : *object) {
-      if (!std::exchange(first, false)) out += ",\n";
-      out += inner + json::serialize(json::string(key)) + ": ";
-      write_pretty(out, held, depth + 1);
-    }
-    out += "\n" + outer + "}";
-  } else if (const auto* array = value.if_array(); array != nullptr && !array->empty()) {
-    out += "[\n";
-    bool first = true;
-    for (const json::value& held : *array) {
-      if (!std::exchange(first, false)) out += ",\n";
-      out += inner;
-      write_pretty(out, held, depth + 1);
-    }
-    out += "\n" + outer + "]";
-  } else {
-    out += json::serialize(value);
-  }
-}
 
 // Spreads out those who wait for the same thing. The same request draws the same, however often it is asked again.
 Duration jitter(const Call& call) {
@@ -144,10 +113,9 @@ Answer failure(std::uint16_t status, std::string text) {
 }
 
 std::string json_text(const json::value& value, bool pretty) {
-  if (!pretty) return base::valid_utf8(json::serialize(value));
-  std::string out;
-  write_pretty(out, value, 0);
-  return base::valid_utf8(out + "\n");
+  describe::JsonWriter writer(pretty);
+  writer.write(describe::view_of(value));
+  return writer.finish();
 }
 
 Answer json_answer(const json::value& value, bool pretty, std::uint16_t status) {
@@ -157,6 +125,13 @@ Answer json_answer(const json::value& value, bool pretty, std::uint16_t status) 
 Answer json_answer(const Call& call, const json::value& value, std::uint16_t status) {
   if (!spend_on_json(call.budget, value, true)) return over_budget(call.budget);
   return json_answer(value, call.query.pretty(), status);
+}
+
+Answer row_answer(const Call& call, describe::JsonView row) {
+  describe::JsonWriter writer(call.query.pretty(), call.view.state());
+  writer.write(row);
+  if (!spend_on_text(call.budget, writer.size())) return over_budget(call.budget);
+  return {200, {{"Content-Type", "application/json"}}, writer.finish()};
 }
 
 Answer written(json::object body, std::uint64_t index, bool pretty) {
@@ -194,8 +169,14 @@ Outcome read(const Call& call, std::uint64_t index, std::vector<state::Touched> 
     const Instant until = call.first_asked + call.wait + jitter(call);
     if (call.now.instant < until) return Wait{std::move(on), until};
   }
+  std::optional<Answer>* const shared = call.shared_answer;
+  if (shared != nullptr && *shared) {
+    call.budget.spend((*shared)->body.size() / copied_bytes_a_step, (*shared)->body.size());
+    return **shared;
+  }
   Answer out = make();
   add_query_headers(call, index, out);
+  if (shared != nullptr && !call.budget.is_used_up()) *shared = out;
   return out;
 }
 
@@ -207,7 +188,7 @@ std::expected<std::optional<std::uint64_t>, Answer> enforced_by_query(const Call
       failure(400, fmt::format("Error parsing cas value: found \"{}\", wanted an index", call.query.get("cas"))));
 }
 
-std::expected<json::object, Answer> body_object(const Request& request, bool may_be_empty) {
+std::expected<json::object, Answer> body_object(const Request& request, bool may_be_empty, json::storage_ptr storage) {
   const std::string& body = request.body;
   if (body.find_first_not_of(" \t\r\n") == std::string::npos) {
     if (may_be_empty) return json::object{};
@@ -215,7 +196,9 @@ std::expected<json::object, Answer> body_object(const Request& request, bool may
   }
   json::parse_options options;
   options.max_depth = max_body_depth;
-  json::stream_parser parser({}, options);
+  unsigned char stack[8192];  // values wait here until their object is complete
+  json::stream_parser parser({}, options, stack);
+  parser.reset(std::move(storage));
   boost::system::error_code error;
   // What follows the first value is not read, as Go's decoder leaves it.
   const std::size_t taken = parser.write_some(body, error);
@@ -312,104 +295,12 @@ model::Evaluation new_eval(Call& call, const model::Job& job, model::EvalTrigger
   return server::evaluation_of(job, trigger, call.now, call.rng);
 }
 
-std::expected<std::optional<Filter>, Answer> filter_of(const Call& call) {
+std::expected<std::optional<RowFilter>, Answer> filter_of(const Call& call) {
   const std::string text = call.query.get("filter");
   if (text.empty()) return std::nullopt;
-  auto filter = Filter::parse(text, call.budget);
+  auto filter = RowFilter::parse(text, call.budget);
   if (!filter) return std::unexpected(failure(400, "failed to read filter expression: " + filter.error()));
   return std::move(*filter);
-}
-
-std::expected<bool, std::string> matches(const Call& call, const Filter& filter, const json::value& row) {
-  spend_on_json(call.budget, row, false);
-  return filter.matches(row, call.budget);
-}
-
-std::expected<Page, Answer> Page::of(const Call& call, Order order) {
-  auto filter = filter_of(call);
-  if (!filter) return std::unexpected(filter.error());
-  const auto per_page = call.query.number("per_page", 0);
-  if (!per_page)
-    return std::unexpected(failure(400, fmt::format("Could not parse per_page value \"{}\"", per_page.error())));
-  Page out;
-  out.call_ = &call;
-  out.order_ = order == Order::by_creation && !call.query.get("prefix").empty() ? Order::by_key : order;
-  out.per_page_ = *per_page;
-  out.next_token_ = call.query.get("next_token");
-  out.reverse_ = call.query.flag("reverse") != (order == Order::newest_first);
-  out.filter_ = std::move(*filter);
-  return out;
-}
-
-bool Page::is_visible(const model::Variable& row) const {
-  return may_use_variable(*call_, "list", row.namespace_, row.path);
-}
-
-bool Page::is_visible(const model::Node&) const { return call_->identity.rights->on_nodes().may("read"); }
-
-bool Page::comes_before(const Entry& a, const Entry& b) const {
-  const bool ascending =
-      order_ != Order::by_key ? std::tie(a.create_index, a.key) < std::tie(b.create_index, b.key) : a.key < b.key;
-  const bool equal = a.key == b.key && (order_ == Order::by_key || a.create_index == b.create_index);
-  return !equal && ascending != reverse_;
-}
-
-std::string Page::token_of(const Entry& entry) const {
-  return order_ != Order::by_key ? fmt::format("{}.{}", entry.create_index, entry.key) : entry.key;
-}
-
-// Where the token says that the next page begins. Pages go on where a row of that place would stand, so a row that has
-// gone since loses nothing.
-Page::Entry Page::next_entry() const {
-  if (order_ == Order::by_key) return {next_token_, 0, {}};
-  Entry out{next_token_, 0, {}};
-  const char* const end = next_token_.data() + next_token_.size();
-  const auto [stopped, error] = std::from_chars(next_token_.data(), end, out.create_index);
-  if (error == std::errc{} && stopped != end && *stopped == '.') out.key.assign(stopped + 1, end);
-  // An index alone begins with the first row that has it.
-  if (error == std::errc{} && stopped == end) out.key = reverse_ ? "\xff" : "";
-  return out;
-}
-
-Answer Page::answer(const Call& call) {
-  if (order_ != Order::by_key || reverse_)
-    std::ranges::sort(entries_, [this](const Entry& a, const Entry& b) { return comes_before(a, b); });
-  auto at = entries_.begin();
-  if (!next_token_.empty())
-    at = std::ranges::find_if(entries_,
-                              [this, next = next_entry()](const Entry& entry) { return !comes_before(entry, next); });
-  // Each row becomes text at once: as JSON values a long list would take many times the memory.
-  const bool pretty = call.query.pretty();
-  std::string text = "[";
-  std::size_t shown = 0;
-  std::string next;
-  for (; at != entries_.end() && next.empty(); ++at) {
-    if (filter_) {
-      const auto said = matches(call, *filter_, at->whole ? at->whole() : at->make());
-      if (!said) return failure(400, "failed to read result page: " + said.error());
-      if (!*said) continue;
-    }
-    if (per_page_ != 0 && shown == per_page_) {
-      next = token_of(*at);
-      continue;
-    }
-    const json::value row = at->make();
-    const std::size_t before = text.size();
-    if (shown++ > 0) text += ',';
-    if (pretty) {
-      text += "\n    ";
-      write_pretty(text, row, 1);
-    } else {
-      text += json::serialize(row);
-    }
-    if (!spend_on_json(call.budget, row, false) || !call.budget.spend(0, 2 * (text.size() - before)))
-      return over_budget(call.budget);
-  }
-  text += !pretty ? "]" : shown > 0 ? "\n]\n" : "]\n";
-  Answer out{
-      200, {{"Content-Type", "application/json"}}, base::is_utf8(text) ? std::move(text) : base::valid_utf8(text)};
-  if (!next.empty()) out.headers["X-Nomad-NextToken"] = std::move(next);
-  return out;
 }
 
 }  // namespace core::api

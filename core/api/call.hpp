@@ -16,8 +16,8 @@
 #include "core/api/api.hpp"
 #include "core/api/costs.hpp"
 #include "core/api/limits.hpp"
+#include "core/api/page.hpp"
 #include "core/api/query.hpp"
-#include "core/api/search/filter.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/evaluation.hpp"
 
@@ -43,6 +43,8 @@ struct Call {
   /// The caller may see the namespace that the query names without that: it is a task, or a task's client.
   bool sees_own_namespace = false;
   std::string body_namespace{};  // counts where the query names none
+  /// Of watchers that are served together: the answer that the first of them has made. read() fills and uses it.
+  std::optional<Answer>* shared_answer = nullptr;
 
   /// Only in routes that the router lets through on a server.
   const state::State& state() const { return *view.state(); }
@@ -69,6 +71,8 @@ boost::json::value hash_json(std::uint64_t hash);
 std::string json_text(const boost::json::value& value, bool pretty);
 Answer json_answer(const boost::json::value& value, bool pretty, std::uint16_t status = 200);
 Answer json_answer(const Call& call, const boost::json::value& value, std::uint16_t status = 200);
+/// Written straight from a row of the state.
+Answer row_answer(const Call& call, describe::JsonView row);
 /// The answer to a write that was carried out at `index`.
 Answer written(boost::json::object body, std::uint64_t index, bool pretty);
 
@@ -112,13 +116,11 @@ state::Touched prefix(state::Touched touched);
 state::Touched everything(state::Table table);
 
 /// What `filter` says; nothing where it is not given.
-std::expected<std::optional<Filter>, Answer> filter_of(const Call& call);
+std::expected<std::optional<RowFilter>, Answer> filter_of(const Call& call);
 
-/// Whether a row, which was built for it, passes the filter.
-std::expected<bool, std::string> matches(const Call& call, const Filter& filter, const boost::json::value& row);
-
-/// The body as a JSON object; an empty body is an empty object where `may_be_empty`.
-std::expected<boost::json::object, Answer> body_object(const Request& request, bool may_be_empty = false);
+/// The body as a JSON object; an empty body is an empty object where `may_be_empty`. It lies in `storage`.
+std::expected<boost::json::object, Answer> body_object(const Request& request, bool may_be_empty = false,
+                                                       boost::json::storage_ptr storage = {});
 /// Makes the body's "Namespace" the call's, unless the query names one. The answer refuses one that is no string.
 std::optional<Answer> take_namespace(Call& call, const boost::json::object& body);
 /// The index that `?cas=` names: the write is refused unless the stored one is this. Nothing: it is not asked for.
@@ -145,56 +147,5 @@ std::optional<Outcome> other_client(const Call& call);
 
 /// A new evaluation, pending, with an id of its own.
 model::Evaluation new_eval(Call& call, const model::Job& job, model::EvalTrigger trigger);
-
-/// One page of a list. Give it every row in the order of keys, then ask for what is shown.
-class Page {
- public:
-  /// `by_creation` is oldest first, but by id where the list is one of ids with a prefix. `newest_first` goes by
-  /// the index that is given to add(), from the highest down.
-  enum class Order { by_key, by_creation, newest_first };
-  struct Entry {
-    std::string key;
-    std::uint64_t create_index = 0;
-    std::function<boost::json::value()> make;
-    std::function<boost::json::value()> whole = {};
-  };
-
-  /// An answer when the parameters make no sense.
-  static std::expected<Page, Answer> of(const Call& call, Order order = Order::by_key);
-  /// Offers a row of the state. One that the caller has no right to see is left out here, whatever the route has
-  /// checked. `whole`: what a filter looks at, where the list shows less.
-  template <class Row>
-  void add(const Row& row, std::string key, std::uint64_t create_index, std::function<boost::json::value()> make,
-           std::function<boost::json::value()> whole = {}) {
-    static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
-    if (call_->budget.spend(entry_cost.steps, entry_cost.bytes) && is_visible(row))
-      entries_.push_back({std::move(key), create_index, std::move(make), std::move(whole)});
-  }
-  /// The list as JSON, with the header that says where the next page begins.
-  Answer answer(const Call& call);
-
- private:
-  static constexpr base::Cost entry_cost{60, 256};
-
-  bool is_visible(const model::Variable& row) const;
-  bool is_visible(const model::Node& row) const;
-  template <class Row>
-  bool is_visible(const Row& row) const {
-    if constexpr (requires { row.namespace_; })
-      return call_->may_see(row.namespace_);
-    else
-      return true;
-  }
-  bool comes_before(const Entry& a, const Entry& b) const;
-  std::string token_of(const Entry& entry) const;
-  Entry next_entry() const;
-  const Call* call_ = nullptr;
-  std::vector<Entry> entries_;
-  Order order_ = Order::by_key;
-  std::uint64_t per_page_ = 0;  // 0: all
-  std::string next_token_;
-  bool reverse_ = false;
-  std::optional<Filter> filter_;
-};
 
 }  // namespace core::api

@@ -1,4 +1,5 @@
 // A handler's run off the event loop, and the view that it gets there.
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -7,6 +8,8 @@
 
 namespace core::api {
 namespace {
+
+constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;  // of one answer, within the small budget
 
 // What computed routes read of the agent, copied at one moment. The rest changes on the loop: a route that needs it is
 // marked `on_loop()` in the table.
@@ -93,15 +96,38 @@ class FrozenView final : public View {
 
 Computation::Computation(const View& view, Request request, Admitted admitted, Occasion occasion, Rng rng,
                          base::Cost limit)
-    : view_(std::make_unique<FrozenView>(view)),
-      request_(std::move(request)),
-      admitted_(std::move(admitted)),
-      occasion_(occasion),
-      rng_(rng),
-      budget_(limit) {}
+    : view_(std::make_unique<FrozenView>(view)), rng_(rng) {
+  served_.emplace_back(std::move(request), std::move(admitted), occasion, limit);
+}
+
+void Computation::add(Request request, Admitted admitted, Occasion occasion) {
+  served_.emplace_back(std::move(request), std::move(admitted), occasion, served_.front().budget.limit());
+}
+
+std::uint64_t Computation::steps() const {
+  std::uint64_t sum = 0;
+  for (const Served& one : served_) sum += one.budget.spent().steps;
+  return sum;
+}
+
+void Computation::cancel() {
+  for (Served& one : served_) one.budget.cancel();
+}
 
 void Computation::run() {
-  outcome_.emplace(serve(*view_, request_, admitted_, occasion_, rng_, budget_));
+  const Served& first = served_.front();
+  const base::Cost most{2 * first.budget.limit().steps, std::max(max_copied_bytes, first.budget.limit().bytes / 2)};
+  base::Cost spent;
+  std::optional<Answer> shared;
+  for (Served& one : served_) {
+    // The key names the policies, and this makes sure that they had the same content.
+    const bool shares = served_.size() > 1 && one.admitted.identity.rights == first.admitted.identity.rights;
+    one.outcome.emplace(
+        serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));
+    spent.steps += one.budget.spent().steps;
+    if (const auto* const answer = std::get_if<Answer>(&*one.outcome)) spent.bytes += answer->body.size();
+    if (!one.budget.spend(0) || spent.steps > most.steps || spent.bytes > most.bytes) break;
+  }
   // Here and not on the loop: this may be the last reference to an old state.
   view_.reset();
 }

@@ -1,5 +1,6 @@
 #include "core/api/costs.hpp"
 
+#include <array>
 #include <cstdint>
 
 #include <fmt/format.h>
@@ -36,23 +37,40 @@ struct JsonSize {
   }
 };
 
+struct BodyCount {
+  std::uint64_t values = 0;
+  std::uint64_t objects = 0;
+};
+
+// By a table, because where strings begin and end cannot be predicted.
+BodyCount count_values(std::string_view body) {
+  static constexpr auto marks = [] {
+    std::array<std::uint8_t, 256> out{};
+    out['"'] = 1;
+    out['\\'] = 2;
+    out[','] = out['['] = 4;
+    out['{'] = 4 | 8;
+    return out;
+  }();
+  BodyCount count;
+  unsigned in_string = 0;
+  for (const char *at = body.data(), *end = at + body.size(); at < end; ++at) {
+    const unsigned mark = marks[static_cast<unsigned char>(*at)];
+    if (mark == 2 && in_string != 0 && at + 1 < end) [[unlikely]]
+      ++at;
+    in_string ^= mark & 1;
+    const unsigned outside = mark & (in_string - 1);
+    count.values += (outside >> 2) & 1;
+    count.objects += outside >> 3;
+  }
+  return count;
+}
+
 }  // namespace
 
 std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body) {
   if (!budget.spend(body.size() * body_byte.steps, body.size() * body_byte.bytes)) return over_budget(budget);
-  std::uint64_t values = 0;
-  std::uint64_t objects = 0;
-  bool in_string = false;
-  for (std::size_t at = 0; at < body.size(); ++at) {
-    const char c = body[at];
-    if (c == '"') in_string = !in_string;
-    if (in_string) {
-      if (c == '\\') ++at;
-    } else if (c == ',' || c == '[' || c == '{') {
-      ++values;
-      if (c == '{') ++objects;
-    }
-  }
+  const auto [values, objects] = count_values(body);
   if (values > max_body_values)
     return failure(413, fmt::format("request body has {} JSON values, and the limit is {}", values, max_body_values));
   const bool paid = budget.spend(values * body_value.steps + objects * body_object_cost.steps,

@@ -20,6 +20,9 @@ std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body)
 /// Pays for a value that was built. `kept`: it stays in memory until the request is answered.
 bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool kept);
 
+/// Pays for JSON text that was written straight from rows. A string that grows needs twice its size.
+inline bool spend_on_text(base::Budget& budget, std::size_t bytes) { return budget.spend(bytes / 5, 2 * bytes); }
+
 /// Pays for looking at one row of a table.
 inline bool spend_on_row(base::Budget& budget) { return budget.spend(20); }
 

@@ -34,6 +34,8 @@ class Query {
   /// Does the path end so, with its slashes as such? Those of an id come escaped: "/v1/job/web%2Fplan" ends in no
   /// "/plan".
   bool ends_with(std::string_view end) const { return raw_path_.ends_with(end); }
+  const std::string& raw_path() const { return raw_path_; }
+  const std::vector<std::pair<std::string, std::string>>& parameters() const { return parameters_; }
   bool has(std::string_view name) const;
   /// The first value of a parameter; empty when there is none.
   std::string get(std::string_view name) const;

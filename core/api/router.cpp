@@ -20,6 +20,8 @@
 namespace core::api {
 namespace {
 
+constexpr std::size_t max_shared_body_bytes = 16 << 10;
+
 /// What stands for ":id" or ":uuid" in a path that fits; nothing for one that does not. In a path with two such it is
 /// all from the first to the end of the second.
 std::optional<std::string> id_in(const Route& route, const Query& query) {
@@ -66,7 +68,12 @@ struct Found {
 std::optional<Found> find(const Query& query, std::string_view method_name) {
   const auto method = method_of(method_name);
   const auto rows = routes();
+  // Most rows differ from the path in the letter after "/v1/", which is cheaper to see than what id_in() does.
+  constexpr std::size_t family = 4;
+  const std::string_view path = query.path();
+  const bool has_family = path.size() > family && path.starts_with("/v1/");
   for (auto row = rows.begin(); row != rows.end(); ++row) {
+    if (has_family && row->path.size() > family && row->path[family] != path[family]) continue;
     auto id = id_in(*row, query);
     if (!id) continue;
     const auto fits = std::find_if(
@@ -222,8 +229,8 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
     if (auto unknown = unknown_to_task_api(view, request)) return end(std::move(*unknown));
   auto query = Query::parse(request.target);
   if (!query) return end(failure(400, "invalid request target"));
-  const auto known = std::ranges::find(routes(), query->path(), &Route::path);
-  if (const MissingRoute* missing = missing_at(*query); missing != nullptr && known == routes().end())
+  if (const MissingRoute* missing = missing_at(*query);
+      missing != nullptr && std::ranges::find(routes(), query->path(), &Route::path) == routes().end())
     return end(failure(501, missing->what == of_enterprise
                                 ? "Nomad Enterprise only endpoint"
                                 : std::string(missing->what) + ": not supported by this agent"));
@@ -257,11 +264,42 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
                   call.min_index, call.wait,         found->route->is_computed};
 }
 
+std::string answer_key(const Request& request, const Admitted& admitted) {
+  const Route& route = *admitted.route;
+  if (admitted.min_index == 0 || route.waits != Waits::for_a_change || request.next != nullptr ||
+      request.body.size() > max_shared_body_bytes)
+    return {};
+  std::string key;
+  const auto add = [&key](std::string_view part) { key.append(std::to_string(part.size())).append(":").append(part); };
+  add(request.method);
+  add(request.forwarded ? "forwarded" : "");
+  add(request.body);
+  add(admitted.query.raw_path());
+  for (const auto& [name, value] : admitted.query.parameters()) {
+    if (name == "index" || name == "wait") continue;
+    add(name);
+    add(value);
+  }
+  // Routes that ask for a capability show what the rights allow. Others may show the caller's own token, and a task
+  // or a client may see more than its rights say.
+  const Identity& caller = admitted.identity;
+  const bool is_personal = caller.workload || !caller.node_id.empty() ||
+                           std::holds_alternative<needs::AnyToken>(route.needs) ||
+                           std::holds_alternative<needs::Nothing>(route.needs);
+  key += is_personal ? " secret " : " rights ";
+  if (is_personal) add(secret_of(request));
+  if (is_personal || caller.token == nullptr) return key;
+  for (const std::string& policy : caller.token->policies) add(policy);
+  for (const std::string& role : caller.token->roles) add(role);
+  return key + (caller.token->is_management() ? "management" : "client");
+}
+
 Outcome serve(const View& view, const Request& request, const Admitted& admitted, Occasion occasion, Rng& rng,
-              base::Budget& budget) {
+              base::Budget& budget, std::optional<Answer>* shared_answer) {
   Call call{
       view, request, admitted.query,     admitted.id,   occasion.now,     occasion.first_asked, occasion.timed_out,
       rng,  budget,  admitted.min_index, admitted.wait, admitted.identity};
+  call.shared_answer = shared_answer;
   Outcome outcome = run_handler(call, *admitted.route);
   if (budget.is_used_up()) return over_budget(budget);
   if (const auto* write = std::get_if<Write>(&outcome))
@@ -279,7 +317,7 @@ Outcome route(const View& view, const Request& request, Now now, Instant first_a
   }
   Computation work(view, request, std::move(*admitted), occasion, rng.fork(), request_budget);
   work.run();
-  return work.take_outcome();
+  return std::move(*work.take_outcome(0));
 }
 
 }  // namespace core::api

@@ -3,13 +3,16 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "core/api/stubs.hpp"
+#include "core/api/shape_builder.hpp"
 #include "core/describe/json.hpp"
+#include "core/state/state.hpp"
 
 namespace core::api {
 namespace {
 
 namespace json = boost::json;
+using describe::JsonScratch;
+using describe::JsonShape;
 using describe::to_json;
 
 constexpr std::string_view os_attribute_prefix = "os.";
@@ -25,12 +28,6 @@ json::value null_if_empty(json::array items) {
   return items;
 }
 
-// Tools look into these without asking whether they are null.
-void empty_objects_for_null(json::object& out, std::initializer_list<std::string_view> names) {
-  for (const std::string_view name : names)
-    if (out[name].is_null()) out[name].emplace_object();
-}
-
 // The resources of before 0.9, which clients of the API still read: made of what is kept today.
 json::object legacy_resources(std::int64_t cpu, std::int64_t memory_mb, std::int64_t disk_mb, json::array networks) {
   return {{"CPU", cpu},
@@ -43,170 +40,221 @@ json::object legacy_resources(std::int64_t cpu, std::int64_t memory_mb, std::int
           {"Devices", nullptr}};
 }
 
-void add_legacy_resources(const model::AllocatedResources& held, json::object& out) {
+json::value legacy_total(const model::AllocatedResources& held) {
   std::int64_t cpu = 0;
   std::int64_t memory = 0;
   json::array networks = networks_json(held.shared.networks);
-  json::object tasks;
   for (const auto& [name, task] : held.tasks) {
     cpu += task.cpu.cpu_shares;
     memory += task.memory.memory_mb;
     for (const auto& network : task.networks) networks.push_back(to_json(network));
-    tasks[name] = legacy_resources(task.cpu.cpu_shares, task.memory.memory_mb, 0, networks_json(task.networks));
   }
-  out["Resources"] = legacy_resources(cpu, memory, held.shared.disk_mb, std::move(networks));
-  out["SharedResources"] = legacy_resources(0, 0, held.shared.disk_mb, networks_json(held.shared.networks));
-  out["TaskResources"] = std::move(tasks);
+  return legacy_resources(cpu, memory, held.shared.disk_mb, std::move(networks));
+}
+
+json::value legacy_by_task(const model::AllocatedResources& held) {
+  json::object tasks;
+  for (const auto& [name, task] : held.tasks)
+    tasks[name] = legacy_resources(task.cpu.cpu_shares, task.memory.memory_mb, 0, networks_json(task.networks));
+  return tasks;
+}
+
+template <class T>
+const T* value_or_default(const T* value) {
+  static const T fallback{};
+  return value != nullptr ? value : &fallback;
+}
+
+const void* empty_text(const void*, JsonScratch&) { return value_or_default<std::string>(nullptr); }
+
+JsonShape make_job_shape() {
+  using model::Job;
+  JsonShape out = plain_shape<Job>();
+  out.member("Update") = found_member<Job>("Update", plain_shape<model::UpdateStrategy>(), [](const Job& job, auto&) {
+    return value_or_default(job.update ? &*job.update : nullptr);
+  });
+  out.member("VersionTag").remove("Kept");
+  JsonShape& group = out.member("TaskGroups");
+  // Nomad's servers have the namespace in `Target` alone, and Terraform's provider compares whole policies.
+  group.member("Scaling").member("Namespace").get = empty_text;
+  // One that is set stands in its place; null comes last.
+  JsonShape no_plugin = found_member<model::Task>("CSIPluginConfig", describe::tree_shape(),
+                                                  [](const model::Task& task, JsonScratch& scratch) {
+                                                    return task.csi_plugin_config ? nullptr : scratch.hold(nullptr);
+                                                  });
+  no_plugin.omit_empty = true;
+  group.member("Tasks").add(std::move(no_plugin));
+  return out;
+}
+
+JsonShape make_summary_shape() {
+  JsonShape out = plain_shape<model::JobSummary>();
+  out.member("Children") = found_member<model::JobSummary>(
+      "Children", plain_shape<model::JobChildrenSummary>(), [](const model::JobSummary& summary, auto&) {
+        return value_or_default(summary.children ? &*summary.children : nullptr);
+      });
+  return out;
+}
+
+JsonShape make_job_stub_shape(bool with_meta) {
+  using model::Job;
+  JsonShape job = plain_shape<Job>();
+  JsonShape out;
+  pick_members(out, job,
+               {"ID", "ParentID", "Name", "Namespace", "Datacenters", "NodePool", "Multiregion", "Type", "Priority"});
+  out.add(built_member<Job>("Periodic", [](const Job& row) { return row.is_periodic(); }));
+  out.add(built_member<Job>("ParameterizedJob", [](const Job& row) { return row.is_parameterized(); }));
+  pick_members(out, job, {"Stop", "Status", "StatusDescription"});
+  out.add(found_member<Job>("JobSummary", summary_shape(), [](const Job& row, const JsonScratch& scratch) {
+    const auto* const state = static_cast<const state::State*>(scratch.context);
+    return state != nullptr ? state->job_summary(row.namespace_, row.id).get() : nullptr;  // the state keeps it
+  }));
+  pick_members(out, job, {"CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime"});
+  if (with_meta) {
+    out.add(job.member("Meta"));
+    out.parts.back().omit_empty = true;
+  }
+  return out;
+}
+
+JsonShape make_node_shape() {
+  using model::Node;
+  JsonShape out = plain_shape<Node>();
+  out.member("SecretID").get = empty_text;
+  out.remove("ReportLife");
+  out.remove("ReportNumber");
+  out.member("NodeResources").add(null_member("Devices"));
+  // Tools look into these without asking whether they are null.
+  for (const char* const name : {"HostVolumes", "Links", "CSIControllerPlugins", "CSINodePlugins"})
+    out.member(name).null_when_empty = false;
+  out.add(built_member<Node>("Drain", [](const Node& node) { return node.drain_strategy.has_value(); }));
+  out.add(built_member<Node>("Resources", [](const Node& node) {
+    const model::NodeResources& all = node.node_resources;
+    return legacy_resources(all.cpu.cpu_shares, all.memory.memory_mb, all.disk.disk_mb, networks_json(all.networks));
+  }));
+  out.add(built_member<Node>("Reserved", [](const Node& node) {
+    const model::NodeReservedResources& reserved = node.reserved_resources;
+    return legacy_resources(reserved.cpu.cpu_shares, reserved.memory.memory_mb, reserved.disk.disk_mb, {});
+  }));
+  out.add(null_member("HostNetworks"));
+  return out;
+}
+
+json::value node_address(const model::Node& node) {
+  std::string_view address = std::string_view(node.http_addr).substr(0, node.http_addr.rfind(':'));
+  if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
+  return json::string(address);
+}
+
+const void* os_attributes(const void* node, JsonScratch& scratch) {
+  json::object out;
+  for (const auto& [name, value] : static_cast<const model::Node*>(node)->attributes)
+    if (name.starts_with(os_attribute_prefix)) out.emplace(name, value);
+  return out.empty() ? nullptr : scratch.hold(std::move(out));
+}
+
+JsonShape make_node_stub_shape(bool with_resources, bool with_os) {
+  using model::Node;
+  JsonShape node = node_shape();
+  JsonShape out;
+  out.add(built_member<Node>("Address", [](const Node& row) { return node_address(row); }));
+  pick_members(out, node, {"ID"});
+  if (with_os) {
+    out.add(describe::computed("Attributes", describe::tree_shape(), os_attributes));
+    out.parts.back().omit_empty = true;
+  }
+  pick_members(out, node, {"Datacenter", "Name", "NodePool", "NodeClass"});
+  out.add(found_member<Node>("Version", plain_shape<std::string>(), [](const Node& row, auto&) {
+    const auto version = row.attributes.find("nomad.version");
+    return value_or_default<std::string>(version != row.attributes.end() ? &version->second : nullptr);
+  }));
+  pick_members(out, node, {"Drain", "SchedulingEligibility", "Status", "StatusDescription", "Drivers", "HostVolumes"});
+  out.add(null_member("LastDrain"));
+  pick_members(out, node, {"CreateIndex", "ModifyIndex"});
+  if (with_resources) pick_members(out, node, {"NodeResources", "ReservedResources"});
+  return out;
+}
+
+JsonShape make_alloc_shape() {
+  using model::Allocation;
+  JsonShape out = plain_shape<Allocation>();
+  out.member("Job").parts.front() = job_shape();
+  out.remove("Services");  // services.cpp tells of them
+  // Of the host's network a client that has the allocation tells nothing.
+  out.member("NetworkStatus") = built_member<Allocation>("NetworkStatus", [](const Allocation& alloc) -> json::value {
+    if (alloc.network_status) return to_json(*alloc.network_status);
+    if (alloc.task_states.empty()) return nullptr;
+    return json::object{{"InterfaceName", ""}, {"Address", ""}, {"DNS", nullptr}};
+  });
+  out.add(built_member<Allocation>("Resources",
+                                   [](const Allocation& alloc) { return legacy_total(alloc.allocated_resources); }));
+  out.add(built_member<Allocation>("SharedResources", [](const Allocation& alloc) {
+    const auto& shared = alloc.allocated_resources.shared;
+    return legacy_resources(0, 0, shared.disk_mb, networks_json(shared.networks));
+  }));
+  out.add(built_member<Allocation>("TaskResources",
+                                   [](const Allocation& alloc) { return legacy_by_task(alloc.allocated_resources); }));
+  return out;
+}
+
+JsonShape make_alloc_stub_shape(bool with_resources, bool with_task_states) {
+  using model::Allocation;
+  JsonShape alloc = plain_shape<Allocation>();
+  JsonShape out;
+  pick_members(out, alloc, {"ID", "EvalID", "Name", "Namespace", "NodeID", "NodeName", "JobID"});
+  out.add(found_member<Allocation>("JobType", plain_shape<std::string>(), [](const Allocation& row, auto&) {
+    return value_or_default<std::string>(row.job != nullptr ? &row.job->type : nullptr);
+  }));
+  out.add(built_member<Allocation>("JobVersion",
+                                   [](const Allocation& row) { return row.job != nullptr ? row.job->version : 0; }));
+  pick_members(out, alloc, {"TaskGroup"});
+  if (with_resources) pick_members(out, alloc, {"AllocatedResources"});
+  pick_members(out, alloc,
+               {"DesiredStatus", "DesiredDescription", "ClientStatus", "ClientDescription", "DesiredTransition"});
+  out.add(with_task_states ? alloc.member("TaskStates") : null_member("TaskStates"));
+  pick_members(out, alloc,
+               {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker", "PreemptedAllocations",
+                "PreemptedByAllocation", "CreateIndex", "ModifyIndex", "CreateTime", "ModifyTime"});
+  return out;
+}
+
+JsonShape make_eval_stub_shape() {
+  JsonShape eval = eval_shape();
+  JsonShape out;
+  pick_members(out, eval,
+               {"ID", "Priority", "Type", "TriggeredBy", "Namespace", "JobID", "NodeID", "DeploymentID", "Status",
+                "StatusDescription", "WaitUntil", "NextEval", "PreviousEval", "BlockedEval", "CreateIndex",
+                "ModifyIndex", "CreateTime", "ModifyTime"});
+  return out;
+}
+
+template <auto make>
+const JsonShape& made_once_for(bool first, bool second) {
+  if (first) return second ? made_once<make, true, true>() : made_once<make, true, false>();
+  return second ? made_once<make, false, true>() : made_once<make, false, false>();
 }
 
 }  // namespace
 
-json::value job_json(const model::Job& job) {
-  json::value value = to_json(job);
-  json::object& out = value.as_object();
-  if (!job.update) out["Update"] = to_json(model::UpdateStrategy{});
-  if (job.version_tag) out["VersionTag"].as_object().erase("Kept");
-  if (!out["TaskGroups"].is_array()) return value;
-  for (json::value& group : out["TaskGroups"].get_array()) {
-    // Nomad's servers have the namespace in `Target` alone, and Terraform's provider compares whole policies.
-    if (auto* const scaling = group.at("Scaling").if_object()) (*scaling)["Namespace"] = "";
-    if (!group.at("Tasks").is_array()) continue;
-    for (json::value& task : group.at("Tasks").get_array()) task.get_object().emplace("CSIPluginConfig", nullptr);
-  }
-  return value;
+const JsonShape& job_shape() { return made_once<make_job_shape>(); }
+const JsonShape& summary_shape() { return made_once<make_summary_shape>(); }
+const JsonShape& job_stub_shape(bool with_meta) {
+  return with_meta ? made_once<make_job_stub_shape, true>() : made_once<make_job_stub_shape, false>();
 }
 
-json::value summary_json(const model::JobSummary* summary) {
-  if (summary == nullptr) return nullptr;
-  json::value value = to_json(*summary);
-  json::object& out = value.as_object();
-  if (!summary->children) out["Children"] = to_json(model::JobChildrenSummary{});
-  return value;
+const JsonShape& node_shape() { return made_once<make_node_shape>(); }
+const JsonShape& node_stub_shape(bool with_resources, bool with_os) {
+  return made_once_for<make_node_stub_shape>(with_resources, with_os);
 }
 
-json::value job_stub(const model::Job& job, const model::JobSummary* summary, bool with_meta) {
-  JobListStub stub;
-  stub.id = job.id;
-  stub.parent_id = job.parent_id;
-  stub.name = job.name;
-  stub.namespace_ = job.namespace_;
-  stub.datacenters = job.datacenters;
-  stub.node_pool = job.node_pool;
-  stub.multiregion = job.multiregion;
-  stub.type = job.type;
-  stub.priority = job.priority;
-  stub.periodic = job.is_periodic();
-  stub.parameterized_job = job.is_parameterized();
-  stub.stop = job.stop;
-  stub.status = job.status;
-  stub.status_description = job.status_description;
-  stub.job_summary = summary_json(summary);
-  stub.create_index = job.create_index;
-  stub.modify_index = job.modify_index;
-  stub.job_modify_index = job.job_modify_index;
-  stub.submit_time = job.submit_time;
-  if (with_meta) stub.meta = job.meta;
-  return to_json(stub);
+const JsonShape& alloc_shape() { return made_once<make_alloc_shape>(); }
+const JsonShape& alloc_stub_shape(bool with_resources, bool with_task_states) {
+  return made_once_for<make_alloc_stub_shape>(with_resources, with_task_states);
 }
 
-json::value node_json(const model::Node& node) {
-  model::Node shown = node;
-  shown.secret_id.clear();
-  json::value value = to_json(shown);
-  json::object& out = value.as_object();
-  out.stable_erase("ReportLife");
-  out.stable_erase("ReportNumber");
-  out["Drain"] = node.drain_strategy.has_value();
-  out["NodeResources"].as_object()["Devices"] = nullptr;
-  const model::NodeResources& all = node.node_resources;
-  const model::NodeReservedResources& reserved = node.reserved_resources;
-  out["Resources"] =
-      legacy_resources(all.cpu.cpu_shares, all.memory.memory_mb, all.disk.disk_mb, networks_json(all.networks));
-  out["Reserved"] = legacy_resources(reserved.cpu.cpu_shares, reserved.memory.memory_mb, reserved.disk.disk_mb, {});
-  out["HostNetworks"] = nullptr;
-  empty_objects_for_null(out, {"HostVolumes", "Links", "CSIControllerPlugins", "CSINodePlugins"});
-  return value;
-}
-
-json::value node_stub(const model::Node& node, bool with_resources, bool with_os) {
-  NodeListStub stub;
-  stub.address = node.http_addr.substr(0, node.http_addr.rfind(':'));
-  if (stub.address.starts_with('[') && stub.address.ends_with(']'))
-    stub.address = stub.address.substr(1, stub.address.size() - 2);
-  stub.id = node.id;
-  if (with_os)
-    for (const auto& [name, value] : node.attributes)
-      if (name.starts_with(os_attribute_prefix)) stub.attributes.emplace(name, value);
-  stub.datacenter = node.datacenter;
-  stub.name = node.name;
-  stub.node_pool = node.node_pool;
-  stub.node_class = node.node_class;
-  if (const auto version = node.attributes.find("nomad.version"); version != node.attributes.end())
-    stub.version = version->second;
-  stub.drain = node.drain_strategy.has_value();
-  stub.scheduling_eligibility = node.scheduling_eligibility;
-  stub.status = node.status;
-  stub.status_description = node.status_description;
-  stub.drivers = node.drivers;
-  stub.host_volumes = node.host_volumes;
-  stub.create_index = node.create_index;
-  stub.modify_index = node.modify_index;
-  json::value value = to_json(stub);
-  empty_objects_for_null(value.as_object(), {"HostVolumes"});
-  if (with_resources) {
-    json::value resources = to_json(node.node_resources);
-    resources.as_object()["Devices"] = nullptr;
-    value.as_object()["NodeResources"] = std::move(resources);
-    value.as_object()["ReservedResources"] = to_json(node.reserved_resources);
-  }
-  return value;
-}
-
-json::value alloc_json(const model::Allocation& alloc) {
-  json::value value = to_json(alloc);
-  json::object& out = value.as_object();
-  if (alloc.job != nullptr) out["Job"] = job_json(*alloc.job);
-  add_legacy_resources(alloc.allocated_resources, out);
-  out.stable_erase("Services");  // services.cpp tells of them
-  // Of the host's network a client that has the allocation tells nothing.
-  if (!alloc.network_status && !alloc.task_states.empty())
-    out["NetworkStatus"] = json::object{{"InterfaceName", ""}, {"Address", ""}, {"DNS", nullptr}};
-  return value;
-}
-
-json::value alloc_stub(const model::Allocation& alloc, bool with_resources, bool with_task_states) {
-  AllocListStub stub;
-  stub.id = alloc.id;
-  stub.eval_id = alloc.eval_id;
-  stub.name = alloc.name;
-  stub.namespace_ = alloc.namespace_;
-  stub.node_id = alloc.node_id;
-  stub.node_name = alloc.node_name;
-  stub.job_id = alloc.job_id;
-  if (alloc.job != nullptr) {
-    stub.job_type = alloc.job->type;
-    stub.job_version = alloc.job->version;
-  }
-  stub.task_group = alloc.task_group;
-  if (with_resources) stub.allocated_resources = alloc.allocated_resources;
-  stub.desired_status = alloc.desired_status;
-  stub.desired_description = alloc.desired_description;
-  stub.client_status = alloc.client_status;
-  stub.client_description = alloc.client_description;
-  stub.desired_transition = alloc.desired_transition;
-  if (with_task_states) stub.task_states = alloc.task_states;
-  stub.deployment_status = alloc.deployment_status;
-  stub.followup_eval_id = alloc.followup_eval_id;
-  stub.next_allocation = alloc.next_allocation;
-  stub.reschedule_tracker = alloc.reschedule_tracker;
-  stub.preempted_allocations = alloc.preempted_allocations;
-  stub.preempted_by_allocation = alloc.preempted_by_allocation;
-  stub.create_index = alloc.create_index;
-  stub.modify_index = alloc.modify_index;
-  stub.create_time = alloc.create_time;
-  stub.modify_time = alloc.modify_time;
-  return to_json(stub);
-}
+const JsonShape& eval_shape() { return made_once<plain_shape<model::Evaluation>>(); }
+const JsonShape& eval_stub_shape() { return made_once<make_eval_stub_shape>(); }
+const JsonShape& deployment_shape() { return made_once<plain_shape<model::Deployment>>(); }
 
 json::value service_json(const model::Allocation& alloc, const model::ServiceInstance& instance,
                          std::string_view datacenter) {
@@ -217,31 +265,6 @@ json::value service_json(const model::Allocation& alloc, const model::ServiceIns
       {"NodeID", alloc.node_id}, {"Datacenter", datacenter},          {"JobID", alloc.job_id},
       {"AllocID", alloc.id},     {"Tags", std::move(tags)},           {"Address", instance.address},
       {"Port", instance.port},   {"CreateIndex", alloc.create_index}, {"ModifyIndex", alloc.modify_index}};
-}
-
-json::value eval_json(const model::Evaluation& eval) { return to_json(eval); }
-
-json::value eval_stub(const model::Evaluation& eval) {
-  EvalStub stub;
-  stub.id = eval.id;
-  stub.priority = eval.priority;
-  stub.type = eval.type;
-  stub.triggered_by = eval.triggered_by;
-  stub.namespace_ = eval.namespace_;
-  stub.job_id = eval.job_id;
-  stub.node_id = eval.node_id;
-  stub.deployment_id = eval.deployment_id;
-  stub.status = eval.status;
-  stub.status_description = eval.status_description;
-  stub.wait_until = eval.wait_until;
-  stub.next_eval = eval.next_eval;
-  stub.previous_eval = eval.previous_eval;
-  stub.blocked_eval = eval.blocked_eval;
-  stub.create_index = eval.create_index;
-  stub.modify_index = eval.modify_index;
-  stub.create_time = eval.create_time;
-  stub.modify_time = eval.modify_time;
-  return to_json(stub);
 }
 
 }  // namespace core::api

@@ -31,52 +31,93 @@ bool Router::is_premature_refusal(const api::Outcome& outcome) const {
   return refusal != nullptr && refusal->status == 403 && config_.acl.enabled && server_ && !server_->has_caught_up();
 }
 
-// No time limit and no cancellation: the budget bounds the work, and its place is taken until it has ended.
 void Router::compute(Turn& turn, ApiRequest& request, api::Admitted admitted, const api::View& view) {
-  if (!computations_.has_place(request)) {
-    if (!computations_.enqueue(request))
-      replies_.fail(turn, request.caller, 429, "too many requests wait to be computed");
+  const Computations::Lane lane = Computations::lane_of(request);
+  if (std::string key = api::answer_key(request.request, admitted); !key.empty()) {
+    // Started by work(), when all that this event wakes have joined.
+    if (!watchers_.is_full()) return watchers_.add(std::move(key), std::move(request));
+  } else if (computations_.has_place(lane)) {
+    std::vector<Computations::Admitted> alone;
+    alone.push_back({std::move(request), std::move(admitted)});
+    return start(turn, lane, "", std::move(alone), view);
+  } else if (computations_.enqueue(request)) {
     return;
   }
+  replies_.fail(turn, request.caller, 429, "too many requests wait to be computed");
+}
+
+// No time limit and no cancellation: the budget bounds the work, and its place is taken until it has ended.
+void Router::start(Turn& turn, Computations::Lane lane, std::string group, std::vector<Computations::Admitted> requests,
+                   const api::View& view) {
   const parts::Ticket ticket =
       calls_.open<world::Computed>(turn.now.instant, parts::Wait::without_limit("an API handler"),
                                    [this](Turn& later, const world::Computed& done) { computed(later, done.token); });
   turn.out.emplace_back(
-      computations_.start({ticket.value}, std::move(request), std::move(admitted), view, turn.now, rng_.fork()));
+      computations_.start({ticket.value}, lane, std::move(group), std::move(requests), view, turn.now, rng_.fork()));
+}
+
+// Each is admitted anew: its token may have lost its rights, or this server its leadership.
+void Router::start_group(Turn& turn, Computations::Lane lane, const std::string& key) {
+  const auto view = turn.view();
+  std::vector<Computations::Admitted> together;
+  std::vector<ApiRequest> others;
+  for (ApiRequest& request : watchers_.take_members(key)) {
+    if (auto admitted = api::admit(*view, request.request, turn.now, request.asked))
+      together.push_back({std::move(request), std::move(*admitted)});
+    else
+      others.push_back(std::move(request));
+  }
+  if (together.empty())
+    watchers_.done(key, turn.now.instant, 0);
+  else
+    start(turn, lane, key, std::move(together), *view);
+  for (ApiRequest& request : others) route_again(turn, std::move(request));
+}
+
+void Router::route_again(Turn& turn, ApiRequest request) {
+  const bool timed_out = request.timed_out;
+  route(turn, std::move(request), timed_out);
 }
 
 void Router::computed(Turn& turn, world::ComputeToken token) {
-  auto done = computations_.finish(token, server_ ? server_->state().index() : 0);
-  if (!done) return;
-  ApiRequest& request = done->request;
+  Computations::Finished finished = computations_.finish(token, server_ ? server_->state().index() : 0);
+  if (!finished.group.empty()) watchers_.done(finished.group, turn.now.instant, finished.answer_steps);
+  for (Computations::Done& done : finished.requests) carry_out(turn, done);
+}
+
+void Router::carry_out(Turn& turn, Computations::Done& done) {
+  ApiRequest& request = done.request;
   // Nothing was written yet, so whoever leads now can take it.
-  if (done->outcome && std::holds_alternative<api::Write>(*done->outcome) && !server_->is_established())
-    done->outcome.reset();
-  if (!done->outcome) {
-    const bool timed_out = request.timed_out;
-    return route(turn, std::move(request), timed_out);
-  }
-  if (server_) rates_.count(*turn.view(), request.request, *done->outcome);
+  if (done.outcome && std::holds_alternative<api::Write>(*done.outcome) && !server_->is_established())
+    done.outcome.reset();
+  if (!done.outcome) return route_again(turn, std::move(request));
+  if (server_) rates_.count(*turn.view(), request.request, *done.outcome);
   // A blocking query that has to wait starts small again: waiting costs little.
-  if (std::holds_alternative<api::Wait>(*done->outcome)) request.is_large = false;
-  turn.carry_out(request, std::move(*done->outcome));
+  if (std::holds_alternative<api::Wait>(*done.outcome)) request.is_large = false;
+  turn.carry_out(request, std::move(*done.outcome));
 }
 
 bool Router::work(Turn& turn) {
-  auto request = computations_.take_next();
-  if (!request) return false;
-  const bool timed_out = request->timed_out;
-  route(turn, std::move(*request), timed_out);
+  while (auto group = watchers_.take_ready()) computations_.enqueue(std::move(*group));
+  auto next = computations_.take_next();
+  if (!next) return false;
+  if (next->group.empty())
+    route_again(turn, std::move(next->request));
+  else
+    start_group(turn, next->lane, next->group);
   return true;
 }
 
 void Router::on(Turn&, const RowsChanged& changed) { computations_.touched(changed.rows); }
 
-void Router::on(Turn&, const CallersLeft& left) { computations_.cancel(left); }
+void Router::on(Turn&, const CallersLeft& left) {
+  computations_.cancel(left);
+  watchers_.cancel(left);
+}
 
 void Router::add_metrics(Now, std::vector<base::Metric>& out) const {
   if (server_) rates_.add_metrics(out);
-  computations_.add_metrics(out);
+  computations_.add_metrics(watchers_.size(), out);
 }
 
 }  // namespace core::agent

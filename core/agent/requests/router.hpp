@@ -2,8 +2,10 @@
 // here when it arrives, and again after each wait.
 //
 // A handler that a caller can make expensive runs off the event loop; Computations keeps its place and its turn.
+// Blocking queries for the same answer are computed together (Watchers).
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "core/agent/requests/client_requests.hpp"
@@ -33,12 +35,19 @@ class Router {
   void on(Turn& turn, const CallersLeft& left);
   /// Starts the next computation for which there is a place.
   bool work(Turn& turn);
+  void wake(Turn& turn) { watchers_.wake(turn.now.instant); }
+  Instant deadline() const { return watchers_.deadline(); }
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
 
  private:
   bool is_premature_refusal(const api::Outcome& outcome) const;
   void compute(Turn& turn, ApiRequest& request, api::Admitted admitted, const api::View& view);
+  void start(Turn& turn, Computations::Lane lane, std::string group, std::vector<Computations::Admitted> requests,
+             const api::View& view);
+  void start_group(Turn& turn, Computations::Lane lane, const std::string& key);
+  void route_again(Turn& turn, ApiRequest request);
   void computed(Turn& turn, world::ComputeToken token);
+  void carry_out(Turn& turn, Computations::Done& done);
 
   const Config& config_;
   Rng& rng_;
@@ -49,6 +58,7 @@ class Router {
   Held& held_;
   ClientRequests& client_requests_;
   Computations computations_;
+  Watchers watchers_;
   RequestRates rates_;
 };
 

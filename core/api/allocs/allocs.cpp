@@ -1,6 +1,7 @@
 // Allocations: read and stopped.
 #include <fmt/format.h>
 
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/state/watch.hpp"
@@ -16,7 +17,7 @@ Answer alloc_not_found() { return failure(404, "alloc not found"); }
 }  // namespace
 
 Outcome allocations_list(Call& call) {
-  auto page = Page::of(call, Page::Order::by_creation);
+  auto page = Page::of(call, Page::Order::by_creation, Page::From::the_query);
   if (!page) return page.error();
   const auto task_states = call.query.boolean("task_states", true);
   if (!task_states)
@@ -25,14 +26,10 @@ Outcome allocations_list(Call& call) {
   const bool resources = call.query.flag("resources");
   const std::string wanted = id_prefix(call);
   return read(call, call.state().table_index(Table::allocs), {prefix(watch::alloc(wanted))}, [&] {
-    call.state().allocs(wanted, [&](const auto& alloc) {
-      if (call.is_listed(alloc->namespace_))
-        page->add(
-            *alloc, alloc->id, alloc->create_index,
-            [alloc, resources, with = *task_states] { return alloc_stub(*alloc, resources, with); },
-            [alloc] { return alloc_json(*alloc); });
-      return true;
-    });
+    const Page::Shapes shapes{alloc_stub_shape(resources, *task_states), alloc_shape()};
+    const auto walk = [&](const auto& offer) { call.state().allocs(wanted, offer); };
+    read_ahead<model::Allocation>(
+        walk, [&](const model::Allocation& alloc) { return page->add(alloc, alloc.id, alloc.create_index, shapes); });
     return page->answer(call);
   });
 }
@@ -44,7 +41,7 @@ Outcome allocation_read(Call& call) {
     if (auto bad = bad_uuid("alloc", call.id)) return *bad;
   const std::uint64_t index = alloc != nullptr ? alloc->modify_index : call.state().table_index(Table::allocs);
   return read(call, index, {watch::alloc(call.id)},
-              [&] { return alloc != nullptr ? json_answer(call, alloc_json(*alloc)) : alloc_not_found(); });
+              [&] { return alloc != nullptr ? row_answer(call, {&alloc_shape(), alloc.get()}) : alloc_not_found(); });
 }
 
 Outcome allocation_stop(Call& call) {

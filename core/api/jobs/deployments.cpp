@@ -96,15 +96,12 @@ Outcome fail(Call& call, const Wanted& wanted, state::UpdateDeployment command, 
 }  // namespace
 
 Outcome deployments_list(Call& call) {
-  auto page = Page::of(call, Page::Order::by_creation);
+  auto page = Page::of(call, Page::Order::by_creation, Page::From::the_query);
   if (!page) return page.error();
   const std::string wanted = id_prefix(call);
   return read(call, call.state().table_index(Table::deployments), {prefix(watch::deployment(wanted))}, [&] {
     call.state().deployments(wanted, [&](const auto& deployment) {
-      if (call.is_listed(deployment->namespace_))
-        page->add(*deployment, deployment->id, deployment->create_index,
-                  [deployment] { return describe::to_json(*deployment); });
-      return true;
+      return page->add(*deployment, deployment->id, deployment->create_index, {deployment_shape(), deployment_shape()});
     });
     return page->answer(call);
   });
@@ -117,21 +114,20 @@ Outcome deployment_read(Call& call) {
   const std::uint64_t index =
       deployment != nullptr ? deployment->modify_index : call.state().table_index(Table::deployments);
   return read(call, index, {watch::deployment(call.id)}, [&] {
-    return deployment != nullptr ? json_answer(call, describe::to_json(*deployment))
+    return deployment != nullptr ? row_answer(call, {&deployment_shape(), deployment.get()})
                                  : failure(404, "deployment not found");
   });
 }
 
 Outcome deployment_allocations(Call& call) {
   return read(call, call.state().table_index(Table::allocs), {everything(Table::allocs)}, [&] {
-    json::array out;
+    JsonList out(call);
     const auto deployment = call.state().deployment(call.id);
-    if (deployment == nullptr) return json_answer(call, out);
+    if (deployment == nullptr) return out.answer();
     call.state().allocs_of_job(deployment->namespace_, deployment->job_id, [&](const auto& alloc) {
-      if (alloc->deployment_id == call.id) out.push_back(alloc_stub(*alloc, false, true));
-      return true;
+      return alloc->deployment_id != call.id || out.add({&alloc_stub_shape(false, true), alloc.get()});
     });
-    return json_answer(call, out);
+    return out.answer();
   });
 }
 

@@ -4,9 +4,9 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
-#include "core/describe/text.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -29,48 +29,55 @@ json::array related_evals(const state::State& state, const model::Evaluation& of
     if (id.empty() || !seen.insert(id).second) continue;
     const auto eval = state.eval(id);
     if (eval == nullptr) continue;
-    out.push_back(eval_stub(*eval));
+    out.push_back(describe::to_tree({&eval_stub_shape(), eval.get()}));
     for (const auto& next : {eval->next_eval, eval->previous_eval, eval->blocked_eval}) open.push_back(next);
   }
   return out;
 }
 
-// The evaluations that a list's parameters ask for.
-void for_each_eval(const Call& call, const std::function<void(const state::Ref<model::Evaluation>&)>& visit) {
+// The evaluations that a list's `prefix`, `job` and `status` ask for, until `visit` returns false.
+void for_each_eval(const Call& call, base::FunctionRef<bool(const model::Evaluation&)> visit) {
   const std::string job = call.query.get("job");
   const std::string status = call.query.get("status");
-  call.state().evals(id_prefix(call), [&](const auto& eval) {
-    if (!call.is_listed(eval->namespace_)) return true;
-    if (!job.empty() && eval->job_id != job) return true;
-    if (!status.empty() && describe::text_of(eval->status) != status) return true;
-    visit(eval);
-    return true;
+  const std::string id = id_prefix(call);
+  const auto& status_type = describe::type_of<model::EvalStatus>();
+  const auto walk = [&](const auto& offer) {
+    if (job.empty() || call.namespace_() == "*") return call.state().evals(id, offer);
+    call.state().evals_of_job(call.namespace_(), job, offer);
+  };
+  read_ahead<model::Evaluation>(walk, [&](const model::Evaluation& eval) {
+    const std::string* const name = status.empty() ? &status : describe::enumerator_name(status_type, &eval.status);
+    const bool is_wanted = (job.empty() || eval.job_id == job) && name != nullptr && *name == status &&
+                           (id.empty() || eval.id.starts_with(id));
+    return is_wanted ? visit(eval) : spend_on_row(call.budget);
   });
 }
 
 }  // namespace
 
 Outcome evaluations_list(Call& call) {
-  auto page = Page::of(call, Page::Order::by_creation);
+  auto page = Page::of(call, Page::Order::by_creation, Page::From::the_query);
   if (!page) return page.error();
   return read(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
-    for_each_eval(call, [&](const auto& eval) {
-      page->add(*eval, eval->id, eval->create_index, [eval] { return eval_json(*eval); });
-    });
+    const Page::Shapes shapes{eval_shape(), eval_shape()};
+    for_each_eval(call,
+                  [&](const model::Evaluation& eval) { return page->add(eval, eval.id, eval.create_index, shapes); });
     return page->answer(call);
   });
 }
 
 Outcome evaluations_count(Call& call) {
-  const auto filter = filter_of(call);
+  auto filter = filter_of(call);
   if (!filter) return filter.error();
   return read(call, call.state().table_index(Table::evals), {everything(Table::evals)}, [&] {
     std::uint64_t count = 0;
     std::optional<Answer> wrong;
-    for_each_eval(call, [&](const auto& eval) {
-      const auto said = *filter ? matches(call, **filter, eval_json(*eval)) : true;
+    for_each_eval(call, [&](const model::Evaluation& eval) {
+      if (!call.is_listed(eval.namespace_)) return true;
+      const auto said = *filter ? (*filter)->matches({&eval_shape(), &eval}, nullptr, call.budget) : true;
       if (!said) wrong = failure(400, "failed to read result page: " + said.error());
       count += said && *said ? 1 : 0;
+      return true;
     });
     if (wrong) return std::move(*wrong);
     return json_answer(call, json::object{{"Count", count},
@@ -89,20 +96,19 @@ Outcome evaluation_read(Call& call) {
   const std::uint64_t index = eval != nullptr ? eval->modify_index : state.table_index(Table::evals);
   return read(call, index, {watch::eval(call.id)}, [&] {
     if (eval == nullptr) return failure(404, "eval not found");
+    if (!call.query.flag("related")) return row_answer(call, {&eval_shape(), eval.get()});
     json::value shown = eval_json(*eval);
-    if (call.query.flag("related")) shown.as_object()["RelatedEvals"] = related_evals(state, *eval);
+    shown.as_object()["RelatedEvals"] = related_evals(state, *eval);
     return json_answer(call, shown);
   });
 }
 
 Outcome evaluation_allocations(Call& call) {
   return read(call, call.state().table_index(Table::allocs), {watch::eval_allocs(call.id)}, [&] {
-    json::array out;
-    call.state().allocs_of_eval(call.id, [&](const auto& alloc) {
-      out.push_back(alloc_stub(*alloc, false, true));
-      return true;
-    });
-    return json_answer(call, out);
+    JsonList out(call);
+    call.state().allocs_of_eval(
+        call.id, [&](const auto& alloc) { return out.add({&alloc_stub_shape(false, true), alloc.get()}); });
+    return out.answer();
   });
 }
 

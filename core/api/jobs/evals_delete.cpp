@@ -55,12 +55,12 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
 }
 
 // Those that a filter takes and that may go.
-std::expected<std::vector<std::string>, Answer> ids_by(const Filter& filter, const Call& call) {
+std::expected<std::vector<std::string>, Answer> ids_by(RowFilter& filter, const Call& call) {
   const state::State& state = call.state();
   std::vector<std::string> out;
   std::string error;
   state.evals("", [&](const auto& eval) {
-    const auto said = matches(call, filter, eval_json(*eval));
+    const auto said = filter.matches({&eval_shape(), eval.get()}, nullptr, call.budget);
     if (!said) error = said.error();
     if (said && *said && may_go(state, *eval)) out.push_back(eval->id);
     return error.empty() && out.size() < most_by_filter;
@@ -88,7 +88,7 @@ Outcome evaluations_delete(Call& call) {
     if (!may_go(call.state(), *eval)) return failure(500, fmt::format("eval {} is not safe to delete", id));
   }
   if (!text->empty()) {
-    const auto filter = Filter::parse(*text, call.budget);
+    auto filter = RowFilter::parse(*text, call.budget);
     if (!filter) return failure(400, "failed to read filter expression: " + filter.error());
     ids = ids_by(*filter, call);
     if (!ids) return std::move(ids.error());

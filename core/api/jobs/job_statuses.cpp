@@ -7,9 +7,10 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/shape_builder.hpp"
 #include "core/api/shapes.hpp"
-#include "core/describe/json.hpp"
 
 namespace core::api {
 namespace {
@@ -56,67 +57,88 @@ std::expected<StatusSelection, Answer> status_selection(const Call& call) {
   return out;
 }
 
-json::value alloc_statuses(const state::State& state, const model::Job& job) {
-  json::array out;
-  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    const auto health = alloc->deployment_status.value_or(model::AllocDeploymentStatus{});
-    const json::value healthy = health.healthy ? json::value(*health.healthy) : json::value();
-    out.push_back(json::object{{"ID", alloc->id},
-                               {"Group", alloc->task_group},
-                               {"ClientStatus", describe::to_json(alloc->client_status)},
-                               {"NodeID", alloc->node_id},
-                               {"DeploymentStatus", json::object{{"Canary", health.canary}, {"Healthy", healthy}}},
-                               {"JobVersion", alloc->job != nullptr ? alloc->job->version : 0},
-                               {"FollowupEvalID", alloc->followup_eval_id},
-                               {"HasPausedTask", false}});
-    return true;
-  });
-  return out.empty() ? json::value() : json::value(std::move(out));
+const state::State& state_in(const describe::JsonScratch& scratch) {
+  return *static_cast<const state::State*>(scratch.context);
 }
 
-json::value child_statuses(const state::State& state, const model::Job& parent) {
-  if (!parent.is_periodic() && !parent.is_parameterized()) return nullptr;
-  json::array out;
-  state.jobs(parent.namespace_, parent.id, [&](const state::Ref<model::Job>& job) {
-    if (job->parent_id == parent.id) out.push_back(describe::to_json(job->status));
-    return true;
-  });
+describe::JsonShape alloc_status_shape() {
+  using model::Allocation;
+  describe::JsonShape alloc = plain_shape<Allocation>();
+  describe::JsonShape whole_health = plain_shape<model::AllocDeploymentStatus>();
+  describe::JsonShape health;
+  pick_members(health, whole_health, {"Canary", "Healthy"});
+  describe::JsonShape out;
+  pick_members(out, alloc, {"ID"});
+  out.add(describe::renamed(alloc.member("TaskGroup"), "Group"));
+  pick_members(out, alloc, {"ClientStatus", "NodeID"});
+  out.add(found_member<Allocation>("DeploymentStatus", std::move(health), [](const Allocation& row, auto&) {
+    static const model::AllocDeploymentStatus none;
+    return row.deployment_status ? &*row.deployment_status : &none;
+  }));
+  out.add(built_member<Allocation>("JobVersion",
+                                   [](const Allocation& row) { return row.job != nullptr ? row.job->version : 0; }));
+  pick_members(out, alloc, {"FollowupEvalID"});
+  out.add(built_member<Allocation>("HasPausedTask", [](const Allocation&) { return false; }));
   return out;
 }
 
-json::value latest_deployment_status(const state::State& state, const model::Job& job) {
-  const auto latest = state.latest_deployment(job.namespace_, job.id);
-  if (latest == nullptr) return nullptr;
-  return json::object{{"ID", latest->id},
-                      {"IsActive", latest->active()},
-                      {"JobVersion", latest->job_version},
-                      {"Status", describe::to_json(latest->status)},
-                      {"StatusDescription", latest->status_description},
-                      {"AllAutoPromote", latest->promotes_itself()},
-                      {"RequiresPromotion", latest->requires_promotion()}};
+describe::JsonShape deployment_status_shape() {
+  using model::Deployment;
+  describe::JsonShape deployment = deployment_shape();
+  describe::JsonShape out;
+  pick_members(out, deployment, {"ID"});
+  out.add(built_member<Deployment>("IsActive", [](const Deployment& row) { return row.active(); }));
+  pick_members(out, deployment, {"JobVersion", "Status", "StatusDescription"});
+  out.add(built_member<Deployment>("AllAutoPromote", [](const Deployment& row) { return row.promotes_itself(); }));
+  out.add(
+      built_member<Deployment>("RequiresPromotion", [](const Deployment& row) { return row.requires_promotion(); }));
+  return out;
 }
 
-json::value job_status_json(const state::State& state, const model::Job& job) {
-  std::int64_t count = 0;
-  for (const model::TaskGroup& group : job.task_groups) count += group.count.value_or(0);
-  return json::object{{"ID", job.id},
-                      {"Namespace", job.namespace_},
-                      {"Name", job.name},
-                      {"Type", describe::to_json(job.type)},
-                      {"NodePool", job.node_pool},
-                      {"Datacenters", describe::to_json(job.datacenters)},
-                      {"Priority", job.priority},
-                      {"Version", job.version},
-                      {"SubmitTime", job.submit_time},
-                      {"ModifyIndex", job.modify_index},
-                      {"Allocs", alloc_statuses(state, job)},
-                      {"GroupCountSum", count},
-                      {"ChildStatuses", child_statuses(state, job)},
-                      {"ParentID", job.parent_id},
-                      {"LatestDeployment", latest_deployment_status(state, job)},
-                      {"Stop", job.stop},
-                      {"IsPack", job.meta.contains("pack.name")},
-                      {"Status", describe::to_json(job.status)}};
+const void* allocs_for_status(const void* row, describe::JsonScratch& scratch) {
+  const auto& job = *static_cast<const model::Job*>(row);
+  scratch.items.clear();
+  state_in(scratch).allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    scratch.items.push_back(alloc.get());
+    return true;
+  });
+  return scratch.items.empty() ? nullptr : &scratch.items;
+}
+
+const void* child_statuses(const void* row, describe::JsonScratch& scratch) {
+  const auto& parent = *static_cast<const model::Job*>(row);
+  if (!parent.is_periodic() && !parent.is_parameterized()) return nullptr;
+  scratch.items.clear();
+  state_in(scratch).jobs(parent.namespace_, parent.id, [&](const state::Ref<model::Job>& job) {
+    if (job->parent_id == parent.id) scratch.items.push_back(&job->status);
+    return true;
+  });
+  return &scratch.items;
+}
+
+describe::JsonShape make_job_status_shape() {
+  using model::Job;
+  describe::JsonShape job = plain_shape<Job>();
+  job.member("Datacenters").null_when_empty = false;
+  describe::JsonShape out;
+  pick_members(out, job,
+               {"ID", "Namespace", "Name", "Type", "NodePool", "Datacenters", "Priority", "Version", "SubmitTime",
+                "ModifyIndex"});
+  out.add(describe::computed("Allocs", describe::pointers_to(alloc_status_shape()), allocs_for_status));
+  out.add(built_member<Job>("GroupCountSum", [](const Job& row) {
+    std::int64_t count = 0;
+    for (const model::TaskGroup& group : row.task_groups) count += group.count.value_or(0);
+    return count;
+  }));
+  out.add(describe::computed("ChildStatuses", describe::pointers_to(plain_shape<model::JobStatus>()), child_statuses));
+  pick_members(out, job, {"ParentID"});
+  out.add(found_member<Job>("LatestDeployment", deployment_status_shape(), [](const Job& row, const auto& scratch) {
+    return state_in(scratch).latest_deployment(row.namespace_, row.id).get();  // the state keeps it
+  }));
+  pick_members(out, job, {"Stop"});
+  out.add(built_member<Job>("IsPack", [](const Job& row) { return row.meta.contains("pack.name"); }));
+  pick_members(out, job, {"Status"});
+  return out;
 }
 
 }  // namespace
@@ -135,12 +157,14 @@ Outcome job_statuses(Call& call) {
     watched.push_back(everything(table));
   }
   return read(call, index, std::move(watched), [&] {
-    state.jobs(wanted->namespace_, "", [&](const state::Ref<model::Job>& job) {
-      if (wanted->contains(*job) && call.may("read-job", job->namespace_))
-        page->add(
-            *job, job->namespace_ + "." + job->id, job->modify_index,
-            [&state, job] { return job_status_json(state, *job); }, [job] { return job_json(*job); });
-      return true;
+    const Page::Shapes shapes{made_once<make_job_status_shape>(), job_shape()};
+    std::string_view seen;  // jobs come by namespace
+    bool may_read = false;
+    const auto walk = [&](const auto& offer) { state.jobs(wanted->namespace_, "", offer); };
+    read_ahead<model::Job>(walk, [&](const model::Job& job) {
+      if (std::exchange(seen, job.namespace_) != job.namespace_) may_read = call.may("read-job", seen);
+      if (!may_read || !wanted->contains(job)) return true;
+      return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes);
     });
     return page->answer(call);
   });

@@ -1,19 +1,16 @@
 // Jobs and what belongs to them, read.
 #include <algorithm>
-
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
+#include <utility>
 
 #include "core/api/jobs/spec.hpp"
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
-#include "core/describe/json.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
 namespace {
 
-namespace json = boost::json;
 namespace watch = state::watch;
 using state::Table;
 
@@ -24,8 +21,7 @@ std::vector<state::Ref<model::Deployment>> deployments_of(const Call& call) {
   const auto job = call.state().job(call.namespace_(), call.id);
   const bool all = call.query.flag("all");
   std::vector<state::Ref<model::Deployment>> out;
-  call.state().deployments("", [&](const auto& deployment) {
-    if (deployment->namespace_ != call.namespace_() || deployment->job_id != call.id) return true;
+  call.state().deployments_of_job(call.namespace_(), call.id, [&](const auto& deployment) {
     if (all || job == nullptr || deployment->job_create_index == job->create_index) out.push_back(deployment);
     return true;
   });
@@ -33,27 +29,26 @@ std::vector<state::Ref<model::Deployment>> deployments_of(const Call& call) {
 }
 
 Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
-  auto page = Page::of(call);
+  auto page = Page::of(call, Page::Order::by_key, Page::From::the_query);
   if (!page) return page.error();
   const state::State& state = call.state();
   const std::string namespace_ = call.namespace_();
   const std::uint64_t index = std::max(state.table_index(Table::jobs), state.table_index(Table::job_summaries));
-  const bool meta = call.query.flag("meta");
+  const describe::JsonShape& shown = job_stub_shape(call.query.flag("meta"));
   auto jobs = namespace_ == "*" ? everything(Table::jobs) : prefix(watch::jobs_of(namespace_));
   return read(call, index, {std::move(jobs), everything(Table::job_summaries)}, [&] {
-    state.jobs(namespace_, call.query.get("prefix"), [&](const auto& job) {
-      if (pool && model::pool_named(job->node_pool) != *pool) return true;
-      if (!call.is_listed(job->namespace_)) return true;
-      const std::string key = namespace_ == "*" ? job->namespace_ + "." + job->id : job->id;
-      page->add(
-          *job, key, job->create_index,
-          [&state, job, meta] { return job_stub(*job, state.job_summary(job->namespace_, job->id).get(), meta); },
-          // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.
-          [&call, &state, job] {
-            if (call.may("read-job", job->namespace_)) return job_json(*job);
-            return json::value(job_stub(*job, state.job_summary(job->namespace_, job->id).get(), true));
-          });
-      return true;
+    const bool is_filtered = call.query.has("filter");
+    const bool of_all = namespace_ == "*";
+    std::string_view seen;  // jobs come by namespace
+    const describe::JsonShape* filtered = &shown;
+    const auto walk = [&](const auto& offer) { state.jobs(namespace_, call.query.get("prefix"), offer); };
+    read_ahead<model::Job>(walk, [&](const model::Job& job) {
+      if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
+      // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.
+      if (is_filtered && std::exchange(seen, job.namespace_) != job.namespace_)
+        filtered = call.may("read-job", seen) ? &job_shape() : &job_stub_shape(true);
+      return page->add(job, {of_all ? job.namespace_ : std::string_view{}, job.id}, job.create_index,
+                       {shown, *filtered});
     });
     return page->answer(call);
   });
@@ -73,7 +68,7 @@ Outcome job_read(Call& call) {
   const auto job = call.state().job(call.namespace_(), call.id);
   const std::uint64_t index = job != nullptr ? job->modify_index : call.state().table_index(Table::jobs);
   return read(call, index, {watch::job(call.namespace_(), call.id)},
-              [&] { return job != nullptr ? json_answer(call, job_json(*job)) : job_not_found(); });
+              [&] { return job != nullptr ? row_answer(call, {&job_shape(), job.get()}) : job_not_found(); });
 }
 
 Outcome job_allocations(Call& call) {
@@ -85,11 +80,8 @@ Outcome job_allocations(Call& call) {
   return read(call, state.table_index(Table::allocs), {watch::job_allocs(call.namespace_(), call.id)}, [&] {
     state.allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
       const bool of_this_job = job == nullptr || alloc->job == nullptr || alloc->job->create_index == job->create_index;
-      if (all || of_this_job)
-        page->add(
-            *alloc, alloc->id, alloc->create_index, [alloc] { return alloc_stub(*alloc, false, true); },
-            [alloc] { return alloc_json(*alloc); });
-      return true;
+      if (!all && !of_this_job) return true;
+      return page->add(*alloc, alloc->id, alloc->create_index, {alloc_stub_shape(false, true), alloc_shape()});
     });
     return page->answer(call);
   });
@@ -101,8 +93,7 @@ Outcome job_evaluations(Call& call) {
   const state::State& state = call.state();
   return read(call, state.table_index(Table::evals), {watch::job_evals(call.namespace_(), call.id)}, [&] {
     state.evals_of_job(call.namespace_(), call.id, [&](const auto& eval) {
-      page->add(*eval, eval->id, eval->create_index, [eval] { return eval_json(*eval); });
-      return true;
+      return page->add(*eval, eval->id, eval->create_index, {eval_shape(), eval_shape()});
     });
     return page->answer(call);
   });
@@ -110,9 +101,9 @@ Outcome job_evaluations(Call& call) {
 
 Outcome job_deployments(Call& call) {
   return read(call, call.state().table_index(Table::deployments), {everything(Table::deployments)}, [&] {
-    json::array out;
-    for (const auto& deployment : deployments_of(call)) out.push_back(describe::to_json(*deployment));
-    return json_answer(call, out);
+    JsonList out(call);
+    for (const auto& deployment : deployments_of(call)) out.add({&deployment_shape(), deployment.get()});
+    return out.answer();
   });
 }
 
@@ -121,7 +112,7 @@ Outcome job_latest_deployment(Call& call) {
     const auto all = deployments_of(call);
     const auto latest = std::max_element(
         all.begin(), all.end(), [](const auto& a, const auto& b) { return a->create_index < b->create_index; });
-    return json_answer(call, latest == all.end() ? json::value(nullptr) : describe::to_json(**latest));
+    return latest == all.end() ? json_answer(call, nullptr) : row_answer(call, {&deployment_shape(), latest->get()});
   });
 }
 
@@ -130,7 +121,7 @@ Outcome job_summary(Call& call) {
   const std::uint64_t index =
       summary != nullptr ? summary->modify_index : call.state().table_index(Table::job_summaries);
   return read(call, index, {watch::job_summary(call.namespace_(), call.id)}, [&] {
-    return summary != nullptr ? json_answer(call, summary_json(summary.get())) : failure(404, "job not found");
+    return summary != nullptr ? row_answer(call, {&summary_shape(), summary.get()}) : job_not_found();
   });
 }
 

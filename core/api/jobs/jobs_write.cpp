@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <boost/json/array.hpp>
+#include <boost/json/monotonic_resource.hpp>
 
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
@@ -34,6 +35,12 @@ struct Intake {
   model::Job job;
   std::vector<std::string> warnings;
 };
+
+// A job's JSON has hundreds of small values, which are freed at once. None may outlive its handler: assigning one to a
+// value of the model copies it.
+std::size_t arena_bytes(const Request& request) {
+  return std::min<std::size_t>(4096 + 4 * request.body.size(), 1 << 20);
+}
 
 // The first that says anything: the query, the request, the job, as Nomad ranks them.
 std::string first_named(std::string in_query, const std::string& in_request, const std::string& in_job) {
@@ -68,7 +75,8 @@ std::string refusal_of_size(const model::Job& job) {
 }
 
 // The body's Job, complete and for this region; an outcome where that is the end of it. `needed`: in its namespace.
-std::expected<model::Job, Outcome> job_in(const Call& call, const json::object& body, acl::NamespaceCapability needed) {
+// The job is moved out of the body.
+std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, acl::NamespaceCapability needed) {
   const json::value* given = member(body, "Job");
   if (given == nullptr) return std::unexpected(failure(400, "Job must be specified"));
   const auto asked_region = text_member(body, "Region");
@@ -85,7 +93,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, const json::object& 
   std::string namespace_ = first_named(call.query.get("namespace"), *asked_namespace, in_job("Namespace"));
   if (namespace_.empty()) namespace_ = model::default_namespace;
   if (!call.may(needed, namespace_)) return std::unexpected(permission_denied());
-  auto job = job_of_json(*given);
+  auto job = job_of_json(std::move(*const_cast<json::value*>(given)));
   if (!job) return std::unexpected(failure(400, job.error()));
   if (!call.id.empty() && call.id != job->id) return std::unexpected(failure(400, "Job ID does not match name"));
   job->region = call.view.region();
@@ -122,8 +130,7 @@ std::optional<std::string> consul_warning(const model::Job& job, const state::St
       groups);
 }
 
-std::expected<Intake, Outcome> checked_job(const Call& call, const json::object& body,
-                                           acl::NamespaceCapability needed) {
+std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body, acl::NamespaceCapability needed) {
   auto job = job_in(call, body, needed);
   if (!job) return std::unexpected(std::move(job.error()));
   if (needed.name() == "register-job" && !volumes::may_use_volumes(call, *job))
@@ -252,7 +259,8 @@ void note_submitter(const Call& call, const model::Job* stored, model::Job& job)
 
 Outcome job_register(Call& call) {
   if (auto refused = refused_by_operators(call)) return std::move(*refused);
-  const auto body = body_object(call.request);
+  json::monotonic_resource arena(arena_bytes(call.request));
+  auto body = body_object(call.request, false, &arena);
   if (!body) return body.error();
   auto enforced = enforced_index(*body);
   if (!enforced) return enforced.error();
@@ -325,7 +333,8 @@ Outcome jobs_parse(Call& call) {
 }
 
 Outcome job_validate(Call& call) {
-  const auto body = body_object(call.request);
+  json::monotonic_resource arena(arena_bytes(call.request));
+  auto body = body_object(call.request, false, &arena);
   if (!body) return body.error();
   auto job = job_in(call, *body, "read-job");
   if (!job) return std::move(job.error());
@@ -347,7 +356,8 @@ Outcome job_validate(Call& call) {
 }
 
 Outcome job_plan(Call& call) {
-  const auto body = body_object(call.request);
+  json::monotonic_resource arena(arena_bytes(call.request));
+  auto body = body_object(call.request, false, &arena);
   if (!body) return body.error();
   const auto diff = bool_member(*body, "Diff");
   if (!diff) return diff.error();

@@ -7,9 +7,9 @@
 
 namespace core::api {
 
-std::expected<model::Job, std::string> job_of_json(const boost::json::value& value) {
+std::expected<model::Job, std::string> job_of_json(boost::json::value value) {
   if (!value.is_object()) return std::unexpected("Job: wanted an object");
-  return jobspec::job_from_json(value.get_object());
+  return jobspec::job_from_json(std::move(value.get_object()));
 }
 
 void complete_job(model::Job& job) {

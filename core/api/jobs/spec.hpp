@@ -17,7 +17,7 @@
 namespace core::api {
 
 /// A job as the API's JSON has it. The error names the place ("Job.TaskGroups[0].Count: ...").
-std::expected<model::Job, std::string> job_of_json(const boost::json::value& value);
+std::expected<model::Job, std::string> job_of_json(boost::json::value value);
 
 /// Fills in what was left out, as the server would have it.
 void complete_job(model::Job& job);

@@ -46,10 +46,7 @@ Outcome list_nodes(Call& call, const std::string& wanted, std::string_view pool)
   return read(call, call.state().table_index(Table::nodes), {prefix(watch::node(wanted))}, [&] {
     call.state().nodes(wanted, [&](const auto& node) {
       if (pool != model::pool_of_all && model::pool_named(node->node_pool) != pool) return true;
-      page->add(
-          *node, node->id, node->create_index, [node, resources, os] { return node_stub(*node, resources, os); },
-          [node] { return node_json(*node); });
-      return true;
+      return page->add(*node, node->id, node->create_index, {node_stub_shape(resources, os), node_shape()});
     });
     return page->answer(call);
   });
@@ -77,20 +74,19 @@ Outcome node_read(Call& call) {
     if (auto bad = bad_uuid("node", call.id)) return *bad;
   const std::uint64_t index = node != nullptr ? node->modify_index : call.state().table_index(Table::nodes);
   return read(call, index, {watch::node(call.id)},
-              [&] { return node != nullptr ? json_answer(call, node_json(*node)) : node_not_found(); });
+              [&] { return node != nullptr ? row_answer(call, {&node_shape(), node.get()}) : node_not_found(); });
 }
 
 Outcome node_allocations(Call& call) {
   return read(call, call.state().table_index(Table::allocs), {watch::node_allocs(call.id)}, [&] {
     const std::string namespace_ = call.query.get("namespace");
-    json::array out;
+    JsonList out(call);
     call.state().allocs_of_node(call.id, [&](const auto& alloc) {
       const bool is_wanted = namespace_.empty() || namespace_ == "*" || alloc->namespace_ == namespace_;
       if (!is_wanted || !call.may_see(alloc->namespace_)) return true;
-      out.push_back(alloc_json(*alloc));
-      return spend_on_json(call.budget, out.back(), true);
+      return out.add({&alloc_shape(), alloc.get()});
     });
-    return json_answer(call, out);
+    return out.answer();
   });
 }
 

@@ -33,11 +33,13 @@ Outcome vault_upgrade_check(Call& call) {
     const auto lacks = [](const model::TaskGroup& group) {
       return std::ranges::any_of(group.tasks, lacks_vault_identity);
     };
-    if (std::ranges::any_of(job->task_groups, lacks)) jobs.push_back(job_stub(*job, nullptr, false));
+    if (std::ranges::any_of(job->task_groups, lacks))
+      jobs.push_back(describe::to_tree({&job_stub_shape(false), job.get()}));
     return true;
   });
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (predates_vault_identities(*node)) nodes.push_back(node_stub(*node, false, false));
+    if (predates_vault_identities(*node))
+      nodes.push_back(describe::to_tree({&node_stub_shape(false, false), node.get()}));
     return true;
   });
   // Servers never create Vault tokens, so there are none to list.

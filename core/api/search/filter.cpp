@@ -9,8 +9,11 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "core/api/costs.hpp"
 #include "core/api/query.hpp"
 #include "core/api/search/filter_expression.hpp"
+#include "core/api/search/filter_value.hpp"
+#include "core/api/search/row_filter.hpp"
 
 namespace core::api {
 namespace {
@@ -18,54 +21,14 @@ namespace {
 namespace json = boost::json;
 using Error = std::unexpected<std::string>;
 using Operator = FilterOperator;
+using Judgement = std::expected<bool, std::string>;
 
 /// Names that `any` and `all` give to what they go over.
 struct Binding {
-  std::string name;
-  const json::value* value;
+  std::string_view name;
+  describe::JsonView value;
   const Binding* outer;
 };
-
-struct FoundMember {
-  const json::value* value = nullptr;
-  bool may_lack = false;  // it is a key that a map does not have
-};
-
-std::string type_name(const json::value& value) {
-  if (value.is_object()) return "map";
-  if (value.is_array()) return "slice";
-  if (value.is_string()) return "string";
-  if (value.is_bool()) return "bool";
-  return value.is_double() ? "float64" : "int64";
-}
-
-std::expected<FoundMember, std::string> find_member(const std::vector<std::string>& path, const json::value& object,
-                                                    const Binding* bindings) {
-  const json::value* at = &object;
-  std::size_t part = 0;
-  for (const Binding* one = bindings; one != nullptr; one = one->outer)
-    if (one->name == path.front()) {
-      at = one->value;
-      part = 1;
-      break;
-    }
-  for (; part < path.size(); ++part) {
-    const json::value* next = nullptr;
-    if (const auto* members = at->if_object()) {
-      next = members->if_contains(path[part]);
-    } else if (const auto* list = at->if_array()) {
-      std::size_t index = 0;
-      const char* const end = path[part].data() + path[part].size();
-      const auto [stopped, error] = std::from_chars(path[part].data(), end, index);
-      if (error == std::errc{} && stopped == end && index < list->size()) next = &(*list)[index];
-    }
-    if (next == nullptr && part == 0)
-      return Error(fmt::format("error finding value in datum: there is no field \"{}\"", path[part]));
-    if (next == nullptr) return FoundMember{nullptr, true};
-    at = next;
-  }
-  return FoundMember{at};
-}
 
 template <class T>
 std::optional<T> as_number(std::string_view text) {
@@ -74,151 +37,215 @@ std::optional<T> as_number(std::string_view text) {
   return error == std::errc{} && stopped == text.data() + text.size() ? std::optional(out) : std::nullopt;
 }
 
-std::expected<bool, std::string> equal(const json::value& value, const std::string& wanted) {
-  std::optional<bool> out;
-  if (value.is_string()) return value.get_string() == wanted;
+Judgement equal(const FilterValue& given, const std::string& wanted) {
+  if (const auto text = given.text()) return *text == wanted;
+  if (given.is_list() || given.has_keys())
+    return Error("unable to find suitable primitive comparison function for matching");
+  const json::value& value = *given.tree();
   if (value.is_null()) return false;
   if (value.is_bool()) {
-    if (const auto parsed = boolean_of(wanted)) out = *parsed == value.get_bool();
+    if (const auto parsed = boolean_of(wanted)) return *parsed == value.get_bool();
   } else if (value.is_int64()) {
-    if (const auto parsed = as_number<std::int64_t>(wanted)) out = *parsed == value.get_int64();
+    if (const auto parsed = as_number<std::int64_t>(wanted)) return *parsed == value.get_int64();
   } else if (value.is_uint64()) {
-    if (const auto parsed = as_number<std::uint64_t>(wanted)) out = *parsed == value.get_uint64();
-  } else if (value.is_double()) {
-    if (const auto parsed = as_number<double>(wanted)) out = *parsed == value.get_double();
-  } else {
-    return Error("unable to find suitable primitive comparison function for matching");
+    if (const auto parsed = as_number<std::uint64_t>(wanted)) return *parsed == value.get_uint64();
+  } else if (const auto parsed = as_number<double>(wanted)) {
+    return *parsed == value.get_double();
   }
-  if (out) return *out;
-  return Error(fmt::format("error getting match value in expression: \"{}\" is no {}", wanted, type_name(value)));
-}
-
-std::expected<bool, std::string> contains(const json::value& value, const std::string& wanted,
-                                          const std::string& selector) {
-  if (value.is_null()) return false;
-  if (const auto* members = value.if_object()) return members->contains(wanted);
-  if (const auto* text = value.if_string()) return std::string_view(*text).find(wanted) != std::string_view::npos;
-  if (const auto* list = value.if_array()) {
-    for (const json::value& one : *list) {
-      const auto same = equal(one, wanted);
-      if (!same || *same) return same;
-    }
-    return false;
-  }
-  return Error(
-      fmt::format("cannot perform in/contains operations on type {} for selector: \"{}\"", type_name(value), selector));
-}
-
-std::expected<bool, std::string> is_empty(const json::value& value, const std::string& selector) {
-  if (value.is_null()) return true;
-  if (const auto* members = value.if_object()) return members->empty();
-  if (const auto* list = value.if_array()) return list->empty();
-  if (const auto* text = value.if_string()) return text->empty();
-  return Error(
-      fmt::format("cannot perform is-empty operations on type {} for selector: \"{}\"", type_name(value), selector));
-}
-
-std::expected<bool, std::string> compare(const Filter::Expression& match, const json::value& value) {
-  switch (match.op) {
-    case Operator::equal:
-      return equal(value, match.value);
-    case Operator::in:
-      return contains(value, match.value, match.selector_text());
-    case Operator::matches: {
-      const auto* text = value.if_string();
-      if (text == nullptr) return Error(fmt::format("value of type {} is not convertible to []byte", type_name(value)));
-      return re2::RE2::PartialMatch(re2::StringPiece(text->data(), text->size()), *match.pattern);
-    }
-    case Operator::is_empty:
-      return is_empty(value, match.selector_text());
-    case Operator::is_nil:
-      return value.is_null();
-  }
-  return false;
+  return Error(fmt::format("error getting match value in expression: \"{}\" is no {}", wanted, given.type_name()));
 }
 
 // At the worst. A pattern that RE2's automaton does not hold is tried state by state.
-std::uint64_t steps_of(const Filter::Expression& match, const json::value& value) {
-  const std::uint64_t size = value.is_string()  ? value.get_string().size()
-                             : value.is_array() ? value.get_array().size()
-                                                : 0;
-  if (match.op == Operator::matches)
-    return 10 + size * (1 + static_cast<std::uint64_t>(match.pattern->ProgramSize()) / 4);
-  return match.op == Operator::in ? size * (1 + match.value.size() / 256) : match.value.size() / 16;
+std::uint64_t steps_of(const Filter::Expression& match, const FilterValue& value) {
+  if (match.op != Operator::matches && match.op != Operator::in) return match.value.size() / 16;
+  const std::uint64_t size = value.is_list() ? value.size() : value.text().value_or("").size();
+  if (match.op == Operator::in) return size * (1 + match.value.size() / 256);
+  return 10 + size * (1 + static_cast<std::uint64_t>(match.pattern->ProgramSize()) / 4);
 }
 
 class Evaluation {
  public:
-  Evaluation(const json::value& object, base::Budget& budget) : object_(object), budget_(budget) {}
+  Evaluation(describe::JsonView row, const void* context, base::Budget& budget)
+      : row_(row), context_(context), budget_(budget) {}
 
-  std::expected<bool, std::string> evaluate(const Filter::Expression& one, const Binding* bindings) const {
+  Judgement evaluate(const Filter::Expression& one, const Binding* bindings) const {
     using Kind = Filter::Expression::Kind;
-    // Names are hashed, copied and looked up among the bindings.
+    // Names are hashed and looked up among the bindings.
     std::uint64_t name_bytes = one.key_name.size() + one.value_name.size();
     for (const std::string& part : one.selector) name_bytes += 16 + part.size();
     if (!budget_.spend(8 + name_bytes / 4)) return Error(too_expensive);
-    switch (one.kind) {
-      case Kind::all_of:
-      case Kind::any_of: {
-        const bool ends = one.kind == Kind::any_of;  // the answer that needs no further look
-        for (const Filter::Expression& part : one.parts) {
-          const auto said = evaluate(part, bindings);
-          if (!said || *said == ends) return said;
-        }
-        return !ends;
+    if (one.kind == Kind::all_of || one.kind == Kind::any_of) {
+      const bool ends = one.kind == Kind::any_of;  // the answer that needs no further look
+      for (const Filter::Expression& part : one.parts)
+        if (auto said = evaluate(part, bindings); !said || *said == ends) return said;
+      return !ends;
+    }
+    for (const Binding* bound = bindings; bound != nullptr; bound = bound->outer)
+      if (bound->name == one.selector.front()) return follow(one, 1, bound->value, bindings);
+    return follow(one, 0, row_, bindings);
+  }
+
+ private:
+  // Goes down the selector from its `part` on, and judges what it finds. A computed value lives in its level's frame.
+  Judgement follow(const Filter::Expression& one, std::size_t part, describe::JsonView view,
+                   const Binding* bindings) const {
+    const bool is_match = one.kind == Filter::Expression::Kind::match;
+    describe::JsonScratch scratch{context_};
+    const FilterValue value(view, scratch);
+    if (part == one.selector.size()) return is_match ? match(one, value) : over_all(one, value, bindings);
+    const std::string& name = one.selector[part];
+    describe::JsonView next;
+    if (value.has_form(describe::JsonShape::Form::object)) {
+      next = member_named(one, part, value.view(), scratch);
+    } else if (value.has_keys()) {
+      next = entry_named(value, name);
+    } else if (const auto index = as_number<std::size_t>(name); index && value.is_list() && *index < value.size()) {
+      next = value.item(*index);
+    }
+    if (next.shape != nullptr) return follow(one, part + 1, next, bindings);
+    if (part == 0) return Error(fmt::format("error finding value in datum: there is no field \"{}\"", name));
+    // What a map does not have equals nothing, contains nothing, and is empty.
+    if (is_match) return (one.op == Operator::is_empty || one.op == Operator::is_nil) != one.negated;
+    return one.kind == Filter::Expression::Kind::every;
+  }
+
+  // A shape may have a name twice, if one of the two is always left out.
+  describe::JsonView member_named(const Filter::Expression& one, std::size_t part, describe::JsonView object,
+                                  describe::JsonScratch& scratch) const {
+    const std::vector<describe::JsonShape>& members = object.shape->parts;
+    if (one.resolved.size() <= part) one.resolved.resize(part + 1);
+    Filter::Expression::Resolved& resolved = one.resolved[part];
+    if (resolved.in != object.shape) {
+      budget_.spend(members.size());
+      resolved = {object.shape, {}};
+      for (const describe::JsonShape& each : members)
+        if (each.name == one.selector[part]) resolved.members.push_back(&each);
+    }
+    for (const describe::JsonShape* const each : resolved.members) {
+      const describe::JsonView found = describe::member_view(*each, object.at, scratch);
+      if (found.at == &scratch.tree) spend_on_json(budget_, scratch.tree, false);
+      if (found.shape != nullptr) return found;
+    }
+    return {};
+  }
+
+  // Of a map or a tree.
+  describe::JsonView entry_named(const FilterValue& value, std::string_view name) const {
+    describe::JsonView found;
+    if (value.tree() != nullptr) {
+      if (const json::value* const held = value.tree()->get_object().if_contains(name))
+        found = describe::view_of(*held);
+      return found;
+    }
+    each_member(value, [&](std::string_view key, describe::JsonView held) {
+      if (key == name) found = held;
+      return found.shape == nullptr;
+    });
+    return found;
+  }
+
+  // A described map is walked to its end, whatever `visit` says.
+  void each_member(const FilterValue& value,
+                   base::FunctionRef<bool(std::string_view, describe::JsonView)> visit) const {
+    const describe::JsonView view = value.view();
+    if (value.has_form(describe::JsonShape::Form::map)) budget_.spend(view.shape->type->map_size(view.at));
+    if (value.has_form(describe::JsonShape::Form::object)) budget_.spend(4 * view.shape->parts.size());
+    value.each_member(context_, visit);
+  }
+
+  Judgement match(const Filter::Expression& one, const FilterValue& value) const {
+    if (!budget_.spend(steps_of(one, value))) return Error(too_expensive);
+    Judgement said = compare(one, value);
+    if (said) *said = *said != one.negated;
+    return said;
+  }
+
+  Judgement compare(const Filter::Expression& one, const FilterValue& value) const {
+    switch (one.op) {
+      case Operator::equal:
+        return equal(value, one.value);
+      case Operator::in:
+        return contains(one, value);
+      case Operator::matches: {
+        const auto text = value.text();
+        if (!text) return Error(fmt::format("value of type {} is not convertible to []byte", value.type_name()));
+        return re2::RE2::PartialMatch(re2::StringPiece(text->data(), text->size()), *one.pattern);
       }
-      case Kind::match: {
-        const auto found = find_member(one.selector, object_, bindings);
-        if (!found) return Error(found.error());
-        // What a map does not have equals nothing, contains nothing, and is empty.
-        if (found->may_lack) return (one.op == Operator::is_empty || one.op == Operator::is_nil) != one.negated;
-        if (!budget_.spend(steps_of(one, *found->value))) return Error(too_expensive);
-        const auto said = compare(one, *found->value);
-        return said ? std::expected<bool, std::string>(*said != one.negated) : said;
-      }
-      case Kind::some:
-      case Kind::every:
-        return over_all(one, bindings);
+      case Operator::is_empty:
+        return is_empty(one, value);
+      case Operator::is_nil:
+        return value.is_null();
     }
     return false;
   }
 
- private:
-  std::expected<bool, std::string> over_all(const Filter::Expression& one, const Binding* bindings) const {
+  Judgement contains(const Filter::Expression& one, const FilterValue& value) const {
+    if (const auto text = value.text()) return text->contains(one.value);
+    if (value.is_null()) return false;
+    if (value.has_keys()) return entry_named(value, one.value).shape != nullptr;
+    if (!value.is_list())
+      return Error(fmt::format("cannot perform in/contains operations on type {} for selector: \"{}\"",
+                               value.type_name(), one.selector_text()));
+    describe::JsonScratch scratch{context_};
+    for (std::size_t i = 0, count = value.size(); i < count; ++i)
+      if (auto same = equal({value.item(i), scratch}, one.value); !same || *same) return same;
+    return false;
+  }
+
+  Judgement is_empty(const Filter::Expression& one, const FilterValue& value) const {
+    if (const auto text = value.text()) return text->empty();
+    if (value.is_null()) return true;
+    if (value.is_list()) return value.size() == 0;
+    if (!value.has_keys())
+      return Error(fmt::format("cannot perform is-empty operations on type {} for selector: \"{}\"", value.type_name(),
+                               one.selector_text()));
+    bool empty = true;
+    each_member(value, [&](std::string_view, describe::JsonView) { return empty = false; });
+    return empty;
+  }
+
+  Judgement over_all(const Filter::Expression& one, const FilterValue& value, const Binding* bindings) const {
     const bool ends = one.kind == Filter::Expression::Kind::some;
-    const auto found = find_member(one.selector, object_, bindings);
-    if (!found) return Error(found.error());
-    if (found->may_lack || found->value->is_null()) return !ends;
-    const auto* members = found->value->if_object();
-    const auto* list = found->value->if_array();
-    if (members == nullptr && list == nullptr)
-      return Error(fmt::format("{} has type {}, which has no elements", one.selector_text(), type_name(*found->value)));
-    const std::size_t count = members != nullptr ? members->size() : list->size();
-    for (std::size_t i = 0; i < count; ++i) {
-      const json::value key = members != nullptr ? json::value((members->begin() + i)->key()) : json::value(i);
-      const json::value& value = members != nullptr ? (members->begin() + i)->value() : (*list)[i];
+    Judgement said = !ends;
+    const auto goes_on_after = [&](const json::value& key, describe::JsonView element) {
       const std::size_t key_bytes = key.is_string() ? key.get_string().size() : 0;
-      if (!budget_.spend((key_bytes + one.key_name.size() + one.value_name.size()) / 16)) return Error(too_expensive);
+      budget_.spend((key_bytes + one.key_name.size() + one.value_name.size()) / 16);
       // One name is that of a list's element, or of a map's key.
-      const bool is_key = one.value_name.empty() && members != nullptr;
-      const Binding first{one.key_name, one.value_name.empty() && !is_key ? &value : &key, bindings};
-      const Binding second{one.value_name, &value, &first};
-      const auto said = evaluate(one.parts.front(), one.value_name.empty() ? &first : &second);
-      if (!said || *said == ends) return said;
+      const bool is_element = one.value_name.empty() && !key.is_string();
+      const Binding first{one.key_name, is_element ? element : describe::view_of(key), bindings};
+      const Binding second{one.value_name, element, &first};
+      said = evaluate(one.parts.front(), one.value_name.empty() ? &first : &second);
+      return said && *said != ends;
+    };
+    if (value.has_keys()) {
+      each_member(value, [&](std::string_view key, describe::JsonView element) {
+        if (value.has_form(describe::JsonShape::Form::object) && element.shape->form == describe::JsonShape::Form::tree)
+          spend_on_json(budget_, *static_cast<const json::value*>(element.at), false);
+        return goes_on_after(json::string(key), element);
+      });
+    } else if (value.is_list()) {
+      for (std::size_t i = 0; i < value.size() && goes_on_after(json::value(i), value.item(i));) ++i;
+    } else if (!value.is_null()) {
+      return Error(fmt::format("{} has type {}, which has no elements", one.selector_text(), value.type_name()));
     }
-    return !ends;
+    return said;
   }
 
   static constexpr const char* too_expensive = "the filter is too expensive";
 
-  const json::value& object_;
+  describe::JsonView row_;
+  const void* context_;
   base::Budget& budget_;
 };
 
 }  // namespace
 
 std::expected<bool, std::string> Filter::matches(const json::value& object, base::Budget& budget) const {
-  return Evaluation(object, budget).evaluate(*root_, nullptr);
+  return Evaluation(describe::view_of(object), nullptr, budget).evaluate(*root_, nullptr);
+}
+
+std::expected<bool, std::string> RowFilter::matches(describe::JsonView row, const void* context, base::Budget& budget) {
+  return Evaluation(row, context, budget).evaluate(root_, nullptr);
 }
 
 }  // namespace core::api

@@ -12,6 +12,10 @@ namespace re2 {
 class RE2;
 }
 
+namespace core::describe {
+struct JsonShape;
+}
+
 namespace core::api {
 
 enum class FilterOperator : std::uint8_t { equal, in, matches, is_empty, is_nil };
@@ -30,6 +34,14 @@ struct Filter::Expression {
   // What some and every call a list's element or a map's key; with two names, the key and the value.
   std::string key_name;
   std::string value_name;
+
+  /// The members that a part of the selector names in the shape that it met last.
+  struct Resolved {
+    const describe::JsonShape* in = nullptr;
+    std::vector<const describe::JsonShape*> members;
+  };
+  /// By part. Only a RowFilter, which has its expression to itself, meets shapes.
+  mutable std::vector<Resolved> resolved{};
 
   std::string selector_text() const {
     std::string out;

@@ -7,6 +7,7 @@
 #include <re2/re2.h>
 
 #include "core/api/search/filter_expression.hpp"
+#include "core/api/search/row_filter.hpp"
 #include "core/base/utf8.hpp"
 
 namespace core::api {
@@ -356,14 +357,24 @@ class FilterParser {
   std::string wanted_;
 };
 
+std::expected<Expression, std::string> parse_filter(std::string_view text, base::Budget& budget) {
+  if (!budget.spend(20 * text.size(), 64 * text.size())) return std::unexpected("the filter is too expensive");
+  if (!base::is_utf8(text)) return std::unexpected("it is not UTF-8");
+  return FilterParser(text, budget).parse();
+}
+
 }  // namespace
 
 std::expected<Filter, std::string> Filter::parse(std::string_view text, base::Budget& budget) {
-  if (!budget.spend(20 * text.size(), 64 * text.size())) return std::unexpected("the filter is too expensive");
-  if (!base::is_utf8(text)) return std::unexpected("it is not UTF-8");
-  auto parsed = FilterParser(text, budget).parse();
+  auto parsed = parse_filter(text, budget);
   if (!parsed) return std::unexpected(parsed.error());
   return Filter(std::make_shared<const Expression>(std::move(*parsed)));
+}
+
+std::expected<RowFilter, std::string> RowFilter::parse(std::string_view text, base::Budget& budget) {
+  auto parsed = parse_filter(text, budget);
+  if (!parsed) return std::unexpected(parsed.error());
+  return RowFilter(std::move(*parsed));
 }
 
 }  // namespace core::api

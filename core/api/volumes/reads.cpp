@@ -36,10 +36,9 @@ Answer page_of(const Call& call, const Wanted& wanted, const Show& show) {
   auto page = Page::of(call);
   if (!page) return page.error();
   call.state().rows<Of>("", [&](const auto& row) {
-    if (call.is_listed(row->namespace_) && wanted(*row))
-      page->add(*row, row->namespace_ + "." + row->id, row->create_index,
-                [&show, row] { return json::value(show(*row)); });
-    return true;
+    if (!call.is_listed(row->namespace_) || !wanted(*row)) return true;
+    return page->add(*row, {row->namespace_, row->id}, row->create_index,
+                     [&show, row] { return json::value(show(*row)); });
   });
   return page->answer(call);
 }

@@ -23,7 +23,7 @@ void enqueue(Computations& computations, std::uint64_t number, const std::string
 
 std::vector<std::uint64_t> take_all(Computations& computations) {
   std::vector<std::uint64_t> out;
-  while (const auto next = computations.take_next()) out.push_back(next->caller.http.value);
+  while (const auto next = computations.take_next()) out.push_back(next->request.caller.http.value);
   return out;
 }
 

@@ -62,6 +62,35 @@ TEST_F(Lists, AllocationsComeOldestFirst) {
   EXPECT_EQ(json::parse(get("/v1/allocations?reverse=true&per_page=1").body).at(0).at("ID").as_string(), newest.id);
 }
 
+// "prod-eu.job" sorts before "prod.job" as text, and comes after it in the list.
+TEST_F(Lists, PagesGoOnInANamespaceWhoseNameBeginsWithAnother) {
+  for (const auto& [in, id] : {std::pair{"prod", "job1"}, {"prod", "job2"}, {"prod-eu", "job3"}, {"prod-eu", "job4"}}) {
+    model::Job job;
+    job.namespace_ = in;
+    job.id = id;
+    ASSERT_EQ(write("PUT", "/v1/namespace", json::serialize(json::object{{"Name", in}})).status, 200);
+    ASSERT_EQ(apply(state::RegisterJob{job, {}, {}, now.wall}).error, "");
+  }
+  EXPECT_EQ(get("/v1/jobs?namespace=*&per_page=2").headers.at("X-Nomad-NextToken"), "prod-eu.job3");
+  const json::value second = json::parse(get("/v1/jobs?namespace=*&per_page=2&next_token=prod-eu.job3").body);
+  ASSERT_EQ(second.at(0).at("ID").as_string(), "job3");
+  EXPECT_EQ(order_of("/v1/jobs?namespace=*&per_page=1"), "1234");
+}
+
+TEST_F(Lists, AFilterFailsOnlyForARowThatThePageReaches) {
+  make_evals();
+  // An evaluation without a node has no such field. The oldest three get one.
+  for (const char* id : {"cccccccc-0000-4000-8000-000000000001", "bbbbbbbb-0000-4000-8000-000000000002",
+                         "bbbbbbbb-1111-4000-8000-000000000003"}) {
+    model::Evaluation eval = *view.held.eval(id);
+    eval.node_id = "n";
+    ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  }
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n&per_page=2").status, 200);
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n&per_page=3").status, 400);
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n").status, 400);
+}
+
 TEST_F(Lists, JobsComeByNameWhicheverWasFirst) {
   fill();
   const auto names = [&](const std::string& target) {

@@ -182,8 +182,8 @@ Outcome Cluster::step(const Request& request, base::Cost limit, base::Cost& spen
   if (admitted->is_computed) {
     Computation work(view_, request, std::move(*admitted), occasion, rng_.fork(), limit);
     work.run();
-    count(work.budget());
-    return work.take_outcome();
+    count(work.budget(0));
+    return std::move(*work.take_outcome(0));
   }
   base::Budget budget(limit);
   Outcome outcome = api::serve(view_, request, *admitted, occasion, rng_, budget);

@@ -1,0 +1,185 @@
+#include "core/api/page.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "core/api/call.hpp"
+#include "core/api/variables/variable_access.hpp"
+
+namespace core::api {
+namespace {
+
+constexpr std::uint64_t offered_row_steps = 8;
+constexpr base::Cost kept_row_cost{40, 192};
+
+// As their texts compare, "namespace.id". A namespace has no dot.
+int compare_as_text(const Page::Key& a, const Page::Key& b) {
+  if (a.namespace_ == b.namespace_) return a.id.compare(b.id);
+  const auto [in_a, in_b] = std::ranges::mismatch(a.namespace_, b.namespace_);
+  const auto byte_of_a = static_cast<unsigned char>(in_a == a.namespace_.end() ? '.' : *in_a);
+  const auto byte_of_b = static_cast<unsigned char>(in_b == b.namespace_.end() ? '.' : *in_b);
+  return byte_of_a == byte_of_b ? a.namespace_.compare(b.namespace_) : byte_of_a - byte_of_b;
+}
+
+}  // namespace
+
+JsonList::JsonList(const Call& call) : budget_(&call.budget), writer_(call.query.pretty(), call.view.state()) {
+  writer_.begin_list();
+}
+
+bool JsonList::add(describe::JsonView row) {
+  const std::size_t before = writer_.size();
+  writer_.add_item(row);
+  ++rows_;
+  return spend_on_text(*budget_, writer_.size() - before);
+}
+
+Answer JsonList::answer() {
+  writer_.end_list();
+  return {200, {{"Content-Type", "application/json"}}, writer_.finish()};
+}
+
+std::expected<Page, Answer> Page::of(const Call& call, Order order, From from) {
+  auto filter = filter_of(call);
+  if (!filter) return std::unexpected(filter.error());
+  const auto per_page = call.query.number("per_page", 0);
+  if (!per_page)
+    return std::unexpected(failure(400, fmt::format("Could not parse per_page value \"{}\"", per_page.error())));
+  Page out(call);
+  out.order_ = order == Order::by_creation && !call.query.get("prefix").empty() ? Order::by_key : order;
+  out.from_ = from;
+  out.per_page_ = *per_page;
+  out.reverse_ = call.query.flag("reverse") != (order == Order::newest_first);
+  out.filter_ = std::move(*filter);
+  out.read_token(call.query.get("next_token"));
+  return out;
+}
+
+// Pages go on where a row of the token's place would stand, so a row that has gone since loses nothing.
+void Page::read_token(std::string token) {
+  skips_ = !token.empty();
+  token_key_ = std::move(token);
+  if (order_ == Order::by_key) return;
+  const char* const begin = token_key_.data();
+  const auto [stopped, error] = std::from_chars(begin, begin + token_key_.size(), token_index_);
+  if (error != std::errc{}) return;
+  const auto digits = static_cast<std::size_t>(stopped - begin);
+  if (digits == token_key_.size())
+    token_key_ = reverse_ ? "\xff" : "";  // an index alone begins with the first row that has it
+  else if (*stopped == '.')
+    token_key_.erase(0, digits + 1);
+}
+
+bool Page::is_visible(const model::Variable& row) {
+  return spend_on_row(call_->budget) && may_use_variable(*call_, "list", row.namespace_, row.path);
+}
+
+bool Page::is_visible(const model::Node&) const { return call_->identity.rights->on_nodes().may("read"); }
+
+bool Page::is_visible_in(const std::string& namespace_) {
+  auto known = visible_.find(namespace_);
+  if (known == visible_.end()) {
+    const bool visible = from_ == From::the_query ? call_->is_listed(namespace_) : call_->may_see(namespace_);
+    known = visible_.emplace(namespace_, visible).first;
+  }
+  return known->second;
+}
+
+bool Page::comes_before(const Place& a, const Place& b) const {
+  if (order_ != Order::by_key && a.index != b.index) return (a.index < b.index) != reverse_;
+  const int order = compare_as_text(a.key, b.key);
+  return reverse_ ? order > 0 : order < 0;
+}
+
+bool Page::is_before_token(const Place& place) const {
+  Key token(token_key_);
+  if (!place.key.namespace_.empty()) {
+    const std::size_t dot = std::min(token.id.find('.'), token.id.size());
+    token = {token.id.substr(0, dot), token.id.substr(std::min(dot + 1, token.id.size()))};
+  }
+  // The state has "prod" before "prod-eu", although "prod-" sorts before "prod.".
+  if (is_in_given_order() && place.key.namespace_ != token.namespace_) return place.key.namespace_ < token.namespace_;
+  return comes_before(place, {token, token_index_});
+}
+
+bool Page::has_place_for(const Place& place) {
+  if (!call_->budget.spend(offered_row_steps)) is_complete_ = true;
+  if (is_complete_ || (skips_ && is_before_token(place))) return false;
+  if (failed_ && !comes_before(place, failed_->place)) return false;
+  return per_page_ == 0 || kept_.size() <= per_page_ || comes_before(place, kept_.front().place);
+}
+
+// `filtered` is null for a row that is built.
+void Page::take(Entry entry, const describe::JsonShape* filtered) {
+  if (is_in_given_order()) skips_ = false;
+  boost::json::value tree;
+  if (filter_) {
+    if (filtered == nullptr) {
+      tree = entry.built->make();
+      spend_on_json(call_->budget, tree, false);
+    }
+    const auto row = filtered == nullptr ? describe::view_of(tree) : describe::JsonView{filtered, entry.shown.at};
+    auto said = filter_->matches(row, call_->view.state(), call_->budget);
+    if (!said) {
+      error_ = std::move(said.error());
+      failed_ = std::move(entry);
+      is_complete_ = is_in_given_order();
+      return;
+    }
+    if (!*said) return;
+  }
+  if (!is_in_given_order()) return keep(std::move(entry));
+  if (!tree.is_null()) entry.shown = describe::view_of(tree);
+  write(entry);
+}
+
+void Page::take_built(const Place& place, std::function<boost::json::value()> make) {
+  auto built =
+      std::make_unique<Built>(Built{std::string(place.key.namespace_), std::string(place.key.id), std::move(make)});
+  const Place own{{built->namespace_, built->id}, place.index};
+  take({own, {}, std::move(built)}, nullptr);
+}
+
+void Page::keep(Entry entry) {
+  const auto by_place = [this](const Entry& a, const Entry& b) { return comes_before(a.place, b.place); };
+  const bool replaces = per_page_ != 0 && kept_.size() > per_page_;
+  call_->budget.spend(kept_row_cost.steps, replaces ? 0 : kept_row_cost.bytes);
+  if (replaces) {
+    std::ranges::pop_heap(kept_, by_place);
+    kept_.pop_back();
+  }
+  kept_.push_back(std::move(entry));
+  if (per_page_ != 0) std::ranges::push_heap(kept_, by_place);
+}
+
+// The row after a full page becomes the token.
+void Page::write(const Entry& entry) {
+  if (per_page_ != 0 && list_.size() == per_page_) {
+    const Key& key = entry.place.key;
+    next_token_ = order_ == Order::by_key ? "" : fmt::format("{}.", entry.place.index);
+    *next_token_ += fmt::format("{}{}{}", key.namespace_, key.namespace_.empty() ? "" : ".", key.id);
+    is_complete_ = true;
+  } else if (entry.shown.shape != nullptr) {
+    is_complete_ = !list_.add(entry.shown);
+  } else {
+    const boost::json::value tree = entry.built->make();
+    is_complete_ = !spend_on_json(call_->budget, tree, false) || !list_.add(describe::view_of(tree));
+  }
+}
+
+Answer Page::answer(const Call& call) {
+  std::ranges::sort(kept_, [this](const Entry& a, const Entry& b) { return comes_before(a.place, b.place); });
+  for (const Entry& entry : kept_) {
+    if (is_complete_ || (failed_ && comes_before(failed_->place, entry.place))) break;
+    write(entry);
+  }
+  if (call.budget.is_used_up()) return over_budget(call.budget);
+  if (failed_ && !next_token_) return failure(400, "failed to read result page: " + error_);
+  Answer out = list_.answer();
+  if (next_token_) out.headers["X-Nomad-NextToken"] = std::move(*next_token_);
+  return out;
+}
+
+}  // namespace core::api

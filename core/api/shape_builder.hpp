@@ -1,0 +1,55 @@
+// Short ways to write down shapes (core/describe/json_shape.hpp) over the model's rows. The folder's own.
+#pragma once
+
+#include <initializer_list>
+#include <string_view>
+#include <utility>
+
+#include "core/describe/json_shape.hpp"
+
+namespace core::api {
+
+template <class T>
+describe::JsonShape plain_shape() {
+  return describe::shape_of(describe::type_of<T>());
+}
+
+/// A member of `Row` that `get(row, scratch)` points to. `get` captures nothing.
+template <class Row, class Get>
+describe::JsonShape found_member(std::string_view name, describe::JsonShape shape, Get /*get*/) {
+  return describe::computed(name, std::move(shape), [](const void* row, describe::JsonScratch& scratch) -> const void* {
+    return Get{}(*static_cast<const Row*>(row), scratch);
+  });
+}
+
+/// A member of `Row` whose JSON `make(row)` builds. `make` captures nothing.
+template <class Row, class Make>
+describe::JsonShape built_member(std::string_view name, Make /*make*/) {
+  return describe::computed(name, describe::tree_shape(), [](const void* row, describe::JsonScratch& scratch) {
+    return scratch.hold(Make{}(*static_cast<const Row*>(row)));
+  });
+}
+
+inline describe::JsonShape null_member(std::string_view name) {
+  return describe::computed(name, describe::tree_shape(),
+                            [](const void*, describe::JsonScratch&) -> const void* { return nullptr; });
+}
+
+/// Adds these members of `from`. A stub shows them even when they are empty.
+inline void pick_members(describe::JsonShape& to, describe::JsonShape& from,
+                         std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) {
+    to.add(from.member(name));
+    to.parts.back().omit_empty = false;
+  }
+}
+
+/// `make(choices...)`, made when it is first asked for and never freed: other threads may read it while the process
+/// exits.
+template <auto make, auto... choices>
+const describe::JsonShape& made_once() {
+  static const describe::JsonShape& shape = *new describe::JsonShape(make(choices...));
+  return shape;
+}
+
+}  // namespace core::api
