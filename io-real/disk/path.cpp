@@ -40,8 +40,6 @@ std::string_view parent_of(std::string_view path) {
   return slash == std::string_view::npos ? std::string_view{} : path.substr(0, slash);
 }
 
-bool cannot_sync_folders(int error) { return error == EINVAL || error == ENOTSUP || error == EBADF; }
-
 bool is_within(std::string_view path, std::string_view folder) {
   if (folder.empty()) return true;
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');

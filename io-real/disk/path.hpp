@@ -1,6 +1,7 @@
 // Paths of disk effects: relative to the data directory, and never above it.
 #pragma once
 
+#include <cerrno>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,6 @@ bool is_within(std::string_view path, std::string_view folder);
 
 /// Whether a failed fsync of a folder says only that the file system has no such thing (some of FUSE, of networks, of
 /// virtual machines): it does then what it can for names by itself, and another try would change nothing.
-bool cannot_sync_folders(int error);
+inline bool cannot_sync_folders(int error) { return error == EINVAL || error == ENOTSUP || error == EBADF; }
 
 }  // namespace io_real::disk

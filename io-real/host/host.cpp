@@ -30,6 +30,7 @@
 #include "io-real/host/recover.hpp"
 #include "io-real/host/secrets_folder.hpp"
 #include "io-real/host/signals.hpp"
+#include "io-real/host/supervisor_program.hpp"
 #include "io-real/host/supervisors.hpp"
 #include "io-real/host/task_files.hpp"
 #include "io-real/host/usage.hpp"
@@ -69,7 +70,8 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
              .use_cgroups = config_.use_cgroups,
              .cgroup_parent = config_.cgroup_parent,
              .cgroup_mounts = find_cgroup_mounts(),
-             .open_files = config_.task_open_files},
+             .open_files = config_.task_open_files,
+             .supervisor = open_supervisor_program()},
         programs_(loop),
         workers_(worker_threads) {
     for (std::size_t i = 0; i < lanes; ++i) lanes_.emplace_back(workers_.get_executor());

@@ -21,6 +21,7 @@
 #include "io-real/host/recover.hpp"
 #include "io-real/host/spawn.hpp"
 #include "io-real/host/supervise.hpp"
+#include "io-real/host/supervisor_program.hpp"
 #include "io-real/host/supervisor_spec.hpp"
 #include "io-real/host/task_record.hpp"
 #include "io-real/host/task_root.hpp"
@@ -245,8 +246,9 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, const StartTas
   if (!report_end) return refuse_for_now();
   pid_t pid = 0;
   // Its allocation and task are for those who look at the list of processes, its record for those who ask whose it is.
-  if (const int failed = spawn_helper({supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
-                                      {memory.get(), report_end.get(), -1}, pid);
+  if (const int failed =
+          spawn_supervisor(pad.supervisor, {supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
+                           memory, report_end, pid);
       failed != 0)
     return refuse(errno_text("supervisor", failed), may_pass(failed));
   launched.process = open_child(pid);

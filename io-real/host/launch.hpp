@@ -28,6 +28,7 @@ struct LaunchPad {
   std::string cgroup_parent;
   CgroupMounts cgroup_mounts;
   std::uint64_t open_files = 0;  // Host::Config::task_open_files
+  Fd supervisor{};               // open_supervisor_program()
 };
 
 struct LaunchError {

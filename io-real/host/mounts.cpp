@@ -1,7 +1,12 @@
 #include "io-real/host/mounts.hpp"
-#include "io-real/host/files.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
+
+#include "io-real/host/files.hpp"
 
 namespace io_real::host {
 namespace {
@@ -38,6 +43,25 @@ std::vector<Mount> parse_mountinfo(std::string_view text) {
     mounts.push_back(mount);
   }
   return mounts;
+}
+
+std::string mountinfo_as_far_as(int descriptor) {
+  struct statx status{};
+  const bool is_known = ::statx(descriptor, "", AT_EMPTY_PATH, STATX_MNT_ID, &status) == 0 &&
+                        (status.stx_mask & STATX_MNT_ID) != 0;  // since Linux 5.8
+  const std::string line_start = '\n' + std::to_string(status.stx_mnt_id) + ' ';
+  const Fd file(::open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
+  std::string text = "\n";
+  char buffer[1024];
+  std::size_t line = std::string::npos;
+  for (ssize_t count = 0; file && (count = ::read(file.get(), buffer, sizeof buffer)) > 0;) {
+    const std::size_t from = text.size() - std::min(text.size(), line_start.size());
+    text.append(buffer, static_cast<std::size_t>(count));
+    if (is_known && line == std::string::npos) line = text.find(line_start, from);
+    if (line == std::string::npos) continue;
+    if (const auto end = text.find('\n', line + 1); end != std::string::npos) return text.substr(0, end + 1);
+  }
+  return text;
 }
 
 std::string unescape_mount_path(std::string_view path) {

@@ -22,6 +22,10 @@ struct Mount {
 /// The lines of /proc/self/mountinfo, in their order: of two at one point, the later lies on top. Views into the text.
 std::vector<Mount> parse_mountinfo(std::string_view text);
 
+/// The text of /proc/self/mountinfo, at least up to the line of the mount that holds this descriptor's file. Each task
+/// adds a line, so reading all of them for each task would take quadratic time.
+std::string mountinfo_as_far_as(int descriptor);
+
 /// A path of it as it is: spaces and the like are written as "\\040".
 std::string unescape_mount_path(std::string_view path);
 

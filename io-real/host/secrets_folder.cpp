@@ -32,8 +32,8 @@ mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 
 
 // A container engine finds the folder by its path. Where the agent's mounts are its own, as those of an agent in a
 // container or of a service with PrivateTmp are, the engine would find the empty folder beneath.
-bool is_seen_by_others(const fs::path& path) {
-  const auto text = read_small_file("/proc/self/mountinfo").value_or("");
+bool is_seen_by_others(const Fd& folder, const fs::path& path) {
+  const std::string text = mountinfo_as_far_as(folder.get());
   std::error_code error;
   const std::string real = fs::canonical(path, error).string();
   if (error) return false;
@@ -98,7 +98,7 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
   const Fd& folder = opened.fd();
   if (!folder) return errno_text("open " + path.string(), errno);
   if (!is_new) return "";
-  if (::geteuid() == 0 && is_seen_by_others(path)) {
+  if (::geteuid() == 0 && is_seen_by_others(folder, path)) {
     if (!replace_file(link_to(folder) + '/' + size_file, text_of(wanted), false))
       return errno_text("write " + path.string(), errno);
     if (put_memory(folder, wanted)) return "";

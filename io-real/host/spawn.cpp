@@ -6,6 +6,7 @@
 
 #include <csignal>
 #include <cstdlib>
+#include <utility>
 
 #include "io-real/host/files.hpp"
 
@@ -44,6 +45,11 @@ Fd memory_file(const std::string& bytes) {
 
 int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                  HelperSignals signals) {
+  return spawn_program("/proc/self/exe", std::move(args), descriptors, pid, signals);
+}
+
+int spawn_program(const char* path, std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
+                  HelperSignals signals) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
   if (const int error = add_files(files, descriptors); error != 0) {
@@ -66,7 +72,7 @@ int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descr
   const char* const library_path = ::getenv("LD_LIBRARY_PATH");
   if (library_path != nullptr) libraries += library_path;
   char* env[] = {library_path != nullptr ? libraries.data() : nullptr, nullptr};
-  const int error = ::posix_spawn(&pid, "/proc/self/exe", &files, &attributes, argv.data(), env);
+  const int error = ::posix_spawn(&pid, path, &files, &attributes, argv.data(), env);
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
   return error;

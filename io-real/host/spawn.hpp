@@ -27,4 +27,8 @@ enum class HelperSignals { blocked, taken };
 int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                  HelperSignals signals = HelperSignals::blocked);
 
+/// The same for another program. `path` is looked up when the descriptors are in their places.
+int spawn_program(const char* path, std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
+                  HelperSignals signals);
+
 }  // namespace io_real::host

@@ -1,5 +1,5 @@
-// The supervisor: a small process of ours between the agent and one task, which outlives the agent. It is the agent's
-// own program executed again with `__supervise`, in a session of its own.
+// The supervisor: a small process of ours between the agent and one task, which outlives the agent. It is a small
+// program that the agent carries within itself (supervisor_program.hpp), in a session of its own.
 //
 // It writes the task's output to rotated files, waits for the task, ends what the task left behind, and records how it
 // ended (task_record.hpp). It listens to one order only, a queued SIGRTMIN whose value is the signal for the task's
