@@ -1,13 +1,25 @@
 #include "io-real/loop/workers.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <chrono>
 #include <system_error>
 #include <utility>
 
+#include "io-real/loop/memory.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace io_real::loop {
 namespace world = core::world;
+
+namespace {
+
+constexpr std::chrono::seconds idle_before_tidying{1};
+constexpr int tidyings = 3;  // after some work: its result may still be on its way to a client
+constexpr int niceness_of_large_requests = 5;
+
+}  // namespace
 
 Workers::Workers(unsigned threads, Report report)
     : report_(std::move(report)),
@@ -44,16 +56,32 @@ void Workers::carry_out(world::Compute compute) {
   }
 }
 
+void Workers::wait_for_work(std::unique_lock<std::mutex>& lock) {
+  const auto has_work = [this] { return stopping_ || !waiting_.empty(); };
+  for (int done = 0; done < tidyings && !changed_.wait_for(lock, idle_before_tidying, has_work); ++done) {
+    const bool is_first = !std::exchange(was_idle_, true);
+    lock.unlock();
+    return_free_memory();
+    if (is_first) unmap_startup_pages();
+    lock.lock();
+  }
+  changed_.wait(lock, has_work);
+}
+
 void Workers::run() {
   std::unique_lock lock(mutex_);
+  bool has_stepped_back = false;
   while (true) {
     ++idle_;
-    changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
+    wait_for_work(lock);
     --idle_;
     if (stopping_) return;
     auto compute = std::move(waiting_.front());
     waiting_.pop_front();
     lock.unlock();
+    // On Linux this is of one thread. The loop and ordinary requests get a busy processor first.
+    if (compute.pool == world::Pool::large_requests && !std::exchange(has_stepped_back, true)) [[maybe_unused]]
+      const int niceness = ::nice(niceness_of_large_requests);
     compute.work->run();
     report_(world::Computed{compute.token});
     // What the work owns is freed here, not under the lock.

@@ -28,6 +28,8 @@ class Workers {
 
  private:
   void add_thread();
+  /// Meanwhile it gives memory back.
+  void wait_for_work(std::unique_lock<std::mutex>& lock);
   void run();
 
   Report report_;
@@ -36,6 +38,7 @@ class Workers {
   std::deque<core::world::Compute> waiting_;  // guarded by mutex_
   bool stopping_ = false;                     // guarded by mutex_
   std::size_t idle_ = 0;                      // guarded by mutex_
+  bool was_idle_ = false;                     // guarded by mutex_
   std::size_t most_threads_;
   std::vector<std::thread> threads_;
 };
