@@ -15,10 +15,13 @@ import checks
 import cluster
 import dev_agent
 import failover
+import lists
 import programs
 import replicas
+import simulation
 import stopped
 import table
+import tasks
 import tls
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -26,12 +29,13 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 def arguments():
     groups = ["sim", "raft", "cluster", "failover", "replicas", "stopped", "tls", "scheduler", "state", "codec", "dev",
-              "checks"]
+              "checks", "lists", "tasks"]
     parser = argparse.ArgumentParser(prog="scripts/benchmarks", description="Measures and prints a table.")
     parser.add_argument("groups", nargs="*", metavar="GROUP", help=f"some of: {' '.join(groups)} (all)")
     parser.add_argument("--json", metavar="FILE", help="also write the numbers to FILE")
     parser.add_argument("--bin", metavar="FOLDER", default=str(ROOT / "build/release/bin"), help="where the programs are")
-    parser.add_argument("--other", metavar="PROGRAM", help="another Nomad, measured beside this one (checks)")
+    parser.add_argument("--other", metavar="PROGRAM", help="another Nomad, measured beside this one (checks, lists, tasks)")
+    parser.add_argument("--other-sim", metavar="PROGRAM", help="the bench_sim of another commit, run beside ours (sim)")
     parser.add_argument("--other-scheduler", metavar="PROGRAM",
                         help="the test program of Nomad's package scheduler/benchmarks, run beside ours (scheduler)")
     given = parser.parse_args()
@@ -81,11 +85,17 @@ def measure(group, binaries, folder, given):
         return tls.measure(nomad, tool, folder)
     if group == "checks":
         return checks.measure(nomad, folder, given.other)
+    if group == "lists":
+        return lists.measure(nomad, folder, given.other)
+    if group == "tasks":
+        return tasks.measure(nomad, folder, given.other)
+    if group == "sim":
+        return simulation.measure(os.path.join(binaries, "bench_sim"), given.other_sim)
     if group == "dev":
         return dev_agent.measure(nomad, folder)
     if group == "scheduler":
         return programs.scheduler(binaries, given.other_scheduler)
-    of_programs = {"sim": programs.simulator, "raft": programs.raft, "state": programs.state, "codec": programs.codec}
+    of_programs = {"raft": programs.raft, "state": programs.state, "codec": programs.codec}
     return of_programs[group](binaries)
 
 

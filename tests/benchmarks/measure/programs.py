@@ -1,9 +1,7 @@
 """The benchmark programs: run one, read its JSON, make rows of it."""
-import dataclasses
 import json
 import os
 import re
-import resource
 import subprocess
 
 from table import Row
@@ -122,35 +120,3 @@ def codec(programs):
         ("encode_value/register_job", "bytes_per_second", "encoding a job registration", rate),
         ("decode_value/register_job", "bytes_per_second", "decoding a job registration", rate),
     ])
-
-
-def cpu_of_children():
-    """Seconds of CPU of all processes that have ended."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
-
-
-def simulated(programs, clients, seconds, what, make):
-    """One row from one simulated cluster; make(result) gives what is measured."""
-    command = ["bench_sim", str(clients), str(seconds)]
-    row = Row(f"simulated, one thread: 5 servers{f' + {clients:,} clients' if clients else ' alone'}, {what}",
-              "build/release/bin/" + " ".join(command))
-    before = cpu_of_children()
-    try:
-        result = json.loads(run([os.path.join(programs, command[0]), *command[1:]]).splitlines()[-1])
-    except Failed as failure:
-        return dataclasses.replace(row, note=str(failure))
-    took = f"{result['virtual_seconds']:.0f} s in {result['wall_seconds']:.2f} s, {cpu_of_children() - before:.2f} s of CPU"
-    return dataclasses.replace(row, note=took, **make(result))
-
-
-def simulator(programs):
-    def times(result):
-        return {"value": result["times_real_time"], "unit": "×"}
-
-    def node_seconds(result):
-        return {"value": result["node_seconds_per_second"], "unit": "/s"}
-
-    return [simulated(programs, 1000, 180, "node-seconds a second", node_seconds),
-            simulated(programs, 0, 600, "times real time", times),
-            simulated(programs, 10000, 180, "times real time", times)]

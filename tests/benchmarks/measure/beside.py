@@ -1,0 +1,120 @@
+"""Figures of one `agent -dev` beside those of another Nomad, as rows with a ratio."""
+
+from __future__ import annotations
+
+import dataclasses
+import http.client
+import json
+import os
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import agents
+from programs import Failed
+from table import Row, with_unit
+
+# Probes for clouds' metadata addresses are of no use here, and may wait for long.
+NO_CLOUDS = 'options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }'
+# Neither program spends its time on debug lines, waits for room on the node, or collects allocations meanwhile.
+CONFIGURATION = f"""
+log_level = "WARN"
+client {{
+  {NO_CLOUDS}
+  cpu_total_compute = 100000
+  gc_max_allocs = 5000
+  gc_disk_usage_threshold = 100
+}}
+plugin "raw_exec" {{
+  config {{
+    enabled = true
+  }}
+}}
+"""
+
+
+@dataclasses.dataclass(frozen=True)
+class Figure:
+    what: str
+    unit: str
+    less_is_better: bool = True
+
+
+Figures = dict[Figure, float]
+
+
+class Connection:
+    """One HTTP connection that stays open. Anything but status 200 is a failure."""
+
+    def __init__(self, port: int) -> None:
+        self.http = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
+        self.headers: dict[str, str] = {}
+        self.index = 0  # of the last answer
+        self.next_token = ""
+
+    def ask(self, method: str, path: str, body: str | None = None) -> bytes:
+        try:
+            self.http.request(method, path, body and body.encode(), self.headers)
+            answer = self.http.getresponse()
+            text = answer.read()
+        except http.client.HTTPException as error:
+            raise Failed(f"{method} {path}: {error!r}") from error
+        if answer.status != 200:
+            raise Failed(f"{method} {path}: {answer.status} {text[:200]!r}")
+        self.index = int(answer.getheader("X-Nomad-Index", "0"))
+        self.next_token = answer.getheader("X-Nomad-NextToken", "")
+        return text
+
+    def get(self, path: str) -> Any:
+        return json.loads(self.ask("GET", path))
+
+    def milliseconds(self, method: str, path: str, body: str | None = None) -> float:
+        began = time.perf_counter()
+        self.ask(method, path, body)
+        return (time.perf_counter() - began) * 1e3
+
+
+def job(name: str, kind: str, count: int, command: list[str]) -> str:
+    task = {"Name": "task", "Driver": "raw_exec", "Config": {"command": command[0], "args": command[1:]},
+            "Resources": {"CPU": 1, "MemoryMB": 10}}
+    group = {"Name": "group", "Count": count, "EphemeralDisk": {"SizeMB": 10},
+             "Tasks": [task | {"LogConfig": {"MaxFiles": 1, "MaxFileSizeMB": 1}}]}
+    return json.dumps({"Job": {"ID": name, "Name": name, "Type": kind, "Datacenters": ["*"], "TaskGroups": [group]}})
+
+
+@contextmanager
+def ready_agent(program: str, folder: str) -> Iterator[tuple[agents.Agent, int]]:
+    """An `agent -dev` whose node is ready, and its process ID."""
+    with agents.Agent(program, folder, "dev", ["-dev"], CONFIGURATION) as agent:
+        agent.start()
+        agents.wait_until([agent], "a ready node",
+                          lambda: any(node["Status"] == "ready" for node in agent.ask("GET", "/v1/nodes")[1] or []))
+        assert agent.process is not None
+        yield agent, agent.process.pid
+
+
+def row_of(figure: Figure, command: str, ours: float, other: float | None) -> Row:
+    """With another program's figure the value is the ratio: how many times better ours is."""
+    if other is None:
+        return Row(figure.what, command, ours, figure.unit, less_is_better=figure.less_is_better)
+    both = f"{with_unit(ours, figure.unit)} here, {with_unit(other, figure.unit)} there"
+    if min(ours, other) <= 0:
+        return Row(figure.what, command, note=f"no ratio of {both}")
+    return Row(f"{figure.what}: times better than the other", command,
+               other / ours if figure.less_is_better else ours / other, "×", both)
+
+
+def compared(what: str, command: str, measure: Callable[[str], Figures], ours: str, other: str | None) -> list[Row]:
+    """Runs `measure` with our program, and then with the other."""
+    try:
+        here = measure(ours)
+    except (Failed, OSError) as failure:
+        return [Row(what, command, note=str(failure))]
+    there: Figures = {}
+    failed = []
+    try:
+        there = measure(other) if other else {}
+    except (Failed, OSError) as failure:
+        failed.append(Row(f"{what}, with {os.path.basename(other or '')}", command, note=str(failure)))
+    return [row_of(figure, command, value, there.get(figure)) for figure, value in here.items()] + failed

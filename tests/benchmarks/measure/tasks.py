@@ -1,0 +1,168 @@
+"""Tasks on one `agent -dev`: short batch jobs, the memory of an idle agent, of a running task and of an ended job.
+
+Processor time is that of the agent and of all processes that it has started, the tasks among them. The memory of a task is
+how much the proportional set (PSS) and the page tables of the agent and all its helper processes grow; the task's own
+process is left out.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import agents
+import beside
+import dev_agent
+from beside import Connection, Figure, Figures
+from programs import Failed
+from table import Row
+
+COMMAND = "scripts/benchmarks tasks"
+BATCH_JOBS = 200
+RUNNING_TASKS = 40
+ENDED_JOBS = 1_000
+IDLE_SECONDS = 5
+
+IDLE = Figure(f"`agent -dev`: resident memory after {IDLE_SECONDS} s idle", "MiB")
+RATE = Figure(f"{BATCH_JOBS} batch jobs through `agent -dev`: jobs a second", "/s", False)
+CPU = Figure("... processor time, with all helper processes", "s")
+TASK = Figure(f"memory for each of {RUNNING_TASKS} running tasks, with their helper processes", "MiB")
+ENDED = Figure("memory that an ended batch job keeps in a server", "KiB")
+
+
+def stat_fields(pid: int) -> list[str]:
+    """Of proc(5), from the third on."""
+    with open(f"/proc/{pid}/stat") as line:
+        return line.read().rpartition(")")[2].split()
+
+
+def family(pid: int) -> list[int]:
+    """The process and all its descendants."""
+    children: dict[int, list[int]] = {}
+    for other in map(int, filter(str.isdigit, os.listdir("/proc"))):
+        try:
+            children.setdefault(int(stat_fields(other)[1]), []).append(other)
+        except OSError:
+            continue
+    found = [pid]
+    for member in found:
+        found += children.get(member, [])
+    return found
+
+
+def family_cpu_seconds(pid: int) -> float:
+    """What a process has used is its parent's once it has ended and was waited for."""
+    ticks = 0
+    for member in family(pid):
+        try:
+            ticks += sum(map(int, stat_fields(member)[11:15]))
+        except OSError:
+            continue
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def family_mebibytes(pid: int) -> float:
+    total = 0
+    for member in family(pid):
+        with open(f"/proc/{member}/comm") as name:
+            if name.read() == "sleep\n":
+                continue
+        total += dev_agent.kibibytes(f"/proc/{member}/smaps_rollup", "Pss")
+        total += dev_agent.kibibytes(f"/proc/{member}/status", "VmPTE")
+    return total / 1024
+
+
+def run_batch_jobs(agent: agents.Agent, numbers: range) -> float:
+    """Seconds from the first registration until all jobs have ended."""
+    def some(part: range) -> None:
+        own = Connection(agent.http)
+        for number in part:
+            own.ask("PUT", "/v1/jobs", beside.job(f"batch-{number:05}", "batch", 1, ["/bin/true"]))
+
+    connection = Connection(agent.http)
+    began = time.monotonic()
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(some, [numbers[first::4] for first in range(4)]))
+    # Rarely enough that the questions cost either agent little.
+    while connection.get("/v1/jobs?per_page=1&filter=Status+!%3D+dead"):
+        if time.monotonic() - began > 240:
+            raise Failed("waited 240 s for the batch jobs to end")
+        time.sleep(max(0.02, (time.monotonic() - began) / 50))
+    return time.monotonic() - began
+
+
+def require_complete(agent: agents.Agent, count: int) -> None:
+    allocs = Connection(agent.http).get("/v1/allocations?task_states=false")
+    if (found := sum(alloc["ClientStatus"] == "complete" for alloc in allocs)) != count:
+        raise Failed(f"{found} allocations are complete, wanted {count}")
+
+
+def batch(program: str, folder: str) -> Figures:
+    with beside.ready_agent(program, folder) as (agent, pid):
+        time.sleep(IDLE_SECONDS)
+        idle, before = dev_agent.memory(pid)[0], family_cpu_seconds(pid)
+        took = run_batch_jobs(agent, range(BATCH_JOBS))
+        used = family_cpu_seconds(pid) - before
+        require_complete(agent, BATCH_JOBS)
+        return {RATE: BATCH_JOBS / took, CPU: used, IDLE: idle}
+
+
+def running(program: str, folder: str) -> Figures:
+    with beside.ready_agent(program, folder) as (agent, pid):
+        connection = Connection(agent.http)
+
+        def with_tasks(name: str, count: int) -> float:
+            connection.ask("PUT", "/v1/jobs", beside.job(name, "service", count, ["/bin/sleep", "120"]))
+            path = f"/v1/job/{name}/allocations"
+            agents.wait_until([agent], "the tasks to run", pause=0.1, patience=90,
+                              condition=lambda: sum(one["ClientStatus"] == "running" for one in connection.get(path)) == count)
+            time.sleep(2)
+            return family_mebibytes(pid)
+
+        # The first task also pages in the code that starts tasks.
+        before = with_tasks("first", 1)
+        grown = with_tasks("more", RUNNING_TASKS) - before
+        for name in ("first", "more"):
+            connection.ask("DELETE", f"/v1/job/{name}")
+        agents.wait_until([agent], "the tasks to end", lambda: len(family(pid)) == 1, pause=0.2)
+        return {TASK: grown / RUNNING_TASKS}
+
+
+def ended(program: str, folder: str, ours: str) -> Figures:
+    """The server is a process of its own. Its growth includes the Raft entries that it keeps in memory."""
+    quiet = 'log_level = "WARN"\nbind_addr = "127.0.0.1"\n'
+    advertise = 'advertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
+    data = os.path.join(folder, "ended-" + ("ours" if program == ours else "other"))
+    server = agents.Agent(program, folder, "server", ["-server", "-bootstrap-expect=1", f"-data-dir={data}/server"],
+                          quiet + advertise)
+    client = agents.Agent(program, folder, "client", ["-client", f"-servers=127.0.0.1:{server.rpc}", f"-data-dir={data}/client"],
+                          beside.CONFIGURATION + 'bind_addr = "127.0.0.1"\n' + advertise)
+    # Nomad runs some ten jobs a second.
+    count = ENDED_JOBS if program == ours else ENDED_JOBS // 5
+    with server, client:
+        server.start()
+        client.start()
+        agents.wait_until([server, client], "a ready node", patience=60,
+                          condition=lambda: any(one["Status"] == "ready" for one in server.ask("GET", "/v1/nodes")[1] or []))
+        assert server.process is not None
+
+        def after(numbers: range) -> int:
+            for first in range(0, len(numbers), 100):
+                run_batch_jobs(server, numbers[first:first + 100])
+            time.sleep(2)
+            return int(dev_agent.kibibytes(f"/proc/{server.process.pid}/status", "RssAnon"))
+
+        first_jobs = count // 5
+        before = after(range(first_jobs))
+        grown = after(range(first_jobs, first_jobs + count)) - before
+        require_complete(server, first_jobs + count)
+        # The secrets folders are mounts, which go with their allocations.
+        Connection(client.http).ask("GET", "/v1/client/gc")
+        return {ENDED: grown / count}
+
+
+def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
+    return (beside.compared("batch jobs", COMMAND, lambda program: batch(program, folder), nomad, other)
+            + beside.compared(TASK.what, COMMAND, lambda program: running(program, folder), nomad, other)
+            + beside.compared(ENDED.what, COMMAND, lambda program: ended(program, folder, nomad), nomad, other))
