@@ -43,7 +43,8 @@ endif()
 # What users write or upload: filters, cron specs, task records, saved states, templates. The listed sources are
 # instrumented. A usual library below them may hold the same functions: the linker takes the first, instrumented ones.
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  set(parser_filter core/api/search/filter.cpp core/api/search/filter_parse.cpp core/api/query.cpp core/base/utf8.cpp)
+  set(parser_filter core/api/search/filter.cpp core/api/search/filter_parse.cpp core/api/search/filter_value.cpp
+    core/api/costs.cpp core/api/query.cpp core/base/utf8.cpp)
   set(parser_cron core/cron/cron.cpp core/cron/zone.cpp core/cron/zones.cpp)
   set(parser_record io-real/host/task_record.cpp)
   set(parser_archive core/server/archive.cpp core/server/entries.cpp core/server/snapshots.cpp core/server/tar.cpp

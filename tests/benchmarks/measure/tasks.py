@@ -7,9 +7,12 @@ process is left out.
 
 from __future__ import annotations
 
+import ctypes
 import os
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 
 import agents
 import beside
@@ -23,6 +26,7 @@ BATCH_JOBS = 200
 RUNNING_TASKS = 40
 ENDED_JOBS = 1_000
 IDLE_SECONDS = 5
+MNT_DETACH = 2
 
 IDLE = Figure(f"`agent -dev`: resident memory after {IDLE_SECONDS} s idle", "MiB")
 RATE = Figure(f"{BATCH_JOBS} batch jobs through `agent -dev`: jobs a second", "/s", False)
@@ -129,18 +133,31 @@ def running(program: str, folder: str) -> Figures:
         return {TASK: grown / RUNNING_TASKS}
 
 
+@contextmanager
+def unmounted_afterwards(folder: str) -> Iterator[None]:
+    """A client that stops leaves the secrets folders of its allocations mounted."""
+    try:
+        yield
+    finally:
+        with open("/proc/self/mounts") as lines:
+            points = [line.split()[1].replace("\\040", " ") for line in lines]
+        library = ctypes.CDLL(None)
+        for point in reversed(points):
+            if point.startswith(os.path.realpath(folder) + "/"):
+                library.umount2(point.encode(), MNT_DETACH)
+
+
 def ended(program: str, folder: str, ours: str) -> Figures:
     """The server is a process of its own. Its growth includes the Raft entries that it keeps in memory."""
-    quiet = 'log_level = "WARN"\nbind_addr = "127.0.0.1"\n'
-    advertise = 'advertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
+    loopback = 'bind_addr = "127.0.0.1"\nadvertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
     data = os.path.join(folder, "ended-" + ("ours" if program == ours else "other"))
     server = agents.Agent(program, folder, "server", ["-server", "-bootstrap-expect=1", f"-data-dir={data}/server"],
-                          quiet + advertise)
+                          'log_level = "WARN"\n' + loopback)
     client = agents.Agent(program, folder, "client", ["-client", f"-servers=127.0.0.1:{server.rpc}", f"-data-dir={data}/client"],
-                          beside.CONFIGURATION + 'bind_addr = "127.0.0.1"\n' + advertise)
+                          beside.CONFIGURATION + loopback)
     # Nomad runs some ten jobs a second.
-    count = ENDED_JOBS if program == ours else ENDED_JOBS // 5
-    with server, client:
+    count = ENDED_JOBS if program == ours else ENDED_JOBS // 10
+    with unmounted_afterwards(data), server, client:
         server.start()
         client.start()
         agents.wait_until([server, client], "a ready node", patience=60,
@@ -157,8 +174,6 @@ def ended(program: str, folder: str, ours: str) -> Figures:
         before = after(range(first_jobs))
         grown = after(range(first_jobs, first_jobs + count)) - before
         require_complete(server, first_jobs + count)
-        # The secrets folders are mounts, which go with their allocations.
-        Connection(client.http).ask("GET", "/v1/client/gc")
         return {ENDED: grown / count}
 
 
