@@ -23,7 +23,7 @@ target_sources(simulator
     checkers/check_restarts.cpp checkers/check_verdicts.cpp checkers/listings.cpp checkers/service_facts.cpp checkers/task_environment.cpp
     checkers/task_templates.cpp checkers/trust.cpp checkers/unplaced.cpp checkers/watch.cpp checkers/woken.cpp
     cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/remembered_results.cpp cluster/terminal.cpp cluster/topology.cpp
-    commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/mutant_option.cpp
+    commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/load.cpp commands/mutant_option.cpp
     commands/mutants.cpp commands/progress.cpp commands/replay.cpp commands/replay_input.cpp commands/reporting.cpp
     commands/run.cpp commands/schema.cpp commands/shrink.cpp
     coverage/command_points.cpp coverage/coverage.cpp coverage/event_points.cpp coverage/server_points.cpp
@@ -53,13 +53,14 @@ target_sources(simulator
     search/build_id.hpp search/case.hpp search/ddmin.hpp search/guide.hpp search/hunt.hpp search/keep.hpp search/minimise.hpp
     search/packing.hpp search/points.hpp search/purposes.hpp search/replay_file.hpp search/slim.hpp workload/generated.hpp workload/own_jobs.hpp workload/registers.hpp)
 target_link_libraries(simulator PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state
-  core_wire_protobuf simulator_generated simulator_mutants simulator_promises PRIVATE agent_cli simulator_quick simulator_explore fmt::fmt Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
+  core_wire_protobuf simulator_generated simulator_mutants simulator_promises PRIVATE agent_cli simulator_load simulator_quick simulator_explore fmt::fmt Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION}
     -DOUT=${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp -P ${CMAKE_CURRENT_SOURCE_DIR}/search/build_id.cmake)
 add_dependencies(simulator simulator_build_id)
 
 add_subdirectory(generated)
+add_subdirectory(load)
 add_subdirectory(promises)
 add_subdirectory(quick)
 add_subdirectory(mutants)

@@ -66,6 +66,7 @@ const std::vector<Command>& all() {
       {"explore", "tries every order of events of a few Raft servers, up to so many choices", explore},
       {"gossip", "draws histories of small gossip pools, and checks their laws", gossip},
       {"jobs", "draws jobs and what operators do to them, and checks the servers' promises", jobs},
+      {"load", "runs simulated clients against real servers, and times their heartbeats", generate_load},
       {"mutants", "looks for known bugs that are put in on purpose (preset mutants)", mutants},
   };
   return table;

@@ -45,6 +45,7 @@ int debug(const Invocation& invocation);
 int explore(const Invocation& invocation);
 int gossip(const Invocation& invocation);
 int jobs(const Invocation& invocation);
+int generate_load(const Invocation& invocation);
 int mutants(const Invocation& invocation);
 
 }  // namespace simulator::commands

@@ -1,0 +1,75 @@
+// Production's agent in a simulated world, with its streams taken out of that world and carried by real sockets. All
+// its other effects stay simulated. It reads the frames that pass, to time heartbeats.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/agent/agent.hpp"
+#include "core/wire/rpc/framing.hpp"
+#include "io-sim/world.hpp"
+#include "simulator/load/limit_watch.hpp"
+#include "simulator/load/sockets.hpp"
+#include "simulator/load/tally.hpp"
+
+namespace simulator::load {
+
+/// What all clients of a load share. The world comes last: it holds the clients, which use the rest.
+struct Surroundings {
+  Sockets sockets;
+  Tally tally;
+  LimitWatch limits;
+  io_sim::World world{0, {}};
+};
+
+class NetworkedClient final : public core::world::Machine, private Sockets::Owner {
+ public:
+  NetworkedClient(Surroundings& around, io_sim::NodeId node, core::agent::Config config, std::uint64_t seed)
+      : around_(around), node_(node), agent_(std::move(config), seed) {}
+  ~NetworkedClient() override;
+
+  void handle(core::Now now, const core::world::Event& event, core::world::Effects& effects) override;
+  core::Instant deadline() const override { return arrived_.empty() ? agent_.deadline() : core::Instant{}; }
+
+ private:
+  using CallId = core::wire::rpc::CallId;
+  struct Connection {
+    core::world::StreamId stream;
+    core::Address server;
+    core::WallTime opened;
+    bool is_answered = false;
+    core::wire::rpc::FrameReader sent{true};
+    core::wire::rpc::FrameReader received{false};
+    // The calls that are open, and when the heartbeat left.
+    CallId registration{}, heartbeat{}, watch{};
+    core::WallTime heartbeat_sent{};
+  };
+  using Connections = std::map<Sockets::Socket, Connection>;
+
+  /// False: the effect is the simulated world's.
+  bool carry_out(const core::world::Effect& effect);
+  void open(const core::world::OpenStream& open);
+  void note_sent(Connection& connection, std::string_view bytes);
+  void note_received(Connection& connection, std::string_view bytes, core::WallTime arrived);
+  void set_watch(Connection& connection, CallId call);
+  void forget(Connections::iterator connection);
+  Connections::iterator find(core::world::StreamId stream);
+  void tell(core::world::Event event);
+
+  void connected(Sockets::Socket socket) override;
+  void received(Sockets::Socket socket, std::string_view bytes, core::WallTime arrived) override;
+  void closed(Sockets::Socket socket, std::string reason) override;
+
+  Surroundings& around_;
+  io_sim::NodeId node_;
+  core::agent::Agent agent_;
+  Connections connections_;
+  std::vector<core::world::Event> arrived_;  // the agent gets them when the world next wakes this machine
+  std::uint32_t watches_ = 0;                // connections with an open watch
+  bool is_registered_ = false;
+};
+
+}  // namespace simulator::load

@@ -1,0 +1,36 @@
+// What the clients of a load have seen, and its text.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/time.hpp"
+#include "core/world/work.hpp"
+
+namespace simulator::load {
+
+struct Tally {
+  std::uint64_t clients = 0;
+  std::uint64_t registered = 0;
+  std::uint64_t watching = 0;  // clients that wait at a server for allocations
+  std::uint64_t tasks_started = 0;
+  std::uint64_t tasks_ended = 0;
+  std::vector<core::Duration> heartbeats;  // from the call to its answer
+  std::uint64_t heartbeats_failed = 0;
+  std::uint64_t connections_lost = 0;
+  core::Duration longest_lag{};                   // of the simulated hosts behind real time
+  std::map<std::string, std::uint64_t> problems;  // the clients' warnings and errors
+
+  void note(const core::world::Logged& line);
+  /// The problem that was logged most often; empty when there was none.
+  std::string commonest_problem() const;
+};
+
+/// One line, of the heartbeats from number `first_heartbeat` on.
+std::string progress_line(const Tally& tally, core::Duration elapsed, std::size_t first_heartbeat, bool as_json);
+/// With this process's own CPU time and memory.
+std::string summary(const Tally& tally, core::Duration elapsed, bool as_json);
+
+}  // namespace simulator::load
