@@ -63,7 +63,7 @@ std::string check_fit(const state::State& state, const model::Node& node, const 
   for (const model::Allocation* placement : part.placements) replaced.insert(placement->id);
   std::vector<const model::Allocation*> proposed = part.placements;
   std::vector<const model::Allocation*> others;
-  state.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+  state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->client_terminal() || replaced.contains(alloc->id)) return true;
     (alloc->server_terminal() ? others : proposed).push_back(alloc.get());
     return true;

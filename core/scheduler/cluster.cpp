@@ -105,7 +105,7 @@ std::string_view Cluster::stopping_named(std::string_view name) const {
 
 void Cluster::load(Slot& slot) {
   slot.loaded = true;
-  snapshot_->allocs_of_node(slot.node->id, [&](const state::Ref<model::Allocation>& alloc) {
+  snapshot_->live_allocs_of_node(slot.node->id, [&](const state::Ref<model::Allocation>& alloc) {
     if (!holds_room(*alloc)) return true;
     const Capacity held = used_by(alloc->allocated_resources);
     slot.used += held;
@@ -178,7 +178,7 @@ void Cluster::place_elsewhere(const model::Node& node, std::string_view alloc_id
 Holdings& Cluster::holdings(SlotIndex index) {
   if (const auto at = holdings_.find(index); at != holdings_.end()) return at->second;
   Holdings& made = holdings_.emplace(index, Holdings(*slots_[index].node)).first->second;
-  snapshot_->allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
+  snapshot_->live_allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
     if (holds_room(*alloc)) made.add(alloc->allocated_resources);
     return true;
   });

@@ -27,7 +27,7 @@ double distance(const Capacity& ask, const Capacity& held) {
 // The least important first, and of those whoever holds about what is wanted.
 Preemption::Victims Preemption::candidates(const model::TaskGroup& group, SlotIndex slot) const {
   Victims out;
-  snapshot_->allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
+  snapshot_->live_allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool is_own = alloc->namespace_ == job_->namespace_ && alloc->job_id == job_->id;
     if (!alloc->terminal() && !is_own && !cluster_->is_stopped(*alloc) &&
         priority_of(*alloc) + least_difference <= job_->priority)
@@ -79,7 +79,7 @@ std::optional<Preemption::Victims> Preemption::evict_until_it_fits(Selector& sel
 std::optional<Preemption::Room> Preemption::find_room(Selector& selector, const model::TaskGroup& group,
                                                       SlotIndex slot) {
   Victims stopping;
-  snapshot_->allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
+  snapshot_->live_allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
     if (is_stopping(*alloc)) stopping.push_back(alloc);
     return true;
   });

@@ -51,7 +51,7 @@ void VolumePlan::place(const std::string& node_id, const model::TaskGroup& group
 std::vector<VolumePlan::User> VolumePlan::users_on(const std::string& node_id, const Stopped& stopped) const {
   std::vector<User> out;
   if (const auto placed = placed_.find(node_id); placed != placed_.end()) out = placed->second;
-  snapshot_->allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
+  snapshot_->live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->terminal() || (is_own(*alloc) && stopped.contains(alloc->id))) return true;
     out.push_back({alloc->namespace_, is_own(*alloc) ? std::string_view(alloc->task_group) : std::string_view(),
                    model::volume_uses(*alloc, "host"), model::volume_uses(*alloc, "csi")});

@@ -86,8 +86,8 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
   const bool late = drain.is_over(now.wall);
   std::vector<state::Ref<model::Allocation>> last;
   bool others = false;
-  leader_.state().allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->client_terminal() || alloc->job == nullptr) return true;
+  leader_.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->job == nullptr) return true;
     if (alloc->job->type == "system") {
       if (!drain.ignore_system_jobs) last.push_back(alloc);
       return true;

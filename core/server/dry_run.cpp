@@ -7,7 +7,8 @@ namespace core::server {
 scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments) {
   model::SchedulerConfig wanted = state.scheduler_config();
   const auto job = state.job(eval.namespace_, eval.job_id);
-  const auto pool = job != nullptr ? state.node_pool(model::pool_named(job->node_pool)) : nullptr;
+  // Only a pool that is described has settings, and State::node_pool looks for the others on all nodes.
+  const auto pool = job != nullptr ? state.row<state::NodePools>(model::pool_named(job->node_pool)) : nullptr;
   if (pool != nullptr && pool->scheduler_configuration) {
     const model::NodePoolSchedulerConfig& own = *pool->scheduler_configuration;
     if (!own.scheduler_algorithm.empty()) wanted.scheduler_algorithm = own.scheduler_algorithm;

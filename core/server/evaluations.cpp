@@ -74,8 +74,8 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
     out.back().node_id = node.id;
     out.back().node_modify_index = node.modify_index;
   };
-  state.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->client_terminal()) return true;  // one that is stopping may have to be marked lost
+  state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    // Also for one that is stopping, which may have to be marked lost.
     const auto current = state.job(alloc->namespace_, alloc->job_id);
     if (current)
       add(*current);
@@ -83,7 +83,7 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
       add(*alloc->job);
     return true;
   });
-  state.jobs("*", "", [&](const state::Ref<model::Job>& job) {
+  state.hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
     if (follows_nodes(*job)) add(*job);
     return true;
   });

@@ -53,15 +53,19 @@ class Collector {
       : state_(state), now_(now), config_(config) {}
 
   state::DeleteEvals run() {
-    state_.jobs("*", "", [&](const state::Ref<model::Job>& job) {
+    const auto look_at_job = [&](const state::Ref<model::Job>& job) {
       look_at(*job);
       return has_room();
-    });
-    state_.evals("", [&](const state::Ref<model::Evaluation>& eval) {
+    };
+    state_.hot_jobs("*", "", look_at_job);
+    state_.cold_jobs_unchanged_since(state::Aging::whole_job, before(now_, config_.jobs), look_at_job);
+    state_.hot_evals([&](const state::Ref<model::Evaluation>& eval) {
       look_at(*eval);
       return has_room();
     });
-    state_.allocs("", [&](const state::Ref<model::Allocation>& alloc) {
+    look_at_cold_evals(state::Aging::batch_evals, config_.batch_evals);
+    look_at_cold_evals(state::Aging::other_evals, config_.evals);
+    state_.hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
       look_at(*alloc);
       return has_room();
     });
@@ -108,6 +112,16 @@ class Collector {
     taken_.insert(allocs.begin(), allocs.end());
     out_.eval_ids.insert(out_.eval_ids.end(), evals.begin(), evals.end());
     out_.alloc_ids.insert(out_.alloc_ids.end(), allocs.begin(), allocs.end());
+  }
+
+  void look_at_cold_evals(state::Aging kind, Duration threshold) {
+    state_.cold_jobs_unchanged_since(kind, before(now_, threshold), [&](const state::Ref<model::Job>& job) {
+      state_.evals_of_job(job->namespace_, job->id, [&](const state::Ref<model::Evaluation>& eval) {
+        if ((eval->type == "batch") == (kind == state::Aging::batch_evals)) look_at(*eval);
+        return has_room();
+      });
+      return has_room();
+    });
   }
 
   WallTime evals_until(std::string_view job_type) const {
@@ -161,7 +175,7 @@ class Collector {
     const WallTime until = before(now_, config_.nodes);
     if (node.status != model::NodeStatus::down || node.status_updated_at > until.unix_ns / 1'000'000'000) return;
     bool used = false;
-    state_.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    state_.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
       used = holds_its_node(*alloc);
       return !used;
     });

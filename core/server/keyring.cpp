@@ -195,7 +195,7 @@ bool Keyring::is_needed(Now now, const model::RootKey& key) const {
   if (keyring::seals_variables(leader_.state(), key.key_id)) return true;
   if (is_wanted_gone) return false;
   bool out = false;
-  leader_.state().allocs("", [&](const auto& alloc) {
+  leader_.state().hot_allocs([&](const auto& alloc) {
     out = !alloc->client_terminal() && alloc->create_index < key.modify_index;
     return !out;
   });

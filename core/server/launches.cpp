@@ -59,7 +59,7 @@ state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, N
 }
 
 void Launches::begin(Now now, Effects&) {
-  leader_.state().jobs("*", "", [&](const state::Ref<model::Job>& job) {
+  leader_.state().hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
     if (job->is_periodic()) take(now, *job);
     return true;
   });
@@ -144,7 +144,7 @@ void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects
 
 bool Launches::runs_still(const model::Job& job) const {
   bool found = false;
-  leader_.state().jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
+  leader_.state().hot_jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
     if (child->parent_id != job.id) return true;
     found = child->status != model::JobStatus::dead;
     // A job is dead as soon as its allocations are told to stop.

@@ -27,7 +27,7 @@ const model::Job* job_registered_by(const state::Command& command) {
 // The leader before may have collected a node and lost its leadership before it proposed the evaluations.
 void MissedEvaluations::begin(Now now, Effects& effects) {
   std::vector<state::Ref<model::Allocation>> unknown;
-  leader_.state().allocs("", [&](const state::Ref<model::Allocation>& alloc) {
+  leader_.state().hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->client_status == model::ClientStatus::unknown || alloc->server_terminal()) unknown.push_back(alloc);
     return true;
   });
@@ -51,7 +51,7 @@ void MissedEvaluations::applied(Now now, const state::Command& command, const st
   } else if (const auto* garbage = std::get_if<state::DeleteEvals>(&command)) {
     std::vector<state::Ref<model::Allocation>> left;
     for (const std::string& id : garbage->node_ids)
-      leader_.state().allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
+      leader_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
         left.push_back(alloc);
         return true;
       });
@@ -69,7 +69,7 @@ void MissedEvaluations::node_changed(Now now, const std::string& node_id, const 
   std::set<std::pair<std::string_view, std::string_view>> covered;
   for (const model::Evaluation& eval : chosen) covered.emplace(eval.namespace_, eval.job_id);
   state::UpdateEvals command{{}, now.wall};
-  state.jobs("*", "", [&](const state::Ref<model::Job>& job) {
+  state.hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
     if (follows_nodes(*job) && !covered.contains({job->namespace_, job->id}) &&
         (overtaken || waits_for_room(state, *job))) {
       command.evals.push_back(evaluation_of(*job, model::EvalTrigger::node_update, now, leader_.rng()));

@@ -68,7 +68,7 @@ std::vector<state::Command> commands_to_leave(const state::State& state, const m
       state::UpdateNodeEligibility{node.id, model::Eligibility::ineligible, std::move(event), {}, now.wall});
   state::UpdateDesiredTransition moves;
   moves.time = now.wall;
-  state.allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+  state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool stays = leave.ignore_system_jobs && alloc->job != nullptr && alloc->job->type == "system";
     if (!alloc->terminal() && !stays) moves.transitions[alloc->id].migrate = true;
     return true;

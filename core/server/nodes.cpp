@@ -216,7 +216,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
 std::optional<Duration> Nodes::patience_with(Now now, const model::Node& node) const {
   std::optional<Duration> most;
   if (node.status != model::NodeStatus::ready && node.status != model::NodeStatus::disconnected) return most;
-  leader_.state().allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+  leader_.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     const model::TaskGroup* const group = alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
     const bool runs =
         alloc->client_status == model::ClientStatus::running || alloc->client_status == model::ClientStatus::unknown;

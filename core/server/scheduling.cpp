@@ -60,7 +60,7 @@ void Scheduling::begin(Now now, Effects& effects) {
       wanted && leader_.state().scheduler_config().modify_index == 0 && leader_.knows(level_of_deployments))
     leader_.propose(now, state::SetSchedulerConfig{*wanted, 0, now.wall}, {}, effects);
   std::vector<state::Ref<model::Evaluation>> restored;
-  leader_.state().evals("", [&](const state::Ref<model::Evaluation>& eval) {
+  leader_.state().hot_evals([&](const state::Ref<model::Evaluation>& eval) {
     if (!eval->terminal()) restored.push_back(eval);
     return true;
   });

@@ -55,7 +55,7 @@ std::uint8_t append(std::string& out, const state::SnapshotEntry& entry) {
 
 bool has_jobs(const state::State& state, const std::string& namespace_) {
   bool found = false;
-  state.jobs(namespace_, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
+  state.hot_jobs(namespace_, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
   return found;
 }
 

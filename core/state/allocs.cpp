@@ -109,7 +109,7 @@ void Apply::put_alloc(model::Allocation alloc) {
   touch_services(row == nullptr ? nullptr : row->value.get(), &alloc);
   if (row != nullptr) {
     // One that changes its node or job leaves the old one's lists too.
-    touch_alloc(*row->value);
+    if (!is_in_same_lists(*row->value, alloc)) touch_alloc(*row->value);
     count_alloc(*row->value, -1);
   }
   touch_alloc(alloc);

@@ -55,7 +55,7 @@ void add_plugin_job(std::map<std::string, CsiPlugin>& plugins, const State& stat
 
 std::map<std::string, CsiPlugin> csi_plugins(const State& state) {
   std::map<std::string, CsiPlugin> out;
-  state.jobs("*", "", [&](const Ref<model::Job>& job) {
+  state.hot_jobs("*", "", [&](const Ref<model::Job>& job) {
     if (!job->stop) add_plugin_job(out, state, *job);
     return true;
   });

@@ -18,13 +18,7 @@ inline bool has_token(const model::Job& job, std::string_view parent_id, std::st
 /// Null: no child has the token, or that child has been collected.
 inline Ref<model::Job> dispatched_with(const State& state, std::string_view namespace_, std::string_view parent_id,
                                        std::string_view token) {
-  Ref<model::Job> found;
-  if (token.empty()) return found;
-  state.jobs(namespace_, dispatch_prefix(parent_id), [&](const Ref<model::Job>& job) {
-    if (has_token(*job, parent_id, token)) found = job;
-    return found == nullptr;
-  });
-  return found;
+  return state.dispatched_with(namespace_, parent_id, token);
 }
 
 }  // namespace core::state

@@ -1,5 +1,6 @@
 #include "core/state/restore.hpp"
 
+#include <concepts>
 #include <map>
 #include <utility>
 #include <variant>
@@ -23,17 +24,57 @@ class JobNumbers {
     if (!visit(EmbeddedJob{row.value->job})) return 0;
     return same_hash.emplace_back(row.value->job, ++count_).second;
   }
+  /// The same for a row of a cold job, which has each of its jobs once.
+  std::uint64_t number(const PackedJob& packed, std::size_t row, const Visit& visit) {
+    const auto [known, is_new] = of_cold_.try_emplace({&packed, row}, count_ + 1);
+    if (!is_new) return known->second;
+    return visit(EmbeddedJob{packed.job_at(row)}) ? ++count_ : 0;
+  }
 
  private:
+  std::map<std::pair<const PackedJob*, std::size_t>, std::uint64_t> of_cold_;  // looked up, never walked
   std::map<std::uint64_t, std::vector<std::pair<Ref<model::Job>, std::uint64_t>>> by_hash_;
   std::uint64_t count_ = 0;
 };
 
 template <class Of>
-bool dump_rows(const Tables& tables, const std::function<bool(const Record&)>& visit) {
-  for (auto it = tables.rows<Of>().begin(); !it.at_end(); ++it)
-    if (!visit(typename Of::Record{it->value.value})) return false;
-  return true;
+bool dump_rows(const Tables& tables, const JobNumbers::Visit& visit) {
+  const auto dump_hot = [&](const auto& entry) { return visit(typename Of::Record{entry.value.value}); };
+  if constexpr (std::same_as<Of, Jobs>) {
+    return for_each_of_both(tables.rows<Of>(), tables.cold().jobs(), "", dump_hot,
+                            [&](const auto& cold) { return visit(JobRecord{cold.value->job()}); });
+  } else if constexpr (std::same_as<Of, JobVersions>) {
+    return for_each_of_both(tables.rows<Of>(), tables.cold().jobs(), "", dump_hot, [&](const auto& cold) {
+      for (auto [row, end] = cold.value->versions(); row < end; ++row)
+        if (!visit(JobVersionRecord{cold.value->job_at(row)})) return false;
+      return true;
+    });
+  } else if constexpr (std::same_as<Of, Evals>) {
+    return for_each_of_both(tables.rows<Of>(), tables.cold().evals(), "", dump_hot, [&](const auto& cold) {
+      return visit(EvalRecord{cold.value.job->eval_at(cold.value.row)});
+    });
+  } else {
+    for (auto it = tables.rows<Of>().begin(); !it.at_end(); ++it)
+      if (!dump_hot(*it)) return false;
+    return true;
+  }
+}
+
+bool dump_allocs(const Tables& tables, const JobNumbers::Visit& visit) {
+  JobNumbers numbers;
+  const auto dump_hot = [&](const auto& hot) {
+    auto alloc = std::make_shared<model::Allocation>(*hot.value.value);
+    if (std::exchange(alloc->job, nullptr) == nullptr) return visit(AllocRecord{alloc, 0});
+    const std::uint64_t job = numbers.number(hot.value, visit);
+    return job != 0 && visit(AllocRecord{alloc, job});
+  };
+  const auto dump_cold = [&](const auto& cold) {
+    const PackedJob& packed = *cold.value.job;
+    const auto job_row = packed.job_of_alloc(cold.value.row);
+    const std::uint64_t job = job_row ? numbers.number(packed, *job_row, visit) : 0;
+    return (job != 0 || !job_row) && visit(AllocRecord{packed.alloc_at(cold.value.row), job});
+  };
+  return for_each_of_both(tables.allocs(), tables.cold().allocs(), "", dump_hot, dump_cold);
 }
 
 constexpr std::size_t oldest_table_count = 8;  // before autopilot
@@ -52,18 +93,7 @@ void State::dump(const std::function<bool(const Record&)>& visit) const {
     head.table_indexes.pop_back();
   if (level_.level > 1 && !visit(level_)) return;
   if (!visit(head) || !PlainTables::for_each([&]<class Of>(Of) { return dump_rows<Of>(tables_, visit); })) return;
-  JobNumbers numbers;
-  for (auto it = tables_.allocs().begin(); !it.at_end(); ++it) {
-    AllocRecord record;
-    if (it->value.value->job != nullptr) {
-      record.job = numbers.number(it->value, visit);
-      if (record.job == 0) return;
-    }
-    auto alloc = std::make_shared<model::Allocation>(*it->value.value);
-    alloc->job = nullptr;
-    record.alloc = std::move(alloc);
-    if (!visit(record)) return;
-  }
+  if (!dump_allocs(tables_, visit)) return;
   if (tables_.autopilot() != nullptr && !visit(AutopilotRecord{tables_.autopilot()})) return;
   for (const Ref<RestorePart>& part : tables_.restore_parts()) {
     if (!visit(RestorePartRecord{part->restore_id, part->entries.size()})) return;
@@ -91,12 +121,15 @@ std::expected<void, std::string> Restore::add(const Record& record) {
   if (begins == headed_) return std::unexpected("a snapshot has one head, and it comes first");
   if (auto error = std::visit([this](const auto& one) { return on(one); }, record); !error.empty())
     return std::unexpected(std::move(error));
+  if (keeps_ == Keeps::only_the_hash) state_.tables_.keep_only_the_hash();
   return {};
 }
 
 std::expected<State, std::string> Restore::finish() && {
   if (!headed_) return std::unexpected("the snapshot is empty");
   if (awaited_ > 0) return std::unexpected("the snapshot ends within a part of a restore");
+  jobs_.clear();
+  state_.tables_.pack_dead_jobs();
   return std::move(state_);
 }
 

@@ -11,6 +11,10 @@ namespace core::state {
 
 class Restore {
  public:
+  /// To verify a snapshot takes no second state: each row is let go of once it is hashed.
+  enum class Keeps { all, only_the_hash };
+  explicit Restore(Keeps keeps = Keeps::all) : keeps_(keeps) {}
+
   /// An error says why the record cannot be; the snapshot is then to be thrown away.
   std::expected<void, std::string> add(const Record& record);
   /// The index of the state that was saved; 0 before the head.
@@ -32,6 +36,7 @@ class Restore {
   std::string on(const AutopilotRecord& record);
   std::string on(const RestorePartRecord& record);
 
+  Keeps keeps_;
   State state_;
   bool headed_ = false;
   RestorePart part_;                   // being read

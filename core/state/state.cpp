@@ -23,70 +23,39 @@ auto visit_row(const State::Visit<T>& visit) {
 Applied State::apply(std::uint64_t log_index, const Command& command) {
   check(log_index > this->log_index(), "each entry of the log is applied once, in order");
   index_ = log_index + ahead_;
+  unpacked_.clear();
+  cooling_.before(command, log_index, tables_);
   Apply apply(tables_, index_);
   Applied applied = apply.run(command);
+  cooling_.after(applied.touched, log_index, tables_);
   ahead_ += apply.index() - index_;
   index_ = apply.index();
   return applied;
 }
 
+std::uint64_t State::recomputed_hash() const {
+  return tables_.cold().jobs().empty() ? tables_.recomputed_hash() : with_dead_jobs_cold(false).recomputed_hash();
+}
+
+State State::with_dead_jobs_cold(bool are_cold) const {
+  State copy = *this;
+  if (are_cold)
+    copy.tables_.pack_dead_jobs();
+  else
+    copy.tables_.unpack_all_jobs();
+  return copy;
+}
+
 Ref<model::Node> State::node(std::string_view id) const { return find_row(tables_.rows<Nodes>(), id); }
-Ref<model::Job> State::job(std::string_view namespace_, std::string_view id) const {
-  return find_row(tables_.rows<Jobs>(), job_key(namespace_, id));
-}
-Ref<model::Job> State::job_version(std::string_view namespace_, std::string_view id, std::uint64_t version) const {
-  return find_row(tables_.rows<JobVersions>(), version_key(job_key(namespace_, id), version));
-}
 Ref<model::JobSummary> State::job_summary(std::string_view namespace_, std::string_view id) const {
   return find_row(tables_.rows<JobSummaries>(), job_key(namespace_, id));
 }
-Ref<model::Evaluation> State::eval(std::string_view id) const { return find_row(tables_.rows<Evals>(), id); }
-Ref<model::Allocation> State::alloc(std::string_view id) const { return find_row(tables_.allocs(), id); }
 Ref<model::Deployment> State::deployment(std::string_view id) const {
   return find_row(tables_.rows<Deployments>(), id);
 }
 
 void State::nodes(std::string_view id_prefix, const Visit<model::Node>& visit) const {
   for_each_prefixed(tables_.rows<Nodes>(), id_prefix, visit_row<model::Node>(visit));
-}
-
-void State::jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {
-  if (namespace_ != "*") {
-    for_each_prefixed(tables_.rows<Jobs>(), job_key(namespace_, id_prefix), visit_row<model::Job>(visit));
-    return;
-  }
-  for_each_prefixed(tables_.rows<Jobs>(), "",
-                    [&](const auto& row) { return !row.value->id.starts_with(id_prefix) || visit(row.value); });
-}
-
-void State::job_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const {
-  for_each_prefixed(tables_.rows<JobVersions>(), pair_key(job_key(namespace_, id), ""), visit_row<model::Job>(visit));
-}
-
-void State::evals(std::string_view id_prefix, const Visit<model::Evaluation>& visit) const {
-  for_each_prefixed(tables_.rows<Evals>(), id_prefix, visit_row<model::Evaluation>(visit));
-}
-
-void State::evals_of_job(std::string_view namespace_, std::string_view job_id,
-                         const Visit<model::Evaluation>& visit) const {
-  for_each_prefixed(tables_.evals_by_job(), pair_key(job_key(namespace_, job_id), ""), visit);
-}
-
-void State::allocs(std::string_view id_prefix, const Visit<model::Allocation>& visit) const {
-  for_each_prefixed(tables_.allocs(), id_prefix, visit_row<model::Allocation>(visit));
-}
-
-void State::allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const {
-  for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), visit);
-}
-
-void State::allocs_of_job(std::string_view namespace_, std::string_view job_id,
-                          const Visit<model::Allocation>& visit) const {
-  for_each_prefixed(tables_.allocs_by_job(), pair_key(job_key(namespace_, job_id), ""), visit);
-}
-
-void State::allocs_of_eval(std::string_view eval_id, const Visit<model::Allocation>& visit) const {
-  for_each_prefixed(tables_.allocs_by_eval(), pair_key(eval_id, ""), visit);
 }
 
 void State::allocs_of_service(std::string_view namespace_, std::string_view name,

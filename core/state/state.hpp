@@ -2,8 +2,13 @@
 // handful of pointers, so a copy is a snapshot: cheap to take, safe to read from another thread, never changing.
 //
 // apply() is the only writer. It is a pure function of the state, the index and the command.
+//
+// The rows of a job that has been dead for a while are cold: packed, and unpacked when they are read. A State holds
+// what was read through it until it changes or goes. So whoever looks for what has not ended asks for hot or live rows,
+// and whoever reads many rows reads them through a copy.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -18,8 +23,10 @@
 #include "core/model/evaluation.hpp"
 #include "core/model/node.hpp"
 #include "core/state/command.hpp"
+#include "core/state/cooling.hpp"
 #include "core/state/record.hpp"
 #include "core/state/tables.hpp"
+#include "core/state/unpacked_rows.hpp"
 
 namespace core::state {
 
@@ -63,7 +70,11 @@ class State {
   /// A hash of everything, equal on servers that applied the same commands (STATEHASH). Kept incrementally: O(1).
   std::uint64_t hash() const { return tables_.hash(); }
   /// The same from all rows anew. For checkers: O(everything).
-  std::uint64_t recomputed_hash() const { return tables_.recomputed_hash(); }
+  std::uint64_t recomputed_hash() const;
+  /// The same state with all dead jobs cold, or with none. For tests: O(everything).
+  State with_dead_jobs_cold(bool are_cold) const;
+  /// How many cold rows were read through this State since it changed. For tests.
+  std::size_t rows_unpacked() const { return unpacked_.size(); }
 
   Ref<model::Node> node(std::string_view id) const;
   Ref<model::Job> job(std::string_view namespace_, std::string_view id) const;
@@ -105,8 +116,24 @@ class State {
   void evals_of_job(std::string_view namespace_, std::string_view job_id, const Visit<model::Evaluation>& visit) const;
   void allocs(std::string_view id_prefix, const Visit<model::Allocation>& visit) const;
   void allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const;
+  /// Those that have not ended on their client. The others cost nothing.
+  void live_allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const;
+  /// The id and the alloc_modify_index of each of the others. Nothing is unpacked.
+  void ended_allocs_of_node(std::string_view node_id,
+                            base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const;
   void allocs_of_job(std::string_view namespace_, std::string_view job_id, const Visit<model::Allocation>& visit) const;
   void allocs_of_eval(std::string_view eval_id, const Visit<model::Allocation>& visit) const;
+  /// Without cold rows: all that has not ended, and some of what has.
+  void hot_jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const;
+  void hot_evals(const Visit<model::Evaluation>& visit) const;
+  void hot_allocs(const Visit<model::Allocation>& visit) const;
+  /// The cold jobs of which garbage collection may take something of that kind, if its threshold ends at `until`.
+  void cold_jobs_unchanged_since(Aging kind, WallTime until, const Visit<model::Job>& visit) const;
+  /// All jobs. The State does not hold the cold ones: a visitor that keeps one keeps its Ref.
+  void scan_jobs(const Visit<model::Job>& visit) const;
+  /// The child of that job with this idempotency token. Null: there is none, or it has been collected.
+  Ref<model::Job> dispatched_with(std::string_view namespace_, std::string_view parent_id,
+                                  std::string_view token) const;
   /// Running allocations that offer a service of this name; or any, and those of several come several times.
   void allocs_of_service(std::string_view namespace_, std::string_view name,
                          const Visit<model::Allocation>& visit) const;
@@ -120,13 +147,17 @@ class State {
   /// A row of a plain table (schema.hpp) by its key. Null: there is none.
   template <class PlainTable>
   Ref<typename PlainTable::Value> row(std::string_view key) const {
-    const auto* const found = tables_.rows<PlainTable>().find(key);
-    return found != nullptr ? found->value : nullptr;
+    if constexpr (std::same_as<PlainTable, Jobs>) {
+      return job_by_key(key);
+    } else {
+      const auto* const found = always_hot<PlainTable>().find(key);
+      return found != nullptr ? found->value : nullptr;
+    }
   }
   /// Calls visit(row) for the rows of a plain table whose keys begin so, in order, until it returns false.
   template <class PlainTable, class Visit>
   void rows(std::string_view key_prefix, Visit&& visit) const {
-    for_each_prefixed(tables_.rows<PlainTable>(), key_prefix, [&](const auto& row) { return visit(row.value); });
+    for_each_prefixed(always_hot<PlainTable>(), key_prefix, [&](const auto& row) { return visit(row.value); });
   }
   /// When a periodic job was launched last; null when it never was.
   Ref<model::PeriodicLaunch> periodic_launch(std::string_view namespace_, std::string_view job_id) const;
@@ -134,13 +165,24 @@ class State {
   Ref<model::JobScalingEvents> scaling_events(std::string_view namespace_, std::string_view job_id) const;
 
   std::size_t node_count() const { return tables_.rows<Nodes>().size(); }
-  std::size_t alloc_count() const { return tables_.allocs().size(); }
-  std::size_t eval_count() const { return tables_.rows<Evals>().size(); }
-  std::size_t job_count() const { return tables_.rows<Jobs>().size(); }
+  std::size_t alloc_count() const { return tables_.allocs().size() + tables_.cold().allocs().size(); }
+  std::size_t eval_count() const { return tables_.rows<Evals>().size() + tables_.cold().evals().size(); }
+  std::size_t job_count() const { return tables_.rows<Jobs>().size() + tables_.cold().jobs().size(); }
 
  private:
   friend class Restore;
+  Ref<model::Job> job_by_key(std::string_view key) const;
+  template <class PlainTable>
+  const auto& always_hot() const {
+    static_assert(
+        PlainTable::id != Table::jobs && PlainTable::id != Table::job_versions && PlainTable::id != Table::evals,
+        "rows of this table may be cold: use jobs(), job_versions() or evals()");
+    return tables_.rows<PlainTable>();
+  }
+
   Tables tables_;
+  Cooling cooling_;
+  mutable UnpackedRows unpacked_;
   std::uint64_t index_ = 0;
   std::uint64_t ahead_ = 0;  // of the Raft log
   SnapshotLevel level_;

@@ -23,10 +23,6 @@ std::uint64_t hash_alloc(const model::Allocation& alloc, std::uint64_t job_hash)
   return row_hash(Table::allocs, alloc.id, hasher.value());
 }
 
-bool same_lists(const model::Allocation& a, const model::Allocation& b) {
-  return a.node_id == b.node_id && a.eval_id == b.eval_id && a.job_id == b.job_id && a.namespace_ == b.namespace_;
-}
-
 std::uint64_t part_hash(std::uint64_t before, const RestorePart& part) {
   describe::Hasher hasher;
   hasher.add(before);
@@ -43,6 +39,10 @@ std::uint64_t row_hash(Table table, std::string_view key, std::uint64_t value_ha
   hasher.add(key);
   hasher.add(value_hash);
   return hasher.value();
+}
+
+bool is_in_same_lists(const model::Allocation& a, const model::Allocation& b) {
+  return a.node_id == b.node_id && a.eval_id == b.eval_id && a.job_id == b.job_id && a.namespace_ == b.namespace_;
 }
 
 std::string pair_key(std::string_view first, std::string_view second) {
@@ -80,7 +80,7 @@ void Tables::put(Ref<model::Allocation> alloc) {
   row.hash = hash_alloc(*alloc, row.job_hash);
   if (old == nullptr) {
     index(alloc);
-  } else if (!same_lists(*old->value, *alloc)) {
+  } else if (!is_in_same_lists(*old->value, *alloc)) {
     unindex(*old->value);
     index(alloc);
   } else {
@@ -129,13 +129,16 @@ void Tables::index(const Ref<model::Allocation>& alloc) {
 }
 
 void Tables::index_rows(const Ref<model::Allocation>& alloc) {
-  allocs_by_node_.insert_or_assign(pair_key(alloc->node_id, alloc->id), alloc);
+  const std::string on_node = pair_key(alloc->node_id, alloc->id);
+  const bool is_ended = alloc->client_terminal();
+  if ((is_ended ? ended_allocs_by_node_ : allocs_by_node_).insert_or_assign(on_node, alloc))
+    (is_ended ? allocs_by_node_ : ended_allocs_by_node_).erase(on_node);
   allocs_by_job_.insert_or_assign(pair_key(job_key(alloc->namespace_, alloc->job_id), alloc->id), alloc);
   allocs_by_eval_.insert_or_assign(pair_key(alloc->eval_id, alloc->id), alloc);
 }
 
 void Tables::unindex(const model::Allocation& alloc) {
-  allocs_by_node_.erase(pair_key(alloc.node_id, alloc.id));
+  (alloc.client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).erase(pair_key(alloc.node_id, alloc.id));
   allocs_by_job_.erase(pair_key(job_key(alloc.namespace_, alloc.job_id), alloc.id));
   allocs_by_eval_.erase(pair_key(alloc.eval_id, alloc.id));
   count(alloc, Direction::remove);
@@ -201,6 +204,15 @@ void Tables::add_restore_part(Ref<RestorePart> part) {
 void Tables::drop_restore_parts() {
   restore_parts_.clear();
   restore_hash_ = 0;
+}
+
+void Tables::keep_only_the_hash() {
+  plain_ = {};
+  allocs_ = {};
+  allocs_by_node_ = ended_allocs_by_node_ = allocs_by_job_ = allocs_by_eval_ = allocs_by_service_ = {};
+  evals_by_job_ = {};
+  deployments_by_job_ = {};
+  job_use_ = {};
 }
 
 std::uint64_t Tables::hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const {

@@ -1,5 +1,7 @@
 // The rows themselves: one persistent map a table, the secondary indexes beside them, and the hash of it all.
 // Putting or erasing a row keeps all three in step. What a command means is decided above (apply.hpp).
+//
+// rows<Jobs>(), rows<JobVersions>(), rows<Evals>(), allocs() and their indexes are hot: they lack what is in cold().
 #pragma once
 
 #include <array>
@@ -13,6 +15,7 @@
 
 #include "core/describe/hash.hpp"
 #include "core/model/autopilot.hpp"
+#include "core/state/cold_tables.hpp"
 #include "core/state/persistent_map.hpp"
 #include "core/state/record.hpp"
 #include "core/state/schema.hpp"
@@ -25,9 +28,6 @@ struct Touched {
   std::string key;
   friend auto operator<=>(const Touched&, const Touched&) = default;
 };
-
-template <class T>
-using Ref = std::shared_ptr<const T>;
 
 /// (namespace, name of a service) as one key.
 inline std::string service_key(std::string_view namespace_, std::string_view name) {
@@ -88,7 +88,9 @@ class Tables {
   const std::vector<Ref<RestorePart>>& restore_parts() const { return restore_parts_; }
 
   /// Keys: pair_key of what it is by and the id; by job: pair_key(job_key, id).
+  /// Those that have ended on their clients are in ended_allocs_by_node() instead.
   const Index<model::Allocation>& allocs_by_node() const { return allocs_by_node_; }
+  const Index<model::Allocation>& ended_allocs_by_node() const { return ended_allocs_by_node_; }
   const Index<model::Allocation>& allocs_by_job() const { return allocs_by_job_; }
   const Index<model::Allocation>& allocs_by_eval() const { return allocs_by_eval_; }
   /// Of those that serve, by namespace and name of each service: pair_key(service_key, id).
@@ -111,6 +113,16 @@ class Tables {
   void put(Ref<model::AutopilotConfig> config);
   void add_restore_part(Ref<RestorePart> part);
   void drop_restore_parts();
+
+  // In cooling.cpp. None of them changes the hash.
+  const ColdTables& cold() const { return cold_; }
+  /// Moves a job to cold(), if it is dead and can be held there. Returns how many rows it has looked at.
+  std::size_t pack_job(const std::string& job_key);
+  void unpack_job(const std::string& job_key);
+  void pack_dead_jobs();
+  void unpack_all_jobs();
+  /// Lets go of all rows. Nothing but hash() is right afterwards.
+  void keep_only_the_hash();
 
   std::uint64_t index_of(Table table) const { return indexes_[static_cast<std::size_t>(table)]; }
   void set_index(Table table, std::uint64_t index) { indexes_[static_cast<std::size_t>(table)] = index; }
@@ -160,6 +172,7 @@ class Tables {
   std::uint64_t restore_hash_ = 0;
 
   Index<model::Allocation> allocs_by_node_;
+  Index<model::Allocation> ended_allocs_by_node_;
   Index<model::Allocation> allocs_by_job_;
   Index<model::Allocation> allocs_by_eval_;
   Index<model::Allocation> allocs_by_service_;
@@ -168,6 +181,7 @@ class Tables {
   Index<model::AclToken> tokens_by_secret_;
   Index<model::DynamicHostVolume> host_volumes_by_node_;
   PersistentMap<JobUse> job_use_;
+  ColdTables cold_;
 
   std::array<std::uint64_t, table_count> indexes_{};
   std::uint64_t sum_ = 0;  // of all rows' hashes, wrapping: independent of the order they came in
@@ -176,6 +190,9 @@ class Tables {
   Ref<model::Job> hashed_job_;
   std::uint64_t hashed_job_hash_ = 0;
 };
+
+/// Whether two allocations are of the same node, job and evaluation.
+bool is_in_same_lists(const model::Allocation& a, const model::Allocation& b);
 
 /// The hash of a row, from that of its value.
 std::uint64_t row_hash(Table table, std::string_view key, std::uint64_t value_hash);
@@ -221,6 +238,26 @@ void for_each_prefixed(const Map& map, std::string_view prefix, Visit&& visit) {
   map.for_each_from(prefix, [&](const std::string& key, const auto& value) {
     return std::string_view(key).starts_with(prefix) && visit(value);
   });
+}
+
+/// The same over two maps that have no key in common. The visitors get whole entries.
+template <class Hot, class Cold, class VisitHot, class VisitCold>
+bool for_each_of_both(const Hot& hot, const Cold& cold, std::string_view prefix, VisitHot&& visit_hot,
+                      VisitCold&& visit_cold) {
+  auto a = hot.lower_bound(prefix);
+  auto b = cold.lower_bound(prefix);
+  for (;;) {
+    const bool has_a = !a.at_end() && a->key.starts_with(prefix);
+    const bool has_b = !b.at_end() && b->key.starts_with(prefix);
+    if (!has_a && !has_b) return true;
+    if (has_a && (!has_b || a->key < b->key)) {
+      if (!visit_hot(*a)) return false;
+      ++a;
+    } else {
+      if (!visit_cold(*b)) return false;
+      ++b;
+    }
+  }
 }
 
 }  // namespace core::state

@@ -1,0 +1,68 @@
+// The jobs that have been dead for a while, packed, and the indexes that find their rows. A job's row, its versions,
+// evaluations and allocations are all here or all in the hot tables (tables.hpp). Summaries, sources and deployments
+// stay there.
+//
+// Invariant: all evaluations here have ended, and so have all allocations, on their clients. The evaluation of each
+// allocation is one of its job.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/base/function_ref.hpp"
+#include "core/state/packed_job.hpp"
+#include "core/state/persistent_map.hpp"
+
+namespace core::state {
+
+struct PackedRow {
+  Ref<PackedJob> job;
+  std::size_t row = 0;
+};
+
+/// What garbage collection has a threshold for.
+enum class Aging : char { whole_job, batch_evals, other_evals };
+
+class ColdTables {
+ public:
+  // Compiled once, in cold_tables.cpp.
+  ColdTables();
+  ColdTables(const ColdTables& other);
+  ColdTables(ColdTables&& other) noexcept;
+  ColdTables& operator=(const ColdTables& other);
+  ColdTables& operator=(ColdTables&& other) noexcept;
+  ~ColdTables();
+
+  /// Whether the rows meet the invariant, and nobody looks for the job among the hot ones.
+  static bool can_hold(const JobRows& rows);
+  void add(const JobRows& rows);
+  /// Removes a job that is here.
+  JobRows take(std::string_view job_key);
+
+  /// With the keys of the hot tables.
+  const PersistentMap<Ref<PackedJob>>& jobs() const { return jobs_; }
+  const PersistentMap<PackedRow>& evals() const { return evals_; }
+  const PersistentMap<PackedRow>& allocs() const { return allocs_; }
+  /// The alloc_modify_index under pair_key(node ID, allocation ID).
+  const PersistentMap<std::uint64_t>& allocs_by_node() const { return allocs_by_node_; }
+
+  using Visit = base::FunctionRef<bool(const PackedJob&)>;
+  /// The jobs of which something of that kind has not changed since `until`, the oldest first.
+  void unchanged_since(Aging kind, WallTime until, Visit visit) const;
+  /// Those with this parent and idempotency token.
+  void dispatched_with(std::string_view parent_key, std::string_view token, Visit visit) const;
+
+ private:
+  PersistentMap<Ref<PackedJob>> jobs_;
+  PersistentMap<PackedRow> evals_;
+  PersistentMap<PackedRow> allocs_;
+  PersistentMap<std::uint64_t> allocs_by_node_;
+  PersistentMap<Ref<PackedJob>> by_age_;    // kind, time, job key
+  PersistentMap<Ref<PackedJob>> by_token_;  // the parent's key, the token with its length, job key
+};
+
+/// Eight bytes that sort as the numbers do.
+std::string sortable(std::uint64_t number);
+
+}  // namespace core::state

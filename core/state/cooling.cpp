@@ -1,0 +1,187 @@
+#include "core/state/cooling.hpp"
+
+#include <concepts>
+#include <variant>
+
+namespace core::state {
+namespace {
+
+constexpr std::size_t least_rows_packed = 64;       // after one command
+constexpr std::size_t max_rows_of_a_packed = 4096;  // a larger job stays hot: it is packed and unpacked in one piece
+constexpr std::string_view view_of_a_job = "job:";  // watch.hpp
+
+/// The cold jobs whose rows a command reads or writes. What looks only for rows that have not ended needs none.
+class ColdJobsNamed {
+ public:
+  explicit ColdJobsNamed(const Tables& tables) : tables_(tables), cold_(tables.cold()) {}
+
+  std::vector<std::string> by(const Command& command) && {
+    std::visit(
+        [this](const auto& one) {
+          if constexpr (requires { one.evals; }) evals(one.evals);
+          if constexpr (requires { one.eval; })
+            if (one.eval) eval(*one.eval);
+          if constexpr (requires { one.job_id; }) job(one.namespace_, one.job_id);
+          if constexpr (requires { also(one); }) also(one);
+        },
+        command);
+    return std::move(keys_);
+  }
+
+ private:
+  void also(const RegisterJob& command) {
+    const model::Job& wanted = command.job;
+    job(&wanted);
+    if (!command.once_per_token) return;
+    cold_.dispatched_with(job_key(wanted.namespace_, wanted.parent_id), wanted.dispatch_idempotency_token,
+                          [this](const PackedJob& sibling) {
+                            job(sibling.job().get());
+                            return true;
+                          });
+  }
+  void also(const LaunchJob& command) {
+    if (command.child) job(&*command.child);
+  }
+  void also(const DeleteEvals& command) {
+    for (const std::string& id : command.eval_ids) eval(id);
+    for (const std::string& id : command.alloc_ids) alloc(id);
+    for (const JobName& name : command.jobs) job(name.namespace_, name.job_id);
+  }
+  void also(const ApplyPlanResult& command) {
+    eval(command.eval_id);
+    job(command.job.get());
+    evals(command.preemption_evals);
+    for (const model::AllocStop& stop : command.stops) alloc(stop.alloc_id);
+    for (const model::Allocation& placed : command.placements) {
+      alloc(placed.id);
+      alloc(placed.previous_allocation);
+      job(placed.job.get());
+    }
+    if (command.deployment != nullptr) job(command.deployment->namespace_, command.deployment->job_id);
+    for (const model::DeploymentChange& change : command.deployment_changes) deployment(change.deployment_id);
+  }
+  void also(const UpdateAllocsFromClient& command) {
+    for (const model::Allocation& reported : command.allocs) alloc(reported.id);
+  }
+  void also(const UpdateDesiredTransition& command) {
+    for (const auto& [id, transition] : command.transitions) alloc(id);
+  }
+  void also(const UpdateDeployment& command) {
+    deployment(command.deployment_id);
+    if (command.change) deployment(command.change->deployment_id);
+    job(command.job.get());
+    for (const std::string& id : command.healthy) alloc(id);
+    for (const std::string& id : command.unhealthy) alloc(id);
+  }
+
+  void job(std::string_view namespace_, std::string_view id) {
+    if (std::string key = job_key(namespace_, id); cold_.jobs().contains(key)) keys_.push_back(std::move(key));
+  }
+  void job(const model::Job* named) {
+    if (named != nullptr) job(named->namespace_, named->id);
+  }
+  void eval(const std::string& id) {
+    if (const PackedRow* const found = cold_.evals().find(id)) job_of(*found->job->eval_at(found->row));
+  }
+  void eval(const model::Evaluation& named) {
+    eval(named.id);
+    job_of(named);
+  }
+  void evals(const std::vector<model::Evaluation>& named) {
+    for (const model::Evaluation& one : named) eval(one);
+  }
+  // An evaluation is the cheapest row that names its job, and a cold job with allocations has one.
+  void alloc(const std::string& id) {
+    if (const PackedRow* const found = cold_.allocs().find(id)) job_of(*found->job->eval_at(found->job->evals().begin));
+  }
+  void deployment(const std::string& id) {
+    if (const auto* const found = tables_.rows<Deployments>().find(id))
+      job(found->value->namespace_, found->value->job_id);
+  }
+  void job_of(const model::Evaluation& named) { job(named.namespace_, named.job_id); }
+
+  const Tables& tables_;
+  const ColdTables& cold_;
+  std::vector<std::string> keys_;
+};
+
+}  // namespace
+
+void Cooling::before(const Command& command, std::uint64_t log_index, Tables& tables) {
+  if (tables.cold().jobs().empty()) return;
+  for (const std::string& key : ColdJobsNamed(tables).by(command)) {
+    if (!tables.cold().jobs().contains(key)) continue;  // it was named twice
+    tables.unpack_job(key);
+    note(key, log_index, tables);
+  }
+}
+
+void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index, Tables& tables) {
+  for (const auto& [table, key] : touched) {
+    if (table == Table::jobs) note(key, log_index, tables);
+    if ((table == Table::evals || table == Table::allocs) && key.starts_with(view_of_a_job))
+      note(std::string_view(key).substr(view_of_a_job.size()), log_index, tables);
+  }
+  if (dead_.empty() || log_index < entries_until_packed) return;
+  const std::string due = sortable(log_index - entries_until_packed);
+  // In proportion to the command, so that packing keeps up with what ends.
+  for (std::size_t rows = 0; rows < least_rows_packed + touched.size() && !dead_.empty(); ++rows) {
+    if (dead_.begin()->key.compare(0, due.size(), due) > 0) return;
+    const std::string entry = dead_.begin()->key;
+    dead_.erase(entry);
+    rows += tables.pack_job(entry.substr(due.size()));
+  }
+}
+
+void Cooling::note(std::string_view job_key, std::uint64_t log_index, const Tables& tables) {
+  const auto* const row = tables.rows<Jobs>().find(job_key);
+  if (row != nullptr && row->value->status == model::JobStatus::dead)
+    dead_.insert_or_assign(sortable(log_index).append(job_key), true);
+}
+
+// The rows stay part of the state, so their hashes stay in the sum.
+std::size_t Tables::pack_job(const std::string& key) {
+  const auto* const row = rows<Jobs>().find(key);
+  const JobUse use = job_use(key);
+  if (row == nullptr || row->value->status != model::JobStatus::dead || use.allocs + use.evals > max_rows_of_a_packed)
+    return 0;
+  JobRows all{row->value, {}, {}, {}};
+  const std::string prefix = pair_key(key, "");
+  for_each_prefixed(rows<JobVersions>(), prefix,
+                    [&](const auto& one) { return all.versions.push_back(one.value), true; });
+  for_each_prefixed(evals_by_job_, prefix, [&](const auto& eval) { return all.evals.push_back(eval), true; });
+  for_each_prefixed(allocs_by_job_, prefix, [&](const auto& alloc) { return all.allocs.push_back(alloc), true; });
+  const std::size_t looked_at = all.versions.size() + all.evals.size() + all.allocs.size();
+  if (!ColdTables::can_hold(all)) return looked_at;
+  cold_.add(all);
+  const auto sum = sum_;
+  erase<Jobs>(key);
+  for (const auto& version : all.versions) erase<JobVersions>(JobVersions::key(*version));
+  for (const auto& eval : all.evals) erase<Evals>(eval->id);
+  for (const auto& alloc : all.allocs) erase_alloc(alloc->id);
+  sum_ = sum;
+  return looked_at;
+}
+
+void Tables::unpack_job(const std::string& key) {
+  const JobRows all = cold_.take(key);
+  const auto sum = sum_;
+  put<Jobs>(all.job);
+  for (const auto& version : all.versions) put<JobVersions>(version);
+  for (const auto& eval : all.evals) put<Evals>(eval);
+  for (const auto& alloc : all.allocs) put(alloc);
+  sum_ = sum;
+}
+
+void Tables::pack_dead_jobs() {
+  std::vector<std::string> keys;
+  for (auto it = rows<Jobs>().begin(); !it.at_end(); ++it)
+    if (it->value.value->status == model::JobStatus::dead) keys.push_back(it->key);
+  for (const std::string& key : keys) pack_job(key);
+}
+
+void Tables::unpack_all_jobs() {
+  while (!cold_.jobs().empty()) unpack_job(std::string(cold_.jobs().begin()->key));
+}
+
+}  // namespace core::state

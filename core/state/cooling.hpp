@@ -1,0 +1,30 @@
+// When jobs move between the hot tables and the cold ones. No answer and no hash depends on where a job is.
+//
+// Apply reads and writes hot rows only. So the jobs that a command names are unpacked before it, and a job that is dead
+// after it is packed some entries later.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "core/state/command.hpp"
+#include "core/state/tables.hpp"
+
+namespace core::state {
+
+class Cooling {
+ public:
+  /// The server's event log holds the rows of so many commands, so packing them earlier would free nothing.
+  static constexpr std::uint64_t entries_until_packed = 100;
+
+  void before(const Command& command, std::uint64_t log_index, Tables& tables);
+  /// Packs a bounded number of rows.
+  void after(const std::vector<Touched>& touched, std::uint64_t log_index, Tables& tables);
+
+ private:
+  void note(std::string_view job_key, std::uint64_t log_index, const Tables& tables);
+
+  PersistentMap<bool> dead_;  // keys: sortable(log index), job key
+};
+
+}  // namespace core::state

@@ -1,0 +1,173 @@
+// Reads of jobs, evaluations and allocations, which may be hot or cold.
+#include <algorithm>
+
+#include "core/state/dispatch.hpp"
+#include "core/state/state.hpp"
+
+namespace core::state {
+namespace {
+
+/// The job ID in a job's key, or what follows the node ID in a key of the index by node.
+std::string_view second_of(std::string_view key) { return key.substr(key.find('\0') + 1); }
+
+template <class T>
+void visit_by_id(std::vector<Ref<T>>& rows, const State::Visit<T>& visit) {
+  std::ranges::sort(rows, [](const Ref<T>& a, const Ref<T>& b) { return a->id < b->id; });
+  for (const Ref<T>& row : rows)
+    if (!visit(row)) return;
+}
+
+}  // namespace
+
+Ref<model::Job> State::job(std::string_view namespace_, std::string_view id) const {
+  return job_by_key(job_key(namespace_, id));
+}
+
+Ref<model::Job> State::job_by_key(std::string_view key) const {
+  if (const auto* const hot = tables_.rows<Jobs>().find(key)) return hot->value;
+  const auto* const cold = tables_.cold().jobs().find(key);
+  return cold != nullptr ? unpacked_.job(**cold) : nullptr;
+}
+
+Ref<model::Job> State::job_version(std::string_view namespace_, std::string_view id, std::uint64_t version) const {
+  Ref<model::Job> found;
+  job_versions(namespace_, id, [&](const Ref<model::Job>& one) {
+    if (one->version == version) found = one;
+    return one->version > version;
+  });
+  return found;
+}
+
+Ref<model::Evaluation> State::eval(std::string_view id) const {
+  if (const auto* const hot = tables_.rows<Evals>().find(id)) return hot->value;
+  const PackedRow* const cold = tables_.cold().evals().find(id);
+  return cold != nullptr ? unpacked_.eval_at(*cold->job, cold->row) : nullptr;
+}
+
+Ref<model::Allocation> State::alloc(std::string_view id) const {
+  if (const auto* const hot = tables_.allocs().find(id)) return hot->value;
+  const PackedRow* const cold = tables_.cold().allocs().find(id);
+  return cold != nullptr ? unpacked_.alloc_at(*cold->job, cold->row) : nullptr;
+}
+
+void State::jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {
+  for_each_of_both(
+      tables_.rows<Jobs>(), tables_.cold().jobs(), namespace_ == "*" ? "" : job_key(namespace_, id_prefix),
+      [&](const auto& hot) { return !second_of(hot.key).starts_with(id_prefix) || visit(hot.value.value); },
+      [&](const auto& cold) {
+        return !second_of(cold.key).starts_with(id_prefix) || visit(unpacked_.job(*cold.value));
+      });
+}
+
+void State::hot_jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {
+  for_each_prefixed(tables_.rows<Jobs>(), namespace_ == "*" ? "" : job_key(namespace_, id_prefix),
+                    [&](const auto& row) { return !row.value->id.starts_with(id_prefix) || visit(row.value); });
+}
+
+void State::scan_jobs(const Visit<model::Job>& visit) const {
+  for_each_of_both(
+      tables_.rows<Jobs>(), tables_.cold().jobs(), "", [&](const auto& hot) { return visit(hot.value.value); },
+      [&](const auto& cold) { return visit(cold.value->job()); });
+}
+
+void State::cold_jobs_unchanged_since(Aging kind, WallTime until, const Visit<model::Job>& visit) const {
+  tables_.cold().unchanged_since(kind, until, [&](const PackedJob& job) { return visit(unpacked_.job(job)); });
+}
+
+Ref<model::Job> State::dispatched_with(std::string_view namespace_, std::string_view parent_id,
+                                       std::string_view token) const {
+  Ref<model::Job> found;
+  if (token.empty()) return found;
+  const std::string prefix = dispatch_prefix(parent_id);
+  const auto look_at = [&](const Ref<model::Job>& job) {
+    if (!job->id.starts_with(prefix) || !has_token(*job, parent_id, token)) return true;
+    if (found == nullptr || job->id < found->id) found = job;
+    return false;
+  };
+  hot_jobs(namespace_, prefix, look_at);
+  tables_.cold().dispatched_with(job_key(namespace_, parent_id), token,
+                                 [&](const PackedJob& job) { return look_at(unpacked_.job(job)); });
+  return found;
+}
+
+void State::job_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const {
+  const std::string key = job_key(namespace_, id);
+  const auto* const cold = tables_.cold().jobs().find(key);
+  if (cold == nullptr)
+    return for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""),
+                             [&](const auto& row) { return visit(row.value); });
+  for (auto [row, end] = (*cold)->versions(); row < end; ++row)
+    if (!visit(unpacked_.job_at(**cold, row))) return;
+}
+
+void State::evals(std::string_view id_prefix, const Visit<model::Evaluation>& visit) const {
+  for_each_of_both(
+      tables_.rows<Evals>(), tables_.cold().evals(), id_prefix, [&](const auto& hot) { return visit(hot.value.value); },
+      [&](const auto& cold) { return visit(unpacked_.eval_at(*cold.value.job, cold.value.row)); });
+}
+
+void State::hot_evals(const Visit<model::Evaluation>& visit) const {
+  for_each_prefixed(tables_.rows<Evals>(), "", [&](const auto& row) { return visit(row.value); });
+}
+
+void State::evals_of_job(std::string_view namespace_, std::string_view job_id,
+                         const Visit<model::Evaluation>& visit) const {
+  const std::string key = job_key(namespace_, job_id);
+  const auto* const cold = tables_.cold().jobs().find(key);
+  if (cold == nullptr) return for_each_prefixed(tables_.evals_by_job(), pair_key(key, ""), visit);
+  for (auto [row, end] = (*cold)->evals(); row < end; ++row)
+    if (!visit(unpacked_.eval_at(**cold, row))) return;
+}
+
+void State::allocs(std::string_view id_prefix, const Visit<model::Allocation>& visit) const {
+  for_each_of_both(
+      tables_.allocs(), tables_.cold().allocs(), id_prefix, [&](const auto& hot) { return visit(hot.value.value); },
+      [&](const auto& cold) { return visit(unpacked_.alloc_at(*cold.value.job, cold.value.row)); });
+}
+
+void State::hot_allocs(const Visit<model::Allocation>& visit) const {
+  for_each_prefixed(tables_.allocs(), "", [&](const auto& row) { return visit(row.value); });
+}
+
+void State::live_allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const {
+  for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), visit);
+}
+
+void State::ended_allocs_of_node(std::string_view node_id,
+                                 base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const {
+  for_each_of_both(
+      tables_.ended_allocs_by_node(), tables_.cold().allocs_by_node(), pair_key(node_id, ""),
+      [&](const auto& hot) { return visit(hot.value->id, hot.value->alloc_modify_index), true; },
+      [&](const auto& cold) { return visit(second_of(cold.key), cold.value), true; });
+}
+
+void State::allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const {
+  std::vector<Ref<model::Allocation>> all;
+  ended_allocs_of_node(node_id, [&](std::string_view id, std::uint64_t) { all.push_back(alloc(id)); });
+  if (all.empty()) return live_allocs_of_node(node_id, visit);
+  live_allocs_of_node(node_id, [&](const Ref<model::Allocation>& live) { return all.push_back(live), true; });
+  visit_by_id(all, visit);
+}
+
+void State::allocs_of_job(std::string_view namespace_, std::string_view job_id,
+                          const Visit<model::Allocation>& visit) const {
+  const std::string key = job_key(namespace_, job_id);
+  const auto* const cold = tables_.cold().jobs().find(key);
+  if (cold == nullptr) return for_each_prefixed(tables_.allocs_by_job(), pair_key(key, ""), visit);
+  for (auto [row, end] = (*cold)->allocs(); row < end; ++row)
+    if (!visit(unpacked_.alloc_at(**cold, row))) return;
+}
+
+void State::allocs_of_eval(std::string_view eval_id, const Visit<model::Allocation>& visit) const {
+  const PackedRow* const cold = tables_.cold().evals().find(eval_id);
+  if (cold == nullptr) return for_each_prefixed(tables_.allocs_by_eval(), pair_key(eval_id, ""), visit);
+  std::vector<Ref<model::Allocation>> all;
+  for (auto [row, end] = cold->job->allocs(); row < end; ++row)
+    if (auto one = unpacked_.alloc_at(*cold->job, row); one->eval_id == eval_id) all.push_back(std::move(one));
+  // No scheduler places another job's allocations, but the log does not forbid it.
+  for_each_prefixed(tables_.allocs_by_eval(), pair_key(eval_id, ""),
+                    [&](const Ref<model::Allocation>& hot) { return all.push_back(hot), true; });
+  visit_by_id(all, visit);
+}
+
+}  // namespace core::state

@@ -1,0 +1,229 @@
+// A struct is one bit for each field, set unless the field is empty, and then those fields. Numbers are varints, and
+// strings, lists and maps begin with their size.
+#include "core/state/packing.hpp"
+
+#include <bit>
+
+#include "core/base/check.hpp"
+#include "core/describe/scalar.hpp"
+
+namespace core::state {
+namespace {
+
+using describe::Kind;
+namespace json = boost::json;
+
+void pack_text(std::string& out, std::string_view text) {
+  pack_number(out, text.size());
+  out += text;
+}
+
+std::string_view unpack_text(std::string_view& in) {
+  const std::size_t size = unpack_number(in);
+  const std::string_view text = in.substr(0, size);
+  in.remove_prefix(size);
+  return text;
+}
+
+// Not as JSON text, which does not give every double back.
+void pack_json(std::string& out, const json::value& value) {
+  pack_number(out, static_cast<std::uint64_t>(value.kind()));
+  switch (value.kind()) {
+    case json::kind::null:
+      return;
+    case json::kind::bool_:
+      return pack_number(out, value.get_bool() ? 1 : 0);
+    case json::kind::int64:
+      return pack_number(out, static_cast<std::uint64_t>(value.get_int64()));
+    case json::kind::uint64:
+      return pack_number(out, value.get_uint64());
+    case json::kind::double_:
+      return pack_number(out, std::bit_cast<std::uint64_t>(value.get_double()));
+    case json::kind::string:
+      return pack_text(out, value.get_string());
+    case json::kind::array:
+      pack_number(out, value.get_array().size());
+      for (const json::value& item : value.get_array()) pack_json(out, item);
+      return;
+    case json::kind::object:
+      pack_number(out, value.get_object().size());
+      for (const auto& member : value.get_object()) {
+        pack_text(out, member.key());
+        pack_json(out, member.value());
+      }
+      return;
+  }
+}
+
+void unpack_json(std::string_view& in, json::value& value) {
+  switch (static_cast<json::kind>(unpack_number(in))) {
+    case json::kind::null:
+      return value.emplace_null();
+    case json::kind::bool_:
+      value = unpack_number(in) != 0;
+      return;
+    case json::kind::int64:
+      value = static_cast<std::int64_t>(unpack_number(in));
+      return;
+    case json::kind::uint64:
+      value = unpack_number(in);
+      return;
+    case json::kind::double_:
+      value = std::bit_cast<double>(unpack_number(in));
+      return;
+    case json::kind::string:
+      value.emplace_string() = unpack_text(in);
+      return;
+    case json::kind::array:
+      value.emplace_array().resize(unpack_number(in));
+      for (json::value& item : value.get_array()) unpack_json(in, item);
+      return;
+    case json::kind::object: {
+      const std::size_t size = unpack_number(in);
+      value.emplace_object().reserve(size);
+      for (std::size_t i = 0; i < size; ++i) {
+        json::value& member = value.get_object()[unpack_text(in)];
+        unpack_json(in, member);
+      }
+      return;
+    }
+  }
+}
+
+/// All kinds of numbers are packed as the bits that they are made of.
+bool is_number(Kind kind) {
+  return kind == Kind::boolean || kind == Kind::integer || kind == Kind::natural || kind == Kind::floating ||
+         kind == Kind::duration || kind == Kind::wall_time || kind == Kind::enumeration;
+}
+
+bool is_empty_field(const describe::Type& type, const void* at) {
+  if (is_number(type.kind)) return describe::read_natural(type, at) == 0;
+  return type.kind != Kind::structure && describe::is_zero(type, at);
+}
+
+// Its default may be another value.
+void make_empty(const describe::Type& type, void* at) {
+  if (type.kind == Kind::text)
+    static_cast<std::string*>(at)->clear();
+  else if (is_number(type.kind))
+    describe::write_natural(type, at, 0);
+  else
+    type.reset(at);
+}
+
+void pack_fields(std::string& out, const describe::Type& type, const void* at, const void* left_out) {
+  const std::size_t bits = out.size();
+  out.append((type.fields.size() + 7) / 8, '\0');
+  for (std::size_t i = 0; i < type.fields.size(); ++i) {
+    const describe::Field& field = type.fields[i];
+    const describe::Type& of = field.type();
+    if (field.in(at) == left_out || is_empty_field(of, field.in(at))) continue;
+    out[bits + i / 8] = static_cast<char>(out[bits + i / 8] | 1 << i % 8);
+    pack(out, of, field.in(at));
+  }
+}
+
+void unpack_fields(std::string_view& in, const describe::Type& type, void* at) {
+  const std::string_view bits = in.substr(0, (type.fields.size() + 7) / 8);
+  in.remove_prefix(bits.size());
+  for (std::size_t i = 0; i < type.fields.size(); ++i) {
+    const describe::Field& field = type.fields[i];
+    if ((bits[i / 8] >> i % 8 & 1) != 0)
+      unpack(in, field.type(), field.in(at));
+    else
+      make_empty(field.type(), field.in(at));
+  }
+}
+
+void pack_map(std::string& out, const describe::Type& type, const void* at) {
+  check(type.key().kind == Kind::text, "the maps of rows have strings as keys");
+  pack_number(out, type.map_size(at));
+  struct Context {
+    std::string& out;
+    const describe::Type& element;
+  } context{out, type.element()};
+  type.map_each(at, &context, [](void* raw, const void* key, const void* value) {
+    const Context& into = *static_cast<Context*>(raw);
+    pack_text(into.out, *static_cast<const std::string*>(key));
+    pack(into.out, into.element, value);
+  });
+}
+
+}  // namespace
+
+void pack_number(std::string& out, std::uint64_t number) {
+  for (; number >= 0x80; number >>= 7) out.push_back(static_cast<char>(number | 0x80));
+  out.push_back(static_cast<char>(number));
+}
+
+std::uint64_t unpack_number(std::string_view& in) {
+  std::uint64_t number = 0;
+  for (unsigned shift = 0;; shift += 7) {
+    const auto byte = static_cast<unsigned char>(in.front());
+    in.remove_prefix(1);
+    number |= std::uint64_t{byte & 0x7fU} << shift;
+    if (byte < 0x80) return number;
+  }
+}
+
+void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out) {
+  switch (type.kind) {
+    case Kind::text:
+      return pack_text(out, *static_cast<const std::string*>(at));
+    case Kind::bytes:
+      return pack_text(out, static_cast<const Bytes*>(at)->data);
+    case Kind::json:
+      return pack_json(out, *static_cast<const json::value*>(at));
+    case Kind::structure:
+      return pack_fields(out, type, at, left_out);
+    case Kind::optional:
+    case Kind::shared: {
+      const void* const held = type.get(at);
+      pack_number(out, held != nullptr ? 1 : 0);
+      if (held != nullptr) pack(out, type.element(), held);
+      return;
+    }
+    case Kind::list:
+      pack_number(out, type.list_size(at));
+      for (std::size_t i = 0; i < type.list_size(at); ++i) pack(out, type.element(), type.list_at(at, i));
+      return;
+    case Kind::map:
+      return pack_map(out, type, at);
+    default:
+      check(is_number(type.kind), "rows have no variants");
+      return pack_number(out, describe::read_natural(type, at));
+  }
+}
+
+void unpack(std::string_view& in, const describe::Type& type, void* at) {
+  switch (type.kind) {
+    case Kind::text:
+      *static_cast<std::string*>(at) = unpack_text(in);
+      return;
+    case Kind::bytes:
+      static_cast<Bytes*>(at)->data = unpack_text(in);
+      return;
+    case Kind::json:
+      return unpack_json(in, *static_cast<json::value*>(at));
+    case Kind::structure:
+      return unpack_fields(in, type, at);
+    case Kind::optional:
+    case Kind::shared:
+      return unpack_number(in) != 0 ? unpack(in, type.element(), type.emplace(at)) : type.reset(at);
+    case Kind::list:
+      type.reset(at);
+      for (std::uint64_t left = unpack_number(in); left > 0; --left) unpack(in, type.element(), type.list_append(at));
+      return;
+    case Kind::map:
+      type.reset(at);
+      for (std::uint64_t left = unpack_number(in); left > 0; --left) {
+        const std::string key(unpack_text(in));
+        unpack(in, type.element(), type.map_at(at, &key));
+      }
+      return;
+    default:
+      describe::write_natural(type, at, unpack_number(in));
+  }
+}
+
+}  // namespace core::state

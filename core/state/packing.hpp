@@ -1,0 +1,21 @@
+// A described value as few bytes, for rows that are kept and seldom read. The bytes never leave the process, so they
+// have no version and are not checked. What is unpacked equals what was packed, bit for bit.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/describe/type.hpp"
+
+namespace core::state {
+
+void pack_number(std::string& out, std::uint64_t number);
+std::uint64_t unpack_number(std::string_view& in);
+
+/// Appends the value at `at`. `left_out` may be the address of a member, which is then packed as if it were empty.
+void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out = nullptr);
+/// Reads it from the front of `in` into a default value.
+void unpack(std::string_view& in, const describe::Type& type, void* at);
+
+}  // namespace core::state
