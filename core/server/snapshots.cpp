@@ -48,6 +48,19 @@ class ChunkWriter {
   std::string open_;
 };
 
+std::expected<state::State, std::string> restored_from(const raft::Snapshot& snapshot, state::Restore::Keeps keeps) {
+  state::Restore restore(keeps);
+  const auto read = for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) {
+    const auto added = restore.add(entry.record);
+    return added ? std::string() : added.error();
+  });
+  if (!read) return std::unexpected(read.error());
+  auto state = std::move(restore).finish();
+  if (state && state->log_index() > snapshot.meta.index.value)
+    return std::unexpected("its state is newer than its last entry");
+  return state;
+}
+
 }  // namespace
 
 raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes) {
@@ -70,7 +83,7 @@ raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta
 void BuildSnapshot::run() {
   built_ = snapshot_of(state_, std::move(meta_), chunk_bytes_);
   const std::uint64_t hash = std::exchange(state_, {}).hash();
-  const auto opened = open_snapshot(*built_);
+  const auto opened = restored_from(*built_, state::Restore::Keeps::only_the_hash);
   if (!opened)
     error_ = "the snapshot cannot be read back: " + opened.error();
   else if (opened->hash() != hash)
@@ -128,16 +141,7 @@ std::expected<state::State, std::string> open_snapshot(const raft::Snapshot& sna
   // Before anything else is read: a newer release may have written what this one would take for damage, or pass over.
   if (const state::SnapshotLevel level = level_of(snapshot); level.level > known_level(known))
     return std::unexpected(level_needed(level, known_level(known)));
-  state::Restore restore;
-  const auto read = for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) {
-    const auto added = restore.add(entry.record);
-    return added ? std::string() : added.error();
-  });
-  if (!read) return std::unexpected(read.error());
-  auto state = std::move(restore).finish();
-  if (state && state->log_index() > snapshot.meta.index.value)
-    return std::unexpected("its state is newer than its last entry");
-  return state;
+  return restored_from(snapshot, state::Restore::Keeps::all);
 }
 
 }  // namespace core::server

@@ -16,8 +16,8 @@ namespace core::server {
 
 raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes);
 
-/// Builds the snapshot of a copy of the state, while the state itself moves on, and verifies it: it is opened as at a
-/// start, and must give the same state.
+/// Builds the snapshot of a copy of the state, while the state itself moves on, and verifies it: it is read as at a
+/// start, and must give the same hash.
 class BuildSnapshot final : public world::Work {
  public:
   BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes)

@@ -22,6 +22,7 @@ std::expected<Snapshotting::Recovered, std::string> Snapshotting::recover(Instan
   stats_.restored.add(Duration{});
   out.state = std::move(*state);
   out.meta = meta;
+  last_bytes_ = found->snapshot->bytes();
   on_disk_ = begun_at_ = applied_ = meta.index;
   stats_.last_index = meta.index.value;
   stats_.last_term = meta.term.value;
@@ -52,7 +53,9 @@ bool Snapshotting::wants_build(Instant now) const {
   if (building_ || to_write_ || applied_ == raft::Index{}) return false;
   if (wanted_) return true;
   if (opened_ || opening_ || !store_.idle()) return false;
-  return (due() && now >= not_before_) || (bytes_since_ >= config_.max_bytes_between && applied_ > begun_at_);
+  // A fixed number of bytes would make the work of a growing state quadratic (Ongaro's dissertation, 5.1.2).
+  const bool is_log_large = bytes_since_ >= std::max(config_.max_bytes_between, last_bytes_);
+  return (due() && now >= not_before_) || (is_log_large && applied_ > begun_at_);
 }
 
 Instant Snapshotting::deadline() const {
@@ -83,6 +86,7 @@ world::Compute Snapshotting::open(Instant now, world::ComputeToken token) {
 void Snapshotting::computed(Instant now, const world::Computed& computed, std::vector<Output>& out) {
   if (building_ && building_->token == computed.token) {
     raft::SnapshotRef built = building_->work->take();
+    last_bytes_ = built->bytes();
     stats_.built.add(now - building_->since);
     built_since_ = building_->since;
     if (const std::string& error = building_->work->error(); !error.empty()) {
@@ -167,6 +171,7 @@ void Snapshotting::disk_done(Instant now, const world::DiskBatchDone& done, std:
 state::State Snapshotting::installed(const raft::SnapshotMeta& meta) {
   check(opened_ && opened_->first->meta == meta, "what Raft installs is what was stored");
   state::State state = std::move(opened_->second);
+  last_bytes_ = opened_->first->bytes();
   opened_.reset();
   applied_ = meta.index;
   bytes_since_ = 0;

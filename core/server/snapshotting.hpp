@@ -25,11 +25,12 @@ class Snapshotting {
  public:
   struct Config {
     std::string directory;
-    std::uint64_t threshold = 8192;            // entries applied since the last one
-    Duration interval = 120s;                  // between two, and up to twice that
-    std::size_t chunk_bytes = 256 << 10;       // in one message; a batch to the disk has four
-    std::size_t max_bytes_between = 16 << 20;  // past this much applied, the interval is not waited for
-    std::uint32_t level = 0;                   // that this server knows; 0: as much as the program
+    std::uint64_t threshold = 8192;       // entries applied since the last one
+    Duration interval = 120s;             // between two, and up to twice that
+    std::size_t chunk_bytes = 256 << 10;  // in one message; a batch to the disk has four
+    // Past this much applied, and as much as the last snapshot has, the interval is not waited for.
+    std::size_t max_bytes_between = 16 << 20;
+    std::uint32_t level = 0;  // that this server knows; 0: as much as the program
   };
 
   /// Raft may let the log before it go.
@@ -118,6 +119,7 @@ class Snapshotting {
   raft::Index begun_at_;  // where the last one of ours was begun
   raft::Index applied_;
   std::size_t bytes_since_ = 0;
+  std::size_t last_bytes_ = 0;  // of the last snapshot
   Instant not_before_;
   bool wanted_ = false;
 

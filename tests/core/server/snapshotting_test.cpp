@@ -69,6 +69,32 @@ TEST_F(SnapshottingTest, OneOfOurOwnThatIsBuiltWhileAReceivedOneIsWrittenIsNotFo
   EXPECT_TRUE(snapshots_.wants_build(Instant{}));
 }
 
+// With one snapshot for each 16 MiB of log, the work to fill a state would grow with the square of its size.
+TEST(Snapshotting, TheBytesOfAllSnapshotsOfAGrowingStateAreInProportionToTheLog) {
+  constexpr std::size_t entry_bytes = 2000;
+  constexpr std::uint64_t entries = 400;
+  Snapshotting snapshots({.directory = "snapshots", .interval = 1h, .max_bytes_between = 4 * entry_bytes}, Rng(1));
+  ASSERT_TRUE(snapshots.recover(Instant{}, world::DirectoryRead{}));
+  state::State state;
+  std::vector<Snapshotting::Output> said;
+  std::uint64_t token = 0, rows_written = 0;
+  for (std::uint64_t index = 1; index <= entries; ++index) {
+    state::RegisterNode command;
+    command.node.id = std::to_string(index);
+    command.node.name = std::string(entry_bytes, 'n');
+    ASSERT_EQ(state.apply(index, command).error, "");
+    snapshots.applied({index}, entry_bytes);
+    if (!snapshots.wants_build(Instant{})) continue;
+    const world::Compute building = snapshots.build(Instant{}, state, meta_at(index), {++token});
+    building.work->run();
+    snapshots.computed(Instant{}, {building.token}, said);
+    while (snapshots.wants_batch()) snapshots.disk_done(Instant{}, {snapshots.take_batch({++token}).token, ""}, said);
+    rows_written += state.node_count();
+  }
+  EXPECT_GE(snapshots.stats().taken, 5U);
+  EXPECT_LE(rows_written, 2 * entries);
+}
+
 TEST_F(SnapshottingTest, AnOldOneThatCannotBeRemovedDoesNoHarmAndGoesWithTheNext) {
   for (std::uint64_t index = 1; index <= 3; ++index) {
     build(index);
