@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/queue.hpp"
+#include "core/server/alloc_waits.hpp"
 #include "core/server/archive.hpp"
 #include "core/server/consensus.hpp"
 #include "core/server/entries.hpp"
@@ -257,12 +258,7 @@ class Server::Impl final : public Leader {
     Instant until;
   };
   std::deque<Held> held_;
-  struct WaitingNode {
-    Asked asked;
-    Instant until;
-  };
-  std::map<std::string, std::vector<WaitingNode>> waiting_nodes_;  // by node id
-  std::set<std::pair<Instant, std::string>> waiting_until_;
+  AllocWaits alloc_waits_;
   Instant send_away_at_ = Instant::never();  // whoever waits for allocations, for want of a leader
 
   Instant nodes_have_until_{};  // whatever their time to live says: this server stood still

@@ -90,9 +90,7 @@ void Server::Impl::digest_one(Now now, Consensus::Output& output, Effects& effec
 void Server::Impl::state_replaced(Now now, Effects& effects) {
   for (std::size_t table = 0; table < state::table_count; ++table)
     effects.touched.push_back(state::watch::any_row(static_cast<state::Table>(table)));
-  std::vector<std::string> waiting;
-  for (const auto& [node_id, asked] : waiting_nodes_) waiting.push_back(node_id);
-  for (const std::string& node_id : waiting) answer_waiting(now, node_id, effects);
+  for (const std::string& node_id : alloc_waits_.nodes()) answer_waiting(now, node_id, effects);
 }
 
 void Server::Impl::applied(Now now, Consensus::Applied& applied, Effects& effects) {

@@ -22,6 +22,16 @@ constexpr std::size_t few_allocs = 4;  // they fit a frame
 constexpr std::size_t max_waiting_nodes = 200'000;
 constexpr std::size_t max_waits_of_a_node = 8;  // it has one; those of connections that died are over soon
 
+/// The id and the alloc_modify_index of each allocation of the node.
+void each_alloc_index(const state::State& state, std::string_view node_id,
+                      base::FunctionRef<void(std::string_view, std::uint64_t)> visit) {
+  state.ended_allocs_of_node(node_id, visit);
+  state.live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    visit(alloc->id, alloc->alloc_modify_index);
+    return true;
+  });
+}
+
 // Reads that any server may answer from its own state; all else is the leader's.
 bool any_server_may_answer(const wire::rpc::Body& body) {
   return std::holds_alternative<wire::rpc::NodeAllocsWanted>(body) ||
@@ -130,18 +140,20 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
 
 bool Server::Impl::answer_allocs(Now, const Asked& asked, const wire::rpc::NodeAllocsWanted& body, bool timed_out,
                                  Effects& effects) {
-  wire::rpc::NodeAllocs out;
   std::uint64_t newest = 0;
-  consensus_->state().allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
-    out.alloc_modify_indexes.emplace(alloc->id, alloc->alloc_modify_index);
-    if (waits_for_predecessor(consensus_->state(), *alloc)) out.waiting.push_back(alloc->id);
-    newest = std::max(newest, alloc->alloc_modify_index);
-    return true;
-  });
+  each_alloc_index(state(), body.node_id,
+                   [&](std::string_view, std::uint64_t index) { newest = std::max(newest, index); });
   // What the client saw last is not in this state's future, unless the servers were given an older one: then all is
   // news.
   const bool knows = body.min_index <= consensus_->state().index();
   if (newest <= body.min_index && body.min_index != 0 && knows && !timed_out) return false;
+  wire::rpc::NodeAllocs out;
+  each_alloc_index(state(), body.node_id,
+                   [&](std::string_view id, std::uint64_t index) { out.alloc_modify_indexes.emplace(id, index); });
+  state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
+    return true;
+  });
   out.index = std::max({newest, knows ? body.min_index : 0, std::uint64_t{1}});
   out.state_index = consensus_->state().index();
   reply(asked, std::move(out), effects);
@@ -156,34 +168,28 @@ void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::NodeAllocsWa
   if (lags(now, asked, body.min_index, body.max_wait, effects)) return;
   if (answer_allocs(now, asked, body, body.max_wait <= Duration{}, effects)) return;
   const Instant until = now.instant + std::min<Duration>(body.max_wait, max_wait_allowed);
-  if (waiting_nodes_.size() >= max_waiting_nodes)
+  if (alloc_waits_.node_count() >= max_waiting_nodes)
     return fail(asked, FailureCode::unavailable, "too many nodes wait for allocations", effects);
-  auto& waiting = waiting_nodes_[body.node_id];
-  if (waiting.size() >= max_waits_of_a_node)
+  if (alloc_waits_.count_of(body.node_id) >= max_waits_of_a_node)
     return fail(asked, FailureCode::unavailable, "too many calls of this node wait", effects);
-  waiting.push_back({asked, until});
-  waiting_until_.emplace(until, body.node_id);
+  alloc_waits_.add(body.node_id, {asked, until});
 }
 
 // A server that nobody leads has nothing new, and the others may have: a client that stays here would never hear of it.
 void Server::Impl::send_waiting_away(Effects& effects) {
-  for (const auto& [node_id, waiting] : std::exchange(waiting_nodes_, {}))
-    for (const WaitingNode& one : waiting) fail(one.asked, FailureCode::no_leader, "No cluster leader", effects);
-  waiting_until_.clear();
+  for (const std::string& node_id : alloc_waits_.nodes())
+    alloc_waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
+      fail(one.asked, FailureCode::no_leader, "No cluster leader", effects);
+      return true;
+    });
 }
 
 // Something about the node's allocations changed, or somebody's time to wait is over.
 void Server::Impl::answer_waiting(Now now, const std::string& node_id, Effects& effects) {
-  const auto found = waiting_nodes_.find(node_id);
-  if (found == waiting_nodes_.end()) return;
-  std::erase_if(found->second, [&](const WaitingNode& one) {
+  alloc_waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
     const auto& body = std::get<wire::rpc::NodeAllocsWanted>(one.asked.body);
-    if (!answer_allocs(now, one.asked, body, one.until <= now.instant, effects)) return false;
-    waiting_until_.erase({one.until, node_id});
-    return true;
+    return answer_allocs(now, one.asked, body, one.until <= now.instant, effects);
   });
-  for (const WaitingNode& one : found->second) waiting_until_.emplace(one.until, node_id);
-  if (found->second.empty()) waiting_nodes_.erase(found);
 }
 
 void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::AllocsWanted& body, Effects& effects) {

@@ -236,9 +236,7 @@ void Server::Impl::on(Now now, const PeerLost& lost, Effects& effects) {
 }
 
 void Server::Impl::on(Now, const AskerLost& lost, Effects&) {
-  for (auto& [node, waiting] : waiting_nodes_)
-    std::erase_if(waiting, [&](const WaitingNode& one) { return one.asked.connection == lost.connection; });
-  std::erase_if(waiting_nodes_, [](const auto& entry) { return entry.second.empty(); });
+  alloc_waits_.forget(lost.connection);
   std::erase_if(held_, [&](const Held& one) { return one.asked.connection == lost.connection; });
 }
 
@@ -320,11 +318,7 @@ void Server::Impl::wake(Now now, Effects& effects) {
     ask_peers_again_ = Instant::never();
     try_bootstrap(now, effects);
   }
-  while (!waiting_until_.empty() && waiting_until_.begin()->first <= now.instant) {
-    const std::string node_id = waiting_until_.begin()->second;
-    waiting_until_.erase(waiting_until_.begin());
-    answer_waiting(now, node_id, effects);
-  }
+  while (alloc_waits_.deadline() <= now.instant) answer_waiting(now, std::string(alloc_waits_.first_due()), effects);
   if (send_away_at_ <= now.instant) send_waiting_away(effects);
   leadership_lost_in_transfer(now, effects);
   release_held(now, effects);
@@ -336,9 +330,9 @@ Instant Server::Impl::deadline() const {
   if (broken_) return Instant::never();
   if (!running_) return !reading_.empty() || syncing_ ? Instant::never() : Instant{};
   Instant next = std::min({consensus_->deadline(), membership_->deadline(), ask_peers_again_});
-  if (!waiting_until_.empty()) next = std::min(next, waiting_until_.begin()->first);
+  next = std::min(next, alloc_waits_.deadline());
   if (!held_.empty()) next = std::min(next, held_.front().until);
-  if (!waiting_nodes_.empty()) next = std::min(next, send_away_at_);
+  if (!alloc_waits_.empty()) next = std::min(next, send_away_at_);
   if (leave_ != Leave::no && leave_ != Leave::done) next = std::min(next, leave_step_ends_);
   if (transfer_) next = std::min(next, transfer_->until);
   return is_established() ? std::min(next, leadership_->deadline()) : next;

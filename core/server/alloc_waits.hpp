@@ -1,0 +1,44 @@
+// The calls of nodes that wait for a change of their allocations, found by node, by deadline and by connection.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/function_ref.hpp"
+#include "core/server/server.hpp"
+
+namespace core::server {
+
+class AllocWaits {
+ public:
+  struct Wait {
+    Asked asked;
+    Instant until;
+  };
+
+  void add(const std::string& node_id, Wait wait);
+  /// Removes those of the node's calls for which `ends` returns true.
+  void end_if(const std::string& node_id, base::FunctionRef<bool(const Wait&)> ends);
+  /// Removes the calls that came on this connection. Returns how many calls it has looked at.
+  std::size_t forget(world::StreamId connection);
+
+  bool empty() const { return by_node_.empty(); }
+  std::size_t node_count() const { return by_node_.size(); }
+  std::size_t count_of(const std::string& node_id) const;
+  std::vector<std::string> nodes() const;
+  Instant deadline() const { return by_time_.empty() ? Instant::never() : by_time_.begin()->first; }
+  /// The node of the call that has the deadline.
+  const std::string& first_due() const { return by_time_.begin()->second; }
+
+ private:
+  std::map<std::string, std::vector<Wait>> by_node_;
+  // One entry for each call.
+  std::multiset<std::pair<Instant, std::string>> by_time_;
+  std::multiset<std::pair<world::StreamId, std::string>> by_connection_;
+};
+
+}  // namespace core::server
