@@ -66,6 +66,7 @@ std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry&
     level = codec.append(bytes, &entry, 0, static_cast<std::uint8_t>(known));
   }
   if (level == 1) {
+    bytes.shrink_to_fit();  // the log keeps it in memory
     out.payload = std::make_shared<const std::string>(std::move(bytes));
   } else {
     out.kind = raft::EntryKind::newer_command;

@@ -25,9 +25,13 @@ void MemoryDisk::carry_out(world::ReadDirectory read) {
   const int error = answer.error.empty() ? directory_error(read.path) : 0;
   if (error && error != ENOENT) answer.error = error_text("open", read.path, error);
   if (error || !answer.error.empty()) return report_(std::move(answer));
-  for (const auto& [path, bytes] : files_)
-    if (parent_of(path) == read.path)
+  for (const auto& [path, bytes] : files_) {
+    if (parent_of(path) != read.path) continue;
+    if (keeps(path))
       answer.files.push_back({path.substr(read.path.empty() ? 0 : read.path.size() + 1), bytes});
+    else
+      answer.error = error_text("read", path, EBADF);
+  }
   report_(std::move(answer));
 }
 
@@ -45,7 +49,7 @@ std::string MemoryDisk::on(world::WriteAt& op) {
     return error_text("pwrite", op.path, EFBIG);
   if (const int error = open_error(op.path, true)) return error_text("open", op.path, error);
   auto& file = files_[op.path];
-  if (op.bytes.empty()) return {};
+  if (op.bytes.empty() || !keeps(op.path)) return {};
   if (file.size() < op.offset + op.bytes.size()) file.resize(op.offset + op.bytes.size());
   std::ranges::copy(op.bytes, file.begin() + static_cast<std::ptrdiff_t>(op.offset));
   return {};
@@ -56,7 +60,7 @@ std::string MemoryDisk::on(world::Preallocate& op) {
   if (op.size > max_memory_file_bytes) return error_text("fallocate", op.path, EFBIG);
   if (const int error = open_error(op.path, true)) return error_text("open", op.path, error);
   auto& file = files_[op.path];
-  if (file.size() < op.size) file.resize(op.size);
+  if (keeps(op.path) && file.size() < op.size) file.resize(op.size);
   return {};
 }
 
@@ -64,7 +68,7 @@ std::string MemoryDisk::on(world::Truncate& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
   if (op.size > max_memory_file_bytes) return error_text("ftruncate", op.path, EFBIG);
   if (const int error = open_error(op.path, false)) return error_text("open", op.path, error);
-  files_[op.path].resize(op.size);
+  if (keeps(op.path)) files_[op.path].resize(op.size);
   return {};
 }
 
@@ -142,6 +146,8 @@ int MemoryDisk::rename_error(const std::string& from, const std::string& to) con
                         std::ranges::none_of(files_, [&](const auto& file) { return inside(file.first); });
   return is_empty ? 0 : ENOTEMPTY;
 }
+
+bool MemoryDisk::keeps(const std::string& path) const { return write_only_.empty() || !is_within(path, write_only_); }
 
 void MemoryDisk::remove(const std::string& path) {
   std::erase_if(files_, [&](const auto& file) { return is_within(file.first, path); });

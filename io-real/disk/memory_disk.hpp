@@ -17,7 +17,9 @@ inline constexpr std::uint64_t max_memory_file_bytes = std::uint64_t{1} << 30;
 /// Answers within the call. Nothing outlives the process, so syncing only checks that there is something to sync.
 class MemoryDisk final : public Disk {
  public:
-  explicit MemoryDisk(Report report) : report_(std::move(report)) {}
+  /// The bytes of files below the folder `write_only` are not kept, and reading them fails. Empty: there is none.
+  explicit MemoryDisk(Report report, std::string write_only = "")
+      : report_(std::move(report)), write_only_(std::move(write_only)) {}
 
   void carry_out(core::world::DiskBatch batch) override;
   void carry_out(core::world::ReadDirectory read) override;
@@ -38,8 +40,10 @@ class MemoryDisk final : public Disk {
   int directory_error(const std::string& path) const;
   int rename_error(const std::string& from, const std::string& to) const;
   void remove(const std::string& path);
+  bool keeps(const std::string& path) const;
 
   Report report_;
+  std::string write_only_;
   std::map<std::string, std::string> files_;
   std::set<std::string> directories_{""};
 };

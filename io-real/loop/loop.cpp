@@ -156,7 +156,8 @@ std::expected<void, std::string> Loop::Impl::open() {
   log = std::move(*sink);
   const auto report = [this](world::Event event) { post(std::move(event)); };
   if (config.data_dir.empty()) {
-    disk = std::make_unique<disk::MemoryDisk>(report);
+    // Raft's log and snapshots are read only at a start, which this disk never sees again.
+    disk = std::make_unique<disk::MemoryDisk>(report, "server/raft");
   } else {
     auto opened = disk::FileDisk::open(config.data_dir, report);
     if (!opened) return std::unexpected(opened.error());

@@ -83,6 +83,22 @@ TYPED_TEST(DiskContract, WritesAreReadBackSortedByName) {
   EXPECT_EQ(this->listing("nowhere/deeper"), "");
 }
 
+struct InMemoryWithoutLog {
+  std::unique_ptr<Disk> make(io_real::disk::Report report) {
+    return std::make_unique<MemoryDisk>(std::move(report), "log");
+  }
+};
+using WriteOnlyFolder = DiskContract<InMemoryWithoutLog>;
+
+TEST_F(WriteOnlyFolder, TakesWritesAndIsNeverReadAsEmptyAfterThem) {
+  EXPECT_EQ(listing("log"), "");
+  EXPECT_EQ(batch({world::MakeDirectory{"log"}, world::Preallocate{"log/a", 4}, world::WriteAt{"log/a", 0, "one"},
+                   world::Sync{"log/a"}, world::Rename{"log/a", "log/b"}, world::WriteAt{"logbook", 0, "two"}}),
+            "");
+  EXPECT_TRUE(listing("log").starts_with("read log/b")) << listing("log");
+  EXPECT_EQ(listing(""), "logbook=two");
+}
+
 TYPED_TEST(DiskContract, AWriteBehindTheEndLeavesZeroes) {
   EXPECT_EQ(this->batch({world::WriteAt{"log", 2, "x"}, world::WriteAt{"log", 0, "ab"}}), "");
   EXPECT_EQ(this->listing(""), "log=abx");
