@@ -164,7 +164,8 @@ std::expected<void, std::string> Loop::Impl::open() {
     disk = std::move(*opened);
   }
   if (auto listening = open_ports(); !listening) return listening;
-  auto server = net::http::HttpServer::open(context, {config.http, config.http_limits, config.http_headers}, report);
+  auto server = net::http::HttpServer::open(
+      context, {config.http, config.http_limits, config.http_headers, config.http_files}, report);
   if (!server) return std::unexpected(server.error());
   http = std::move(*server);
   use(config.tls);

@@ -39,6 +39,7 @@ struct LoopConfig {
   net::StreamLimits stream_limits;
   net::http::HttpLimits http_limits;
   std::map<std::string, std::string> http_headers;  // of all answers
+  net::http::StaticFiles http_files;
   net::AgentTls tls;
   unsigned workers = 0;         // threads for Compute; 0: one a core
   core::Duration slow_event{};  // an event that takes longer is reported by LoopWasSlow; zero: none is

@@ -6,7 +6,9 @@
 #include <ctime>
 #include <utility>
 
+#include <boost/asio/post.hpp>
 #include "io-real/net/farewell.hpp"
+
 #include "io-real/net/http/gzip.hpp"
 #include "io-real/net/http/response.hpp"
 #include "io-real/net/http/tls_relay.hpp"
@@ -208,8 +210,23 @@ void Connection::ask(HttpRequest request) {
     upgrade_ = HttpRequest{request.method, request.target, request.headers};
   shop_->waiting.emplace(*request_, shared_from_this());
   set_timer();
-  shop_->report(world::ApiRequested{*request_, std::move(request.method), std::move(request.target),
-                                    std::move(request.headers), std::move(request.body), peer_.is_task});
+  if (auto file = shop_->files && !peer_.is_task ? shop_->files(request) : std::nullopt) {
+    // Not from within parse(), which answer() calls for the next request.
+    return boost::asio::post(socket_.get_executor(), [self = shared_from_this(), found = std::move(*file)]() mutable {
+      if (self->request_) self->answer(std::move(found));
+    });
+  }
+  const bool has_handshake = upgrade_ && wants_token_handshake(request.target);
+  world::ApiRequested asked{*request_,
+                            std::move(request.method),
+                            std::move(request.target),
+                            std::move(request.headers),
+                            std::move(request.body),
+                            peer_.is_task};
+  if (!has_handshake) return shop_->report(std::move(asked));
+  boost::asio::post(socket_.get_executor(), [self = shared_from_this(), later = std::move(asked)]() mutable {
+    if (!self->over_ && self->request_) self->become_websocket(std::move(later));
+  });
 }
 
 std::string Connection::too_many(const HttpRequest& request) {
@@ -261,7 +278,7 @@ void Connection::refuse(std::uint16_t status, const std::string& text) {
   write(refusal(status, text, std::time(nullptr)));
 }
 
-void Connection::become_websocket() {
+void Connection::become_websocket(std::optional<world::ApiRequested> after_handshake) {
   const auto self = shared_from_this();
   const world::RequestId request = *std::exchange(request_, std::nullopt);
   hold_bytes(0);
@@ -274,7 +291,7 @@ void Connection::become_websocket() {
   if (tls_) socket = relay_tls(std::move(socket), std::move(tls_), nullptr);
   const auto websocket = std::make_shared<WebSocket>(shop_, request, std::move(socket), std::move(place_));
   shop_->web_sockets.emplace(request, websocket);
-  websocket->accept(upgrade_->target, upgrade_->headers);
+  websocket->accept(upgrade_->target, upgrade_->headers, std::move(after_handshake));
 }
 
 void Connection::answer(world::ApiAnswered answer) {

@@ -37,6 +37,7 @@ struct HttpShop {
   Report report;
   HttpLimits limits;
   std::map<std::string, std::string> response_headers;
+  StaticFiles files;
   RequestRate rate{0};
   core::Instant told_of_limits{};
   std::size_t body_bytes = 0;        // of requests that are not answered yet
@@ -96,7 +97,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   /// Tells core that nobody waits any more.
   void cancel_request();
   void tell_what_is_out();
-  void become_websocket();
+  /// `after_handshake`: the request that is reported once the first message has brought its token.
+  void become_websocket(std::optional<core::world::ApiRequested> after_handshake = {});
   void end();
   void set_timer();
   void expire(std::optional<core::Duration> patience);

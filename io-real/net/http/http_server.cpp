@@ -46,6 +46,7 @@ struct HttpServer::Impl {
     shop->report = std::move(report);
     shop->limits = config.limits;
     shop->response_headers = canonical(config.response_headers);
+    shop->files = config.files;
     shop->rate = RequestRate(config.limits.requests_per_second);
   }
 
@@ -126,6 +127,11 @@ void HttpServer::listen_for(const world::TaskKey& task, int socket) {
 void HttpServer::close_for(const world::TaskKey& task) { impl_->tasks.erase(task); }
 
 void HttpServer::carry_out(world::ApiAnswered answer) {
+  if (const auto websocket = impl_->shop->web_sockets.find(answer.request);
+      websocket != impl_->shop->web_sockets.end()) {
+    const auto kept = websocket->second;
+    return kept->answer(answer);
+  }
   const auto found = impl_->shop->waiting.find(answer.request);
   if (found == impl_->shop->waiting.end()) return;
   const auto connection = found->second;

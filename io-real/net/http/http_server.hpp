@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <expected>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +43,9 @@ struct HttpLimits {
   core::Duration half_closed_grace = std::chrono::seconds(1);  // a peer that sends no more may wait this long
 };
 
+/// Gives the answer to a request for a file that never changes, which is then not reported. Nothing: it is for the API.
+using StaticFiles = std::function<std::optional<core::world::ApiAnswered>(const HttpRequest& request)>;
+
 /// Runs on the loop's thread. A request that waits for its answer (a long poll) has no timeout here.
 class HttpServer {
  public:
@@ -48,6 +53,7 @@ class HttpServer {
     std::vector<core::Address> addresses;  // port 0: any free one
     HttpLimits limits;
     std::map<std::string, std::string> response_headers{};  // of all answers that have no such header themselves
+    StaticFiles files{};                                    // null: there are none
   };
 
   /// Binds. The error is Go's: "listen tcp 127.0.0.1:4646: bind: address already in use".

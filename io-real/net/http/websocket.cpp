@@ -7,6 +7,9 @@
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
+#include <boost/json/parse.hpp>
+
+#include "core/base/utf8.hpp"
 
 namespace io_real::net::http {
 
@@ -18,6 +21,8 @@ namespace {
 
 constexpr int messages_ahead = 8;
 constexpr std::size_t most_message_bytes = std::size_t{1} << 20;
+constexpr std::size_t most_handshake_bytes = std::size_t{16} << 10;
+constexpr std::size_t most_reason_bytes = 114;  // of 123 that the protocol allows; a cut character may grow
 constexpr std::chrono::seconds handshake_time{10};
 constexpr std::chrono::seconds silence{60};  // after which the other side is asked whether it lives
 
@@ -29,7 +34,26 @@ beast::websocket::close_reason reason_of(const std::string& bytes) {
   return {static_cast<beast::websocket::close_code>(code), std::string_view(bytes).substr(2)};
 }
 
+std::optional<std::string> token_of_handshake(const std::string& message) {
+  boost::json::error_code error;
+  const boost::json::value parsed = boost::json::parse(message, error);
+  if (!parsed.is_object()) return std::nullopt;
+  const auto* const version = parsed.get_object().if_contains("version");
+  const auto* const token = parsed.get_object().if_contains("auth_token");
+  if (version == nullptr || *version != 1) return std::nullopt;
+  return token != nullptr && token->is_string() ? std::string(token->get_string()) : "";
+}
+
 }  // namespace
+
+bool wants_token_handshake(std::string_view target) {
+  const auto question_mark = target.find('?');
+  if (question_mark == std::string_view::npos) return false;
+  const std::string_view path = target.substr(0, question_mark);
+  const bool runs_command = (path.starts_with("/v1/client/allocation/") && path.ends_with("/exec")) ||
+                            (path.starts_with("/v1/job/") && path.ends_with("/action"));
+  return runs_command && ("&" + std::string(target.substr(question_mark + 1)) + "&").contains("&ws_handshake=true&");
+}
 
 WebSocket::WebSocket(std::shared_ptr<HttpShop> shop, world::RequestId request,
                      asio::generic::stream_protocol::socket socket, ConnectionLimit::Place place)
@@ -37,22 +61,58 @@ WebSocket::WebSocket(std::shared_ptr<HttpShop> shop, world::RequestId request,
       request_(request),
       stream_(std::move(socket)),
       place_(std::move(place)),
+      handshake_timer_(stream_.get_executor()),
       ahead_(messages_ahead) {
   stream_.set_option(beast::websocket::stream_base::timeout{handshake_time, silence, true});
   stream_.read_message_max(most_message_bytes);
   stream_.text(true);
 }
 
-void WebSocket::accept(const std::string& target, const std::map<std::string, std::string>& headers) {
+void WebSocket::accept(const std::string& target, const std::map<std::string, std::string>& headers,
+                       std::optional<world::ApiRequested> after_handshake) {
   beast::http::request<beast::http::empty_body> request{beast::http::verb::get, target, 11};
   for (const char* const name : {"host", "connection", "upgrade", "sec-websocket-key", "sec-websocket-version"})
     if (const auto found = headers.find(name); found != headers.end()) request.set(name, found->second);
-  stream_.async_accept(request, [self = shared_from_this()](const beast::error_code& error) {
-    if (error || self->over_) return self->end();
-    self->accepted_ = true;
-    self->read();
-    self->write();
+  stream_.async_accept(
+      request, [self = shared_from_this(), later = std::move(after_handshake)](const beast::error_code& error) mutable {
+        if (error || self->over_) return self->end();
+        self->accepted_ = true;
+        if (later)
+          self->read_handshake(std::move(*later));
+        else
+          self->read();
+        self->write();
+      });
+}
+
+void WebSocket::read_handshake(world::ApiRequested request) {
+  handshake_timer_.expires_after(handshake_time);
+  handshake_timer_.async_wait([self = shared_from_this()](const beast::error_code& error) {
+    if (!error) self->end();
   });
+  stream_.read_message_max(most_handshake_bytes);
+  stream_.async_read(input_, WebSocketDone([self = shared_from_this(), asked = std::move(request)](
+                                               const beast::error_code& error, std::size_t /*size*/) mutable {
+                       self->handshake_timer_.cancel();
+                       if (error || self->over_) return self->end();
+                       const auto token = token_of_handshake(beast::buffers_to_string(self->input_.data()));
+                       self->input_.clear();
+                       self->stream_.read_message_max(most_message_bytes);
+                       if (!token) return self->refuse("the first message must be a handshake of version 1");
+                       if (!token->empty()) asked.headers["x-nomad-token"] = *token;
+                       self->shop_->report(std::move(asked));
+                     }));
+}
+
+void WebSocket::answer(const world::ApiAnswered& answered) {
+  if (answered.status == 101) return read();
+  // Only errors are passed on: pages of other sites can open websockets, too.
+  refuse(answered.status >= 400 ? answered.body : "this route is not a websocket");
+}
+
+void WebSocket::refuse(std::string_view why) {
+  const std::string policy_violation = "\x03\xf0";  // 1008
+  stream({request_, policy_violation + core::base::valid_utf8(std::string(why.substr(0, most_reason_bytes))), false});
 }
 
 void WebSocket::read() {

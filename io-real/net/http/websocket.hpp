@@ -2,14 +2,20 @@
 //
 // Nothing runs ahead of whoever takes it. So many messages are told before one of them has been answered by an empty
 // ApiStreamed, and each message that has gone out is answered by an empty ApiReceived.
+//
+// A browser cannot set headers on a websocket. With `ws_handshake=true` the websocket is accepted first, and the
+// request is reported when the first message, {"version": 1, "auth_token": "..."}, has brought the token.
 #pragma once
 
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 
 #include "io-real/net/connection_limit.hpp"
@@ -18,17 +24,25 @@
 
 namespace io_real::net::http {
 
+/// Whether the target is one of the routes that run a command in a task, with `ws_handshake=true`.
+bool wants_token_handshake(std::string_view target);
+
 class WebSocket : public std::enable_shared_from_this<WebSocket> {
  public:
   WebSocket(std::shared_ptr<HttpShop> shop, core::world::RequestId request,
             boost::asio::generic::stream_protocol::socket socket, ConnectionLimit::Place place);
 
   /// Answers the handshake that `headers` (names in lower case) ask for.
-  void accept(const std::string& target, const std::map<std::string, std::string>& headers);
+  void accept(const std::string& target, const std::map<std::string, std::string>& headers,
+              std::optional<core::world::ApiRequested> after_handshake);
+  /// The answer to a request that was reported after its handshake. Any status but 101 closes the websocket.
+  void answer(const core::world::ApiAnswered& answered);
   void stream(core::world::ApiStreamed streamed);
   void stop();
 
  private:
+  void read_handshake(core::world::ApiRequested request);
+  void refuse(std::string_view why);
   void read();
   void write();
   void end();
@@ -37,6 +51,7 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   core::world::RequestId request_;
   WebSocketStream stream_;
   ConnectionLimit::Place place_;
+  boost::asio::steady_timer handshake_timer_;
   boost::beast::flat_buffer input_;
   int ahead_;  // messages that may be told before one is answered
   bool reading_ = false;
