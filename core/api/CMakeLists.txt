@@ -11,6 +11,7 @@ target_sources(core_api
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
+    overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
     search/filter.cpp search/filter_parse.cpp search/fuzzy_search.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
@@ -22,6 +23,7 @@ target_sources(core_api
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/usage.hpp
     operator/archive_route.hpp
+    overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     search/filter.hpp search/filter_expression.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)

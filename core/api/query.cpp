@@ -62,7 +62,7 @@ std::optional<bool> boolean_of(std::string_view text) {
 }
 
 std::string without_secrets(std::string_view target) {
-  constexpr std::string_view secret_names[] = {"token", "auth_token", "secret", "secret_id", "code", "state"};
+  constexpr std::string_view secret_names[] = {"token", "auth_token", "secret", "secret_id", "code", "state", "ott"};
   const auto mark = target.find('?');
   if (mark == std::string_view::npos) return std::string(target);
   std::string out(target.substr(0, mark + 1));

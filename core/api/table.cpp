@@ -6,6 +6,7 @@
 #include "core/api/catalogue.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
+#include "core/api/overview/routes.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
@@ -249,6 +250,13 @@ constexpr Route table[] = {
     {Method::get, "/v1/acl/binding-rule/:uuid", By::follower, Management{}, acl_binding_rule_read, Waits::for_a_change},
     {Method::put, "/v1/acl/binding-rule/:uuid", By::authority, Management{}, acl_binding_rule_write},
     {Method::del, "/v1/acl/binding-rule/:uuid", By::authority, Management{}, acl_binding_rule_delete},
+    {Method::get, "/v1/overview", By::follower, ByHandler{"read-job or node:read"}, cluster_overview,
+     Waits::for_a_change},
+    {Method::get, "/v1/jobs/health", By::follower, in_namespace("read-job"), jobs_health, Waits::for_a_change},
+    {Method::get, "/v1/nodes/topology", By::follower, node("read"), nodes_topology, Waits::for_a_change},
+    Route{Method::get, "/v1/status/index", By::follower, AnyToken{}, state_index, Waits::for_a_change}.on_loop(),
+    {Method::get, "/v1/acl/capabilities", By::follower, AnyToken{}, caller_capabilities},
+    {Method::get, "/v1/agent/ui", By::agent, AnyToken{}, agent_ui_settings},
     {Method::get, "/", By::agent, Nothing{}, ui_redirect},
     {Method::get, "/ui", By::agent, Nothing{}, ui_redirect},
     {Method::get, "/ui/", By::agent, Nothing{}, ui_page},

@@ -1,4 +1,4 @@
-// What a browser gets. There is no web UI, so the page says that, as a Nomad built without one does.
+// What a browser gets. The daemon serves the web UI itself, so these pages are seen only where it is disabled.
 #include "core/api/routes.hpp"
 
 namespace core::api {
@@ -10,10 +10,11 @@ Outcome ui_redirect(Call& call) {
 }
 
 Outcome ui_page(Call&) {
-  return Answer{200,
-                {{"Content-Type", "text/html; charset=utf-8"}},
-                "<!DOCTYPE html>\n<html lang=\"en\">\n<title>Nomad</title>\n<p>This agent has no web UI. Use the "
-                "<code>nomad</code> command, or the HTTP API below <code>/v1/</code>.</p>\n</html>\n"};
+  return Answer{
+      200,
+      {{"Content-Type", "text/html; charset=utf-8"}},
+      "<!DOCTYPE html>\n<html lang=\"en\">\n<title>Nomad</title>\n<p>The web UI is disabled on this agent. Use the "
+      "<code>nomad</code> command, or the HTTP API below <code>/v1/</code>.</p>\n</html>\n"};
 }
 
 }  // namespace core::api

@@ -1,0 +1,43 @@
+// The latest things that happened, read from the times in the state. Nothing is stored for it, so it reaches back as
+// far as garbage collection allows.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "core/api/call.hpp"
+
+namespace core::api {
+
+class ActivityFeed {
+ public:
+  explicit ActivityFeed(const Call& call) : call_(call) {}
+
+  /// The caller may see what is added.
+  void add(const model::Job& job);
+  void add(const model::Node& node);
+  /// Newest first.
+  boost::json::value json() const;
+
+ private:
+  struct Entry {
+    std::int64_t time = 0;   // Unix nanoseconds
+    std::string_view level;  // "info", "success" or "error"
+    std::string text;
+    const model::Job* job = nullptr;
+    const model::Node* node = nullptr;
+  };
+  static constexpr std::size_t most_entries = 30;
+
+  bool is_recent(std::int64_t time) const { return entries_.size() < most_entries || time > entries_.back().time; }
+  void insert(Entry entry);
+
+  const Call& call_;
+  std::vector<Entry> entries_;
+};
+
+}  // namespace core::api

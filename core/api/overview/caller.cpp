@@ -1,0 +1,76 @@
+// /v1/acl/capabilities and /v1/agent/ui: what a page must know before it offers anything to its user.
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include <boost/json/array.hpp>
+
+#include "core/api/overview/routes.hpp"
+
+namespace core::api {
+namespace {
+
+template <class Capability>
+boost::json::array capability_names(acl::Allowed<Capability> allowed, std::span<const std::string_view> names) {
+  boost::json::array out;
+  for (const std::string_view name : names)
+    if (const auto capability = Capability::find(name); name != "deny" && capability && allowed.may(*capability))
+      out.emplace_back(name);
+  return out;
+}
+
+/// Whether a policy of the caller lets it write some path.
+bool may_write_some_variable(const Call& call) {
+  if (call.identity.rights->is_management()) return true;
+  const auto holder = holder_of(call.state(), secret_of(call.request), call.now.wall);
+  if (!holder) return false;
+  const auto writes = [](const acl::PathRule& rule) {
+    return std::ranges::find(rule.capabilities, "write") != rule.capabilities.end();
+  };
+  return std::ranges::any_of(holder->policies, [&](const state::Ref<model::AclPolicy>& stored) {
+    if (!stored->rules.contains("variables") || !call.budget.spend(100 * stored->rules.size())) return false;
+    const auto policy = acl::parse(stored->rules);
+    return policy && std::ranges::any_of(policy->namespaces, [&](const acl::NamespaceRule& rule) {
+             return rule.variables && std::ranges::any_of(rule.variables->paths, writes);
+           });
+  });
+}
+
+}  // namespace
+
+Outcome caller_capabilities(Call& call) {
+  const acl::Rights& rights = *call.identity.rights;
+  boost::json::object namespaces;
+  for (const auto& [name, row] : call.state().namespaces()) {
+    const auto allowed = rights.in_namespace(name);
+    if (call.budget.spend(2000, 2000) && allowed.may_anything())
+      namespaces[name] = capability_names(allowed, acl::namespace_capabilities);
+  }
+  const auto on_variable = rights.on_variable(call.namespace_(), call.query.get("variable"), call.identity.workload);
+  return json_answer(
+      call, boost::json::object{{"Management", rights.is_management()},
+                                {"Namespaces", std::move(namespaces)},
+                                {"Node", capability_names(rights.on_nodes(), acl::general_capabilities)},
+                                {"NodePool", capability_names(rights.in_node_pool("*"), acl::node_pool_capabilities)},
+                                {"Agent", capability_names(rights.on_agents(), acl::general_capabilities)},
+                                {"Plugin", capability_names(rights.on_plugins(), acl::general_capabilities)},
+                                {"Operator", capability_names(rights.as_operator(), acl::operator_capabilities)},
+                                {"MayWriteVariables", may_write_some_variable(call)},
+                                {"Variable", capability_names(on_variable, acl::variable_capabilities)}});
+}
+
+Outcome agent_ui_settings(Call& call) {
+  const boost::json::value config = call.view.config();
+  const boost::json::value* const block = config.is_object() ? config.get_object().if_contains("UI") : nullptr;
+  boost::json::object out = block != nullptr && block->is_object() ? block->get_object() : boost::json::object();
+  // The label is for the sign-in page, too. The addresses of other systems are not.
+  if (call.identity.token == nullptr && !call.identity.rights->on_agents().may("read")) {
+    out.erase("Consul");
+    out.erase("Vault");
+  }
+  out["Region"] = call.view.region();
+  out["ACLEnabled"] = call.view.acl().enabled;
+  return json_answer(call, out);
+}
+
+}  // namespace core::api

@@ -1,0 +1,33 @@
+// Turns what the scheduler and the clients have recorded into one sentence that names the cause.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/model/allocation.hpp"
+
+namespace core::api {
+
+/// "1 node", "3 nodes".
+std::string counted(std::int64_t count, std::string_view noun);
+
+/// Why the scheduler found no node for this group.
+std::string placement_cause(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric);
+
+struct TaskCause {
+  std::string_view kind;   // "start-failure", "crash-loop", "task-failed" or "template-blocked"
+  std::string_view title;  // the kind in words
+  std::string task;
+  std::string text;
+  std::int64_t time = 0;  // Unix nanoseconds
+};
+
+/// What is wrong with a task of this allocation now. Nothing if its tasks run steadily, or are starting normally.
+std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now);
+
+/// A task that has run for this long since its last failure is considered to have recovered.
+inline constexpr Duration recovery_time = 30s;
+
+}  // namespace core::api

@@ -1,0 +1,50 @@
+// The health of a job and its problems, from the state alone. The results of checks are on the clients, so a failing
+// check shows here only as an allocation that does not become healthy.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "core/api/call.hpp"
+
+namespace core::api {
+
+struct Problem {
+  std::string_view kind;
+  std::string_view title;
+  bool is_critical = true;  // otherwise it is a warning
+  std::string cause;
+  std::int64_t time = 0;   // Unix nanoseconds
+  std::int64_t count = 1;  // of allocations
+  std::string namespace_{};
+  std::string job_id{};
+  std::string group{};
+  std::string task{};
+  std::string alloc_id{};
+  std::string node_id{};
+  std::string node_name{};
+};
+boost::json::value problem_json(const Problem& problem);
+
+struct JobHealth {
+  /// "failing", "degraded", "deploying", "starting", "healthy", "scheduled", "complete" or "stopped".
+  std::string_view health;
+  std::int64_t desired = 0;
+  // Allocations that have not been stopped or replaced. Each is counted once.
+  std::int64_t running = 0;
+  std::int64_t starting = 0;
+  std::int64_t failing = 0;
+  std::int64_t complete = 0;
+  std::int64_t unplaced = 0;
+  /// One for each kind and group. A periodic or parameterized job has those of its children.
+  std::vector<Problem> problems;
+};
+
+/// Pays from the call's budget for each row that it reads.
+JobHealth job_health(const Call& call, const model::Job& job);
+
+}  // namespace core::api

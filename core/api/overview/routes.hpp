@@ -1,0 +1,18 @@
+// Routes that Nomad does not have: they answer the web UI's questions in one small reply each (docs/ui.md).
+#pragma once
+
+#include "core/api/call.hpp"
+
+namespace core::api {
+
+// overview.cpp
+Outcome cluster_overview(Call& call);
+Outcome jobs_health(Call& call);
+Outcome state_index(Call& call);
+// topology.cpp
+Outcome nodes_topology(Call& call);
+// caller.cpp
+Outcome caller_capabilities(Call& call);
+Outcome agent_ui_settings(Call& call);
+
+}  // namespace core::api

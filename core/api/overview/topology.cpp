@@ -1,0 +1,102 @@
+// /v1/nodes/topology: each node's capacity, and the jobs that use it.
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+
+#include "core/api/overview/routes.hpp"
+#include "core/describe/json.hpp"
+
+namespace core::api {
+namespace {
+
+constexpr std::size_t most_jobs_on_node = 12;
+
+/// What the live allocations of one job, or of all, have reserved on a node.
+struct NodeShare {
+  std::string_view namespace_;
+  std::string_view job_id;
+  std::int64_t allocs = 0;
+  std::int64_t cpu = 0;
+  std::int64_t memory_mb = 0;
+
+  void add(const model::Allocation& alloc) {
+    ++allocs;
+    for (const auto& [name, task] : alloc.allocated_resources.tasks) {
+      cpu += task.cpu.cpu_shares;
+      memory_mb += task.memory.memory_mb;
+    }
+  }
+};
+
+/// Jobs whose IDs contain `first` come first, then those with the most memory.
+boost::json::array largest_shares_json(std::vector<NodeShare> shares, const std::string& first) {
+  std::ranges::stable_sort(
+      shares, {}, [&](const NodeShare& one) { return std::pair(!one.job_id.contains(first), -one.memory_mb); });
+  shares.resize(std::min(shares.size(), most_jobs_on_node));
+  boost::json::array out;
+  for (const NodeShare& share : shares)
+    out.push_back(boost::json::object{{"ID", share.job_id},
+                                      {"Namespace", share.namespace_},
+                                      {"Allocations", share.allocs},
+                                      {"CPU", share.cpu},
+                                      {"MemoryMB", share.memory_mb}});
+  return out;
+}
+
+boost::json::value node_topology_json(const Call& call, const model::Node& node) {
+  const bool with_jobs = call.query.flag("jobs");
+  NodeShare total;
+  std::map<std::pair<std::string_view, std::string_view>, NodeShare> by_job;
+  call.state().allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal()) return spend_on_row(call.budget);
+    total.add(*alloc);
+    if (with_jobs && call.may_see(alloc->namespace_))
+      by_job.try_emplace({alloc->namespace_, alloc->job_id}, NodeShare{alloc->namespace_, alloc->job_id})
+          .first->second.add(*alloc);
+    return call.budget.spend(100);
+  });
+  std::vector<NodeShare> shares;
+  shares.reserve(by_job.size());
+  for (const auto& [key, share] : by_job) shares.push_back(share);
+  return boost::json::object{
+      {"ID", node.id},
+      {"Name", node.name},
+      {"Datacenter", node.datacenter},
+      {"NodePool", node.node_pool},
+      {"NodeClass", node.node_class},
+      {"Status", describe::to_json(node.status)},
+      {"Drain", node.drain_strategy.has_value()},
+      {"SchedulingEligibility", describe::to_json(node.scheduling_eligibility)},
+      {"CPU", node.node_resources.cpu.cpu_shares - node.reserved_resources.cpu.cpu_shares},
+      {"MemoryMB", node.node_resources.memory.memory_mb - node.reserved_resources.memory.memory_mb},
+      {"AllocatedCPU", total.cpu},
+      {"AllocatedMemoryMB", total.memory_mb},
+      {"JobCount", by_job.size()},
+      {"Jobs", largest_shares_json(std::move(shares), call.query.get("first"))}};
+}
+
+}  // namespace
+
+Outcome nodes_topology(Call& call) {
+  auto page = Page::of(call);
+  if (!page) return page.error();
+  const std::uint64_t index = std::max(index_of(call, state::Table::nodes), index_of(call, state::Table::allocs));
+  return read(call, index, {everything(state::Table::nodes), everything(state::Table::allocs)}, [&] {
+    // By datacenter and name, as people look for them.
+    std::vector<std::pair<std::string, state::Ref<model::Node>>> nodes;
+    call.state().nodes("", [&](const state::Ref<model::Node>& node) {
+      nodes.emplace_back(node->datacenter + " " + node->name + " " + node->id, node);
+      return call.budget.spend(200, 256);
+    });
+    std::ranges::sort(nodes, {}, [](const auto& entry) { return std::string_view(entry.first); });
+    for (auto& entry : nodes)
+      page->add(*entry.second, std::move(entry.first), entry.second->create_index,
+                [&call, node = entry.second] { return node_topology_json(call, *node); });
+    return page->answer(call);
+  });
+}
+
+}  // namespace core::api

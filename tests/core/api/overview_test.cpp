@@ -1,0 +1,210 @@
+// The routes of the web UI: problems and their causes, the topology, and what a caller may do.
+#include <gmock/gmock.h>
+
+#include "core/api/overview/causes.hpp"
+#include "tests/core/api/fixture.hpp"
+
+namespace core::api::tests {
+namespace {
+
+model::TaskEvent event_of(std::string type, std::string text = "") {
+  model::TaskEvent event;
+  event.type = std::move(type);
+  event.display_message = event.restart_reason = std::move(text);
+  event.exit_code = 3;
+  return event;
+}
+
+class Overview : public Api {
+ protected:
+  boost::json::value read(const std::string& target) {
+    const Answer answer = get(target);
+    EXPECT_EQ(answer.status, 200) << target << ": " << answer.body;
+    return answer.status == 200 ? boost::json::parse(answer.body) : boost::json::value();
+  }
+  boost::json::value health() { return read("/v1/jobs/health?job=app").at(0); }
+
+  void register_app(const std::string& type = "service", int count = 1) {
+    const Answer answer =
+        write("PUT", "/v1/jobs",
+              R"({"Job": {"ID": "app", "Type": ")" + type + R"(", "TaskGroups": [{"Name": "g", "Count": )" +
+                  std::to_string(count) +
+                  R"(, "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})");
+    ASSERT_EQ(answer.status, 200) << answer.body;
+    eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
+  }
+
+  /// Places the allocation app.g[0] and lets its client report this state of its task.
+  std::string place(model::ClientStatus status, const model::TaskState& task, const std::string& previous = "") {
+    model::Allocation alloc;
+    alloc.id = rng.uuid();
+    alloc.namespace_ = "default";
+    alloc.name = "app.g[0]";
+    alloc.job_id = "app";
+    alloc.task_group = "g";
+    alloc.eval_id = eval_id;
+    alloc.node_id = view.own_node.value_or(model::Node{}).id;
+    alloc.previous_allocation = previous;
+    alloc.allocated_resources.tasks["t"].memory.memory_mb = 300;
+    EXPECT_EQ(
+        apply(state::ApplyPlanResult{
+                  .eval_id = eval_id, .job = view.held.job("default", "app"), .placements = {alloc}, .time = now.wall})
+            .error,
+        "");
+    alloc.client_status = status;
+    alloc.task_states["t"] = task;
+    EXPECT_EQ(apply(state::UpdateAllocsFromClient{{alloc}, {}, now.wall}).error, "");
+    return alloc.id;
+  }
+
+  model::TaskState task(model::TaskRunState state, std::uint64_t restarts, std::vector<model::TaskEvent> events) const {
+    model::TaskState out;
+    out.state = state;
+    out.failed = state == model::TaskRunState::dead;
+    out.restarts = restarts;
+    out.started_at = now.wall;
+    out.events = std::move(events);
+    return out;
+  }
+  model::TaskState crashed() const {
+    return task(model::TaskRunState::dead, 2,
+                {event_of("Started"), event_of("Terminated"), event_of("Not Restarting")});
+  }
+  model::TaskState steady() const { return task(model::TaskRunState::running, 0, {event_of("Started")}); }
+
+  std::string cause_of(const model::TaskState& state) const {
+    model::Allocation alloc;
+    alloc.task_states["t"] = state;
+    return task_cause(alloc, now.wall).value_or(TaskCause{}).text;
+  }
+
+  void sign_in_with(const std::string& rules) {
+    view.settings.enabled = true;
+    token = boost::json::parse(write("PUT", "/v1/acl/bootstrap").body).at("SecretID").as_string();
+    ASSERT_EQ(
+        write("PUT", "/v1/acl/policy/p", boost::json::serialize(boost::json::object{{"Name", "p"}, {"Rules", rules}}))
+            .status,
+        200);
+    token = boost::json::parse(write("PUT", "/v1/acl/token", R"({"Type": "client", "Policies": ["p"]})").body)
+                .at("SecretID")
+                .as_string();
+  }
+
+  std::string eval_id;
+};
+
+TEST_F(Overview, NamesTheCauseInATasksEvents) {
+  using enum model::TaskRunState;
+  EXPECT_EQ(cause_of(crashed()), R"(Task "t" exited with code 3 and was restarted 2 times.)");
+  EXPECT_EQ(cause_of(task(pending, 1, {event_of("Driver Failure", "no such image"), event_of("Restarting")})),
+            R"(Task "t" cannot start: no such image)");
+  EXPECT_EQ(cause_of(task(pending, 0, {event_of("Template", "Missing: nomad.var.block(app/db@prod.global)")})),
+            R"(Task "t" cannot start: a template needs the variable "app/db", which does not exist.)");
+  EXPECT_THAT(cause_of(task(pending, 0, {event_of("Template", "Missing: kv.block(a), kv.block(b)")})),
+              testing::EndsWith("kv.block(a), kv.block(b)"));
+  model::TaskState starved = crashed();
+  starved.events[1].details["oom_killed"] = "true";
+  EXPECT_THAT(cause_of(starved), testing::HasSubstr("ran out of memory"));
+  EXPECT_THAT(
+      cause_of(task(pending, 1,
+                    {event_of("Restart Signaled", "healthcheck: check \"up\" unhealthy"), event_of("Terminated")})),
+      testing::HasSubstr("failing check"));
+}
+
+TEST_F(Overview, WhatWasAskedForOrIsOverIsNoProblem) {
+  using enum model::TaskRunState;
+  EXPECT_EQ(
+      cause_of(task(pending, 5,
+                    {event_of("Started"), event_of("Restart Signaled", "User requested"), event_of("Terminated")})),
+      "");
+  EXPECT_EQ(cause_of(task(running, 2, {event_of("Driver Failure"), event_of("Started")})), "");
+  const model::TaskState looping = task(running, 2, {event_of("Terminated"), event_of("Started")});
+  EXPECT_NE(cause_of(looping), "");
+  now.wall = now.wall + recovery_time + 1s;
+  EXPECT_EQ(cause_of(looping), "");
+}
+
+TEST_F(Overview, AReplacementKeepsTheProblemUntilItHasRunForAWhile) {
+  fill();
+  register_app();
+  const std::string failed = place(model::ClientStatus::failed, crashed());
+  EXPECT_EQ(health().at("Health"), "failing");
+  place(model::ClientStatus::running, steady(), failed);
+  EXPECT_EQ(health().at("Failing"), 1);
+  EXPECT_EQ(health().at_pointer("/Problems/0/AllocID").as_string(), failed);
+  now.wall = now.wall + recovery_time;
+  EXPECT_EQ(health().at("Health"), "healthy");
+  EXPECT_EQ(health().at("Running"), 1);
+}
+
+TEST_F(Overview, AFailedAllocationIsForgottenWhenItsPlaceIsGoneOrTheJobIsStopped) {
+  fill();
+  register_app();
+  place(model::ClientStatus::failed, crashed());
+  register_app("service", 0);
+  EXPECT_EQ(health().at("Problems"), boost::json::array());
+  register_app();
+  ASSERT_EQ(write("DELETE", "/v1/job/app").status, 200);
+  EXPECT_EQ(health().at("Health"), "stopped");
+}
+
+TEST_F(Overview, SaysWhatBlocksAPlacement) {
+  register_app();
+  model::Evaluation eval = *view.held.eval(eval_id);
+  eval.status = model::EvalStatus::complete;
+  eval.queued_allocations["g"] = 1;
+  eval.failed_tg_allocs["g"].dimension_exhausted["memory"] = 2;
+  eval.failed_tg_allocs["g"].constraint_filtered["missing drivers"] = 1;
+  ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  EXPECT_EQ(read("/v1/overview").at_pointer("/Problems/0/Cause"),
+            R"(Group "g" cannot be placed: there is not enough free memory (300 MiB needed) on 2 nodes; )"
+            "a driver (raw_exec) is missing or unhealthy on 1 node.");
+}
+
+TEST_F(Overview, JobsAreSelectedAndPaged) {
+  fill();
+  register_app();
+  place(model::ClientStatus::failed, crashed());
+  const Answer first = get("/v1/jobs/health?per_page=2");
+  EXPECT_EQ(read("/v1/jobs/health?next_token=" + first.headers.at("X-Nomad-NextToken")).at(0).at("ID"), "web");
+  EXPECT_EQ(read("/v1/jobs/health?search=OBI").at(0).at("ID"), "toobig");
+  EXPECT_EQ(read("/v1/jobs/health?health=stopped&health=failing").at(0).at("ID"), "app");
+  EXPECT_EQ(read("/v1/jobs/health?type=periodic"), boost::json::array());
+}
+
+TEST_F(Overview, ACallerSeesOnlyWhatItsTokenAllows) {
+  fill();
+  register_app();
+  place(model::ClientStatus::running, steady());
+  const boost::json::value whole = read("/v1/nodes/topology?jobs=true&first=pp").at(0);
+  EXPECT_EQ(whole.at_pointer("/Jobs/0/ID"), "app");
+  EXPECT_EQ(whole.at_pointer("/Jobs/0/MemoryMB"), 300);
+  sign_in_with("node { policy = \"read\" }\nnamespace \"default\" { capabilities = [\"list-jobs\"] }");
+  const boost::json::value node = read("/v1/nodes/topology?jobs=true").at(0);
+  EXPECT_EQ(node.at("Jobs"), boost::json::array());
+  EXPECT_EQ(node.at("AllocatedMemoryMB"), whole.at("AllocatedMemoryMB"));
+  EXPECT_THAT(get("/v1/overview?namespace=*").body, testing::Not(testing::HasSubstr("\"app\"")));
+  EXPECT_EQ(get("/v1/jobs/health").status, 403);
+  const boost::json::value allowed = read("/v1/acl/capabilities");
+  EXPECT_EQ(allowed.at("Namespaces"), boost::json::parse(R"({"default": ["list-jobs", "csi-list-volume"]})"));
+  EXPECT_EQ(allowed.at("MayWriteVariables"), false);
+}
+
+TEST_F(Overview, TheRightsOnAVariableDependOnItsPath) {
+  sign_in_with("namespace \"default\" {\nvariables {\npath \"app/*\" { capabilities = [\"write\"] }\n}\n}");
+  EXPECT_EQ(read("/v1/acl/capabilities").at("MayWriteVariables"), true);
+  EXPECT_THAT(get("/v1/acl/capabilities?variable=app/db").body, testing::HasSubstr("\"write\""));
+  EXPECT_EQ(read("/v1/acl/capabilities?variable=other").at("Variable"), boost::json::array());
+}
+
+TEST_F(Overview, TheIndexWaitsForAChangeOfAnyTable) {
+  fill();
+  const std::string waiting = "/v1/status/index?index=" + get("/v1/status/index").headers.at("X-Nomad-Index");
+  const Outcome outcome = ask("GET", waiting);
+  EXPECT_NE(std::get_if<Wait>(&outcome), nullptr);
+  ASSERT_EQ(write("PUT", "/v1/namespace/new", R"({"Name": "new"})").status, 200);
+  EXPECT_EQ(read(waiting).at("Index"), index);
+}
+
+}  // namespace
+}  // namespace core::api::tests
