@@ -115,6 +115,10 @@ foreach(folder IN LISTS folders)
   endif()
 endforeach()
 
+if(NOMAD_PROGRAMS)
+  add_subdirectory(ui)
+endif()
+
 include(precompiled.cmake)
 nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 

@@ -17,6 +17,7 @@
 #include "agent/config/blocks/consul.hpp"
 #include "agent/config/blocks/server.hpp"
 #include "agent/config/blocks/telemetry.hpp"
+#include "agent/config/blocks/ui.hpp"
 #include "agent/config/blocks/vault.hpp"
 #include "core/base/compiled_once.hpp"
 #include "core/base/time.hpp"
@@ -142,7 +143,7 @@ struct AgentConfig {
   Limits limits;
   ConsulConfig consul;
   std::vector<VaultConfig> vault;  // by their names
-  boost::json::value ui;
+  UiConfig ui;
   boost::json::value audit;
   boost::json::value sentinel;
 
@@ -165,7 +166,7 @@ BOOST_DESCRIBE_STRUCT(AgentConfig, (),
 namespace core::describe {
 template <>
 struct JsonRules<::agent::config::AgentConfig> {
-  static constexpr std::array rules{JsonRule{"vault", "Vaults"}};
+  static constexpr std::array rules{JsonRule{"vault", "Vaults"}, JsonRule{"ui", "UI"}};
 };
 }  // namespace core::describe
 

@@ -17,7 +17,6 @@ constexpr IdleSettings idle_rows[] = {
      "server.protocol_version server.log_file client.log_file client.stats vault.token vault.task_token_ttl "
      "vault.allow_unauthenticated consul.allow_unauthenticated"},
     {"the agent never checks for updates", "disable_update_check=true disable_anonymous_signature=true"},
-    {"there is no web UI", "ui"},
     {"log lines name their module, not their source file", "log_include_location=false"},
     {"no external drivers, device plugins or secret plugins are loaded",
      "plugin_dir plugin.args client.common_plugin_dir client.alloc_mounts_dir client.users"},

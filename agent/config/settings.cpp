@@ -319,6 +319,21 @@ constexpr Setting rows[] = {
     {"vault.default_identity.ttl", "How long it is valid. It is renewed in time. Default: for ever."},
     {"vault.default_identity.extra_claims",
      "Claims that all tokens for this Vault get, such as `workload = \"${job.namespace}:${job.id}\"`."},
+
+    {"ui.enabled", "The agent serves the web UI at `/ui/`."},
+    {"ui.show_cli_hints", "Commands on a terminal print the URL of their page. `NOMAD_CLI_SHOW_HINTS` overrides it."},
+    {"ui.label.text", "A label at the top of every page, such as the name of the cluster."},
+    {"ui.label.background_color", "The label's background, as a CSS colour."},
+    {"ui.label.text_color", "The colour of its text."},
+    {"ui.consul.ui_url", "The URL of Consul's UI. The navigation and a job's Consul services link to it."},
+    {"ui.vault.ui_url", "The URL of Vault's UI. The navigation links to it."},
+    {"ui.content_security_policy.connect_src", "The sources of the directive `connect-src`. Default: `'self'`."},
+    {"ui.content_security_policy.default_src", "The sources of `default-src`. Default: `'none'`."},
+    {"ui.content_security_policy.form_action", "The sources of `form-action`. Default: `'none'`."},
+    {"ui.content_security_policy.frame_ancestors", "The sources of `frame-ancestors`. Default: `'none'`."},
+    {"ui.content_security_policy.img_src", "The sources of `img-src`. Default: `'self' data:`."},
+    {"ui.content_security_policy.script_src", "The sources of `script-src`. Default: `'self'`."},
+    {"ui.content_security_policy.style_src", "The sources of `style-src`. Default: `'self' 'unsafe-inline'`."},
 };
 
 }  // namespace

@@ -14,7 +14,7 @@
 namespace agent::config {
 
 struct FileNotes {
-  std::vector<std::string> warnings;          // "WARNING: agent.hcl:3:5: ui has no effect: there is no web UI"
+  std::vector<std::string> warnings;          // "WARNING: agent.hcl:3:5: rpc has no effect: ..."
   std::map<std::string, std::string> places;  // where each key was set last: "server.encrypt" to "agent.hcl:7:3"
 };
 

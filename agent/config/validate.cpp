@@ -24,6 +24,16 @@ using Texts = std::vector<std::string>;
 
 constexpr std::int32_t highest_port = std::numeric_limits<std::uint16_t>::max();
 
+// The sources become a header.
+void check_ui(const ContentSecurityPolicy& policy, Texts& out) {
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
+  for (const Texts* sources : {&policy.connect_src, &policy.default_src, &policy.form_action, &policy.frame_ancestors,
+                               &policy.img_src, &policy.script_src, &policy.style_src})
+    for (const std::string& source : *sources)
+      if (std::ranges::any_of(source, is_control))
+        out.emplace_back("ui.content_security_policy: a source must not contain line breaks or control characters");
+}
+
 void check_names(const AgentConfig& config, Texts& out) {
   if (config.datacenter.contains('\0') || config.datacenter.contains('*'))
     out.emplace_back("Datacenter contains invalid characters (null or '*')");
@@ -258,6 +268,7 @@ Problems validate(const AgentConfig& config) {
   check_directories(config, out.errors);
   check_network(config, out.errors);
   check_vaults(config, out.errors);
+  check_ui(config.ui.content_security_policy, out.errors);
   for (std::string& error : telemetry_errors(config.telemetry)) out.errors.push_back(std::move(error));
   check_server(config, out);
   check_client(config.client, out.errors);

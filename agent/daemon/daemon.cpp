@@ -37,6 +37,7 @@
 #include "agent/daemon/host_config.hpp"
 #include "agent/daemon/host_thread.hpp"
 #include "agent/daemon/recorder.hpp"
+#include "agent/daemon/web_ui.hpp"
 #include "core/agent/agent.hpp"
 #include "core/agent/discovery/clouds/provider.hpp"
 #include "core/api/limits.hpp"
@@ -172,6 +173,7 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
   out.http_limits.unannounced_body_bytes = core::api::max_open_body_bytes;
   out.http_limits.health_path = "/v1/agent/health";
   out.http_headers = config.http_api_response_headers;
+  out.http_files = web_ui(config.ui);
   out.http_limits.handshake_timeout = config.limits.https_handshake_timeout;
   return out;
 }

@@ -1,4 +1,3 @@
-# warns ui
 data_dir = "/srv/nomad"
 
 server {

@@ -1,0 +1,96 @@
+// Numbers, sizes and times as people read them.
+
+/** @param {number} count @param {string} noun */
+export function counted(count, noun) {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** @param {number} count */
+export function bytes(count) {
+  const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10));
+  const scaled = count / 1024 ** unit;
+  return `${Number(scaled.toFixed(scaled < 10 ? 1 : 0))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][unit]}`;
+}
+
+/** @param {number} count */
+export function mebibytes(count) {
+  return bytes(count * 2 ** 20);
+}
+
+/** @param {number} count */
+export function megahertz(count) {
+  return count < 1000 ? `${Math.round(count)} MHz` : `${Number((count / 1000).toFixed(1))} GHz`;
+}
+
+/**
+ * The API has times as Unix nanoseconds and as RFC 3339.
+ * @param {number | string} time
+ */
+export function toDate(time) {
+  return new Date(typeof time === 'number' ? time / 1e6 : time);
+}
+
+/**
+ * "3m ago", "in 2h".
+ * @param {Date} date
+ */
+export function relative(date) {
+  const seconds = (Date.now() - date.getTime()) / 1000;
+  const size = Math.abs(seconds);
+  if (size < 5) return 'just now';
+  const [divisor, unit] = size < 60 ? [1, 's'] : size < 3600 ? [60, 'm'] : size < 86400 ? [3600, 'h'] : [86400, 'd'];
+  const text = `${Math.floor(size / divisor)}${unit}`;
+  return seconds > 0 ? `${text} ago` : `in ${text}`;
+}
+
+/** @param {string} id */
+export function shortId(id) {
+  return id.slice(0, 8);
+}
+
+/**
+ * Without the escape sequences that colour a terminal.
+ * @param {string} text
+ */
+export function plainText(text) {
+  // eslint-disable-next-line no-control-regex
+  return text.replace(/\x1b\[[0-9;?]*[ -/]*[@-~]|\r/g, '');
+}
+
+/** @type {Map<string, number>} */
+const colors = new Map();
+
+/**
+ * One of eight colours. Names get them in turn, so that neighbours differ, and keep them.
+ * @param {string} name
+ */
+export function colorOf(name) {
+  if (!colors.has(name)) colors.set(name, colors.size % 8);
+  return `var(--series-${colors.get(name)})`;
+}
+
+/**
+ * A filter expression that is true if all given parts are.
+ * @param {(string | false)[]} parts
+ */
+export function allOf(...parts) {
+  return parts.filter(Boolean).join(' and ');
+}
+
+/**
+ * A filter expression, or "" for an empty value.
+ * @param {string} field @param {string} value
+ */
+export function equals(field, value) {
+  return value && `${field} == ${JSON.stringify(value)}`;
+}
+
+/**
+ * The same for a part of a field's text, in any case.
+ * @param {string} field @param {string} value
+ */
+export function contains(field, value) {
+  // Filters cannot escape quotes, so all punctuation is written as a number.
+  const pattern = value.replace(/[ -/:-@[-`{-~]/g, letter => `\\x${letter.charCodeAt(0).toString(16)}`);
+  return value && `${field} matches \`(?i)${pattern}\``;
+}

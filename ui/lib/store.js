@@ -1,0 +1,157 @@
+// What the current page has asked for. A page calls need() or peek() while it is drawn; the answer is fetched, the page
+// is drawn again, and the answer stays fresh for as long as the page keeps asking for it.
+import { ApiError, apiUrl, READ_TIMEOUT_MS, request } from './api.js';
+
+/** Thrown by need() until the first answer has come. */
+export const PENDING = new Error('pending');
+
+/**
+ * @typedef {import('./api.js').RequestOptions & {everyMs?: number, once?: boolean, as?: 'text' | 'bytes'}} ReadOptions
+ * `everyMs`: for what is not in the servers' state, so that no change announces it. `once`: is never fetched again.
+ */
+
+class Read {
+  /** @param {string} target @param {Query} parameters @param {ReadOptions} options */
+  constructor(target, parameters, options) {
+    this.abort = new AbortController();
+    this.fetch = () => request(target, parameters, { ...options, signal: this.abort.signal });
+    this.options = options;
+    /** @type {any} */
+    this.data = undefined;
+    /** @type {ApiError | undefined} */
+    this.error = undefined;
+    this.nextToken = '';
+    this.isLoading = false;
+    this.isOutdated = false;
+    this.timer = options.everyMs && setInterval(() => document.hidden || this.isLoading || this.load(), options.everyMs);
+    this.load();
+  }
+
+  async load() {
+    this.isOutdated = this.isLoading;
+    if (this.isLoading) return;
+    this.isLoading = true;
+    this.abort = new AbortController();
+    const timeout = setTimeout(() => this.abort.abort(), READ_TIMEOUT_MS);
+    try {
+      const response = await this.fetch();
+      const { as } = this.options;
+      this.data = await (as === 'text' ? response.text() : as === 'bytes' ? response.arrayBuffer() : response.json());
+      this.nextToken = fromHeader(response.headers.get('X-Nomad-NextToken') ?? '');
+      this.error = undefined;
+    } catch (error) {
+      this.error = error instanceof ApiError ? error : new ApiError(0, 'The answer was cut off.');
+      // After other errors the last answer stays on the screen.
+      if (this.error.status === 403 || this.error.status === 404) this.data = undefined;
+    }
+    clearTimeout(timeout);
+    this.isLoading = false;
+    redraw();
+    if (this.isOutdated) await this.load();
+  }
+
+  stop() {
+    clearInterval(this.timer);
+    this.isOutdated = false;
+    // A slow answer that nobody wants would hold one of the six connections. A quick one is cheaper than a new connection.
+    setTimeout(() => this.isLoading && this.abort.abort(), 300);
+  }
+}
+
+/**
+ * Browsers read headers as Latin-1, and the agent writes UTF-8.
+ * @param {string} text
+ */
+function fromHeader(text) {
+  return new TextDecoder().decode(Uint8Array.from(text, letter => letter.charCodeAt(0)));
+}
+
+/** @type {Map<string, {stop: () => void}>} */
+const running = new Map();
+/** @type {Set<string>} */
+const used = new Set();
+/** @type {Map<string, any>} */
+const remembered = new Map();
+let draw = () => {};
+let isScheduled = false;
+
+/**
+ * Starts something when a page first asks for it, and stops it when a drawing no longer does.
+ * @template {{stop: () => void}} T @param {string} key @param {() => T} start @returns {T}
+ */
+export function whileShown(key, start) {
+  used.add(key);
+  if (!running.has(key)) running.set(key, start());
+  return /** @type {T} */ (running.get(key));
+}
+
+/**
+ * State that lasts until the path changes.
+ * @template T @param {string} key @param {() => T} initial @returns {T}
+ */
+export function remember(key, initial) {
+  if (!remembered.has(key)) remembered.set(key, initial());
+  return remembered.get(key);
+}
+
+export function forgetPage() {
+  remembered.clear();
+}
+
+/** Drops all answers, because they were given to another token. */
+export function forgetAll() {
+  for (const one of running.values()) one.stop();
+  running.clear();
+  forgetPage();
+  redraw();
+}
+
+/**
+ * The state of a read, whatever it is.
+ * @param {string} target @param {Query} parameters @param {ReadOptions} options
+ */
+export function peek(target, parameters = {}, options = {}) {
+  const key = apiUrl(target, parameters) + JSON.stringify(options.body ?? '');
+  return whileShown(key, () => new Read(target, parameters, options));
+}
+
+/**
+ * The answer to a read. Throws PENDING or an ApiError, which guard() turns into a message.
+ * @param {string} target @param {Query} [parameters] @param {ReadOptions} [options] @returns {any}
+ */
+export function need(target, parameters, options) {
+  const read = peek(target, parameters, options);
+  if (read.data === undefined) throw read.error ?? PENDING;
+  return read.data;
+}
+
+/** Fetches again what depends on the servers' state. */
+export async function refresh() {
+  const loads = [];
+  for (const one of running.values())
+    if (one instanceof Read && !one.options.everyMs && (!one.options.once || one.error?.status === 0)) loads.push(one.load());
+  // One slow answer must not hold back the next refresh of all others.
+  await Promise.race([Promise.all(loads), new Promise(done => setTimeout(done, 2000))]);
+}
+
+export function redraw() {
+  if (isScheduled) return;
+  isScheduled = true;
+  requestAnimationFrame(drawNow);
+}
+
+export function drawNow() {
+  isScheduled = false;
+  used.clear();
+  draw();
+  for (const [key, one] of running) {
+    if (used.has(key)) continue;
+    one.stop();
+    running.delete(key);
+  }
+}
+
+/** @param {() => void} drawPage */
+export function onDraw(drawPage) {
+  draw = drawPage;
+}

@@ -1,0 +1,47 @@
+// Starts the UI: signs in if the URL asks for it, draws the page of the current path, and keeps it up to date.
+import { token } from './lib/api.js';
+import { render } from './lib/dom.js';
+import { followChanges } from './lib/live.js';
+import { interceptLinks } from './lib/location.js';
+import { capabilities, signInFromUrl } from './lib/session.js';
+import { drawNow, forgetAll, forgetPage, onDraw, peek } from './lib/store.js';
+import { signInPage } from './pages/access/sign-in.js';
+import { closeDialog } from './parts/dialog.js';
+import { listenForShortcuts } from './parts/keyboard.js';
+import { applyTheme, closeMenu, shell } from './parts/shell.js';
+import { guard } from './parts/states.js';
+import { currentPage } from './routes.js';
+
+function mustSignIn() {
+  if (peek('/v1/agent/ui').error?.status === 403) return true;
+  const allowed = capabilities();
+  return allowed && !token() && Object.keys(allowed.Namespaces).length + allowed.Node.length === 0;
+}
+
+async function start() {
+  applyTheme();
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', applyTheme);
+  await signInFromUrl();
+  const root = /** @type {HTMLElement} */ (document.getElementById('app'));
+  onDraw(() => render(root, shell(guard('page', () => mustSignIn() ? signInPage() : currentPage()))));
+  let pathname = location.pathname;
+  addEventListener('navigated', () => {
+    const isNewPage = pathname !== location.pathname;
+    pathname = location.pathname;
+    closeMenu();
+    if (!isNewPage) return drawNow();
+    closeDialog();
+    forgetPage();
+    drawNow();
+    scrollTo(0, 0);
+    return document.getElementById('main')?.focus({ preventScroll: true });
+  });
+  // Another tab has signed in or out.
+  addEventListener('storage', event => event.key === 'nomadTheme' ? applyTheme() : forgetAll());
+  interceptLinks();
+  listenForShortcuts();
+  drawNow();
+  followChanges();
+}
+
+start();

@@ -1,0 +1,111 @@
+// Policies, roles, tokens and namespaces.
+import { h } from '../../lib/dom.js';
+import { toDate } from '../../lib/format.js';
+import { url } from '../../lib/location.js';
+import { capabilities, isManager } from '../../lib/session.js';
+import { need } from '../../lib/store.js';
+import { ago, badge, button, code, pageHeader, tabs, tags } from '../../parts/basics.js';
+import { act, closeButton, openDialog } from '../../parts/dialog.js';
+import { checkbox, choices, field, selectField } from '../../parts/forms.js';
+import { createButton, descriptionField, recordList, recordPage } from '../../parts/records.js';
+import { emptyState, forbidden } from '../../parts/states.js';
+
+const EXAMPLE_RULES = 'namespace "default" {\n  policy = "read"\n}\n\nnode {\n  policy = "read"\n}\n';
+
+/** @param {{Name: string}[] | null | undefined} records */
+function names(records) {
+  return (records ?? []).map(record => record.Name);
+}
+
+/**
+ * A policy that is named but does not exist yet stays in the list.
+ * @param {string[]} chosen
+ */
+function policyChoices(chosen) {
+  return choices('Policies', 'policies', [...new Set([...names(need('/v1/acl/policies')), ...chosen])], chosen);
+}
+
+/** @param {Token} token */
+function showSecret(token) {
+  openDialog('The token was created', () => h('div.form',
+    h('p', 'Copy its secret ID now. This page does not show it again.'), code(token.SecretID),
+    h('div.actions', navigator.clipboard &&
+      button('Copy', () => act(() => navigator.clipboard.writeText(token.SecretID), 'Copied.'), 'primary'),
+      closeButton('Close'))));
+}
+
+/** @param {Token | undefined} token */
+function tokenFields(token) {
+  return [
+    h('div.columns',
+      selectField('Type', 'type',
+        [['client', 'Client: what its policies and roles allow'], ['management', 'Management: everything']], token?.Type),
+      !token && selectField('Expires', 'ttl',
+        [['', 'Never'], ['1h', 'In 1 hour'], ['8h', 'In 8 hours'], ['24h', 'In 24 hours']])),
+    policyChoices(token?.Policies ?? []),
+    choices('Roles', 'roles', names(need('/v1/acl/roles')), names(token?.Roles)),
+    !token && checkbox('Valid in all regions', 'global'),
+  ];
+}
+
+/** @param {Token} token */
+function expiry({ ExpirationTime }) {
+  if (!ago(ExpirationTime)) return 'never';
+  return toDate(ExpirationTime ?? '') < new Date() ? badge('expired') : ago(ExpirationTime);
+}
+
+/** @type {import('../../parts/records.js').RecordKind[]} */
+const KINDS = [{
+  noun: 'token', title: 'Tokens', page: '/administration/tokens', list: '/v1/acl/tokens', item: '/v1/acl/token',
+  idField: 'AccessorID',
+  columns: [
+    ['Allows', token => token.Type === 'management' ? badge('everything', 'warn')
+      : tags([...token.Policies ?? [], ...names(token.Roles)])],
+    ['Accessor ID', token => h('code', token.AccessorID), 'wide'], ['Expires', expiry, 'roomy'],
+  ],
+  fields: tokenFields,
+  body: (values, token) => ({
+    Type: values.text('type'), Policies: values.all('policies'), Roles: values.all('roles').map(Name => ({ Name })),
+    ...token ? {} : { Global: values.has('global'), ExpirationTTL: values.text('ttl') || undefined },
+  }),
+  consequence: 'Whoever uses it is refused from now on. This cannot be undone.',
+  created: showSecret,
+}, {
+  noun: 'policy', title: 'Policies', page: '/administration/policies', list: '/v1/acl/policies', item: '/v1/acl/policy',
+  idField: 'Name',
+  columns: [['Description', policy => policy.Description, 'main']],
+  fields: policy => [descriptionField(policy),
+    field('Rules', 'rules', { rows: 16, required: true, initial: policy?.Rules ?? EXAMPLE_RULES })],
+  body: values => ({ Description: values.text('description'), Rules: values.text('rules') }),
+  consequence: 'Tokens and roles that have this policy lose what it allows.',
+}, {
+  noun: 'role', title: 'Roles', page: '/administration/roles', list: '/v1/acl/roles', item: '/v1/acl/role', idField: 'ID',
+  columns: [['Description', role => role.Description, 'roomy'], ['Policies', role => tags(names(role.Policies))]],
+  fields: role => [descriptionField(role), policyChoices(names(role?.Policies))],
+  body: values => ({ Description: values.text('description'), Policies: values.all('policies').map(Name => ({ Name })) }),
+  consequence: 'Tokens that have this role lose its policies.',
+}, {
+  noun: 'namespace', title: 'Namespaces', page: '/administration/namespaces', list: '/v1/namespaces', item: '/v1/namespace',
+  idField: 'Name',
+  columns: [['Description', namespace => namespace.Description, 'main']],
+  fields: descriptionField,
+  body: values => ({ Description: values.text('description') }),
+  consequence: 'Only a namespace without running jobs, variables and volumes can be deleted.',
+  isFixed: namespace => namespace.Name === 'default',
+}];
+
+/** @type {Page} */
+export function administrationPage(params) {
+  const hasAcls = Boolean(capabilities());
+  const kind = KINDS.find(one => one.title.toLowerCase() === params.kind) ?? KINDS[hasAcls ? 0 : 3];
+  if (!isManager()) return [pageHeader({ title: 'Administration' }), forbidden()];
+  const isAvailable = hasAcls || kind.noun === 'namespace';
+  if (params.id && isAvailable) return recordPage(kind, params.id);
+  return [
+    pageHeader({ title: 'Administration', actions: isAvailable && createButton(kind) }),
+    tabs(KINDS.map(one => [one.title, url(one.page), one === kind])),
+    isAvailable ? recordList(kind)
+      : emptyState('ACLs are off',
+        'Everybody who reaches this agent may do everything. Set acl { enabled = true } to use tokens.', false, 'lock'),
+  ];
+}

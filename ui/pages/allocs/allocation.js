@@ -1,0 +1,145 @@
+// One allocation: its header and tabs, and its tasks with their charts and events.
+import { path, put } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { bytes, megahertz, shortId } from '../../lib/format.js';
+import { allocUrl, jobUrl, query, url } from '../../lib/location.js';
+import { can } from '../../lib/session.js';
+import { need, peek } from '../../lib/store.js';
+import { ago, allocLink, badge, button, card, evalLink, facts, nodeLink, pageHeader, tabs,
+  timeline } from '../../parts/basics.js';
+import { chart, SAMPLE_MS } from '../../parts/chart.js';
+import { ask } from '../../parts/dialog.js';
+import { selectField } from '../../parts/forms.js';
+import { checksOf, problemList } from '../../parts/problems.js';
+import { forbidden, guard } from '../../parts/states.js';
+import { table } from '../../parts/table.js';
+import { filesTab } from './files.js';
+import { allocBadges } from './list.js';
+import { logViewer } from './logs.js';
+import { terminalTab } from './terminal.js';
+
+/** @param {Alloc} alloc @param {string} task empty for all */
+function askRestart(alloc, task = '') {
+  ask({
+    title: `Restart ${task || alloc.Name}?`,
+    text: `${task ? 'The task is' : 'Its running tasks are'} stopped and started again on the same node.`,
+    submit: 'Restart now', done: 'The restart was requested.', isDestructive: true,
+    run: () => put(path`/v1/client/allocation/${alloc.ID}/restart`, {}, { TaskName: task }),
+  });
+}
+
+/** @param {Alloc} alloc @param {string} task */
+function askSignal(alloc, task) {
+  ask({
+    title: `Send a signal to ${task}?`, text: 'A task that does not handle the signal may end.', submit: 'Send signal',
+    done: 'The signal was sent.',
+    fields: selectField('Signal', 'signal',
+      ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2', 'SIGKILL'].map(name => [name, name])),
+    run: values => put(path`/v1/client/allocation/${alloc.ID}/signal`, {}, { Task: task, Signal: values.text('signal') }),
+  });
+}
+
+/** @param {Alloc} alloc */
+function askStop(alloc) {
+  ask({
+    title: `Stop ${alloc.Name}?`, text: 'Its tasks are stopped. The scheduler places a replacement, possibly on another node.',
+    submit: 'Stop allocation', done: 'The allocation is stopping.', isDestructive: true,
+    run: () => put(path`/v1/allocation/${alloc.ID}/stop`, { reschedule: alloc.Job?.Type === 'batch' || undefined }),
+  });
+}
+
+/** @param {TaskEvent} event */
+function eventTone({ Type, FailsTask, ExitCode }) {
+  if (FailsTask || /fail|unhealthy/i.test(Type) || (Type === 'Terminated' && ExitCode !== 0)) return 'bad';
+  return Type === 'Started' ? 'good' : /Restart|Template/.test(Type) ? 'warn' : 'neutral';
+}
+
+/** @param {Alloc} alloc @param {string} name */
+function taskCharts(alloc, name) {
+  const read = peek(path`/v1/client/allocation/${alloc.ID}/stats`, {}, { everyMs: SAMPLE_MS });
+  /** @type {AllocStats | undefined} */
+  const sample = read.error ? undefined : read.data;
+  const usage = sample?.Tasks?.[name]?.ResourceUsage;
+  const reserved = alloc.AllocatedResources?.Tasks[name];
+  return h('div.charts',
+    chart({ key: name, title: 'CPU', sample, value: usage?.CpuStats.TotalTicks, limit: reserved?.Cpu.CpuShares ?? 0,
+      format: megahertz }),
+    chart({
+      key: name, title: 'Memory', sample, value: usage && (usage.MemoryStats.RSS || usage.MemoryStats.Usage),
+      limit: (reserved?.Memory.MemoryMB ?? 0) * 2 ** 20, format: bytes,
+    }),
+    read.error && h('p.muted', `The client gives no usage: ${read.error.message}`));
+}
+
+/** @param {Alloc} alloc @param {string} name @param {TaskState} task */
+function taskCard(alloc, name, task) {
+  const runs = task.State === 'running' && alloc.ClientStatus === 'running';
+  return card([`Task ${name} `, badge(task.Failed ? 'failed' : task.State), task.Restarts > 0 &&
+    badge(`restarts: ${task.Restarts}`, 'warn')],
+    h('div.task', { class: runs && 'runs' }, runs && taskCharts(alloc, name),
+      timeline([...task.Events ?? []].reverse().map(event =>
+        ({ time: event.Time, tone: eventTone(event), title: event.Type, text: event.DisplayMessage })))),
+    runs && can('alloc-lifecycle', alloc.Namespace) &&
+      [button('Signal', () => askSignal(alloc, name), 'small'), button('Restart task', () => askRestart(alloc, name), 'small')]);
+}
+
+/** @param {Alloc} alloc */
+function summaryTab(alloc) {
+  /** @type {JobHealth | undefined} */
+  const health = peek('/v1/jobs/health', { namespace: alloc.Namespace, job: alloc.JobID }).data?.[0];
+  const problems = (health?.Problems ?? []).filter(problem => problem.AllocID === alloc.ID);
+  const checks = alloc.ClientStatus === 'running' ? checksOf(alloc.ID) : [];
+  const ports = alloc.AllocatedResources?.Shared.Ports;
+  return [
+    problems.length > 0 && card('', problemList(problems.map(problem => ({ ...problem, Count: 1 })), alloc.JobID)),
+    card('', facts([
+      ['Client', nodeLink(alloc.NodeID, alloc.NodeName)], ['Job version', alloc.Job?.Version], ['Created', ago(alloc.CreateTime)],
+      ['Placed by', evalLink(alloc.EvalID)], ['Replaces', alloc.PreviousAllocation && allocLink(alloc.PreviousAllocation)],
+      ['Replaced by', alloc.NextAllocation && allocLink(alloc.NextAllocation)], ['Stopped because', alloc.DesiredDescription],
+      ['Ports', ports && ports.map(port => h('div', `${port.Label} `, h('code', `${port.HostIP}:${port.Value}`)))],
+    ])),
+    checks.length > 0 && card('Checks', table(checks, [
+      ['Check', check => check.Check], ['Service', check => check.Service, 'wide'], ['Status', check => badge(check.Status)],
+      ['Output', check => h('code', check.Output.slice(0, 400)), 'main'],
+    ])),
+    Object.entries(alloc.TaskStates ?? {}).map(([name, task]) => taskCard(alloc, name, task)),
+  ];
+}
+
+/**
+ * Nomad's paths have a task before the tab: TASK/logs, TASK/fs/PATH.
+ * @param {string} rest
+ */
+function tabOf(rest) {
+  const parts = rest.split('/');
+  const task = ['', 'logs', 'fs', 'exec'].includes(parts[0]) ? '' : parts.shift() ?? '';
+  return { tab: parts[0] ?? '', task: query('task') || task, file: [task, ...parts.slice(1)].filter(Boolean).join('/') };
+}
+
+/** @type {Page} */
+export function allocationPage({ id, rest = '' }) {
+  /** @type {Alloc} */
+  const alloc = need(path`/v1/allocation/${id}`);
+  const { tab, task, file } = tabOf(rest);
+  /** @type {[string, string, string, () => Child][]} */
+  const all = [
+    ['Overview', '', 'read-job', () => summaryTab(alloc)], ['Logs', 'logs', 'read-logs', () => logViewer([alloc], task)],
+    ['Files', 'fs', 'read-fs', () => filesTab(alloc, file)], ['Terminal', 'exec', 'alloc-exec', () => terminalTab(alloc, task)],
+  ];
+  const [, current, needed, content] = all.find(one => one[1] === tab) ?? all[0];
+  const isAlive = alloc.DesiredStatus === 'run' && ['pending', 'running'].includes(alloc.ClientStatus);
+  return [
+    pageHeader({
+      title: alloc.Name,
+      parents: [['Jobs', url('/jobs')], [alloc.JobID, jobUrl(alloc.JobID, alloc.Namespace)], [shortId(id), allocUrl(id)]],
+      status: allocBadges(alloc),
+      about: ['Allocation ', h('code', alloc.ID)],
+      actions: isAlive && can('alloc-lifecycle', alloc.Namespace) &&
+        [alloc.ClientStatus === 'running' && button('Restart', () => askRestart(alloc)),
+          button('Stop', () => askStop(alloc), 'danger')],
+    }),
+    tabs(all.map(([label, name, capability]) => can(capability, alloc.Namespace) &&
+      [label, allocUrl(id, name), name === current])),
+    can(needed, alloc.Namespace) ? guard('tab', content) : forbidden(needed),
+  ];
+}

@@ -1,0 +1,119 @@
+// One client: its usage, allocations, events and attributes; drain and eligibility.
+import { path, put } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { bytes, megahertz } from '../../lib/format.js';
+import { query, url } from '../../lib/location.js';
+import { canOn } from '../../lib/session.js';
+import { need, peek } from '../../lib/store.js';
+import { ago, badge, button, card, facts, link, notice, pageHeader, tabs, timeline } from '../../parts/basics.js';
+import { chart, SAMPLE_MS } from '../../parts/chart.js';
+import { act, ask } from '../../parts/dialog.js';
+import { checkbox, selectField } from '../../parts/forms.js';
+import { guard } from '../../parts/states.js';
+import { filters, keyValueTable, searchFilter, table } from '../../parts/table.js';
+import { allocTable } from '../allocs/list.js';
+import { monitorTab } from './monitor.js';
+import { nodeBadges } from './topology.js';
+
+const MOST_ALLOCS = 500;
+
+/** @param {ClientNode} node */
+function askDrain(node) {
+  ask({
+    title: `Drain ${node.Name}?`, text: 'Its allocations are moved to other nodes, and it gets no new ones.',
+    submit: 'Start drain', done: `${node.Name} is draining.`, isDestructive: true,
+    fields: [
+      selectField('Stop what still runs after', 'seconds',
+        [['3600', '1 hour'], ['600', '10 minutes'], ['86400', '1 day'], ['0', 'Never'], ['-1', 'Stop everything now']]),
+      checkbox('Keep system jobs running', 'keep'),
+    ],
+    run: values => put(path`/v1/node/${node.ID}/drain`, {},
+      { DrainSpec: { Deadline: Number(values.text('seconds')) * 1e9, IgnoreSystemJobs: values.has('keep') } }),
+  });
+}
+
+/** @param {ClientNode} node */
+function nodeButtons(node) {
+  if (node.Drain)
+    return button('Cancel drain',
+      () => act(() => put(path`/v1/node/${node.ID}/drain`, {}, { DrainSpec: null, MarkEligible: true }),
+      'The drain was cancelled.'));
+  const Eligibility = node.SchedulingEligibility === 'eligible' ? 'ineligible' : 'eligible';
+  return [
+    button(`Mark ${Eligibility}`,
+      () => act(() => put(path`/v1/node/${node.ID}/eligibility`, {}, { Eligibility }), `${node.Name} is ${Eligibility}.`)),
+    button('Drain', () => askDrain(node), 'danger'),
+  ];
+}
+
+/** @param {ClientNode} node */
+function usage(node) {
+  /** @type {{CPUTicksConsumed: number, Memory: {Used: number, Total: number}} | undefined} */
+  const sample = peek('/v1/client/stats', { node_id: node.ID }, { everyMs: SAMPLE_MS }).data;
+  const { Cpu, Memory } = node.NodeResources;
+  return card('Usage of the whole machine', h('div.charts.columns',
+    chart({ key: '', title: 'CPU', sample, value: sample?.CPUTicksConsumed, limit: Cpu.CpuShares, format: megahertz }),
+    chart({ key: '', title: 'Memory', sample, value: sample?.Memory.Used,
+      limit: sample?.Memory.Total ?? Memory.MemoryMB * 2 ** 20, format: bytes })));
+}
+
+/** @param {ClientNode} node */
+function summaryTab(node) {
+  const attributes = node.Attributes ?? {};
+  const deadline = ago(node.DrainStrategy?.ForceDeadline);
+  const drivers = Object.entries(node.Drivers ?? {}).sort(([, a], [, b]) => Number(b.Detected) - Number(a.Detected));
+  /** @returns {Alloc[]} */
+  const allocs = () => need(path`/v1/node/${node.ID}/allocations`) ?? [];
+  /** @param {Alloc} alloc */
+  const hasEnded = alloc => Number(['complete', 'failed', 'lost'].includes(alloc.ClientStatus));
+  return [
+    ['down', 'disconnected'].includes(node.Status) &&
+      notice('bad', 'This client stopped sending heartbeats. Check its agent, and the network between it and the servers.'),
+    node.Drain && notice('warn', 'This client is draining.', deadline && [' What still runs is stopped ', deadline, '.']),
+    card('', facts([
+      ['Datacenter', node.Datacenter], ['Node pool', link(node.NodePool, url('/clients', { pool: node.NodePool }))],
+      ['Class', node.NodeClass],
+      ['Address', node.HTTPAddr], ['System', `${attributes['os.name'] ?? ''} ${attributes['os.version'] ?? ''}`.trim()],
+      ['Version', attributes['nomad.version']],
+    ])),
+    node.Status === 'ready' && usage(node),
+    card('Allocations', guard('allocations',
+      () => allocTable([...allocs()].sort((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MOST_ALLOCS), 'node'))),
+    h('div.columns',
+      card('Events', timeline([...node.Events ?? []].reverse().map(event => ({
+        time: event.Timestamp, tone: /missed/.test(event.Message) ? 'bad' : 'neutral', title: event.Subsystem,
+        text: event.Message,
+      })))),
+      card('Drivers', table(drivers, [
+        ['Driver', ([name]) => name],
+        ['Status', ([, driver]) => badge(!driver.Detected ? 'not detected' : driver.Healthy ? 'healthy' : 'unhealthy')],
+        ['Detail', ([, driver]) => !driver.Healthy && h('span.muted', driver.HealthDescription), 'main roomy'],
+      ]))),
+  ];
+}
+
+/** @param {ClientNode} node */
+function attributesTab(node) {
+  /** @param {Dict<string> | null} values */
+  const matching = values => keyValueTable(Object.fromEntries(Object.entries(values ?? {}).filter(pair =>
+    pair.join(' ').toLowerCase().includes(query('search').toLowerCase()))), h('p.muted.padded', 'None.'));
+  const volumes = Object.entries(node.HostVolumes ?? {}).map(([name, one]) =>
+    [name, `${one.Path}${one.ReadOnly ? ' (read-only)' : ''}`]);
+  return [filters(searchFilter('Filter by key or value')), card('Metadata', matching(node.Meta)),
+    card('Host volumes', matching(Object.fromEntries(volumes))), card('Attributes', matching(node.Attributes))];
+}
+
+/** @type {Page} */
+export function clientPage({ id, tab }) {
+  /** @type {ClientNode} */
+  const node = need(path`/v1/node/${id}`);
+  return [
+    pageHeader({
+      title: node.Name, parents: [['Clients', url('/clients')]], status: nodeBadges(node), about: ['Client ', h('code', node.ID)],
+      actions: canOn('Node', 'write') && nodeButtons(node),
+    }),
+    tabs([['Overview', url(`/clients/${id}`), !tab], ['Attributes', url(`/clients/${id}/attributes`), tab === 'attributes'],
+      canOn('Agent', 'read') && ['Agent log', url(`/clients/${id}/monitor`), tab === 'monitor']]),
+    tab === 'monitor' ? monitorTab({ node_id: id }) : tab === 'attributes' ? attributesTab(node) : summaryTab(node),
+  ];
+}

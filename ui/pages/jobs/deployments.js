@@ -1,0 +1,97 @@
+// Deployments: how far each group is, and promote, pause, fail and revert.
+import { path, put } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { jobUrl, navigate } from '../../lib/location.js';
+import { can } from '../../lib/session.js';
+import { need, peek } from '../../lib/store.js';
+import { ago, badge, button, card, statusBar } from '../../parts/basics.js';
+import { act, ask } from '../../parts/dialog.js';
+import { emptyState, loading } from '../../parts/states.js';
+import { table } from '../../parts/table.js';
+import { askRevert } from './commands.js';
+
+/** @param {Deployment} deployment */
+function isActive(deployment) {
+  return !['successful', 'failed', 'cancelled'].includes(deployment.Status);
+}
+
+/** @param {Deployment} deployment @param {Job} job */
+function revertButton(deployment, job) {
+  if (deployment.JobVersion !== job.Version || deployment.Status === 'successful' ||
+    !can('revert-job', job.Namespace)) return false;
+  /** @type {Job[]} */
+  const versions = peek(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace }).data?.Versions ?? [];
+  const stable = versions.find(version => version.Stable && version.Version < job.Version);
+  return stable && button(`Revert to version ${stable.Version}`, () => askRevert(job, stable.Version), 'small');
+}
+
+/** @param {Deployment} deployment */
+function controls(deployment) {
+  const { ID, Namespace: namespace, Status } = deployment;
+  const groups = Object.values(deployment.TaskGroups ?? {});
+  const waiting = groups.filter(group => group.DesiredCanaries > 0 && !group.Promoted);
+  /** @param {string} verb @param {object} body */
+  const change = (verb, body) => put(path`/v1/deployment/${verb}/${ID}`, { namespace }, { DeploymentID: ID, ...body });
+  const promote = () => ask({
+    title: `Promote version ${deployment.JobVersion}?`, text: 'The remaining allocations are replaced with the new version.',
+    submit: 'Promote canaries', done: 'The canaries were promoted.', run: () => change('promote', { All: true }),
+  });
+  const fail = () => ask({
+    title: 'Fail this deployment?', submit: 'Fail deployment', done: 'The deployment was marked as failed.', isDestructive: true,
+    text: groups.some(group => group.AutoRevert) ? 'It stops, and the job reverts to its last stable version.'
+      : 'It stops. Allocations that were already replaced keep the new version.',
+    run: () => change('fail', {}),
+  });
+  const Pause = Status !== 'paused';
+  return [
+    waiting.length > 0 && waiting.every(group => group.HealthyAllocs >= group.DesiredCanaries) &&
+      can('promote-deployment', namespace) && button('Promote', promote, 'small primary'),
+    can('pause-deployment', namespace) && button(Pause ? 'Pause' : 'Resume',
+      () => act(() => change('pause', { Pause }), Pause ? 'The deployment is paused.' : 'The deployment continues.'), 'small'),
+    can('fail-deployment', namespace) && button('Fail', fail, 'small danger'),
+  ];
+}
+
+/** @param {DeploymentGroup} group */
+function progress({ HealthyAllocs, UnhealthyAllocs, PlacedAllocs, DesiredTotal }) {
+  const pending = Math.max(0, PlacedAllocs - HealthyAllocs - UnhealthyAllocs);
+  return h('span.meter.long',
+    statusBar([['healthy', HealthyAllocs], ['pending', pending], ['unhealthy', UnhealthyAllocs]], DesiredTotal),
+    h('span', `${HealthyAllocs}/${DesiredTotal}`));
+}
+
+/** @param {Deployment} deployment @param {Job} job */
+export function deploymentCard(deployment, job) {
+  return card([`Deployment of version ${deployment.JobVersion} `,
+    badge(deployment.Status, deployment.Status === 'running' ? 'busy' : undefined)], [
+    h('p.muted.padded', `${deployment.StatusDescription} · `, ago(deployment.ModifyTime)),
+    table(Object.entries(deployment.TaskGroups ?? {}), [
+      ['Group', ([name]) => name],
+      ['Healthy', ([, group]) => progress(group), 'main'],
+      ['Unhealthy', ([, group]) => group.UnhealthyAllocs, 'roomy'],
+      ['Canaries', ([, group]) => group.DesiredCanaries === 0 ? '–'
+        : `${group.DesiredCanaries}${group.Promoted ? ', promoted' : ''}`, 'roomy'],
+      isActive(deployment) && ['Progress deadline', ([, group]) => ago(group.RequireProgressBy) || '–', 'wide'],
+    ]),
+  ], [isActive(deployment) && controls(deployment), revertButton(deployment, job)]);
+}
+
+/** @param {Job} job */
+export function deploymentsTab(job) {
+  /** @type {Deployment[]} */
+  const all = need(path`/v1/job/${job.ID}/deployments`, { namespace: job.Namespace });
+  if (all.length === 0)
+    return card('', emptyState('No deployments', 'A deployment starts when a job with an update strategy changes.'));
+  return [...all].sort((a, b) => b.CreateIndex - a.CreateIndex).slice(0, 50).map(deployment => deploymentCard(deployment, job));
+}
+
+/**
+ * A deployment is shown with its job.
+ * @type {Page}
+ */
+export function deploymentPage({ id }) {
+  /** @type {Deployment} */
+  const deployment = need(path`/v1/deployment/${id}`);
+  queueMicrotask(() => navigate(jobUrl(deployment.JobID, deployment.Namespace, 'deployments'), true));
+  return loading();
+}

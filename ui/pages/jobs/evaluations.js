@@ -1,0 +1,52 @@
+// Evaluations: each time that the scheduler looked at a job, and what came of it.
+import { path } from '../../lib/api.js';
+import { shortId } from '../../lib/format.js';
+import { query, url } from '../../lib/location.js';
+import { need } from '../../lib/store.js';
+import { ago, badge, card, evalLink, facts, jobLink, nodeLink, pageHeader } from '../../parts/basics.js';
+import { placementFailures } from '../../parts/diff.js';
+import { emptyState, guard } from '../../parts/states.js';
+import { filters, listedNamespace, namespaceFilter, paged, selectFilter, table } from '../../parts/table.js';
+import { allocTable } from '../allocs/list.js';
+
+/** @param {Query} parameters */
+export function evaluationList(parameters) {
+  return paged('/v1/evaluations', { reverse: true, ...parameters }, (/** @type {Evaluation[]} */ evals) => table(evals, [
+    ['ID', one => evalLink(one.ID)],
+    !parameters.job && ['Job', one => jobLink(one.JobID, one.Namespace)],
+    ['Status', one => [badge(one.Status), one.FailedTGAllocs && badge('unplaced')]],
+    ['Triggered by', one => one.TriggeredBy, 'roomy'],
+    ['Created', one => ago(one.CreateTime), parameters.job ? '' : 'roomy'],
+  ], emptyState('No evaluations', 'None matches, or they have been garbage collected.')));
+}
+
+/** @type {Page} */
+export function evaluationPage({ id }) {
+  /** @type {Evaluation} */
+  const one = need(path`/v1/evaluation/${id}`);
+  return [
+    pageHeader({
+      title: `Evaluation ${shortId(id)}`, parents: [['Evaluations', url('/evaluations')]], status: badge(one.Status),
+      about: one.StatusDescription,
+    }),
+    placementFailures(one.FailedTGAllocs),
+    card('', facts([
+      ['Job', jobLink(one.JobID, one.Namespace)], ['Triggered by', one.TriggeredBy], ['Priority', one.Priority],
+      ['Created', ago(one.CreateTime)], ['Node', one.NodeID && nodeLink(one.NodeID)],
+      ['Previous', one.PreviousEval && evalLink(one.PreviousEval)], ['Next', one.NextEval && evalLink(one.NextEval)],
+      ['Waits for capacity as', one.BlockedEval && evalLink(one.BlockedEval)],
+    ])),
+    card('Allocations that it placed',
+      guard('placed', () => allocTable(need(path`/v1/evaluation/${id}/allocations`).slice(0, 200), 'job'))),
+  ];
+}
+
+export function evaluationsPage() {
+  if (query('currentEval')) return evaluationPage({ id: query('currentEval') });
+  return [
+    pageHeader({ title: 'Evaluations', about: 'Each time that the scheduler looked at a job, newest first.' }),
+    filters(namespaceFilter(),
+      selectFilter('Status', 'status', [['', 'Any status'], 'blocked', 'pending', 'complete', 'failed', 'canceled'])),
+    card('', evaluationList({ namespace: listedNamespace(), status: query('status') })),
+  ];
+}

@@ -1,0 +1,113 @@
+// One job: its header and tabs. Each tab has a module of its own.
+import { path } from '../../lib/api.js';
+import { allOf, equals } from '../../lib/format.js';
+import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/location.js';
+import { can } from '../../lib/session.js';
+import { need, peek } from '../../lib/store.js';
+import { ago, badge, card, pageHeader, tabs } from '../../parts/basics.js';
+import { emptyState, guard, loading } from '../../parts/states.js';
+import { filters, paged, selectFilter } from '../../parts/table.js';
+import { variableList } from '../access/variables.js';
+import { allocTable, statusFilter } from '../allocs/list.js';
+import { logViewer } from '../allocs/logs.js';
+import { dispatchForm, jobButtons } from './commands.js';
+import { deploymentsTab } from './deployments.js';
+import { definitionTab } from './editor.js';
+import { evaluationList } from './evaluations.js';
+import { typeOf } from './list.js';
+import { scalingTab } from './scaling.js';
+import { servicesTab } from './services.js';
+import { jobAllocs, summaryTab } from './summary.js';
+import { versionsTab } from './versions.js';
+
+/** @param {Job} job @param {string} group */
+function allocationsTab(job, group = query('group')) {
+  const filter = allOf(equals('ClientStatus', query('status')), equals('TaskGroup', group));
+  return [
+    filters(statusFilter(), selectFilter('Group', 'group', [['', 'All groups'], ...job.TaskGroups.map(one => one.Name)])),
+    card('', paged(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter },
+      allocs => allocTable(allocs, 'job'))),
+  ];
+}
+
+/**
+ * The logs of what runs; if nothing does, of the allocations that ran last.
+ * @param {Job} job
+ */
+function logsTab(job) {
+  const running = jobAllocs(job, equals('ClientStatus', 'running'));
+  return logViewer(running.length > 0 ? running : jobAllocs(job).slice(0, 3));
+}
+
+/** @type {Dict<(job: Job, health: JobHealth) => Child>} */
+const TABS = {
+  '': summaryTab,
+  allocations: job => allocationsTab(job),
+  clients: job => allocationsTab(job),
+  logs: logsTab,
+  versions: versionsTab,
+  deployments: deploymentsTab,
+  evaluations: job => card('', evaluationList({ namespace: job.Namespace, job: job.ID })),
+  services: servicesTab,
+  scaling: scalingTab,
+  variables: job => variableList(`nomad/jobs/${job.ID}`, job.Namespace),
+  definition: definitionTab,
+  dispatch: dispatchForm,
+};
+
+/** @param {Job} job @param {JobHealth} health @param {string} current */
+function jobTabs(job, health, current) {
+  const runs = !health.Periodic && !health.Parameterized;
+  /** @type {[string, boolean][]} */
+  const shown = [
+    ['Overview', true], ['Allocations', runs], ['Logs', runs && can('read-logs', job.Namespace)], ['Versions', true],
+    ['Deployments', ['service', 'system'].includes(job.Type)], ['Evaluations', runs], ['Services', runs],
+    ['Scaling', runs && can('read-job-scaling', job.Namespace)], ['Variables', true], ['Definition', true],
+  ];
+  return tabs(shown.map(([label, isShown]) => {
+    const tab = label === 'Overview' ? '' : label.toLowerCase();
+    return isShown && [label, jobUrl(job.ID, job.Namespace, tab), tab === current];
+  }));
+}
+
+/** @type {Page} */
+export function jobPage(params) {
+  const { id, namespace } = splitName(params.job);
+  peek('/v1/jobs/health', { namespace, job: id });
+  /** @type {Job} */
+  const job = need(path`/v1/job/${id}`, { namespace });
+  /** @type {JobHealth | undefined} */
+  const health = need('/v1/jobs/health', { namespace, job: id })[0];
+  if (!health) return loading();
+  /** @type {[string, string][]} */
+  const parents = [['Jobs', url('/jobs')]];
+  if (job.ParentID) parents.push([job.ParentID, jobUrl(job.ParentID, namespace)]);
+  const isTab = Object.keys(TABS).includes(params.tab);
+  return [
+    pageHeader({
+      title: job.Name,
+      parents,
+      status: badge(health.Health),
+      about: [`${typeOf(health)} job in namespace ${namespace} · version ${job.Version}, submitted `, ago(job.SubmitTime)],
+      actions: jobButtons(job, health),
+    }),
+    jobTabs(job, health, isTab ? params.tab : 'allocations'),
+    // Nomad has the page of a group where tabs are.
+    guard('tab', () => isTab ? TABS[params.tab](job, health) : allocationsTab(job, params.tab)),
+  ];
+}
+
+/**
+ * Nomad's address of a terminal names a job. It leads to one of its allocations.
+ * @type {Page}
+ */
+export function execPage({ job, group, task }) {
+  const { id, namespace } = splitName(job);
+  const filter = allOf(equals('ClientStatus', 'running'), equals('TaskGroup', group));
+  /** @type {Alloc[]} */
+  const allocs = need(path`/v1/job/${id}/allocations`, { namespace, filter });
+  const alloc = allocs.find(one => one.ID.startsWith(query('allocation')));
+  if (!alloc) return emptyState('Nothing runs', 'A terminal needs a running allocation of this job.');
+  queueMicrotask(() => navigate(allocUrl(alloc.ID, 'exec', { task }), true));
+  return loading();
+}

@@ -1,0 +1,42 @@
+// The services of a job: where their instances listen, and what their checks say.
+import { path } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { settings } from '../../lib/session.js';
+import { allocLink, badge, card, externalLink, tags } from '../../parts/basics.js';
+import { checksOf } from '../../parts/problems.js';
+import { emptyState } from '../../parts/states.js';
+import { paged, table } from '../../parts/table.js';
+import { servicesOf } from './summary.js';
+
+const MOST_INSTANCES = 20;
+
+/** @param {Registration} instance */
+function checks(instance) {
+  const own = checksOf(instance.AllocID).filter(check => check.Service === instance.ServiceName);
+  return own.length === 0 ? '–' : own.map(check => h('div', badge(check.Status), ` ${check.Check}`));
+}
+
+/** @param {Service[]} services */
+function consulServices(services) {
+  const base = settings()?.Consul?.BaseUIURL?.replace(/\/$/, '');
+  return card('In Consul', table(services, [
+    ['Service', one => base ? externalLink(one.Name, `${base}/services/${encodeURIComponent(one.Name)}`) : one.Name],
+    ['Port', one => one.PortLabel], ['Tags', one => tags(one.Tags), 'main'],
+  ]));
+}
+
+/** @param {Job} job */
+export function servicesTab(job) {
+  const declared = job.TaskGroups.flatMap(servicesOf);
+  if (declared.length === 0) return card('', emptyState('No services', 'Add a "service" block to a group or a task.'));
+  const inConsul = declared.filter(service => service.Provider !== 'nomad');
+  return [
+    inConsul.length < declared.length && card('', paged(path`/v1/job/${job.ID}/services`,
+      { namespace: job.Namespace, per_page: MOST_INSTANCES }, (/** @type {Registration[]} */ instances) => table(instances, [
+        ['Service', one => one.ServiceName],
+        ['Address', one => h('code', `${one.Address.includes(':') ? `[${one.Address}]` : one.Address}:${one.Port}`)],
+        ['Checks', checks], ['Tags', one => tags(one.Tags), 'roomy'], ['Allocation', one => allocLink(one.AllocID), 'wide'],
+      ], emptyState('No instance is registered', 'Services are registered while their allocations run.')))),
+    inConsul.length > 0 && consulServices(inConsul),
+  ];
+}

@@ -1,0 +1,77 @@
+// The first page: what is wrong and why, and beside it what has happened lately.
+import { h } from '../lib/dom.js';
+import { counted } from '../lib/format.js';
+import { url } from '../lib/location.js';
+import { can, canOn } from '../lib/session.js';
+import { need } from '../lib/store.js';
+import { card, jobLink, link, linkButton, nodeLink, pageHeader, statusBar, timeline, toneOf } from '../parts/basics.js';
+import { problemList } from '../parts/problems.js';
+import { emptyState, guard } from '../parts/states.js';
+import { listedNamespace, namespaceFilter } from '../parts/table.js';
+import { autopilot, serverProblems } from './cluster/servers.js';
+
+/** @param {string} title @param {string} href @param {Dict<number>} counts @param {string[]} order */
+function tile(title, href, counts, order) {
+  /** @type {[string, number][]} */
+  const parts = order.map(status => [status, counts[status] ?? 0]);
+  const present = parts.filter(([, count]) => count > 0);
+  return h('a.card.tile', { href },
+    h('div', h('span', title), h('strong', parts.reduce((sum, [, count]) => sum + count, 0).toLocaleString('en'))),
+    statusBar(parts),
+    h('p', present.map(([status, count]) => h(`span.dot.${toneOf(status)}`, `${count.toLocaleString('en')} ${status}`))));
+}
+
+/** @param {Overview} overview */
+function tiles({ Jobs, Allocations, Nodes }) {
+  const servers = autopilot()?.Servers;
+  const healthy = servers?.filter(server => server.Healthy).length ?? 0;
+  const namespace = listedNamespace().replace('*', '');
+  return h('div.tiles',
+    can('read-job') && [
+      tile('Jobs', url('/jobs', { namespace }), Jobs,
+        ['healthy', 'deploying', 'starting', 'degraded', 'failing', 'scheduled', 'complete', 'stopped']),
+      tile('Allocations', url('/allocations', { namespace }), Allocations, ['running', 'starting', 'unplaced', 'failing']),
+    ],
+    Nodes && tile('Clients', url('/clients'), Nodes, ['ready', 'initializing', 'draining', 'ineligible', 'down']),
+    servers && tile('Servers', url('/servers'), { healthy, unhealthy: servers.length - healthy }, ['healthy', 'unhealthy']));
+}
+
+/** @param {Overview} overview */
+function problems(overview) {
+  const ofServers = serverProblems();
+  const count = overview.ProblemCount + ofServers.length;
+  const hidden = overview.ProblemCount - overview.Problems.length;
+  if (count > 0)
+    return card(`${counted(count, 'problem')}`, [
+      problemList([...ofServers, ...overview.Problems]),
+      hidden > 0 && h('p.padded', link(`${hidden} more: list all jobs with problems`, url('/jobs', { health: 'problems' }))),
+    ]);
+  if (Object.keys(overview.Jobs).length === 0 && can('register-job'))
+    return card('', emptyState('No jobs yet', 'Run your first job here, or with "nomad job run".',
+      linkButton('Run a job', url('/jobs/run'), 'primary')));
+  const scope = can('read-job') && canOn('Node', 'read') ? 'All jobs are placed and running, and all nodes answer.'
+    : 'Nothing is wrong among what your token may see.';
+  return card('', emptyState('No problems', scope, undefined, 'ok'));
+}
+
+/** @param {Activity[]} entries */
+function activity(entries) {
+  return card('Activity', entries.length === 0 ? h('p.muted.padded', 'Nothing has happened lately.')
+    : h('div.scroll', { tabindex: 0 }, timeline(entries.map(entry => ({
+      time: entry.Time,
+      tone: toneOf(entry.Level),
+      title: entry.JobID ? jobLink(entry.JobID, entry.Namespace) : nodeLink(entry.NodeID ?? '', entry.NodeName),
+      text: entry.Text,
+    })))));
+}
+
+export function overviewPage() {
+  return [
+    pageHeader({ title: 'Overview', actions: namespaceFilter() }),
+    guard('overview', () => {
+      /** @type {Overview} */
+      const overview = need('/v1/overview', { namespace: listedNamespace() });
+      return h('div.overview', problems(overview), tiles(overview), activity(overview.Activity));
+    }),
+  ];
+}

@@ -1,0 +1,42 @@
+// The differences between two versions of a job, and why a placement fails.
+import { h } from '../lib/dom.js';
+import { counted } from '../lib/format.js';
+import { notice } from './basics.js';
+
+/** @type {Dict<string>} */
+const SIGNS = { Added: '+', Deleted: '−', Edited: '~' };
+
+/** @param {string} type @param {Child} content @param {string[] | null | undefined} notes */
+function changeLine(type, content, notes) {
+  return h('div', { class: type.toLowerCase() }, h('span.sign', { role: 'img', 'aria-label': type }, SIGNS[type]), content,
+    notes && h('span.muted', ` (${notes.join(', ')})`));
+}
+
+/** @param {Diff} diff @returns {Child} */
+function changes(diff) {
+  /** @param {Diff[] | null | undefined} blocks @param {string} [kind] */
+  const nested = (blocks, kind) => (blocks ?? []).filter(block => block.Type !== 'None').map(block => h('li',
+    changeLine(block.Type, h('strong', kind ? `${kind} "${block.Name}"` : block.Name), block.Annotations), changes(block)));
+  const fields = (diff.Fields ?? []).filter(one => one.Type !== 'None').map(one => h('li', changeLine(one.Type, [
+    `${one.Name}: `, one.Type !== 'Added' && h('del', one.Old), one.Type === 'Edited' && ' → ', one.Type !== 'Deleted' &&
+      h('ins', one.New),
+  ], one.Annotations)));
+  return h('ul', fields, nested(diff.Objects), nested(diff.TaskGroups, 'group'), nested(diff.Tasks, 'task'));
+}
+
+/** @param {Diff} diff */
+export function jobDiff(diff) {
+  return diff.Type === 'None' ? h('p.muted.padded', 'Nothing in the definition changes.') : h('div.diff', changes(diff));
+}
+
+/** @param {Dict<Metric> | null | undefined} failures by group */
+export function placementFailures(failures) {
+  return Object.entries(failures ?? {}).map(([group, metric]) => notice('warn',
+    h('strong', `Group "${group}": ${counted(metric.CoalescedFailures + 1, 'allocation')} cannot be placed`),
+    h('ul',
+      metric.NodesEvaluated === 0 && h('li', 'No node is ready in the job\'s node pool and datacenters.'),
+      Object.entries(metric.ConstraintFiltered ?? {}).map(([name, nodes]) =>
+        h('li', `"${name}" excludes ${counted(nodes, 'node')}.`)),
+      Object.entries(metric.DimensionExhausted ?? {}).map(([name, nodes]) =>
+        h('li', `The resource "${name}" is exhausted on ${counted(nodes, 'node')}.`)))));
+}

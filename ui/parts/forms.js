@@ -1,0 +1,60 @@
+// Forms. Fields keep what was typed while the page around them is updated.
+import { h } from '../lib/dom.js';
+import { redraw, refresh, remember } from '../lib/store.js';
+import { notice } from './basics.js';
+
+/** @typedef {{text: (name: string) => string, all: (name: string) => string[], has: (name: string) => boolean}} Values */
+
+/** @param {string} label @param {string} name @param {import('../lib/dom.js').Props} props @param {Child} [help] */
+export function field(label, name, props = {}, help) {
+  const input = h(props.rows ? 'textarea' : 'input', { name, spellcheck: 'false', autocomplete: 'off', ...props });
+  return h('label.field', h('span', label), input, help && h('small', help));
+}
+
+/** @param {string} label @param {string} name @param {[string, string][]} options values and labels @param {string} [chosen] */
+export function selectField(label, name, options, chosen) {
+  return h('label.field', h('span', label), h('select', { name },
+    options.map(([value, text]) => h('option', { key: value, value, selected: value === chosen }, text))));
+}
+
+/** @param {string} label @param {string} name @param {boolean} checked @param {string} value */
+export function checkbox(label, name, checked = false, value = 'on') {
+  return h('label.checkbox', { key: value }, h('input', { type: 'checkbox', name, checked, value }), label);
+}
+
+/** @param {string} legend @param {string} name @param {string[]} options @param {string[]} chosen */
+export function choices(legend, name, options, chosen) {
+  return h('fieldset', h('legend', legend),
+    options.length > 0 ? options.map(one => checkbox(one, name, chosen.includes(one), one))
+      : h('span.muted', 'There are none yet.'));
+}
+
+/**
+ * A form that shows the error of its last submission, and cannot be submitted twice at once.
+ * @param {string} key @param {Child} fields
+ * @param {{submit: string, style?: string, more?: Child, run: (values: Values) => unknown}} action
+ */
+export function form(key, fields, { submit, style = 'primary', more, run }) {
+  const state = remember(`form ${key}`, () => ({ error: '', isBusy: false }));
+  /** @param {SubmitEvent} event */
+  const onsubmit = async event => {
+    event.preventDefault();
+    if (state.isBusy) return;
+    const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
+    Object.assign(state, { error: '', isBusy: true });
+    redraw();
+    try {
+      await run({ text: name => String(data.get(name) ?? ''), all: name => data.getAll(name).map(String),
+        has: name => data.has(name) });
+    } catch (error) {
+      state.error = /** @type {Error} */ (error).message;
+    }
+    state.isBusy = false;
+    redraw();
+    refresh();
+  };
+  return h('form.form', { key, onsubmit },
+    h('div.fields', fields),
+    state.error && notice('bad', state.error),
+    h('div.actions', submit && h('button.button', { class: style, 'aria-busy': state.isBusy && 'true' }, submit), more));
+}

@@ -1,0 +1,79 @@
+// Which page a path shows. The paths are those of Nomad's UI, so that links and bookmarks keep working.
+import { url } from './lib/location.js';
+import { administrationPage } from './pages/access/administration.js';
+import { signInPage } from './pages/access/sign-in.js';
+import { variableEditPage, variablePage, variablesPage } from './pages/access/variables.js';
+import { allocationPage } from './pages/allocs/allocation.js';
+import { allocationsPage } from './pages/allocs/list.js';
+import { clientPage } from './pages/cluster/client.js';
+import { nodePoolsPage } from './pages/cluster/node-pools.js';
+import { serverPage, serversPage } from './pages/cluster/servers.js';
+import { pluginPage, storagePage, volumePage } from './pages/cluster/storage.js';
+import { clientsPage, topologyPage } from './pages/cluster/topology.js';
+import { deploymentPage } from './pages/jobs/deployments.js';
+import { runPage } from './pages/jobs/editor.js';
+import { evaluationPage, evaluationsPage } from './pages/jobs/evaluations.js';
+import { execPage, jobPage } from './pages/jobs/job.js';
+import { jobsPage } from './pages/jobs/list.js';
+import { overviewPage } from './pages/overview.js';
+import { linkButton, pageHeader } from './parts/basics.js';
+import { emptyState } from './parts/states.js';
+
+/**
+ * ":name" is one segment, ":name?" an optional one, "*name" any number. The first row that fits counts.
+ * @type {[string, Page][]}
+ */
+const ROUTES = [
+  ['', overviewPage],
+  ['/jobs', jobsPage],
+  ['/jobs/run', runPage],
+  ['/jobs/:job/:tab?/:service?', jobPage],
+  ['/exec/:job/:group?/:task?', execPage],
+  ['/deployments/:id', deploymentPage],
+  ['/evaluations', evaluationsPage],
+  ['/evaluations/:id', evaluationPage],
+  ['/allocations', allocationsPage],
+  ['/allocations/:id', allocationPage],
+  ['/allocations/:id/*rest', allocationPage],
+  ['/topology', topologyPage],
+  ['/clients', clientsPage],
+  ['/clients/:id/:tab?', clientPage],
+  ['/node-pools/:name?', nodePoolsPage],
+  ['/servers', serversPage],
+  ['/servers/:name/:tab?', serverPage],
+  ['/storage/volumes/:type/:volume', volumePage],
+  ['/storage/plugins/:id/:tab?', pluginPage],
+  ['/storage/:tab?', storagePage],
+  ['/csi/:tab?', storagePage],
+  ['/variables', variablesPage],
+  ['/variables/new', variableEditPage],
+  ['/variables/path/*prefix', variablesPage],
+  ['/variables/var/*variable', params => /@[^/]*\/edit$/.test(params.variable)
+    ? variableEditPage({ variable: params.variable.slice(0, -'/edit'.length) }) : variablePage(params)],
+  ['/administration/:kind?/:id?', administrationPage],
+  ['/settings/:tab?', signInPage],
+];
+
+const PATTERNS = ROUTES.map(([pattern]) => new RegExp(`^/ui${pattern.replace(/\/([:*])(\w+)(\??)/g,
+  (all, kind, name, optional) => `(?:/(?<${name}>${kind === '*' ? '.+?' : '[^/]+'}))${optional}`)}/?$`));
+
+/** @param {string} segment */
+function decode(segment) {
+  try {
+    return decodeURIComponent(segment);
+  } catch (error) {
+    return segment;
+  }
+}
+
+export function currentPage() {
+  for (const [at, pattern] of PATTERNS.entries()) {
+    const match = pattern.exec(location.pathname);
+    if (!match) continue;
+    return ROUTES[at][1](Object.fromEntries(Object.entries(match.groups ?? {}).map(([name, text]) =>
+      [name, decode(text ?? '')])));
+  }
+  return [pageHeader({ title: 'No such page' }),
+    emptyState('There is no page at this address', 'Check the address, or use the search box.',
+      linkButton('Go to the overview', url('/')))];
+}
