@@ -27,7 +27,7 @@ target_sources(agent_cli
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     api.hpp call.hpp cli.hpp commands.hpp confirm.hpp example_file.hpp files.hpp json.hpp list_flags.hpp lookup.hpp streams.hpp
     acl/acl_format.hpp acl/redirect.hpp
-    agent/server_format.hpp
+    agent/server_format.hpp agent/ui.hpp
     allocs/alloc_format.hpp allocs/tail.hpp allocs/task_session.hpp allocs/terminal.hpp
     families/families.hpp
     jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/monitor.hpp

@@ -81,7 +81,19 @@ void Call::formats() {
   flags.add("t", template_, "Print what this Go template makes of the API's JSON.", "template");
 }
 
-void Call::takes_ui_flag() { flags.add("ui", ui_, "Has no effect: there is no web UI to open."); }
+void Call::takes_ui_flag() { flags.add("ui", ui_, "Open the page in the web UI, too."); }
+
+void Call::set_ui_page(UiPage page) {
+  ui_page_ = std::move(page);
+  if (!ui_) return;
+  if (const auto opened = open_in_browser(io_, ui_url(api_, *ui_page_)); !opened)
+    warn("Failed to open browser: " + opened.error());
+}
+
+void Call::print_ui_hint() {
+  if (ui_page_ && !wants_format() && wants_ui_hints(io_, api_))
+    io_.err(fmt::format("\n==> {} in the Web UI: {}\n", ui_page_->description, ui_url(api_, *ui_page_)));
+}
 
 bool Call::parse() {
   auto all = flags;
@@ -111,7 +123,6 @@ bool Call::parse() {
   const bool refused = no_color_ || set("NOMAD_CLI_NO_COLOR") || set("NO_COLOR");
   const bool forced = force_color_ || set("NOMAD_CLI_FORCE_COLOR") || set("CLICOLOR_FORCE");
   paint_.on = force_color_ || (!refused && (forced || io_.is_terminal));
-  if (ui_) warn("Warning: -ui has no effect: this program has no web UI");
   if (json_ && !template_.empty()) {
     exit_ = fail("Both json and template formatting are not allowed");
     return false;

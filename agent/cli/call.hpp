@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/cli/agent/ui.hpp"
 #include "agent/cli/api.hpp"
 #include "agent/cli/output/columns.hpp"
 #include "agent/cli/output/style.hpp"
@@ -37,7 +38,7 @@ class Call {
   config::Flags flags;
   /// Adds -json and -t.
   void formats();
-  /// Adds -ui, which scripts written for Nomad pass. It only warns: there is no web UI.
+  /// Adds -ui. The command names its page with set_ui_page().
   void takes_ui_flag();
   /// False when the flags are wrong or want help, which has been told; return exit().
   bool parse();
@@ -83,6 +84,10 @@ class Call {
   /// After a list that has more pages: prints the command that shows the next one.
   void print_next_page();
   bool wants_json() const { return json_; }
+  /// Names the command's page in the web UI, and opens it if -ui was given.
+  void set_ui_page(UiPage page);
+  /// After the command has succeeded: prints the URL of its page, if it has one and hints are wanted.
+  void print_ui_hint();
 
  private:
   void read_environment();
@@ -99,6 +104,7 @@ class Call {
   bool force_color_ = false;
   bool json_ = false;
   bool ui_ = false;
+  std::optional<UiPage> ui_page_;
   std::string template_;
   std::string usual_namespace_;  // of the environment
   std::string asked_namespace_;

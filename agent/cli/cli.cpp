@@ -122,7 +122,9 @@ int run(std::span<const std::string> args, Streams& io) {
   }
   static const std::string help = "-help";
   Call call(command, wants_help ? std::span(&help, 1) : args.subspan(named->words), io);
-  return command.run(call);
+  const int code = command.run(call);
+  if (code == 0) call.print_ui_hint();
+  return code;
 }
 
 }  // namespace agent::cli

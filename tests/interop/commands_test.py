@@ -62,7 +62,7 @@ CHANGING = [
     # What servers of ours do not keep: the sources of jobs, and the annotations of evaluations.
     (re.compile(r"^All scaling policies for this job were disabled .*\n", re.MULTILINE), ""),
     (re.compile(r"^Plan Annotations\nTask Group .*\nwork .*\n", re.MULTILINE), ""),
-    (re.compile(r"^==> View .* Web UI: .*\n", re.MULTILINE), ""),  # there is none here
+    (re.compile(r"^==> View .* Web UI: .*\n", re.MULTILINE), ""),  # printed on terminals only
     (re.compile(r" +"), " "),
     (re.compile(r"\s+$", re.MULTILINE), ""),
 ]

@@ -57,6 +57,7 @@ int server_members(Call& call) {
   if (!answer) return call.fail("Error querying servers: " + answer.error().text);
   const auto& members = at(*answer, "Members");
   if (!members.is_array()) return call.fail("Agent doesn't know about server members");
+  call.set_ui_page({"View and manage Nomad servers", "/servers"});
   if (call.wants_format()) {
     std::string unreachable;  // such a region has no leader to mark
     const auto by_region = leaders(call, members, unreachable);

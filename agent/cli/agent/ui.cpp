@@ -1,4 +1,6 @@
-// ui: opens the agent's web page in a browser.
+// `nomad ui`, and what other commands need to point to their pages.
+#include "agent/cli/agent/ui.hpp"
+
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -15,14 +17,18 @@
 namespace agent::cli {
 namespace {
 
-/// The path of the page about a job, an allocation or a node; or the exit code after an error was printed.
+/// The path of the page about what has this ID; or the exit code after an error was printed.
 std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix) {
   const Json question = boost::json::object{{"Prefix", prefix}, {"Context", "all"}};
   const auto answer = call.api().put("/v1/search", {}, &question);
   if (!answer) return std::unexpected(call.fail("Error querying search with id: " + answer.error().text));
   std::string path;
   std::vector<std::string> matches;
-  for (const auto& [context, page] : {std::pair{"jobs", "jobs"}, {"allocs", "allocations"}, {"nodes", "clients"}})
+  for (const auto& [context, page] : {std::pair{"jobs", "jobs"},
+                                      {"allocs", "allocations"},
+                                      {"nodes", "clients"},
+                                      {"evals", "evaluations"},
+                                      {"deployment", "deployments"}})
     for (const Json& id : items(at(*answer, {"Matches", context}))) {
       path = fmt::format("/ui/{}/{}", page, url_escaped(text(id)));
       if (path.starts_with("/ui/jobs") && !call.asked_namespace().empty())
@@ -37,6 +43,23 @@ std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix
   return path;
 }
 
+}  // namespace
+
+std::string ui_url(Api& api, const UiPage& page) { return api.url_of("/ui" + page.path, {}); }
+
+std::string ui_name(Api& api, std::string_view name) {
+  const std::string& name_space = api.options().name_space;
+  return url_escaped(name) + "@" + (name_space.empty() || name_space == "*" ? "default" : url_escaped(name_space));
+}
+
+bool wants_ui_hints(const Streams& io, Api& api) {
+  if (const auto set = io.environment.find("NOMAD_CLI_SHOW_HINTS"); set != io.environment.end())
+    if (const auto wanted = config::parse_bool(set->second)) return *wanted;
+  if (!io.is_terminal) return false;
+  const auto settings = api.get("/v1/agent/ui");
+  return settings && at(*settings, "Enabled") == true && at(*settings, "ShowCLIHints") == true;
+}
+
 std::expected<void, std::string> open_in_browser(const Streams& io, std::string url) {
   if (!io.runs_programs) return std::unexpected("programs cannot be run here");
   std::string program = "xdg-open";
@@ -49,8 +72,6 @@ std::expected<void, std::string> open_in_browser(const Streams& io, std::string 
   if (status != 0) return std::unexpected(program + " failed");
   return {};
 }
-
-}  // namespace
 
 int open_ui(Call& call) {
   bool authenticate = false, show_url = false;

@@ -156,6 +156,7 @@ int alloc_status(Call& call) {
         " * A single <allocation>\n * No arguments, with output format specified");
   }
   const auto found = find_alloc(call, call.args[0]);
+  if (found) call.set_ui_page({"View allocation details", "/allocations/" + *found});
   return found ? show_whole(call, *found, view, verbose) : found.error();
 }
 

@@ -39,9 +39,10 @@ constexpr Command general_commands[] = {
      .run = status},
     {.name = "ui",
      .arguments = "[options] [<id>]",
-     .synopsis = "Open the agent's web page",
-     .help = "Opens the agent's web page with xdg-open, or the page of a job, an allocation or a node. Agents of "
-             "this\nprogram have no web UI: their page says so.",
+     .synopsis = "Open the web UI",
+     .help =
+         "Opens the web UI with xdg-open. With an ID, or the start of one, opens the page of that\njob, allocation, "
+         "node, evaluation or deployment.",
      .run = open_ui,
      .examples = "nomad ui -show-url web"},
     {.name = "version",

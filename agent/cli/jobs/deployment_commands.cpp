@@ -115,6 +115,7 @@ int deployment_status(Call& call) {
   }
   const auto id = find_deployment(call, call.args[0], verbose);
   if (!id) return id.error();
+  call.set_ui_page({"View this deployment", "/deployments/" + *id});
   if (!monitor) return show_deployment(call, *id, verbose);
   monitor_deployment(call, *id, verbose, std::max(pause, shortest_pause));
   return 0;

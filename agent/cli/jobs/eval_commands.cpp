@@ -53,6 +53,7 @@ int eval_status(Call& call) {
   if (call.args.size() != 1) return call.usage("This command takes one argument: <evaluation>");
   const auto found = find_eval(call, call.args[0], verbose);
   if (!found) return found.error();
+  call.set_ui_page({"View evaluation details", "/evaluations?currentEval=" + *found});
   return monitor ? monitor_evaluation(call, *found, verbose) : show(call, *found, verbose);
 }
 
@@ -72,6 +73,7 @@ int eval_list(Call& call) {
   if (!state.empty()) query["status"] = state;
   auto evals = call.api().get("/v1/evaluations", flags.query(std::move(query)));
   if (!evals) return call.fail("Error querying evaluations: " + evals.error().text);
+  call.set_ui_page({"View evaluations", "/evaluations"});
   *evals = sorted_newest_first(*evals);
   if (call.wants_format()) return call.print_formatted(with_all_eval_fields(std::move(*evals)));
   call.output(items(*evals).empty() ? "No evals found" : format_eval_list(*evals, call.style(verbose)));
@@ -117,6 +119,9 @@ int status(Call& call) {
   }
   const auto& [kind, id] = matches[0];
   if (kind == "jobs") return show_job(call, id, verbose);
+  if (kind == "evals" || kind == "deployment")
+    call.set_ui_page({"View the details", (kind == "evals" ? "/evaluations/" : "/deployments/") + id});
+  if (kind == "allocs") call.set_ui_page({"View allocation details", "/allocations/" + id});
   if (kind == "nodes") return show_node(call, id, verbose);
   if (kind == "allocs") return show_alloc(call, id, verbose);
   if (kind == "evals") return show_eval(call, id, verbose);

@@ -99,6 +99,7 @@ int stop(Call& call, const std::string& prefix, const StopFlags& flags) {
 int list_jobs(Call& call) {
   auto jobs = call.api().get("/v1/jobs");
   if (!jobs) return call.fail("Error querying jobs: " + jobs.error().text);
+  call.set_ui_page({"View and manage Nomad jobs", "/jobs"});
   if (call.wants_format()) return print_with_parts(call, std::move(*jobs), false);
   if (items(*jobs).empty()) {
     call.output("No running jobs");
@@ -110,6 +111,7 @@ int list_jobs(Call& call) {
 
 int show_job(Call& call, const std::string& id, bool verbose) {
   const auto found = find_job(call, id);
+  if (found) call.set_ui_page({"View job details and metrics", "/jobs/" + ui_name(call.api(), *found)});
   return found ? show(call, *found, {.verbose = verbose}) : found.error();
 }
 
@@ -125,6 +127,7 @@ int job_status(Call& call) {
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <job>");
   if (call.args.empty()) return list_jobs(call);
   const auto found = find_job(call, trimmed(call.args[0]));
+  if (found) call.set_ui_page({"View job details and metrics", "/jobs/" + ui_name(call.api(), *found)});
   return found ? show(call, *found, flags) : found.error();
 }
 

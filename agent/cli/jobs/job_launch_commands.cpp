@@ -79,6 +79,7 @@ int job_dispatch(Call& call) {
   auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/dispatch", query, &body);
   if (!answer) return call.fail("Failed to dispatch job: " + answer.error().text);
   const auto eval = text(*answer, "EvalID");
+  call.set_ui_page({"View this job", "/jobs/" + ui_name(call.api(), text(*answer, "DispatchedJobID"))});
   std::vector<Row> rows{{"Dispatched Job ID", text(*answer, "DispatchedJobID")}};
   if (!eval.empty()) rows.push_back({"Evaluation ID", call.style(verbose).id(eval)});
   call.output(format_pairs(rows));

@@ -99,6 +99,7 @@ int job_run(Call& call) {
   auto answer = call.api().put("/v1/jobs", {}, &*body);
   if (!answer) return registration_failed(call, answer.error());
   warn(call, text(*answer, "Warnings"));
+  call.set_ui_page({"View this job", "/jobs/" + ui_name(call.api(), text(at(*body, "Job"), "ID"))});
   const auto eval = text(*answer, "EvalID");
   if (followed && !eval.empty()) return monitor_evaluation(call, eval, flags.verbose);
   call.output("Job registration successful");

@@ -30,6 +30,7 @@ int list_nodes(Call& call, const NodeFlags& flags) {
   if (flags.os) query["os"] = "true";
   auto nodes = call.api().get("/v1/nodes", query);
   if (!nodes) return call.fail("Error querying node status: " + nodes.error().text);
+  call.set_ui_page({"View and manage Nomad clients", "/clients"});
   if (call.wants_format()) return call.print_formatted(*nodes);
   if (items(*nodes).empty()) return flags.quiet ? 0 : call.print(*nodes, "No nodes registered");
   if (flags.quiet) {
@@ -46,6 +47,7 @@ int list_nodes(Call& call, const NodeFlags& flags) {
 int show_details(Call& call, const std::string& id, const NodeFlags& flags) {
   auto node = call.api().get("/v1/node/" + url_escaped(id));
   if (!node) return call.fail("Error querying node info: " + node.error().text);
+  call.set_ui_page({"View client details and metrics", "/clients/" + id});
   if (call.wants_format()) return call.print_formatted(*node);
   NodeParts parts{.node = std::move(*node)};
   auto allocs = call.api().get("/v1/node/" + url_escaped(id) + "/allocations");

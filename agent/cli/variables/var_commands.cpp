@@ -68,6 +68,7 @@ int var_get(Call& call) {
   const auto variable = call.api().get(var_path(call.args[0]));
   if (!variable && variable.error().status == 404) return call.fail("Variable not found");
   if (!variable) return call.fail("Error retrieving variable: " + variable.error().text);
+  call.set_ui_page({"View variable details", "/variables/var/" + ui_name(call.api(), call.args[0])});
   if (item.empty()) return shown.print(call, *variable);
   const Json& value = at(*variable, {"Items", item});
   if (!value.is_string()) return call.fail(fmt::format("Variable does not contain {} item", quoted(item)));
@@ -106,6 +107,8 @@ int var_list(Call& call) {
   if (!call.args.empty()) query["prefix"] = call.args[0];
   const auto list = call.api().get("/v1/vars", query);
   if (!list) return call.fail("Error retrieving vars: " + list.error().text);
+  call.set_ui_page(
+      {"View Nomad variables", call.args.empty() ? "/variables" : "/variables/path/" + url_escaped(call.args[0])});
   const std::string& next = call.api().next_token();
   if (form == "json") {
     const Json page = {{"Data", *list}, {"QueryMeta", {{"NextToken", next}}}};

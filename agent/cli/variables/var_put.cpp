@@ -44,6 +44,7 @@ int var_put(Call& call) {
   if (!done && done.error().status == 409 && !force)
     return tell_var_conflict(call, spec->modify_index, done.error().body);
   if (!done) return call.fail("Error creating variable: " + done.error().text);
+  call.set_ui_page({"View variable details", "/variables/var/" + ui_name(call.api(), text(*done, "Path"))});
   if (!reader.warnings().empty()) {
     std::string words = fmt::format("Variable Warnings:\n{} warning{}:\n\n", reader.warnings().size(),
                                     reader.warnings().size() == 1 ? "" : "s");

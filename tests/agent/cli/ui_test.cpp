@@ -24,5 +24,34 @@ TEST(Ui, PrintsTheOneTimeTokenOnlyOnRequest) {
   EXPECT_FALSE(fake.both.contains("s3cret"));
 }
 
+TEST(Ui, HintsAreForTerminalsUnlessTheAgentOrTheEnvironmentSaysOtherwise) {
+  const std::string hint = "\n==> View and manage Nomad jobs in the Web UI: http://127.0.0.1:4646/ui/jobs\n";
+  Fake fake;
+  fake.answer("GET /v1/jobs", "[]");
+  const auto errors = [&] {
+    fake.err.clear();
+    EXPECT_EQ(fake.run({"job", "status"}), 0);
+    return fake.err;
+  };
+  fake.answer("GET /v1/agent/ui", R"({"Enabled":true,"ShowCLIHints":true})");
+  EXPECT_EQ(errors(), "");
+  fake.io.is_terminal = true;
+  EXPECT_EQ(errors(), hint);
+  fake.io.environment["NOMAD_CLI_SHOW_HINTS"] = "false";
+  EXPECT_EQ(errors(), "");
+  fake.io.environment.erase("NOMAD_CLI_SHOW_HINTS");
+  fake.answer("GET /v1/agent/ui", R"({"Enabled":true,"ShowCLIHints":false})");
+  EXPECT_EQ(errors(), "");
+  fake.io.environment["NOMAD_CLI_SHOW_HINTS"] = "1";
+  EXPECT_EQ(errors(), hint);
+}
+
+TEST(Ui, AMissingBrowserDoesNotFailACommand) {
+  Fake fake;
+  fake.answer("GET /v1/jobs", "[]");
+  EXPECT_EQ(fake.run({"job", "status", "-ui"}), 0);
+  EXPECT_TRUE(fake.err.starts_with("Failed to open browser")) << fake.err;
+}
+
 }  // namespace
 }  // namespace tests::cli
