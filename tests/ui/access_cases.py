@@ -1,0 +1,187 @@
+"""Signing in, what a token may see, variables and administration."""
+
+import json
+import urllib.parse
+
+import login_test
+import stage
+from support import wait_until
+
+
+class RedirectingProvider(login_test.Provider):
+    """Its user is signed in already, so the browser is sent straight back."""
+
+    def answer(self, handler, document):
+        url = urllib.parse.urlsplit(handler.path)
+        if url.path == "/authorize":
+            self.asked = dict(urllib.parse.parse_qsl(url.query))
+            back = urllib.parse.urlencode({"state": self.asked["state"], "code": "agreed"})
+            self.redirects[handler.path] = f"{self.asked['redirect_uri']}?{back}"
+        super().answer(handler, document)
+
+
+class SignIn(stage.Case):
+    def test_by_token_and_the_page_that_was_asked_for_follows(self):
+        self.ui.click("Sign out")
+        self.ui.load("/ui/jobs/shop@default")
+        self.ui.see("Staging", where=".topbar")
+        self.assertNotIn("Consul", self.ui.text("body"))
+        self.ui.fill("Secret ID of a token", "11111111-1111-1111-1111-111111111111")
+        self.ui.type("Enter")
+        self.ui.see("Permission denied", where="[role=alert]")
+        self.ui.fill("Secret ID of a token", f" {stage.MANAGEMENT} ")
+        self.ui.type("Enter")
+        self.ui.see("storefront")
+        self.assertEqual(self.ui.run("['Consul', 'Vault'].map(name => user.find('a', name).href)"),
+                         ["https://consul.test/ui", "https://vault.test/ui"])
+        self.assertFalse([url for url in self.ui.asked_for() if stage.MANAGEMENT in url])
+
+    def test_by_nomad_ui_authenticate_and_only_once(self):
+        self.ui.click("Sign out")
+        url = self.api.nomad("ui", "-authenticate", "-show-url", "shop")[1].split()[-1]
+        self.ui.load(url)
+        self.ui.see("storefront")
+        self.assertNotIn("ott", self.ui.path())
+        self.ui.load(url)
+        self.ui.see("The one-time token was refused")
+
+    def oidc_method(self, provider_url):
+        return {"Name": "people", "Type": "OIDC", "TokenLocality": "local", "MaxTokenTTL": "10m", "Config": {
+            "OIDCDiscoveryURL": provider_url, "OIDCClientID": "nomad", "OIDCClientSecret": "s3cret", "OIDCEnablePKCE": True,
+            "AllowedRedirectURIs": [self.api.address + "/ui/settings/tokens"]}}
+
+    def test_by_oidc(self):
+        provider = RedirectingProvider(self.stage.folder)
+        self.addCleanup(provider.server.server_close)
+        self.addCleanup(provider.server.shutdown)
+        self.allowed_origins.append(provider.url)
+        self.stage.token_with("ops", 'node { policy = "read" }')
+        self.stage.put("/v1/acl/auth-method", self.oidc_method(provider.url))
+        self.stage.put("/v1/acl/binding-rule", {"AuthMethod": "people", "BindType": "policy", "BindName": "ops"})
+        self.ui.click("Sign out")
+        self.ui.go("/clients")
+        self.ui.see("Sign in with people")
+        self.ui.screenshots("sign-in")
+        self.ui.click("Sign in with people")
+        self.ui.see("worker-1")
+        self.assertIn("code_challenge", provider.asked)
+        self.assertEqual(self.ui.path(), "/ui/clients")
+        self.assertNotIn("Jobs", self.ui.text(".sidebar"))
+        self.ui.load("/ui/settings/tokens?code=agreed&state=forged")
+        self.ui.see("This sign-in was not started in this tab")
+
+    def test_the_nonce_of_oidc_comes_from_the_secure_generator(self):
+        self.stage.put("/v1/acl/auth-method", self.oidc_method(self.api.address))
+        sent = self.ui.run("""(async () => {
+            const original = [window.fetch, crypto.getRandomValues];
+            crypto.getRandomValues = bytes => bytes.fill(0xab);
+            while (!user.find('button', 'Sign in with people')) await new Promise(requestAnimationFrame);
+            const body = await new Promise(done => {
+                window.fetch = (url, options) => url.includes('auth-url') ? Promise.reject(done(options.body))
+                    : original[0].call(window, url, options);
+                user.click('Sign in with people');
+            });
+            [window.fetch, crypto.getRandomValues] = original;
+            return body;
+        })()""")
+        self.assertEqual(json.loads(sent)["ClientNonce"], "ab" * 20)
+
+    def test_a_reader_sees_one_namespace_and_no_buttons_until_the_token_is_deleted(self):
+        self.stage.put("/v1/namespace/secret", {"Name": "secret"})
+        self.stage.run(stage.job("merger", memory=9999, more='namespace = "secret"'))
+        self.addCleanup(self.api.request, "DELETE", "/v1/job/merger?namespace=secret&purge=true")
+        token = self.stage.token_with("reader", 'namespace "default" { policy = "read" }')
+        self.ui.go("/")
+        self.ui.see("merger")
+        self.ui.use_token(token["SecretID"])
+        self.ui.see("reader", where=".topbar")
+        self.ui.see("payments", "exited with code 3")
+        for hidden in ("merger", "DATABASE_URL", "edge-1", "Clients", "Administration"):
+            self.assertNotIn(hidden, self.ui.text("body"))
+        for page, text in (("/jobs/shop@default", "flush-cache"), ("/variables", "No variables")):
+            self.ui.go(page)
+            self.ui.see(text)
+            self.assertEqual(self.ui.text("main .button"), "")
+        self.ui.go("/clients")
+        self.ui.see("You are not allowed to see this", "Ask an administrator")
+        self.ui.screenshots("forbidden")
+        self.api.request("DELETE", f"/v1/acl/token/{token['AccessorID']}")
+        self.ui.see("Your token has expired or was deleted")
+
+
+class Administration(stage.Case):
+    def create(self, noun, name):
+        self.ui.click(f"Create a {noun}")
+        self.ui.fill("Name", name)
+
+    def test_a_policy_a_role_and_a_token_are_created_used_and_deleted(self):
+        self.ui.go("/administration/policies")
+        self.create("policy", "viewer")
+        self.ui.fill("Rules", 'node { policy = "look" }')
+        self.ui.click("Save")
+        self.ui.see("look", where="[role=alert]")
+        self.ui.fill("Rules", 'node { policy = "read" }')
+        self.ui.click("Save")
+        self.create("policy", "viewer")
+        self.ui.click("Save")
+        self.ui.see("A policy with this name exists")
+        self.ui.click("Cancel")
+        self.ui.click("Roles")
+        self.create("role", "viewers")
+        self.ui.click("viewer")
+        self.ui.click("Save")
+        self.ui.click("Tokens")
+        self.create("token", "Grace")
+        self.ui.click("viewers")
+        self.ui.choose("Expires", "In 1 hour")
+        self.ui.click("Save")
+        self.ui.see("Copy its secret ID", where="dialog")
+        secret = self.ui.text("dialog .code")
+        self.ui.submit_dialog("Close")
+        self.ui.click("Grace")
+        self.ui.fill("Name", "Grace H.")
+        self.ui.click("Save")
+        self.ui.see("Grace H.", where="tbody")
+        self.assertEqual(self.api.nomad("node", "status", "-token", secret)[0], 0)
+        self.ui.click("Grace H.")
+        self.ui.confirm("Delete", "Delete token")
+        self.assertEqual(self.api.nomad("node", "status", "-token", secret)[0], 1)
+
+    def test_namespaces(self):
+        self.ui.go("/administration/namespaces")
+        self.create("namespace", "team")
+        self.ui.click("Save")
+        self.ui.click("team")
+        self.ui.fill("Description", "Ours")
+        self.ui.click("Save")
+        wait_until(lambda: self.api.read("/v1/namespace/team")["Description"] == "Ours", "it is saved")
+
+    def test_variables_hide_their_values_and_refuse_a_lost_update(self):
+        self.stage.put("/v1/var/app/db", {"Items": {"note": "a\r\nb", "old": "x", "password": "hunter2"}})
+        self.ui.use_token(self.stage.token_with("app", 'namespace "default" {\n variables {\n path "app/*" {\n'
+                                                ' capabilities = ["read", "write", "destroy"]\n}\n}\n}')["SecretID"])
+        self.ui.go("/variables/path/app")
+        self.ui.see("Create a variable")
+        self.ui.click("app/db")
+        self.ui.see("password")
+        self.assertNotIn("hunter2", self.ui.run("document.body.outerHTML"))
+        self.ui.click("Show values")
+        self.ui.see("hunter2")
+        self.ui.click("Edit")
+        self.ui.until("document.querySelectorAll('.item').length === 3", "the items are there")
+        self.ui.run("document.querySelectorAll('.item button')[1].click()")
+        self.ui.click("Add an item")
+        self.ui.drawn()
+        self.ui.fill("Key", "user")
+        self.ui.fill("Value", "ada")
+        self.ui.click("Save")
+        self.ui.click("Edit")
+        self.assertEqual(self.api.read("/v1/var/app/db")["Items"], {"note": "a\r\nb", "password": "hunter2", "user": "ada"})
+        self.ui.see("Add an item")
+        self.stage.put("/v1/var/app/db", {"Items": {"by": "somebody else"}})
+        self.ui.click("Save")
+        self.ui.see("changed meanwhile")
+        self.assertIn("somebody else", json.dumps(self.api.read("/v1/var/app/db")))
+        self.ui.click("Cancel")
+        self.ui.confirm("Delete", "Delete variable")
+        self.assertEqual(self.api.get("/v1/var/app/db").status, 404)

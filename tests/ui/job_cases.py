@@ -1,0 +1,162 @@
+"""Jobs: the list, running and editing, deployments, versions, scaling, children and actions."""
+
+import stage
+from support import wait_until
+
+
+class Jobs(stage.Case):
+    def test_the_list_is_filtered_and_its_url_keeps_the_filter(self):
+        self.ui.go("/jobs")
+        self.ui.see("shop", "analytics")
+        self.ui.choose("Health", "With problems")
+        self.ui.see_no("shop")
+        self.ui.fill("Filter by name", "ANALY")
+        self.ui.see_no("payments")
+        self.ui.load(self.ui.path())
+        self.ui.see("analytics", "failing", where="tbody")
+        self.assertNotIn("payments", self.ui.text())
+        self.ui.fill("Filter by name", "nothing like it")
+        self.ui.see("No job matches")
+
+    def test_long_lists_have_pages(self):
+        self.stage.put("/v1/namespace/many", {"Name": "many"})
+        parsed = self.stage.put("/v1/jobs/parse", {"JobHCL": stage.job("x", kind="batch", more="parameterized {}")})
+        for number in range(60):
+            self.stage.put("/v1/jobs", {"Job": parsed | {"ID": f"é-{number:02}", "Name": None, "Namespace": "many"}})
+        self.ui.go("/jobs")
+        self.ui.choose("Namespace", "many")
+        self.ui.see("é-00", "é-49")
+        self.assertNotIn("é-50", self.ui.text())
+        self.ui.click("Next")
+        self.ui.see("é-50", "é-59")
+        self.assertNotIn("é-49", self.ui.text())
+        self.ui.click("Previous")
+        self.ui.see("é-00")
+        for number in range(60):
+            self.api.request("DELETE", f"/v1/job/%C3%A9-{number:02}?namespace=many&purge=true")
+
+    def edit(self, text):
+        self.ui.click("Edit")
+        self.ui.fill("Job file (HCL or JSON)", text)
+        self.ui.click("Plan")
+
+    def test_run_edit_promote_revert_stop_and_purge(self):
+        def source(version):
+            return stage.job("blog", f"echo {version}; exec sleep 3600", count=2, update="canary = 1")
+        self.ui.go("/jobs")
+        self.ui.click("Run a job")
+        self.ui.fill("Job file (HCL or JSON)", 'job "blog" {\n  colour = "red"\n}')
+        self.ui.click("Plan")
+        self.ui.see("colour", where="[role=alert]")
+        self.ui.fill("Job file (HCL or JSON)", source("first"))
+        self.ui.click("Plan")
+        self.ui.see("2 allocations created", "All allocations can be placed")
+        self.assertEqual(self.api.get("/v1/job/blog").status, 404)
+        self.ui.click("Run job")
+        self.ui.see("healthy", where=".title")
+
+        self.edit(source("second"))
+        self.ui.see("1 allocation created as canaries", "echo first", "echo second")
+        self.ui.screenshots("plan")
+        self.ui.click("Run job")
+        self.ui.see("Waiting for promotion")
+        self.ui.screenshots("canary")
+        self.ui.click("Pause")
+        self.ui.see("Deployment is paused")
+        self.ui.click("Resume")
+        self.ui.see_no("Deployment is paused")
+        self.ui.confirm("Promote", "Promote canaries")
+        self.ui.see("healthy", where=".title")
+
+        self.edit(source("third"))
+        self.ui.click("Run job")
+        self.ui.confirm("Fail", "Fail deployment")
+        self.ui.see("Deployment failed")
+        self.ui.confirm("Revert to version 1", "Revert")
+        self.ui.click("Versions")
+        self.ui.see("Version 3", "echo third; exec sleep 3600 → echo second")
+        self.ui.screenshots("versions")
+        self.ui.click("Deployments")
+        self.ui.see("Deployment of version 2", "Deployment marked as failed")
+        self.ui.click("Definition")
+        self.ui.see('job "blog"', "echo second")
+
+        self.ui.click("Stop")
+        self.ui.see("Stop blog?", where="dialog")
+        self.ui.screenshots("confirm")
+        self.ui.type("Enter")  # the focus starts on Cancel
+        self.ui.see_no("Stop blog?", where="body")
+        self.assertFalse(self.api.read("/v1/job/blog")["Stop"])
+        self.ui.confirm("Stop", "Stop job")
+        self.ui.click("Start")
+        self.ui.confirm("Stop", "Stop job")
+        self.ui.confirm("Purge", "Purge job")
+        self.assertEqual(self.api.get("/v1/job/blog").status, 404)
+
+    def test_a_plan_that_is_outdated_is_refused(self):
+        self.stage.run(stage.job("wiki", count=0))
+        self.ui.go("/jobs/wiki@default")
+        self.edit(stage.job("wiki", memory=9000))
+        self.ui.see("1 allocation cannot be placed", '"memory" is exhausted on 2 nodes')
+        self.stage.run(stage.job("wiki", "true", count=0))
+        self.ui.click("Run job")
+        self.ui.see("conflicting job modify index", where="[role=alert]")
+        self.ui.click("Back to the editor")
+        self.ui.click("Plan")
+        self.ui.see("The job was changed after you began", "9000")
+
+    def test_scaling(self):
+        self.stage.run(stage.job("queue"))
+        self.ui.go("/jobs/queue@default")
+        self.ui.see("healthy", where=".title")
+        self.ui.click("Scale")
+        self.ui.fill("Count", "2")
+        self.ui.submit_dialog("Set count")
+        self.ui.see("2/2")
+        self.ui.click("Scaling")
+        self.ui.see("From 1 to 2")
+
+    def test_periodic_and_dispatched_children(self):
+        self.stage.run(stage.job("backup", "echo no space left >&2; exit 1", kind="batch",
+                                 more='periodic { crons = ["0 3 1 1 *"] }',
+                                 group="reschedule {\n attempts = 0\n}"))
+        self.ui.go("/jobs/backup@default")
+        self.ui.see("No runs yet", "0 3 1 1 *")
+        self.ui.click("Launch now")
+        self.ui.see("backup/periodic-", "exited with code 1", "no space left")
+        self.ui.screenshots("periodic")
+        self.stage.run(stage.job("export", "echo $NOMAD_META_user $(cat local/in)", kind="batch",
+                                 more='parameterized { meta_required = ["user"] }', task='dispatch_payload { file = "in" }'))
+        self.ui.go("/jobs/export@default")
+        self.ui.click("Dispatch")
+        self.ui.fill("user", "ada")
+        self.ui.fill("Payload (optional)", "größe")
+        self.ui.screenshots("dispatch")
+        self.ui.click("Dispatch job")
+        self.ui.see("export/dispatch-", "complete", where=".title")
+        self.ui.click("Logs")
+        self.ui.see("ada größe")
+
+    def test_links_services_and_actions(self):
+        self.ui.go("/jobs/shop@default")
+        self.ui.see("The storefront. It needs postgres.")
+        self.assertEqual(self.ui.run("user.find('a', 'Runbook').href"), "https://wiki.test/shop")
+        self.api.running("shop", 3)
+        self.ui.click("Run")
+        self.ui.click("Run action")
+        self.ui.see("flushed 42 keys", "exited with code 0", where="dialog")
+        self.ui.submit_dialog("Close")
+        self.ui.click("Services")
+        self.ui.see("127.0.0.1:", "public", "success")
+
+    def test_evaluations_say_why(self):
+        failed = wait_until(lambda: [one for one in self.api.read("/v1/job/analytics/evaluations") if one.get("FailedTGAllocs")],
+                            "a placement has failed")[0]["ID"]
+        self.ui.go("/jobs/analytics@default")
+        self.ui.click("Evaluations", near="Definition")
+        self.ui.click(failed[:8])
+        self.ui.see('"memory" is exhausted on 2 nodes')
+        self.ui.go("/evaluations")
+        self.ui.choose("Status", "blocked")
+        self.ui.see_no("shop")
+        self.ui.see("analytics")

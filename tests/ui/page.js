@@ -1,0 +1,40 @@
+// Runs in the page under test. It finds controls as a user does: by what they say, and only where they can be used.
+window.user = {
+  scope: () => document.querySelector('dialog[open]') ?? document.body,
+
+  find(selector, name, near) {
+    const says = element => {
+      const label = element.closest('label');
+      return (element.getAttribute('aria-label') ?? (label?.querySelector('span') ?? label ?? element).textContent).trim();
+    };
+    const isNear = element => !near || element.closest('tr, li, .card, nav')?.innerText.includes(near);
+    const found = [...this.scope().querySelectorAll(selector)].filter(one => one.checkVisibility() && says(one) === name &&
+      isNear(one));
+    return found.find(one => one.closest('main')) ?? found[0];
+  },
+
+  click(name, near) {
+    const element = this.find('a, button, summary, input[type=checkbox]', name, near);
+    element?.click();
+    return Boolean(element);
+  },
+
+  select(name) {
+    const fields = [...this.scope().querySelectorAll('.item')].slice(-1).flatMap(row => [...row.querySelectorAll('label')]);
+    const element = fields.find(label => label.firstChild.textContent === name)?.control ?? this.find('input, textarea', name);
+    element?.focus();
+    element?.select();
+    return Boolean(element);
+  },
+
+  choose(name, text) {
+    const element = this.find('select', name);
+    const option = [...element?.options ?? []].find(one => one.text === text);
+    if (!option) return false;
+    option.selected = true;
+    element.dispatchEvent(new Event('change'));
+    return true;
+  },
+
+  text: selector => [...document.querySelectorAll(selector)].map(one => one.innerText).join('\n').replace(/\u00a0/g, ' '),
+};

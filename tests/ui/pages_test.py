@@ -1,0 +1,36 @@
+"""The web UI in Chromium, against real agents. `pages_test.py Jobs` runs one class of cases."""
+
+import os
+import sys
+import unittest
+
+TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path += [os.path.join(TESTS, "e2e"), os.path.join(TESTS, "simulator", "report")]
+
+import namespaces  # noqa: E402
+
+if __name__ == "__main__":
+    namespaces.isolate_or_skip()
+
+import skips  # noqa: E402
+from access_cases import Administration, SignIn  # noqa: E402
+from allocation_cases import Allocations  # noqa: E402
+from cluster_cases import Cluster  # noqa: E402
+from everywhere_cases import Everywhere, Serving  # noqa: E402
+from job_cases import Jobs  # noqa: E402
+from problem_cases import Outages, Problems  # noqa: E402
+from stage import STAGE  # noqa: E402
+
+
+def load_tests(loader, _tests, _pattern):
+    """A change of leader starts the heartbeats' timers again, so Problems comes before Cluster."""
+    order = (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages)
+    return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
+
+
+if __name__ == "__main__":
+    try:
+        STAGE.start()
+        skips.main()
+    finally:
+        STAGE.close()
