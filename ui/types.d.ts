@@ -35,6 +35,7 @@ interface Task {
 }
 interface Group {
   Name: string; Count: number; Tasks: Task[]; Services: Service[] | null; Scaling: { Min: number; Max: number } | null;
+  ReschedulePolicy: { Attempts: number; Unlimited: boolean } | null;
 }
 interface Job {
   ID: string; Name: string; Namespace: string; ParentID: string; Type: string; Priority: number; NodePool: string;

@@ -56,7 +56,7 @@ class Jobs(stage.Case):
         self.ui.see("healthy", where=".title")
 
         self.edit(source("second"))
-        self.ui.see("1 allocation created as canaries", "echo first", "echo second")
+        self.ui.see("1 allocation created for the canary test", "echo first", "echo second")
         self.ui.screenshots("plan")
         self.ui.click("Run job")
         self.ui.see("Waiting for promotion")

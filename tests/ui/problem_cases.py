@@ -27,7 +27,7 @@ class Problems(stage.Case):
             self.ui.see(*cause, where=".problems")
 
     def test_failed_allocations_are_retried_on_request(self):
-        self.stage.run(stage.job("import", "exit 1", kind="batch", group="reschedule {\n attempts = 0\n}"))
+        self.stage.run(stage.job("import", "exit 1", kind="batch", group='reschedule {\n delay = "1h"\n}'))
         self.addCleanup(self.api.request, "DELETE", "/v1/job/import?purge=true")
         self.api.in_state("import", "failed")
         self.ui.go("/jobs/import@default")

@@ -177,9 +177,9 @@ class Case(unittest.TestCase):
     def setUp(self):
         self.stage, self.api, self.ui = STAGE, STAGE.server, STAGE.browser
         self.allowed_origins = [self.api.address, "blob:"]
-        self.ui.events.clear()
         if not self.ui.run(f"location.origin === {json.dumps(self.api.address)} && !!document.querySelector('main')"):
             self.ui.load("/ui/")
+        self.ui.events.clear()
         self.ui.go("/settings/tokens")
         self.ui.use_token(MANAGEMENT)
 

@@ -63,6 +63,7 @@ export async function signIn(secret) {
 
 export function signOut() {
   storeToken('');
+  signInFailure.message = '';
   forgetAll();
 }
 

@@ -17,8 +17,8 @@ export function chart({ key, title, sample, value, limit, format }) {
   }
   const { values } = history;
   // Far below the limit the scale follows the values, or the line would be flat.
-  const peak = Math.max(...values, limit / 64, 1);
-  const top = peak > limit ? peak : limit / 2 ** Math.floor(Math.log2(limit / peak));
+  const peak = Math.max(...values, limit / 128, 1);
+  const top = peak > limit ? peak : limit / 2 ** Math.max(0, Math.floor(Math.log2(limit / peak)) - 1);
   // The first points are spread over the whole width.
   const points = (values.length === 1 ? [...values, ...values] : values)
     .map((one, at, all) => `${(100 * at / (all.length - 1)).toFixed(2)} ${(39 - 38 * one / top).toFixed(2)}`).join('L');

@@ -119,6 +119,7 @@ json::value job_health_json(const Call& call, const model::Job& job) {
                       {"NodePool", job.node_pool},
                       {"Version", job.version},
                       {"SubmitTime", job.submit_time},
+                      {"CreateIndex", job.create_index},
                       {"Health", health.health},
                       {"Desired", health.desired},
                       {"Running", health.running},

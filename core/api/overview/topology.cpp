@@ -74,6 +74,7 @@ boost::json::value node_topology_json(const Call& call, const model::Node& node)
       {"MemoryMB", node.node_resources.memory.memory_mb - node.reserved_resources.memory.memory_mb},
       {"AllocatedCPU", total.cpu},
       {"AllocatedMemoryMB", total.memory_mb},
+      {"CreateIndex", node.create_index},
       {"JobCount", by_job.size()},
       {"Jobs", largest_shares_json(std::move(shares), call.query.get("first"))}};
 }

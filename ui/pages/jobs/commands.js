@@ -65,8 +65,11 @@ export function jobButtons(job, health) {
     { JobID: job.ID, EvalOptions: { ForceReschedule: true } }), 'Failed allocations are being rescheduled.');
   const edit = !job.ParentID && can('register-job', namespace) &&
     linkButton('Edit', jobUrl(job.ID, namespace, 'definition', { edit: true }));
-  const hasFailures = health.Problems.some(({ Kind, JobID }) =>
-    JobID === job.ID && ['start-failure', 'crash-loop', 'task-failed'].includes(Kind));
+  // Servers do not retry a group whose rescheduling is turned off.
+  const retried = job.TaskGroups.filter(({ ReschedulePolicy: policy }) => policy?.Unlimited || policy?.Attempts)
+    .map(one => one.Name);
+  const hasFailures = health.Problems.some(({ Kind, JobID, Group = '' }) =>
+    JobID === job.ID && retried.includes(Group) && ['start-failure', 'crash-loop', 'task-failed'].includes(Kind));
   if (job.Stop)
     return [
       can('revert-job', namespace) && button('Start', () => act(() => start(job), `${job.Name} is starting.`), 'primary'),

@@ -40,7 +40,7 @@ const EXAMPLE = `job "hello" {
 
 /** @type {Dict<string>} */
 const UPDATES = {
-  Place: 'created', Canary: 'created as canaries', DestructiveUpdate: 'replaced', InPlaceUpdate: 'updated in place',
+  Place: 'created', Canary: 'created for the canary test', DestructiveUpdate: 'replaced', InPlaceUpdate: 'updated in place',
   Migrate: 'moved', Stop: 'stopped', Preemptions: 'of other jobs evicted', Ignore: 'left alone',
 };
 

@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { equals, mebibytes, megahertz } from '../../lib/format.js';
 import { jobUrl } from '../../lib/location.js';
 import { need, peek } from '../../lib/store.js';
-import { card, externalLink, facts, link, tags } from '../../parts/basics.js';
+import { card, externalLink, facts, link } from '../../parts/basics.js';
 import { checksOf, problemList } from '../../parts/problems.js';
 import { emptyState, guard } from '../../parts/states.js';
 import { keyValueTable, paged, table } from '../../parts/table.js';
@@ -73,7 +73,7 @@ function about(job, health) {
       h('div.links', (UI.Links ?? []).map(one => externalLink(one.Label, one.Url)))),
     facts([
       ['Allocations', health.Desired > 0 && allocationBar(health)],
-      ['Schedule', Periodic && [tags(Periodic.Specs ?? [Periodic.Spec]), ` ${Periodic.TimeZone || 'UTC'}`]],
+      ['Schedule', Periodic && [h('code', (Periodic.Specs ?? [Periodic.Spec]).join(', ')), ` ${Periodic.TimeZone || 'UTC'}`]],
       ['Node pool', job.NodePool], ['Datacenters', job.Datacenters?.join(', ').replace(/^\*$/, 'all')],
       ['Priority', job.Priority],
       ['ID', job.ID !== job.Name && job.ID],
