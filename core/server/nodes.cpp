@@ -23,6 +23,8 @@ constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered
 constexpr std::size_t max_allocs_a_report = 4096;
 constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
 constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of a node
+constexpr double least_signatures_a_second = 100;
+constexpr std::int64_t signatures_at_once = 128;
 constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
@@ -128,6 +130,18 @@ std::string Nodes::sign_identity(Now now, const model::Node& node) {
                                             leader_.chances().identities.uuid(), now.wall));
 }
 
+// A signature costs more than all the rest of a registration. If thousands of nodes got one at once, the answers would
+// come after the clients' timeouts, and the clients would register again and again. A node without an identity shows
+// its secret, and asks again with each heartbeat: so the rate is twice that of heartbeats.
+bool Nodes::may_sign(Instant now) {
+  const double rate = std::max(least_signatures_a_second, 2 * leader_.config().heartbeats.max_per_second);
+  const Duration each{static_cast<std::int64_t>(1e9 / rate)};
+  const Instant done = std::max(signed_until_, now) + each;
+  if (done > now + signatures_at_once * each) return false;
+  signed_until_ = done;
+  return true;
+}
+
 bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects) {
   const std::string& enforcement = leader_.config().introduction.enforcement;
   if (enforcement != "warn" && enforcement != "strict") return true;
@@ -208,7 +222,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   heard.servers = leader_.server_addresses();
   heard.index = leader_.state().index();
   heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
-  if (node && with_identity) heard.identity = sign_identity(now, *node);
+  if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
 }
 

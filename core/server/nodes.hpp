@@ -48,6 +48,8 @@ class Nodes {
   bool is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown, Effects& effects);
   /// Whether the node is to get an identity: its client asks for one, or shows one that is to be renewed.
   bool is_identity_due(Now now, const model::Node& node, std::string_view shown, bool is_wanted);
+  /// Counts one signature, unless too many were made lately.
+  bool may_sign(Instant now);
   std::string sign_identity(Now now, const model::Node& node);
   Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
   void reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity, Effects& effects);
@@ -58,6 +60,7 @@ class Nodes {
   Heartbeats heartbeats_;
   base::Samples invalidations_;
   Twins twins_;
+  Instant signed_until_{};  // when the signatures so far would be done, at the rate that is allowed
 
   // Clients' reports being gathered.
   std::map<std::string, model::Allocation> updates_;  // by allocation: the newest report counts
