@@ -57,6 +57,7 @@ std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry&
   EncodedCommand out;
   std::string bytes;
   std::uint8_t level = codec.append(bytes, &entry);
+  bytes.shrink_to_fit();  // the log keeps it in memory
   if (level > known) {
     for (const Newer& newer : wire::protobuf::newer_than(static_cast<std::uint8_t>(known), entry)) {
       if (!newer.can_be_left_out || is_a_users(newer, wish)) return std::unexpected(in_the_command(newer.path));
@@ -66,7 +67,6 @@ std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry&
     level = codec.append(bytes, &entry, 0, static_cast<std::uint8_t>(known));
   }
   if (level == 1) {
-    bytes.shrink_to_fit();  // the log keeps it in memory
     out.payload = std::make_shared<const std::string>(std::move(bytes));
   } else {
     out.kind = raft::EntryKind::newer_command;
