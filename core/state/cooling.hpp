@@ -14,8 +14,8 @@ namespace core::state {
 
 class Cooling {
  public:
-  /// The server's event log holds the rows of so many commands, so packing them earlier would free nothing.
-  static constexpr std::uint64_t entries_until_packed = 100;
+  /// What has just ended is still read and changed, and the server's event log holds its rows anyway.
+  static constexpr std::uint64_t entries_until_packed = 500;
 
   void before(const Command& command, std::uint64_t log_index, Tables& tables);
   /// Packs a bounded number of rows.
