@@ -2,7 +2,8 @@
 # the file changes only when they do.
 file(GLOB_RECURSE sources LIST_DIRECTORIES false RELATIVE ${SOURCE}
   ${SOURCE}/core/*.cpp ${SOURCE}/core/*.hpp ${SOURCE}/proto/*.proto ${SOURCE}/io-sim/*.cpp ${SOURCE}/io-sim/*.hpp
-  ${SOURCE}/simulator/*.cpp ${SOURCE}/simulator/*.hpp)
+  ${SOURCE}/simulator/*.cpp ${SOURCE}/simulator/*.hpp
+  ${SOURCE}/agent/cli/*.cpp ${SOURCE}/agent/cli/*.hpp ${SOURCE}/agent/config/*.cpp ${SOURCE}/agent/config/*.hpp)
 list(SORT sources)
 set(all "")
 foreach(source IN LISTS sources)
