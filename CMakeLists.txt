@@ -127,7 +127,7 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl
     core/jobspec core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
-    io-real/net/http io-real/outgoing simulator/debug simulator/generated simulator/report)
+    io-real/net/http io-real/outgoing simulator/debug simulator/generated simulator/report simulator/shards)
   list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O1)

@@ -25,7 +25,7 @@ target_sources(simulator
     cluster/cluster.cpp cluster/command_line.cpp cluster/fiber.cpp cluster/links.cpp cluster/operator.cpp cluster/remembered_results.cpp cluster/terminal.cpp cluster/topology.cpp
     commands/campaign.cpp commands/commands.cpp commands/debug.cpp commands/explore.cpp commands/gossip.cpp commands/interrupt.cpp commands/jobs.cpp commands/load.cpp commands/mutant_option.cpp
     commands/mutants.cpp commands/progress.cpp commands/replay.cpp commands/replay_input.cpp commands/reporting.cpp
-    commands/run.cpp commands/schema.cpp commands/shrink.cpp
+    commands/cluster_options.cpp commands/run.cpp commands/schema.cpp commands/shard.cpp commands/shrink.cpp
     coverage/command_points.cpp coverage/coverage.cpp coverage/event_points.cpp coverage/server_points.cpp
     expect/expectations.cpp expect/happenings.cpp expect/measure.cpp
     faults/choosing.cpp faults/clocks.cpp faults/commands.cpp faults/core.cpp faults/director.cpp faults/disks.cpp faults/expensive_requests.cpp faults/hosts.cpp faults/intruders.cpp faults/jobs.cpp faults/lifecycle.cpp
@@ -44,7 +44,7 @@ target_sources(simulator
     checkers/placements.hpp checkers/trust.hpp checkers/unplaced.hpp checkers/watch.hpp checkers/woken.hpp
     cluster/cluster.hpp cluster/command_line.hpp cluster/fiber.hpp cluster/links.hpp cluster/operator.hpp cluster/remembered_results.hpp cluster/terminal.hpp
     cluster/topology.hpp commands/commands.hpp commands/interrupt.hpp commands/mutant_option.hpp
-    commands/progress.hpp commands/replay_input.hpp commands/reporting.hpp
+    commands/cluster_options.hpp commands/progress.hpp commands/replay_input.hpp commands/reporting.hpp
     commands/run_settings.hpp coverage/command_points.hpp coverage/coverage.hpp coverage/event_points.hpp
     coverage/server_points.hpp expect/expectations.hpp expect/happenings.hpp expect/measure.hpp
     faults/director.hpp faults/fault_times.hpp faults/operation.hpp mutants/bench.hpp options.hpp
@@ -74,3 +74,4 @@ endif()
 add_subdirectory(debug)
 add_subdirectory(explore)
 add_subdirectory(property)
+add_subdirectory(shards)

@@ -33,33 +33,40 @@ struct Placements {
 };
 
 /// The same over the runs of a campaign, which is unproven only by a group that none of its runs placed.
-class PlacementTally {
- public:
+struct PlacementTally {
   struct Missing {
     std::string text;
     std::uint64_t round = 0;  // the first in which the group was not placed, however many threads ran
     std::string seed;         // of that round
   };
 
+  std::set<std::string> placed;            // by any run
+  std::map<std::string, Missing> missing;  // in any run
+
   void add(const Placements& run, std::uint64_t round, const std::string& seed) {
-    placed_.insert(run.placed.begin(), run.placed.end());
-    for (const Unplaced& one : run.unplaced) {
-      if (one.excuse != Unplaced::Excuse::none) continue;
-      const auto known = missing_.find(one.key);
-      if (known == missing_.end() || round < known->second.round) missing_[one.key] = {one.text, round, seed};
-    }
+    placed.insert(run.placed.begin(), run.placed.end());
+    for (const Unplaced& one : run.unplaced)
+      if (one.excuse == Unplaced::Excuse::none) note(one.key, {one.text, round, seed});
+  }
+
+  /// Adds the tally of other runs, whose round 0 is `first_round` here.
+  void add(const PlacementTally& other, std::uint64_t first_round) {
+    placed.insert(other.placed.begin(), other.placed.end());
+    for (const auto& [key, one] : other.missing) note(key, {one.text, first_round + one.round, one.seed});
   }
 
   std::vector<Missing> never_placed() const {
     std::vector<Missing> out;
-    for (const auto& [key, missing] : missing_)
-      if (!placed_.contains(key)) out.push_back(missing);
+    for (const auto& [key, one] : missing)
+      if (!placed.contains(key)) out.push_back(one);
     return out;
   }
 
  private:
-  std::set<std::string> placed_;
-  std::map<std::string, Missing> missing_;
+  void note(const std::string& key, const Missing& one) {
+    const auto known = missing.find(key);
+    if (known == missing.end() || one.round < known->second.round) missing[key] = one;
+  }
 };
 
 }  // namespace simulator::checkers

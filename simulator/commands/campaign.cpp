@@ -16,6 +16,7 @@
 #include "simulator/report/summary.hpp"
 #include "simulator/search/hunt.hpp"
 #include "simulator/search/keep.hpp"
+#include "simulator/shards/shards.hpp"
 
 namespace simulator::commands {
 namespace {
@@ -36,6 +37,7 @@ search::HuntOptions options_of(const RunSettings& settings) {
                           .seeds = settings.seeds,
                           .jobs = static_cast<unsigned>(settings.jobs),
                           .guided = !settings.unguided,
+                          .block = settings.shard_seeds,
                           .check_determinism = settings.check_determinism,
                           .keep_going = settings.keep_going};
   if (settings.time > core::Duration{}) out.time = settings.time;
@@ -91,7 +93,7 @@ struct Gaps {
 Gaps gaps_of(const RunSettings& settings, const Scenario& scenario, const search::Tally& tally) {
   Gaps out;
   for (const Requirement& requirement : scenario.require) {
-    if (tally.coverage_until.count_at(coverage::find_point(requirement.point).value()) > 0) continue;
+    if (tally.totals_until.contains(requirement.point)) continue;
     const auto at_all = tally.reached.find(requirement.point);
     out.points.push_back({requirement.point,
                           fmt::format("{}:{}", scenario.line_of(requirement.place), requirement.place.column),
@@ -191,16 +193,15 @@ class Campaign {
   }
 
   int carry_out() {
-    const search::Hunted hunted = search::hunt(
-        scenarios_, options_, [&](const search::Hunted& so_far) { show(so_far); },
-        [&](const search::Failure& first) { tell_at_once(first); });
+    const search::Hunted hunted = settings_.cluster ? run_on_cluster() : run_here();
     progress_.clear();
+    std::vector<std::string> replays;
+    if (hunted.error.empty() || settings_.cluster)  // what a cluster found before it failed is still worth keeping
+      for (const search::Group& group : hunted.groups) replays.push_back(tell(group, replays.size() < most_kept));
     if (!hunted.error.empty()) {
       const report::ScenarioOutcome wrong = outcome_of_wrong(scenarios_[hunted.wrong_scenario].file, hunted.error);
       return refuse_scenarios(settings_.reports, {wrong});
     }
-    std::vector<std::string> replays;
-    for (const search::Group& group : hunted.groups) replays.push_back(tell(group, replays.size() < most_kept));
     const std::vector<Gaps> gaps = gaps_of(settings_, scenarios_, hunted);
     print_sums(hunted, gaps);
     if (!report_campaign(settings_, scenarios_, hunted, gaps, replays)) return exit_scenario;
@@ -210,6 +211,23 @@ class Campaign {
   }
 
  private:
+  search::Hunted run_here() {
+    return search::hunt(
+        scenarios_, options_, [&](const search::Hunted& so_far) { show(so_far); },
+        [&](const search::Failure& first) { tell_at_once(first); });
+  }
+
+  search::Hunted run_on_cluster() {
+    const auto note = [&](const std::string& text) {
+      progress_.clear();
+      fmt::print(stderr, "{}\n", text);
+    };
+    return shards::hunt(scenarios_, options_, settings_.mutant, *settings_.cluster,
+                        {.progress = [&](const auto& so_far, const auto& more) { progress_.show(so_far, more); },
+                         .found = [&](const search::Failure& first) { tell_at_once(first); },
+                         .note = note});
+  }
+
   // Runs are not held up by a failure that is being told.
   void show(const search::Hunted& so_far) {
     const std::unique_lock screen(screen_, std::try_to_lock);

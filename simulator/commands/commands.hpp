@@ -40,6 +40,7 @@ int refuse(std::string_view command, std::string_view error);
 int run(const Invocation& invocation);
 int replay(const Invocation& invocation);
 int schema(const Invocation& invocation);
+int shard(const Invocation& invocation);
 int shrink(const Invocation& invocation);
 int debug(const Invocation& invocation);
 int explore(const Invocation& invocation);

@@ -44,7 +44,7 @@ void Progress::clear() {
   bar_is_there_ = false;
 }
 
-void Progress::show(const search::Hunted& so_far) {
+void Progress::show(const search::Hunted& so_far, std::string_view more) {
   const auto now = Wall::now();
   if (now - shown_ < (terminal_ ? std::chrono::nanoseconds(bar_every) : std::chrono::nanoseconds(line_every))) return;
   shown_ = now;
@@ -66,11 +66,14 @@ void Progress::show(const search::Hunted& so_far) {
   text += fmt::format("  {:.1f}/s  {:.0f}x real time  {}  {} failed", static_cast<double>(done) / seconds,
                       virtual_seconds / seconds, points_text(so_far), failed);
   if (part > 0) text += fmt::format("  {} left", clock_text(seconds / part - seconds));
+  if (!more.empty()) text += fmt::format("  {}", more);
   if (!terminal_) {
     fmt::print(out_, "  {}\n", text);
   } else {
     const auto full = static_cast<std::size_t>(part * bar_width);
-    fmt::print(out_, "\r[{}{}] {}\033[K", std::string(full, '#'), std::string(bar_width - full, '.'), text);
+    // Without wrapping, because only the last line of the terminal is drawn again.
+    fmt::print(out_, "\r\033[?7l[{}{}] {}\033[K\033[?7h", std::string(full, '#'), std::string(bar_width - full, '.'),
+               text);
     bar_is_there_ = true;
   }
   std::fflush(out_);

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "simulator/search/hunt.hpp"
 
@@ -21,7 +22,8 @@ class Progress {
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  void show(const search::Hunted& so_far);
+  /// `more` stands at the end of the line.
+  void show(const search::Hunted& so_far, std::string_view more = {});
   /// Takes the bar away, so that lines can be printed.
   void clear();
 

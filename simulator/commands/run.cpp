@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/commands/cluster_options.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/commands/mutant_option.hpp"
 #include "simulator/commands/run_settings.hpp"
@@ -139,6 +140,9 @@ void declare(Options& options, RunSettings& settings) {
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
                         "every event and effect as JSON lines, to FILE or to the screen (one seed, one scenario)");
   options.flag("--quiet", settings.quiet, "the verdict only, not the story");
+  options.number("--shard-seeds", settings.shard_seeds, "N",
+                 "seeds in a shard; each shard is guided by its own runs only (250 with --on, or else all)", 1,
+                 max_seeds);
   add_report_options(options, settings.reports);
   add_mutant_option(options, settings.mutant);
 }
@@ -150,8 +154,12 @@ int run(const Invocation& invocation) {
   Options options(
       "[run] SCENARIO|FOLDER... [options]",
       "Runs a scenario from a seed and tells its story; or runs a campaign of many seeds and scenarios and\n"
-      "tells what failed. What fails is cut down and saved as a replay file.");
+      "tells what failed. What fails is cut down and saved as a replay file.\n"
+      "With --on, the campaign runs as batch jobs on a Nomad cluster. NOMAD_TOKEN, NOMAD_REGION, NOMAD_NAMESPACE and\n"
+      "the TLS variables apply as they do to `nomad`.");
   declare(options, settings);
+  shards::ClusterSettings cluster;
+  add_cluster_options(options, cluster);
   const auto named = options.parse(invocation.arguments);
   if (!named) return refuse("run", named.error());
   if (options.help_asked()) {
@@ -161,6 +169,9 @@ int run(const Invocation& invocation) {
   if (named->empty()) return refuse("run", "no scenario is named");
   const auto files = scenario_files(*named);
   if (!files) return refuse("run", files.error());
+  if (const std::string wrong = check_cluster_options(options); !wrong.empty()) return refuse("run", wrong);
+  if (options.given("--on")) settings.cluster = cluster;
+  if (settings.cluster && settings.shard_seeds == 0) settings.shard_seeds = shards::default_shard_seeds;
   const bool campaign = settings.seeds > 0 || settings.time > core::Duration{} || files->size() > 1;
   if (!settings.trace_file.empty() && campaign) return refuse("run", "--trace is for one seed of one scenario");
   if (const std::string wrong = cannot_be_written(settings.reports, options.given("--save") ? settings.folder : "");

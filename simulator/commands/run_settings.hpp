@@ -2,11 +2,13 @@
 #pragma once
 
 #include <atomic>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "simulator/commands/reporting.hpp"
 #include "simulator/run/run.hpp"
+#include "simulator/shards/settings.hpp"
 
 namespace simulator::commands {
 
@@ -27,6 +29,8 @@ struct RunSettings {
   bool quiet = false;
   std::string mutant;
   ReportSettings reports;
+  std::uint64_t shard_seeds = 0;                   // 0: the campaign is not divided
+  std::optional<shards::ClusterSettings> cluster;  // nothing: on this machine
 };
 
 /// Many runs of the scenarios: what failed, and the sums. The exit code.

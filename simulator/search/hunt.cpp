@@ -1,6 +1,7 @@
 #include "simulator/search/hunt.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <condition_variable>
 #include <map>
 #include <mutex>
@@ -25,15 +26,22 @@ struct Round {
 
 // What is known of a scenario's rounds, so that each is guided by exactly those well before it.
 struct Course {
-  explicit Course(std::uint64_t first_seed) : guide(first_seed) {}
+  Course(std::uint64_t first_seed, std::uint64_t from) : guide(first_seed + from), first_round(from), noted(from) {}
   Guide guide;
-  std::uint64_t noted = 0;  // rounds the guide knows of
+  std::uint64_t first_round;  // of the block
+  std::uint64_t noted;        // the first round that the guide does not know of
   struct Ended {
     io_sim::Lineage lineage;
     Points points;
   };
   std::map<std::uint64_t, Ended> ended;  // those it does not know of yet
 };
+
+// In steps of 1/1024 s. Such values add up without rounding, so their sum does not depend on the order of the runs.
+double summable_seconds(core::Duration time) {
+  constexpr double steps = 1024;
+  return std::round(static_cast<double>(time.count()) / 1e9 * steps) / steps;
+}
 
 class Hunt {
  public:
@@ -43,7 +51,7 @@ class Hunt {
     if (options.time) deadline_ = began_ + *options.time;
     for (const Scenario& scenario : scenarios) {
       total_.tallies.push_back({.scenario = scenario.name});
-      courses_.emplace_back(options.first_seed);
+      courses_.emplace_back(options.first_seed, 0);
     }
   }
 
@@ -83,6 +91,8 @@ class Hunt {
     const std::size_t count = scenarios_.size();
     Round round{given_out_ % count, given_out_ / count, {}};
     Course& course = courses_[round.scenario];
+    if (options_.block > 0 && round.number == course.first_round + options_.block)
+      course = Course(options_.first_seed, round.number);
     const std::uint64_t known = round.number > Guide::lag ? round.number - Guide::lag : 0;
     while (!over() && !has_all(course, known)) ended_.wait(guard);
     if (over() || (options_.seeds && round.number >= *options_.seeds)) return std::nullopt;
@@ -93,8 +103,8 @@ class Hunt {
       ++course.noted;
     }
     ++given_out_;
-    round.lineage =
-        options_.guided ? course.guide.next(round.number) : io_sim::Lineage{options_.first_seed + round.number};
+    round.lineage = options_.guided ? course.guide.next(round.number - course.first_round)
+                                    : io_sim::Lineage{options_.first_seed + round.number};
     return round;
   }
 
@@ -142,9 +152,11 @@ class Hunt {
     const bool fell = result.verdict == Verdict::fell;
     std::uint64_t& not_failed = result.unproven() ? tally.unproven : tally.held;
     ++(!difference.empty() ? tally.not_deterministic : fell ? tally.fell : not_failed);
-    tally.coverage_until.add(result.coverage_until);
+    for (std::size_t place = 0; place < coverage::point_count; ++place)
+      if (const std::uint64_t times = result.coverage_until.count_at(place); times > 0)
+        tally.totals_until[std::string(coverage::points[place])] += times;
     tally.placements.add(result.placements, round.number, simulator::text_of(round.lineage));
-    const double seconds = static_cast<double>(result.virtual_time.count()) / 1e9;
+    const double seconds = summable_seconds(result.virtual_time);
     tally.run_seconds += result.wall_seconds;
     tally.virtual_seconds += seconds;
     tally.node_seconds += seconds * static_cast<double>(result.servers + result.clients);
@@ -154,7 +166,8 @@ class Hunt {
       tally.reached[name] += times > 0 ? 1 : 0;
       tally.totals[name] += times;
     }
-    courses_[round.scenario].ended.emplace(round.number, Course::Ended{round.lineage, std::move(points)});
+    if (Course& course = courses_[round.scenario]; round.number >= course.first_round)
+      course.ended.emplace(round.number, Course::Ended{round.lineage, std::move(points)});
     std::optional<Failure> first;
     if (fell || !difference.empty()) {
       Failure failure{round.scenario, round.number, std::move(result), std::move(difference)};
@@ -186,6 +199,21 @@ class Hunt {
 };
 
 }  // namespace
+
+void Tally::add(const Tally& other, std::uint64_t first_round) {
+  held += other.held;
+  unproven += other.unproven;
+  fell += other.fell;
+  not_deterministic += other.not_deterministic;
+  run_seconds += other.run_seconds;
+  virtual_seconds += other.virtual_seconds;
+  node_seconds += other.node_seconds;
+  events += other.events;
+  for (const auto& [name, count] : other.reached) reached[name] += count;
+  for (const auto& [name, count] : other.totals) totals[name] += count;
+  for (const auto& [name, count] : other.totals_until) totals_until[name] += count;
+  placements.add(other.placements, first_round);
+}
 
 std::string cause_of(const Failure& failure) {
   if (!failure.difference.empty()) return "not deterministic";

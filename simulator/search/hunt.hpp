@@ -23,6 +23,9 @@ struct HuntOptions {
   unsigned jobs = 1;
   std::optional<std::chrono::nanoseconds> time;
   bool guided = true;
+  /// Each block of so many rounds is guided like a campaign of its own that begins with the block's first seed. Blocks
+  /// then do not depend on each other, and can run on different machines. 0: all rounds are one block.
+  std::uint64_t block = 0;
   bool check_determinism = false;
   bool keep_going = false;                         // past a failure
   const std::atomic<bool>* interrupted = nullptr;  // ends it as soon as it is set
@@ -54,9 +57,11 @@ struct Tally {
   std::uint64_t events = 0;
   Points reached;  // in how many runs
   Points totals;
-  coverage::Coverage coverage_until;  // of all runs
+  Points totals_until;  // before the scenario's `until`; only points that were reached
   checkers::PlacementTally placements;
   std::uint64_t runs() const { return held + unproven + fell + not_deterministic; }
+  /// Adds other runs of the same scenario, whose round 0 is `first_round` here.
+  void add(const Tally& other, std::uint64_t first_round);
 };
 
 struct Hunted {

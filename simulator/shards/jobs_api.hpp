@@ -1,0 +1,62 @@
+// The calls that a campaign makes to Nomad, with the client and the NOMAD_* settings of the command line.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agent/cli/call.hpp"
+
+namespace simulator::shards {
+
+struct CallError {
+  std::uint16_t status = 0;  // 0: no answer came
+  std::string text;          // "cannot list jobs: ..."
+
+  /// Whether the same call may succeed later.
+  bool is_temporary() const { return status == 0 || status == 408 || status == 429 || status >= 500; }
+};
+
+template <class T>
+using Answer = std::expected<T, CallError>;
+
+/// What the scheduler would do with a job.
+struct Prospect {
+  std::string obstacles;  // empty: it would be placed now
+  bool may_come = true;   // false: no node fits, however long one waits for room
+};
+
+/// Each call has a time limit. If an agent does not answer, the next address is tried, and stays in use.
+class JobsApi {
+ public:
+  explicit JobsApi(std::vector<std::string> addresses);
+  JobsApi(const JobsApi&) = delete;
+  JobsApi& operator=(const JobsApi&) = delete;
+
+  Answer<Prospect> plan(const agent::cli::Json& job);
+  /// Registering the same job again changes nothing.
+  Answer<void> submit(const agent::cli::Json& job);
+  /// A job that does not exist counts as purged.
+  Answer<void> purge(const std::string& id);
+  /// By job ID, a text that changes when the job's allocations change their status.
+  Answer<std::map<std::string, std::string>> list(const std::string& prefix);
+  /// The job's first allocation; null if it has none.
+  Answer<agent::cli::Json> allocation(const std::string& job_id);
+  /// `type` is "stdout" or "stderr".
+  Answer<std::string> log(const std::string& alloc_id, const std::string& type);
+
+ private:
+  using Reply = std::expected<agent::cli::Json, agent::cli::ApiError>;
+  Answer<agent::cli::Json> ask(const char* purpose, const char* capability,
+                               const std::function<Reply(agent::cli::Api&)>& call);
+
+  std::vector<std::string> addresses_;
+  std::size_t current_ = 0;
+  agent::cli::Streams streams_ = agent::cli::real_streams();
+  agent::cli::Command command_;
+  agent::cli::Call call_{command_, {}, streams_};  // reads the environment
+};
+
+}  // namespace simulator::shards

@@ -1,0 +1,1 @@
+nomad_test(tests_simulator_shards simulator/shards LINK simulator_shards)
