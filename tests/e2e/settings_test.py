@@ -18,10 +18,10 @@ class SettingsTest(support.TestCase):
         return json.dumps([alloc["TaskStates"] for alloc in agent.allocs(job)])
 
     def test_reload_by_the_api_and_by_signal(self):
-        agent = self.dev_agent('client { meta { rack = "a" old = "1" kept = "file" } }\nui { enabled = true }')
+        agent = self.dev_agent('client { meta { rack = "a" old = "1" kept = "file" } }\nrpc { accept_backlog = 1 }')
         node = "/v1/node/" + agent.nodes()["dev"]["ID"]
         self.assertEqual(agent.nomad("node", "meta", "apply", "kept=api")[0], 0)
-        agent.configure('client { meta { rack = "b" kept = "file" } }\nui { enabled = true }\n'
+        agent.configure('client { meta { rack = "b" kept = "file" } }\nrpc { accept_backlog = 1 }\n'
                         'server { num_schedulers = 1 }\ndatacenter = "other"')
         self.assertEqual(agent.request("PUT", "/v1/agent/reload").status, 200)
         shown = agent.read("/v1/agent/self")["config"]
@@ -30,7 +30,7 @@ class SettingsTest(support.TestCase):
         wait_until(lambda: [agent.read(node)["Meta"].get(key) for key in ("rack", "old", "kept")] == ["b", None, "api"],
                    "the servers have the new metadata")
         wait_until(lambda: "settings=datacenter" in agent.output(), "the log names what needs a restart")
-        self.assertEqual(agent.output().count("ui has no effect"), 1)
+        self.assertEqual(agent.output().count("rpc has no effect"), 1)
 
         agent.configure("client { mta {} }")
         refused = agent.request("PUT", "/v1/agent/reload")
@@ -47,11 +47,11 @@ class SettingsTest(support.TestCase):
         self.assertEqual((code, errors.count("would not start on this machine")), (0, 2), errors)
 
     def test_every_line_of_a_json_log_is_json(self):
-        agent = self.dev_agent("log_json = true\nui {}")
+        agent = self.dev_agent("log_json = true\nrpc { accept_backlog = 1 }")
         agent.signal(signal.SIGINT)
         agent.ended()
         lines = [json.loads(line) for line in agent.output().splitlines()]
-        self.assertIn("warn", [line["@level"] for line in lines if "ui has no effect" in line["@message"]])
+        self.assertIn("warn", [line["@level"] for line in lines if "rpc has no effect" in line["@message"]])
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root, for mounts")
     def test_syslog(self):
