@@ -13,6 +13,7 @@ namespace simulator {
 namespace {
 
 constexpr std::uint64_t snapshot_chunk_bytes = 1000;
+constexpr std::uint64_t large_segment_bytes = 4 << 20;
 constexpr core::Duration start_spread{1'000'000'000};
 
 }  // namespace
@@ -116,8 +117,10 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   if (out.server) out.server->level = levels_[node];
   if (out.server) out.server->keyring.rsa = scenario_.cluster.rsa;
   if (out.server) out.server->append_bytes = scenario_.cluster.append_bytes.bytes;
-  // Small chunks: a snapshot of a small state, too, is many messages, of which some are lost.
-  if (out.server) out.server->snapshot_chunk_bytes = snapshot_chunk_bytes;
+  // Small chunks: a snapshot of a small state, too, is many messages, of which some are lost. Large segments are
+  // for large states, which get production's chunks.
+  if (out.server && out.server->log_segment_bytes < large_segment_bytes)
+    out.server->snapshot_chunk_bytes = snapshot_chunk_bytes;
   for (std::size_t region = 0; region < founders_.size(); ++region) {
     const bool joins = plan.server ? join_by_themselves(region, region_of_[node]) : region == region_of_[node];
     if (joins && scenario_.cluster.dns) {

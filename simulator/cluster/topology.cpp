@@ -100,6 +100,8 @@ class Drawer {
         node.engine = {.live_restore = machine.live_restore, .starts_in = draw(chance, machine.engine_starts_in)};
     }
     node.config = config_of(group, server, override);
+    // Scenario files cannot name an agent. The copy of a real cluster does.
+    if (!node.config->name.empty()) node.name = node.config->name;
     nodes_.push_back(std::move(node));
   }
 
