@@ -19,7 +19,7 @@ target_sources(agent_cli
     namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
     nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
-    operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/root_keyring_commands.cpp
+    operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/rehearse.cpp operator/root_keyring_commands.cpp
     operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
     output/columns.cpp output/go_data.cpp output/times.cpp
     setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
@@ -34,7 +34,7 @@ target_sources(agent_cli
     jobs/placement.hpp jobs/plan_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
     nodes/node_format.hpp
-    operator/debug_bundle.hpp operator/debug_services.hpp operator/state_json.hpp
+    operator/debug_bundle.hpp operator/debug_services.hpp operator/rehearse.hpp operator/state_json.hpp
     output/columns.hpp output/go_data.hpp output/style.hpp output/times.hpp
     setup/completion.hpp setup/completion_install.hpp
     variables/var_format.hpp variables/var_spec.hpp)

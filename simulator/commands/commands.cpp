@@ -60,6 +60,7 @@ const std::vector<Command>& all() {
   static const std::vector<Command> table{
       {"run", "runs scenarios from seeds, and checks every invariant throughout", run},
       {"replay", "runs again what a failing run left, or what `nomad agent -record` recorded", replay},
+      {"rehearse", "plays a story on a copy of a real cluster, and tells what stays up", rehearse_story},
       {"schema", "prints the JSON Schema of scenarios, for editors", schema},
       {"shard", "runs one part of a campaign on a worker; `run --on` starts it", shard},
       {"shrink", "cuts a replay file down further", shrink},

@@ -1,5 +1,6 @@
 // nomad operator: what keeps a region's servers going.
 #include "agent/cli/families/families.hpp"
+#include "agent/cli/operator/rehearse.hpp"
 
 namespace agent::cli {
 
@@ -15,6 +16,7 @@ int operator_api(Call& call);
 int client_state(Call& call);
 int operator_debug(Call& call);
 int operator_metrics(Call& call);
+int operator_rehearse(Call& call);
 int operator_root_keyring_list(Call& call);
 int operator_root_keyring_remove(Call& call);
 int operator_root_keyring_rotate(Call& call);
@@ -168,6 +170,14 @@ constexpr Command operator_commands[] = {
      .synopsis = "Make another server the leader",
      .help = "Hands the leadership of the region to the voter of an address or an id.",
      .run = raft_transfer_leadership},
+    {.name = "operator rehearse",
+     .arguments = "[options] [<scenario>]",
+     .synopsis = "Find out in the simulator what would happen to this cluster",
+     .help = rehearse_help,
+     .run = operator_rehearse,
+     .examples = "nomad operator rehearse -kill meta.rack=r3 -expect recovered\n"
+                 "nomad operator rehearse -run web.nomad -fails\n"
+                 "nomad operator rehearse -survey"},
     family("operator root", "What the region's secrets rest on"),
     family("operator root keyring", "The keys that seal variables and sign workload identities"),
     {.name = "operator root keyring list",
