@@ -1,0 +1,189 @@
+"""nomad operator rehearse: each kind of story, the answer's forms and exit codes, and bad input."""
+import json
+import os
+import shutil
+import subprocess
+import unittest
+
+import support
+from cluster import Cluster
+
+SECRET = "do-not-copy-this"
+
+
+class Rehearsing(support.TestCase):
+    def rehearse(self, code, *flags):
+        got, output, errors = self.server.nomad("operator", "rehearse", *flags, timeout=120)
+        self.assertEqual(got, code, f"{flags}: {output}{errors}")
+        return output + errors
+
+    def outcome(self, *flags, code=0):
+        outcome = json.loads(self.rehearse(code, "-json", "-for", "2m", *flags))["Outcome"]
+        return outcome, {group["Job"]: group for group in outcome["Groups"] or []}
+
+    def refused(self, words, *flags):
+        said = self.rehearse(2, *flags)
+        self.assertIn(words, said)
+        self.assertNotIn("HELD", said)
+
+
+class Stories(Rehearsing):
+    """`db` fits only on the node `big`. `web` runs on `small`, which is in dc2, and fits anywhere."""
+
+    def setUp(self):
+        super().setUp()
+        # Long enough for a client to give up on a dead server and ask another.
+        grace = self.write("grace.hcl", 'server {\n heartbeat_grace = "7s"\n}')
+        cluster = Cluster(self, clients=0, flags=lambda name: ("-config", grace))
+        self.server = cluster.leader()
+        quick = 'update {\n min_healthy_time = "100ms"\n }'
+        self.web = support.job("web", count=2, task=f'env {{\n PASSWORD = "{SECRET}"\n }}', group=quick)
+        db = support.job("db", group=quick).replace("memory = 10", "memory = 800")
+        for name, datacenter, memory, job, text, count in (("small", "dc2", 500, "web", self.web, 2),
+                                                           ("big", "dc1", 1000, "db", db, 1)):
+            self.agent(name, f'datacenter = "{datacenter}"\nclient {{\n enabled = true\n'
+                             f' servers = ["127.0.0.1:{self.server.rpc}"]\n'
+                             f' memory_total_mb = {memory}\n meta {{\n rack = "rack-{name}"\n }}\n}}').start()
+            self.server.node_is(name, "ready")
+            self.run_job(self.server, job, text)
+            self.server.running(job, count)
+        support.wait_until(lambda: all(one["Status"] == "successful" for one in self.server.read("/v1/deployments")),
+                           "both are deployed")
+
+    def test_stories(self):
+        before = self.server.read("/v1/allocations")
+        for check in (self.kills, self.servers, self.partition, self.additions, self.updates, self.survey,
+                      self.archive, self.scenario, self.page):
+            with self.subTest(check.__name__):
+                check()
+        self.assertEqual(self.server.read("/v1/allocations"), before)
+
+    def kills(self):
+        outcome, groups = self.outcome("-kill", "meta.rack=rack-small", "-expect", "recovered within 10s", "-expect", "room")
+        self.assertEqual([groups["web"][key] for key in ("Before", "Lost", "Lowest", "After", "NoRoom")], [2, 2, 0, 2, 0])
+        self.assertEqual({(move["From"], move["To"]) for move in outcome["Moves"]}, {("small", "big")})
+        self.assertGreater(groups["web"]["BelowCountFor"], 7e9, "the real heartbeat_grace must pass")
+        self.assertNotIn("db", groups)
+        said = self.rehearse(1, "-kill", "big", "-seeds", "3", "-expect", "room", "-expect", "web >= 2")
+        self.assertIn("1 in 3 of 3 runs: memory exhausted on 1 node", said)
+        self.assertIn("FAILED in 3 of 3 runs: room: db.work finds no room", said)
+        self.assertIn("HELD: web >= 2", said)
+        said = self.rehearse(4, "-kill", "big", "-for", "1s", "-expect", "room")
+        self.assertIn("The story ends before the servers react to big", said)
+        self.assertIn("FAILED: counts: web.work falls to 1 of 2", self.rehearse(1, "-drain", "small", "-expect", "counts"))
+
+    def servers(self):
+        said = self.rehearse(0, "-kill", "leader", "-expect", "leader")
+        self.assertIn(f"{self.server.name}.global loses power", said)
+        self.assertIn("A leader remains, after", said)
+        self.assertIn("No leader remains", self.rehearse(1, "-kill", "server0,server1", "-expect", "leader"))
+
+    def partition(self):
+        outcome, groups = self.outcome("-partition", "dc1 | dc2")
+        self.assertEqual((groups["web"]["Lost"], groups["web"]["After"], outcome["RunsWithoutLeader"]), (2, 2, 0))
+        self.refused("small is on two sides", "-partition", "dc2 | small")
+
+    def additions(self):
+        outcome, _ = self.outcome("-kill", "big", "-add", "1", "-like", "big", "-expect", "recovered")
+        self.assertEqual([(move["Name"], move["To"]) for move in outcome["Moves"]], [("db.work[0]", "new-1")])
+        self.rehearse(1, "-kill", "big", "-add", "3", "-like", "small", "-expect", "recovered")
+
+    def updates(self):
+        self.assertFalse(self.outcome("-run", self.write("same.nomad", self.web))[1], "an unchanged job replaces nothing")
+        changed = self.write("changed.nomad", self.web.replace(SECRET, "another"))
+        _, groups = self.outcome("-run", changed, "-expect", "deployed")
+        self.assertEqual((groups["web"]["Lost"], groups["web"]["Lowest"], groups["web"]["After"]), (2, 1, 2))
+        self.assertIn("Failed due to", self.rehearse(1, "-run", changed, "-fails", "-for", "15m", "-expect", "deployed"))
+        other = self.write("other.nomad", support.job("other").replace("raw_exec", "podman"))
+        self.assertIn('"missing driver podman" excludes 2 nodes', self.rehearse(1, "-run", other, "-expect", "room"))
+        gpu = self.write("gpu.nomad", support.job("gpu").replace("memory = 10", 'memory = 10\n device "gpu" {}'))
+        self.assertIn("UNPROVEN: gpu.work uses devices", self.rehearse(4, "-run", gpu, "-expect", "room"))
+
+    def survey(self):
+        losses = json.loads(self.rehearse(0, "-survey", "-json", "-for", "1m"))["Survey"]
+        self.assertEqual([loss["What"] for loss in losses[:3]], ["datacenter dc1", "node big", "rack rack-big"])
+        self.assertEqual(len(losses), 9)
+        said = self.rehearse(1, "-survey", "-for", "1m", "-expect", "room")
+        self.assertRegex(said, r"node big +no room for db.work \(memory exhausted")
+
+    def archive(self):
+        path = os.path.join(self.folder, "state.snap")
+        self.assertEqual(self.server.nomad("operator", "snapshot", "save", path)[0], 0)
+        _, groups = self.outcome("-from", path, "-kill", "big")
+        self.assertEqual((groups["db"]["After"], groups["db"]["Unplaced"]), (0, 1))
+        said = self.rehearse(4, "-from", path, "-kill", "dc2", "-expect", "leader")
+        self.assertIn("The datacenter of some servers is unknown", said)
+        os.truncate(path, os.path.getsize(path) // 2)
+        self.refused("is no usable snapshot archive", "-from", path, "-kill", "big")
+
+    def scenario(self):
+        self.write("third.nomad", support.job("third"))
+        story = ("timeline:\n  - {at: 10s, power_loss: big, for: 1m}\n  - {at: 20s, run: third.nomad}\nuntil: 3m\n"
+                 "expect:\n  - {job: db, running: 1}\n  - {job: third, running: 1}\n")
+        said = self.rehearse(0, self.write("story.yaml", story))
+        self.assertIn("10s  big loses power", said)
+        self.assertIn("1 for a while: memory exhausted", said)
+        self.rehearse(1, self.write("story.yaml", story.replace(", for: 1m", "")))
+        self.refused('found "client-1"', self.write("story.yaml", story.replace("big", "client-1")))
+        self.refused('found the key "cluster"', self.write("story.yaml", story + "cluster: {servers: 1}\n"))
+
+    def page(self):
+        path = os.path.join(self.folder, "page.html")
+        said = self.rehearse(0, "-kill", "small", "-for", "1m", "-html", path)
+        with open(path, encoding="utf-8") as file:
+            page = file.read()
+        self.assertIn("small loses power", page)
+        self.assertNotIn(SECRET, page + said)
+
+
+class BadInput(Rehearsing):
+    def test_mistakes_are_errors(self):
+        self.server = self.dev_agent()
+        self.refused("nothing to rehearse")
+        self.refused("flag provided but not defined", "-kil", "dev")
+        self.refused('is called "devv" (did you mean dev?)', "-kill", "devv", "-expect", "leader")
+        self.refused("no node that is up has meta.rack=r3", "-kill", "meta.rack=r3")
+        self.refused("found one side", "-partition", "dc1")
+        self.refused("-add needs -like", "-add", "2")
+        self.refused("-for: found", "-kill", "dev", "-for", "soon")
+        self.refused("-expect: found", "-kill", "dev", "-expect", "luck")
+        self.refused('is called "web"', "-kill", "dev", "-expect", "web >= 1")
+        self.refused("the story runs no job", "-kill", "dev", "-expect", "deployed")
+        self.refused("cannot read", "-from", os.path.join(self.folder, "missing.snap"), "-kill", "dev")
+        self.refused("cannot read /v1/nodes", "-from", f"http://127.0.0.1:{support.free_port()}", "-kill", "dev")
+        self.refused("broken.nomad", "-run", self.write("broken.nomad", 'job "x" {'))
+        lost = self.write("lost.nomad", support.job("lost", more='namespace = "none"'))
+        self.refused("the servers refuse the job lost", "-run", lost)
+
+    def test_too_few_rights_prove_nothing(self):
+        self.server = self.agent("dev", "acl {\n enabled = true\n}", dev=True).start().answers()
+        first = support.wait_until(lambda: self.server.request("POST", "/v1/acl/bootstrap").json(), "a first token")
+
+        def use_token(name, rules):
+            self.server.token = first["SecretID"]
+            self.server.node_is("dev", "ready")
+            self.server.request("PUT", f"/v1/acl/policy/{name}", {"Name": name, "Rules": rules})
+            token = self.server.request("PUT", "/v1/acl/token", {"Type": "client", "Policies": [name]})
+            self.server.token = token.json()["SecretID"]
+        story = ("-drain", "dev", "-for", "1m", "-expect", "room")
+        jobs = 'namespace "*" {\n policy = "read"\n}\n'
+        nodes, operator = (f'{what} {{\n policy = "read"\n}}\n' for what in ("node", "operator"))
+        use_token("jobs", jobs)
+        self.refused("it needs node:read", *story)
+        use_token("one", jobs.replace("*", "default") + nodes + operator)
+        self.assertIn("UNPROVEN: The token lacks read-job in some namespaces", self.rehearse(4, *story))
+        use_token("most", jobs + nodes)
+        self.assertIn("UNPROVEN: The token lacks operator:read", self.rehearse(4, *story))
+        use_token("all", jobs + nodes + operator)
+        self.assertIn("HELD: room", self.rehearse(0, *story))
+
+    def test_a_missing_simulator_is_named(self):
+        alone = shutil.copy(support.NOMAD, self.folder)
+        done = subprocess.run([alone, "operator", "rehearse", "-survey"], env={**os.environ, "PATH": self.folder},
+                              capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("cannot run nomad-sim", done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
