@@ -50,7 +50,7 @@ boost::json::value node_topology_json(const Call& call, const model::Node& node)
   const bool with_jobs = call.query.flag("jobs");
   NodeShare total;
   std::map<std::pair<std::string_view, std::string_view>, NodeShare> by_job;
-  call.state().allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+  call.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->terminal()) return spend_on_row(call.budget);
     total.add(*alloc);
     if (with_jobs && call.may_see(alloc->namespace_))
