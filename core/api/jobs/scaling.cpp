@@ -254,13 +254,18 @@ Outcome scaling_policies(Call& call) {
   const std::string type = call.query.get("type");
   const std::string id = id_prefix(call);
   return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
+    // A page wants its rows in the order of their IDs, which is not that of the jobs.
+    std::map<std::string, std::pair<state::Ref<model::Job>, const model::TaskGroup*>> by_id;
     for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
       if (!call.is_listed(job->namespace_)) return;
       if (!job_id.empty() && job->id != job_id) return;
       if (!type.empty() && group.scaling->type != type) return;
-      if (const std::string own = policy_id(*job, group); own.starts_with(id))
-        page->add(*job, own, job->create_index, [job, &group] { return policy_stub(*job, group); });
+      if (std::string own = policy_id(*job, group); own.starts_with(id)) by_id.try_emplace(std::move(own), job, &group);
     });
+    for (const auto& [own, of] : by_id)
+      if (!page->add(*of.first, own, of.first->create_index,
+                     [held = of] { return policy_stub(*held.first, *held.second); }))
+        break;
     return page->answer(call);
   });
 }

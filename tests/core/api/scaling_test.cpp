@@ -66,6 +66,24 @@ TEST_F(Scaling, StaysWithinThePolicyAndTheJobsOwnPlace) {
   EXPECT_TRUE(events().is_null());
 }
 
+TEST_F(Scaling, PagesOfPoliciesHaveEachOnce) {
+  json::object job = read("/v1/job/shop").get_object();
+  for (const char* const id : {"a", "b", "c", "d", "e"}) {
+    job["ID"] = job["Name"] = id;
+    ASSERT_EQ(write("POST", "/v1/jobs", json::serialize(json::object{{"Job", job}})).status, 200);
+  }
+  std::vector<std::string> seen;
+  std::string token;
+  do {
+    Answer page = std::get<Answer>(ask("GET", "/v1/scaling/policies?per_page=2&next_token=" + token));
+    const json::value rows = json::parse(page.body);
+    for (const json::value& row : rows.get_array()) seen.emplace_back(row.at("ID").get_string());
+    token = page.headers["X-Nomad-NextToken"];
+  } while (!token.empty() && seen.size() < 20);
+  EXPECT_EQ(seen.size(), 6U);
+  EXPECT_EQ(std::ranges::adjacent_find(seen, std::greater_equal{}), seen.end());
+}
+
 TEST_F(Scaling, PoliciesAreListedAndRead) {
   const json::value list = read("/v1/scaling/policies");
   ASSERT_EQ(list.get_array().size(), 1U);
