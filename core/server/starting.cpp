@@ -1,5 +1,6 @@
 // How a server begins: its id, its gossip's files, its log and its snapshots are read, in that order, and made certain
 // before anything is promised on them.
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -7,6 +8,7 @@
 #include <boost/json/string.hpp>
 
 #include "core/server/impl.hpp"
+#include "core/storage/frame.hpp"
 #include "core/storage/snapshots.hpp"
 #include "core/storage/wal.hpp"
 
@@ -44,6 +46,13 @@ bool is_uuid(std::string_view text) {
     if (dash ? text[at] != '-' : !digit) return false;
   }
   return true;
+}
+
+// Recovery removes a segment that has no header: nothing was promised on it.
+bool holds_a_finished_segment(const world::DirectoryRead& read) {
+  return storage::Wal::holds_a_log(read) && std::ranges::any_of(read.files, [](const world::FileContents& file) {
+           return storage::decode_segment_header(file.bytes).has_value();
+         });
 }
 
 std::string log_directory(const Config& config) { return config.directory + "/raft/wal"; }
@@ -250,7 +259,7 @@ std::vector<world::DiskOp> Server::Impl::settle_identity(Effects& effects) {
         {{"old_id", old}, {"new_id", id_}, {"log", log_directory(config_)}});
   if (lost)
     ops.emplace_back(world::Remove{marker});
-  else if (!had_log_ && storage::Wal::holds_a_log(log_read_))  // killed before it was written, or of an older version
+  else if (!had_log_ && holds_a_finished_segment(log_read_))  // killed before it was written, or of an older version
     storage::Wal::make_marker(marker, ops);
   return ops;
 }

@@ -1,0 +1,51 @@
+// What a server writes at its start, by what it finds of its log.
+#include <gtest/gtest.h>
+
+#include "core/server/server.hpp"
+#include "core/storage/frame.hpp"
+
+namespace tests::starting {
+namespace {
+
+using namespace core;
+
+// The files that a server writes before it uses its log, when the log's first segment holds `bytes`.
+std::vector<std::string> files_written_beside(const std::string& bytes) {
+  server::Server started(server::Config{}, Rng(1));
+  world::Effects reads;
+  world::Effects writes;
+  std::vector<server::Output> outputs;
+  std::vector<state::Touched> touched;
+  server::Effects reading{reads, outputs, touched};
+  server::Effects writing{writes, outputs, touched};
+  started.handle(Now{}, world::Woken{}, reading);
+  for (const auto& effect : reads) {
+    const auto* read = std::get_if<world::ReadDirectory>(&effect);
+    if (read == nullptr) continue;
+    world::DirectoryRead answer{read->token, {}, ""};
+    if (read->path == "server") answer.files.push_back({"node-id", "9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e"});
+    if (read->path == "server/raft/wal") answer.files.push_back({"00000000000000000001.wal", bytes});
+    started.handle(Now{}, answer, writing);
+  }
+  EXPECT_FALSE(writes.empty());
+  std::vector<std::string> files;
+  for (const auto& effect : writes)
+    if (const auto* batch = std::get_if<world::DiskBatch>(&effect))
+      for (const world::DiskOp& operation : batch->ops)
+        if (const auto* write = std::get_if<world::WriteAt>(&operation)) files.push_back(write->path);
+  return files;
+}
+
+TEST(Starting, MarksALogThatHasNoMarker) {
+  EXPECT_EQ(files_written_beside(storage::encode(storage::SegmentHeader{.number = 1, .first_index = 1})),
+            std::vector<std::string>{"server/has-log"});
+}
+
+// Recovery removes that segment. With a marker, the next start would take the log for lost and choose a new ID.
+TEST(Starting, DoesNotMarkAFirstSegmentThatWasNeverFinished) {
+  EXPECT_EQ(files_written_beside(""), std::vector<std::string>{});
+  EXPECT_EQ(files_written_beside(std::string(4096, '\0')), std::vector<std::string>{});
+}
+
+}  // namespace
+}  // namespace tests::starting
