@@ -63,6 +63,11 @@ class Everywhere(stage.Case):
         self.ui.type("Escape")
         self.ui.see_no("Keyboard shortcuts", where="body")
 
+    def test_enter_right_after_a_pasted_id_opens_it(self):
+        self.ui.fill("Search names and IDs", self.api.running("postgres")[0]["ID"])
+        self.ui.type("Enter")
+        self.ui.see("postgres.work[0]", where="h1")
+
     def test_the_theme_is_kept_and_a_phone_has_a_menu(self):
         self.addCleanup(self.ui.resize, 1440)
         self.ui.click("Switch between light and dark")

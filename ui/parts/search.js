@@ -38,7 +38,7 @@ const BY_ID = {
   deployment: ['Deployment', '/deployments'], host_volumes: ['Volume', '/storage/volumes/dynamic'],
 };
 
-const state = { text: '', chosen: 0, isOpen: false, timer: 0 };
+const state = { text: '', chosen: 0, isOpen: false, timer: 0, opensOnAnswer: false };
 
 /**
  * Undefined while an answer is missing.
@@ -81,11 +81,18 @@ function open(result) {
   navigate(result.href);
 }
 
+/** Enter may come before the answer, as after pasting an ID. */
+function onEnter() {
+  const text = input().value.trim();
+  clearTimeout(state.timer);
+  change({ text, chosen: text === state.text ? state.chosen : 0, isOpen: true, opensOnAnswer: true });
+}
+
 /** @param {KeyboardEvent} event @param {Result[]} results */
 function onKey(event, results) {
   const step = { ArrowDown: 1, ArrowUp: results.length - 1 }[event.key];
   if (step !== undefined && results.length > 0) change({ chosen: (state.chosen + step) % results.length });
-  else if (event.key === 'Enter' && results[state.chosen] && input().value.trim() === state.text) open(results[state.chosen]);
+  else if (event.key === 'Enter') onEnter();
   else if (event.key === 'Escape') input().blur();
   else return;
   event.preventDefault();
@@ -94,8 +101,14 @@ function onKey(event, results) {
 export function searchBox() {
   const isShown = state.isOpen && state.text.length >= 2;
   const results = isShown ? find(state.text) : [];
+  if (results && state.opensOnAnswer) {
+    state.opensOnAnswer = false;
+    const result = results[state.chosen];
+    if (result) queueMicrotask(() => open(result));
+  }
   /** @param {Event} event */
   const oninput = event => {
+    state.opensOnAnswer = false;
     clearTimeout(state.timer);
     state.timer = setTimeout(() => change({ text: valueOf(event).trim(), chosen: 0, isOpen: true }), TYPING_PAUSE_MS);
   };
