@@ -105,6 +105,16 @@ class Jobs(stage.Case):
         self.ui.click("Plan")
         self.ui.see("The job was changed after you began", "9000")
 
+    def test_the_editor_keeps_its_text_until_it_is_discarded(self):
+        self.ui.go("/jobs/postgres@default")
+        self.ui.click("Edit")
+        self.ui.fill("Job file (HCL or JSON)", "# half done")
+        self.ui.click("Versions")
+        self.ui.click("Edit")
+        self.ui.until("document.querySelector('textarea')?.value === '# half done'", "the text is kept")
+        self.ui.confirm("Discard changes", "Discard")
+        self.ui.until("document.querySelector('textarea').value.includes('postgres')", "the job's text is back")
+
     def test_scaling(self):
         self.stage.run(stage.job("queue"))
         self.ui.go("/jobs/queue@default")

@@ -1,12 +1,12 @@
 // Running a new job and editing one. Nothing is submitted before its plan has been shown.
-import { path, put, saveFile } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { path, put, saveFile, token } from '../../lib/api.js';
+import { h, valueOf } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';
 import { jobUrl, navigate, query, url } from '../../lib/location.js';
 import { can, namespaces } from '../../lib/session.js';
 import { PENDING, peek, redraw, remember } from '../../lib/store.js';
 import { button, card, code, notice, pageHeader } from '../../parts/basics.js';
-import { toast } from '../../parts/dialog.js';
+import { ask, toast } from '../../parts/dialog.js';
 import { jobDiff, placementFailures } from '../../parts/diff.js';
 import { field, form, selectField } from '../../parts/forms.js';
 import { forbidden } from '../../parts/states.js';
@@ -44,6 +44,17 @@ const UPDATES = {
   Migrate: 'moved', Stop: 'stopped', Preemptions: 'of other jobs evicted', Ignore: 'left alone',
 };
 
+/**
+ * What was typed and not yet run, so that a look at another page does not lose it. It may hold secrets, so it is not stored.
+ * @type {Map<string, {source: string, variables: string}>}
+ */
+const drafts = new Map();
+
+/** @param {Job | undefined} edited */
+function draftKey(edited) {
+  return JSON.stringify([token(), query('region'), edited?.Namespace, edited?.ID, edited?.JobModifyIndex]);
+}
+
 /** @param {string} Source @param {string} Variables @param {string} namespace @returns {Promise<Planned>} */
 async function makePlan(Source, Variables, namespace) {
   const isJson = Source.trimStart().startsWith('{');
@@ -77,6 +88,7 @@ function planView({ job, plan, submission }, edited, back) {
     run: async () => {
       await put('/v1/jobs', { namespace: job.Namespace },
         { Job: job, Submission: submission, EnforceIndex: true, JobModifyIndex: plan.JobModifyIndex });
+      drafts.delete(draftKey(edited));
       navigate(jobUrl(job.ID, job.Namespace));
       toast(`${job.ID} was submitted.`);
     },
@@ -88,11 +100,27 @@ async function loadFile(event) {
   const input = /** @type {HTMLInputElement} */ (event.target);
   const source = /** @type {HTMLTextAreaElement} */ (input.form?.elements.namedItem('source'));
   if (input.files?.[0]) source.value = await input.files[0].text();
+  source.dispatchEvent(new Event('input'));
 }
 
 /** @param {string} source @param {string} variables @param {Job} [job] the one that is edited */
 function editor(source, variables, job) {
-  const state = remember('editor', () => ({ edited: job, planned: /** @type {Planned | undefined} */ (undefined) }));
+  const state = remember('editor', () => ({ discards: 0, planned: /** @type {Planned | undefined} */ (undefined) }));
+  const key = draftKey(job);
+  const draft = drafts.get(key) ?? { source, variables };
+  /** @param {'source' | 'variables'} name */
+  const keep = name => (/** @type {Event} */ event) => {
+    drafts.set(key, { ...drafts.get(key) ?? draft, [name]: valueOf(event) });
+    redraw();
+  };
+  const discard = () => ask({
+    title: 'Discard your changes?', text: 'The editor returns to the text that it began with.', submit: 'Discard',
+    done: 'Your changes were discarded.', isDestructive: true,
+    run: async () => {
+      drafts.delete(key);
+      state.discards++;
+    },
+  });
   const allowed = namespaces().filter(name => can('register-job', name));
   const back = () => {
     state.planned = undefined;
@@ -100,23 +128,26 @@ function editor(source, variables, job) {
   };
   // The editor stays in the document, hidden, so that it keeps its text.
   return [
-    h('div', { hidden: Boolean(state.planned) }, card('', form('plan', [
-      field('Job file (HCL or JSON)', 'source', { rows: 20, required: true, initial: source, wrap: 'off' }),
+    h('div', { key: state.discards, hidden: Boolean(state.planned) }, card('', form('plan', [
+      field('Job file (HCL or JSON)', 'source',
+        { rows: 20, required: true, initial: draft.source, wrap: 'off', oninput: keep('source') }),
       h('details', { open: Boolean(variables) }, h('summary', 'Values of HCL variables'),
-        field('Variables', 'variables', { rows: 4, initial: variables, placeholder: 'name = "value"' })),
+        field('Variables', 'variables',
+          { rows: 4, initial: draft.variables, placeholder: 'name = "value"', oninput: keep('variables') })),
       !job && h('div.columns',
         field('Or load a file', 'file', { type: 'file', onchange: loadFile }),
         allowed.length > 1 && selectField('Namespace, unless the file names one', 'namespace', allowed.map(name => [name, name]),
           'default')),
     ], {
       submit: 'Plan',
+      more: (draft.source !== source || draft.variables !== variables) && button('Discard changes', discard),
       run: async values => {
         const namespace = job?.Namespace ?? (values.text('namespace') || allowed[0] || 'default');
         state.planned = await makePlan(values.text('source'), values.text('variables'), namespace);
         scrollTo(0, 0);
       },
     }))),
-    state.planned && planView(state.planned, state.edited, back),
+    state.planned && planView(state.planned, job, back),
   ];
 }
 
