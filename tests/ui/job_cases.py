@@ -47,7 +47,7 @@ class Jobs(stage.Case):
         self.ui.click("Run a job")
         self.ui.fill("Job file (HCL or JSON)", 'job "blog" {\n  colour = "red"\n}')
         self.ui.click("Plan")
-        self.ui.see("colour", where="[role=alert]")
+        self.ui.see('Line 2: colour = "red"', where="[role=alert]")
         self.ui.fill("Job file (HCL or JSON)", source("first"))
         self.ui.click("Plan")
         self.ui.see("2 allocations created", "All allocations can be placed")

@@ -95,6 +95,23 @@ function planView({ job, plan, submission }, edited, back) {
   }));
 }
 
+/**
+ * The editor has no line numbers, so the line that an error names is quoted and selected.
+ * @param {Error} error @returns {never}
+ */
+function failAtLine(error) {
+  const source = /** @type {HTMLTextAreaElement | null} */ (document.querySelector('textarea[name=source]'));
+  const number = Number(/(?:input\.hcl:|JSON at position \d+ \(line )(\d+)/.exec(error.message)?.[1]);
+  const lines = source?.value.split('\n') ?? [];
+  const line = lines[number - 1];
+  if (!source || line === undefined) throw error;
+  const start = lines.slice(0, number - 1).reduce((sum, one) => sum + one.length + 1, 0);
+  source.focus({ preventScroll: true });
+  source.setSelectionRange(start, start + line.length);
+  source.scrollTop = source.scrollHeight * number / lines.length - source.clientHeight / 2;
+  throw new Error(`${error.message.trim()}\nLine ${number}: ${line.trim().slice(0, 200)}`);
+}
+
 /** @param {Event} event */
 async function loadFile(event) {
   const input = /** @type {HTMLInputElement} */ (event.target);
@@ -143,7 +160,7 @@ function editor(source, variables, job) {
       more: (draft.source !== source || draft.variables !== variables) && button('Discard changes', discard),
       run: async values => {
         const namespace = job?.Namespace ?? (values.text('namespace') || allowed[0] || 'default');
-        state.planned = await makePlan(values.text('source'), values.text('variables'), namespace);
+        state.planned = await makePlan(values.text('source'), values.text('variables'), namespace).catch(failAtLine);
         scrollTo(0, 0);
       },
     }))),
