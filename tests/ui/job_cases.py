@@ -57,6 +57,7 @@ class Jobs(stage.Case):
 
         self.edit(source("second"))
         self.ui.see("1 allocation created for the canary test", "echo first", "echo second")
+        self.assertEqual((self.ui.text("del"), self.ui.text("ins")), ("first;", "second;"))
         self.ui.screenshots("plan")
         self.ui.click("Run job")
         self.ui.see("Waiting for promotion")

@@ -5,11 +5,31 @@ import { notice } from './basics.js';
 
 /** @type {Dict<string>} */
 const SIGNS = { Added: '+', Deleted: '−', Edited: '~' };
+const LONGEST_ON_ONE_LINE = 60;
 
 /** @param {string} type @param {Child} content @param {string[] | null | undefined} notes */
 function changeLine(type, content, notes) {
   return h('div', { class: type.toLowerCase() }, h('span.sign', { role: 'img', 'aria-label': type }, SIGNS[type]), content,
     notes && h('span.muted', ` (${notes.join(', ')})`));
+}
+
+/**
+ * The old and the new value. Only the words between their common start and end are marked.
+ * @param {string} before @param {string} after
+ */
+function edit(before, after) {
+  const [old, now] = [before, after].map(text => text.split(/(\s+)/));
+  const shorter = Math.min(old.length, now.length);
+  let start = 0;
+  let end = 0;
+  while (start < shorter && old[start] === now[start]) start++;
+  while (start + end < shorter && old[old.length - 1 - end] === now[now.length - 1 - end]) end++;
+  /** @param {string} tag @param {string[]} words */
+  const side = (tag, words) =>
+    [words.slice(0, start).join(''), h(tag, words.slice(start, words.length - end).join('')),
+      words.slice(words.length - end).join('')];
+  const arrow = Math.max(before.length, after.length) > LONGEST_ON_ONE_LINE ? '\n→ ' : ' → ';
+  return [side('del', old), arrow, side('ins', now)];
 }
 
 /** @param {Diff} diff @returns {Child} */
@@ -18,8 +38,8 @@ function changes(diff) {
   const nested = (blocks, kind) => (blocks ?? []).filter(block => block.Type !== 'None').map(block => h('li',
     changeLine(block.Type, h('strong', kind ? `${kind} "${block.Name}"` : block.Name), block.Annotations), changes(block)));
   const fields = (diff.Fields ?? []).filter(one => one.Type !== 'None').map(one => h('li', changeLine(one.Type, [
-    `${one.Name}: `, one.Type !== 'Added' && h('del', one.Old), one.Type === 'Edited' && ' → ', one.Type !== 'Deleted' &&
-      h('ins', one.New),
+    `${one.Name}: `,
+    one.Type === 'Edited' ? edit(one.Old, one.New) : one.Type === 'Added' ? h('ins', one.New) : h('del', one.Old),
   ], one.Annotations)));
   return h('ul', fields, nested(diff.Objects), nested(diff.TaskGroups, 'group'), nested(diff.Tasks, 'task'));
 }
