@@ -17,12 +17,19 @@ export function allocBadges({ ClientStatus, DesiredStatus, DeploymentStatus }) {
   ];
 }
 
+/**
+ * Newest first.
+ * @param {Alloc} a @param {Alloc} b
+ */
+export function byAge(a, b) {
+  return b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true });
+}
+
 /** @param {Alloc[]} allocs @param {'job' | 'node' | 'all'} page what all rows have in common */
-export function allocTable(allocs, page) {
+export function allocTable(allocs, page, order = byAge) {
   /** @param {Alloc} alloc */
   const restarts = alloc => Object.values(alloc.TaskStates ?? {}).reduce((sum, task) => sum + task.Restarts, 0);
-  return table([...allocs].sort((a, b) => b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true })),
-    [
+  return table([...allocs].sort(order), [
     ['ID', alloc => allocLink(alloc.ID)],
     ['Name', alloc => [alloc.Name, page !== 'job' && alloc.Namespace !== 'default' && h('span.muted', ` @${alloc.Namespace}`)],
       'main'],

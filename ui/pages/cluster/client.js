@@ -11,7 +11,7 @@ import { act, ask } from '../../parts/dialog.js';
 import { checkbox, selectField } from '../../parts/forms.js';
 import { guard } from '../../parts/states.js';
 import { filters, keyValueTable, searchFilter, table } from '../../parts/table.js';
-import { allocTable } from '../allocs/list.js';
+import { allocTable, byAge } from '../allocs/list.js';
 import { monitorTab } from './monitor.js';
 import { nodeBadges } from './topology.js';
 
@@ -37,7 +37,7 @@ function nodeButtons(node) {
   if (node.Drain)
     return button('Cancel drain',
       () => act(() => put(path`/v1/node/${node.ID}/drain`, {}, { DrainSpec: null, MarkEligible: true }),
-      'The drain was cancelled.'));
+      `The drain was cancelled, and ${node.Name} is eligible again.`));
   const Eligibility = node.SchedulingEligibility === 'eligible' ? 'ineligible' : 'eligible';
   return [
     button(`Mark ${Eligibility}`,
@@ -66,6 +66,8 @@ function summaryTab(node) {
   const allocs = () => need(path`/v1/node/${node.ID}/allocations`) ?? [];
   /** @param {Alloc} alloc */
   const hasEnded = alloc => Number(['complete', 'failed', 'lost'].includes(alloc.ClientStatus));
+  /** @param {Alloc} a @param {Alloc} b */
+  const aliveFirst = (a, b) => hasEnded(a) - hasEnded(b) || byAge(a, b);
   return [
     ['down', 'disconnected'].includes(node.Status) &&
       notice('bad', 'This client stopped sending heartbeats. Check its agent, and the network between it and the servers.'),
@@ -78,7 +80,7 @@ function summaryTab(node) {
     ])),
     node.Status === 'ready' && usage(node),
     card('Allocations', guard('allocations',
-      () => allocTable([...allocs()].sort((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MOST_ALLOCS), 'node'))),
+      () => allocTable([...allocs()].sort(aliveFirst).slice(0, MOST_ALLOCS), 'node', aliveFirst))),
     h('div.columns',
       card('Events', timeline([...node.Events ?? []].reverse().map(event => ({
         time: event.Timestamp, tone: /missed/.test(event.Message) ? 'bad' : 'neutral', title: event.Subsystem,

@@ -8,7 +8,7 @@ import { card, externalLink, facts, link } from '../../parts/basics.js';
 import { checksOf, problemList } from '../../parts/problems.js';
 import { emptyState, guard } from '../../parts/states.js';
 import { keyValueTable, paged, table } from '../../parts/table.js';
-import { allocTable } from '../allocs/list.js';
+import { allocTable, byAge } from '../allocs/list.js';
 import { actionsCard } from './actions.js';
 import { deploymentCard } from './deployments.js';
 import { allocationBar, jobTable } from './list.js';
@@ -24,7 +24,7 @@ const MOST_CHECKED = 8;
 export function jobAllocs(job, filter) {
   /** @type {Alloc[]} */
   const allocs = need(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter, per_page: MOST_ALLOCS });
-  return [...allocs].sort((a, b) => b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true }));
+  return [...allocs].sort(byAge);
 }
 
 /** @param {Group} group */
