@@ -26,6 +26,13 @@ class Problems(stage.Case):
             self.ui.see(name, where="h1")
             self.ui.see(*cause, where=".problems")
 
+    def test_a_failing_check_names_its_http_status(self):
+        self.stage.run(stage.job("docs", "exec busybox httpd -f -p $NOMAD_PORT_http -h local",
+                                 group=stage.SERVICE % ("docs", "[]")))
+        self.addCleanup(self.api.request, "DELETE", "/v1/job/docs?purge=true")
+        self.ui.go("/jobs/docs@default")
+        self.ui.see("fails: HTTP status 404")
+
     def test_failed_allocations_are_retried_on_request(self):
         self.stage.run(stage.job("import", "exit 1", kind="batch", group='reschedule {\n delay = "1h"\n}'))
         self.addCleanup(self.api.request, "DELETE", "/v1/job/import?purge=true")

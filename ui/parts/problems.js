@@ -29,12 +29,17 @@ export function checksOf(allocId) {
   return Object.values(peek(path`/v1/client/allocation/${allocId}/checks`, {}, { everyMs: EVIDENCE_MS }).data ?? {});
 }
 
+/** @param {Check} check */
+export function checkOutput({ Status, StatusCode, Output }) {
+  return [Status === 'failure' && StatusCode && `HTTP status ${StatusCode}`, Output.slice(0, 400)].filter(Boolean).join('\n');
+}
+
 /** @param {Problem} problem */
 function evidence(problem) {
   if (!problem.AllocID) return undefined;
   if (problem.Kind === 'unhealthy')
     return checksOf(problem.AllocID).filter(check => check.Status === 'failure').map(check =>
-      code(`Check "${check.Check}" of service "${check.Service}" fails: ${check.Output.slice(0, 400) || check.StatusCode}`));
+      code(`Check "${check.Check}" of service "${check.Service}" fails: ${checkOutput(check)}`));
   if (!['crash-loop', 'task-failed'].includes(problem.Kind) || !problem.Task ||
     !can('read-logs', problem.Namespace)) return undefined;
   const errors = lastLines(problem, 'stderr');

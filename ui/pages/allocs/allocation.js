@@ -10,7 +10,7 @@ import { ago, allocLink, badge, button, card, evalLink, facts, nodeLink, pageHea
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
 import { ask } from '../../parts/dialog.js';
 import { selectField } from '../../parts/forms.js';
-import { checksOf, problemList } from '../../parts/problems.js';
+import { checkOutput, checksOf, problemList } from '../../parts/problems.js';
 import { forbidden, guard } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
 import { filesTab } from './files.js';
@@ -100,7 +100,7 @@ function summaryTab(alloc) {
     ])),
     checks.length > 0 && card('Checks', table(checks, [
       ['Check', check => check.Check], ['Service', check => check.Service, 'wide'], ['Status', check => badge(check.Status)],
-      ['Output', check => h('code', check.Output.slice(0, 400)), 'main'],
+      ['Output', check => h('code.lines', checkOutput(check)), 'main'],
     ])),
     Object.entries(alloc.TaskStates ?? {}).map(([name, task]) => taskCard(alloc, name, task)),
   ];
