@@ -92,7 +92,8 @@ export function logViewer(allocs, chosenTask = query('task')) {
     redraw();
   };
   /** @type {[string, string][]} */
-  const instances = allocs.map(alloc => [shortId(alloc.ID), `${alloc.Name} (${shortId(alloc.ID)})`]);
+  const instances = allocs.map(alloc =>
+    [shortId(alloc.ID), `${alloc.Name} (${shortId(alloc.ID)}${alloc.DeploymentStatus?.Canary ? ', canary' : ''})`]);
   return [
     filters(searchFilter('Search the log'),
       allocs.length > 1 && selectFilter('Allocation', 'alloc', [['', 'All allocations'], ...instances]),
