@@ -27,6 +27,7 @@ const ROUTES = [
   ['', overviewPage],
   ['/jobs', jobsPage],
   ['/jobs/run', runPage],
+  ['/jobs/run/templates/:name?', runPage],
   ['/jobs/:job/:tab?/:service?', jobPage],
   ['/exec/:job/:group?/:task?', execPage],
   ['/deployments/:id', deploymentPage],

@@ -120,6 +120,11 @@ class Jobs(stage.Case):
         self.ui.confirm("Discard changes", "Discard")
         self.ui.until("document.querySelector('textarea').value.includes('postgres')", "the job's text is back")
 
+    def test_a_link_to_logs_names_the_missing_capability(self):
+        self.ui.use_token(self.stage.token_with("no-logs", 'namespace "default" { policy = "read" }')["SecretID"])
+        self.ui.go("/jobs/postgres@default/logs")
+        self.ui.see('a policy with "read-logs"')
+
     def test_scaling(self):
         self.stage.run(stage.job("queue"))
         self.ui.go("/jobs/queue@default")

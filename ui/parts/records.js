@@ -39,7 +39,7 @@ export function recordList(kind) {
   return card('', paged(kind.list, {}, records => table(records, [
     ['Name', record => link(record.Name || '(no name)', url(`${kind.page}/${encodeURIComponent(record[kind.idField])}`))],
     ...kind.columns,
-  ], emptyState(`No ${kind.title.toLowerCase()} yet`, `Create the first ${kind.noun} with the button above.`))));
+  ], emptyState(`No ${kind.title.toLowerCase()}`, 'There are none yet, or your token may see none.'))));
 }
 
 /** @param {RecordKind} kind @param {any} record @param {string} target */

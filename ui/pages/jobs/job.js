@@ -5,7 +5,7 @@ import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/loc
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs } from '../../parts/basics.js';
-import { emptyState, guard, loading } from '../../parts/states.js';
+import { emptyState, forbidden, guard, loading } from '../../parts/states.js';
 import { filters, paged, selectFilter } from '../../parts/table.js';
 import { variableList } from '../access/variables.js';
 import { allocTable, statusFilter } from '../allocs/list.js';
@@ -35,6 +35,7 @@ function allocationsTab(job, group = query('group')) {
  * @param {Job} job
  */
 function logsTab(job) {
+  if (!can('read-logs', job.Namespace)) return forbidden('read-logs');
   const running = jobAllocs(job, equals('ClientStatus', 'running'));
   return logViewer(running.length > 0 ? running : jobAllocs(job).slice(0, 3));
 }
