@@ -60,7 +60,7 @@ BOOST_DESCRIBE_STRUCT(Move, (), (namespace_, name, from, to, up_at))
 /// Of a job that the story registers.
 struct Rollout {
   std::string job;
-  std::string status;  // of its deployment; or "registered" if it needs none, or "not registered"
+  std::string status;  // of its deployment; "registered" or "incomplete" if it has none; or "not registered"
   std::string description;
 };
 BOOST_DESCRIBE_STRUCT(Rollout, (), (job, status, description))

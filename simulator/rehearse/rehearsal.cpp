@@ -69,6 +69,20 @@ void describe_rollout(Rollout& rollout, const model::Job& job, const core::state
   rollout.description = first->status_description;
 }
 
+// Without a deployment, only the job's groups tell whether it runs.
+void judge_without_deployment(Rollout& rollout, const model::Job& job, const std::vector<GroupOutcome>& groups) {
+  const auto fails = [](const model::Task& task) { return task.env.contains(failing_variable); };
+  for (const GroupOutcome& group : groups) {
+    if (rollout.status != "registered" || group.namespace_ != job.namespace_ || group.job != job.id) continue;
+    const model::TaskGroup* const wanted = job.find_group(group.group);
+    if (wanted == nullptr || group.count == 0) continue;
+    if (group.unplaced > 0)
+      rollout = {job.id, "incomplete", fmt::format("registered, but {} finds no room", group.name())};
+    else if (std::ranges::any_of(wanted->tasks, fails) || (group.type == "service" && group.after < group.count))
+      rollout = {job.id, "incomplete", fmt::format("registered, but not all of {} runs", group.name())};
+  }
+}
+
 }  // namespace
 
 Rehearsal::Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t seed, bool with_page)
@@ -280,8 +294,10 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   Outcome out = observer_->outcome();
   out.seed = seed_;
   out.rollouts = std::move(rollouts);
-  for (std::size_t i = 0; i < out.rollouts.size(); ++i)
+  for (std::size_t i = 0; i < out.rollouts.size(); ++i) {
     describe_rollout(out.rollouts[i], *plot_.registrations[i].job, observer_->state(), first_index);
+    judge_without_deployment(out.rollouts[i], *plot_.registrations[i].job, out.groups);
+  }
   for (auto line = told.rbegin(); line != told.rend(); ++line) {
     out.story.insert(out.story.begin(), {line->at - began, line->text});
     page_lines_.push_back(*line);

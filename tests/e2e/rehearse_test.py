@@ -52,8 +52,8 @@ class Stories(Rehearsing):
 
     def test_stories(self):
         before = self.server.read("/v1/allocations")
-        for check in (self.kills, self.servers, self.partition, self.additions, self.updates, self.survey,
-                      self.archive, self.scenario, self.page):
+        for check in (self.kills, self.servers, self.partition, self.additions, self.updates, self.rollouts,
+                      self.survey, self.archive, self.scenario, self.page):
             with self.subTest(check.__name__):
                 check()
         self.assertEqual(self.server.read("/v1/allocations"), before)
@@ -98,6 +98,15 @@ class Stories(Rehearsing):
         self.assertIn('"missing driver podman" excludes 2 nodes', self.rehearse(1, "-run", other, "-expect", "room"))
         gpu = self.write("gpu.nomad", support.job("gpu").replace("memory = 10", 'memory = 10\n device "gpu" {}'))
         self.assertIn("UNPROVEN: gpu.work uses devices", self.rehearse(4, "-run", gpu, "-expect", "room"))
+
+    def rollouts(self):
+        at_once = support.job("plain", group="update {\n max_parallel = 0\n }")
+        deployed = ("-for", "1m", "-expect", "deployed")
+        self.rehearse(0, "-run", self.write("plain.nomad", at_once), *deployed)
+        said = self.rehearse(1, "-run", self.write("plain.nomad", at_once), "-fails", *deployed)
+        self.assertIn("registered, but not all of plain.work runs", said)
+        huge = self.write("huge.nomad", support.job("huge", kind="batch").replace("memory = 10", "memory = 9000"))
+        self.assertIn("registered, but huge.work finds no room", self.rehearse(1, "-run", huge, *deployed))
 
     def survey(self):
         losses = json.loads(self.rehearse(0, "-survey", "-json", "-for", "1m"))["Survey"]
