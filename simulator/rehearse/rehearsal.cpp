@@ -271,6 +271,11 @@ void Rehearsal::doubt_early_end(Outcome& outcome) const {
   if (!draining.empty())
     outcome.doubts.push_back(fmt::format(
         "The story ends during the drain of {}. Give a longer -for or a shorter -deadline.", list_text(draining)));
+  for (const Rollout& rollout : outcome.rollouts)
+    if (rollout.status == "running")
+      outcome.doubts.push_back(fmt::format(
+          "The story ends during the deployment of {}. Give a longer -for, or set auto_promote if it has canaries.",
+          rollout.job));
 }
 
 Outcome Rehearsal::play(const std::vector<Entry>& more) {

@@ -107,6 +107,9 @@ class Stories(Rehearsing):
         self.assertIn("registered, but not all of plain.work runs", said)
         huge = self.write("huge.nomad", support.job("huge", kind="batch").replace("memory = 10", "memory = 9000"))
         self.assertIn("registered, but huge.work finds no room", self.rehearse(1, "-run", huge, *deployed))
+        canary = self.web.replace(SECRET, "another").replace("update {", "update {\n canary = 1")
+        said = self.rehearse(4, "-run", self.write("canary.nomad", canary), "-for", "1m", "-expect", "counts")
+        self.assertIn("The story ends during the deployment of web", said)
 
     def survey(self):
         losses = json.loads(self.rehearse(0, "-survey", "-json", "-for", "1m"))["Survey"]
