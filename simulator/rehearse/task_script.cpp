@@ -11,6 +11,8 @@ namespace {
 
 constexpr Duration unknown_time = std::chrono::seconds(1);
 constexpr Duration failing_life = std::chrono::milliseconds(1);  // too short for any min_healthy_time
+// Instances are counted at this interval. A faster replacement would hide that its predecessor was gone.
+constexpr Duration shortest_start = std::chrono::milliseconds(100);
 
 // Stand-ins have no checks. A task that would fail them ends instead, and one that is slow to pass them starts slowly.
 void replace_checks(io_sim::TaskLife& life) {
@@ -68,6 +70,7 @@ io_sim::TaskLife TaskScript::life_of(NodeId node, const io_sim::Launch& launch) 
     if (own.starts.empty()) without_starts_.insert(alloc->job_id);
     life.starts_in = one_of(own.starts.empty() ? all.starts : own.starts, unknown_time);
   }
+  if (in_story) life.starts_in = std::max(life.starts_in, shortest_start);
   if (life.stops_in == io_sim::TaskLife{}.stops_in)
     life.stops_in = one_of(own.stops.empty() ? all.stops : own.stops, life.stops_in);
   if (task.env.contains(failing_variable)) {

@@ -81,6 +81,7 @@ class Stories(Rehearsing):
     def partition(self):
         outcome, groups = self.outcome("-partition", "dc1 | dc2")
         self.assertEqual((groups["web"]["Lost"], groups["web"]["After"], outcome["RunsWithoutLeader"]), (2, 2, 0))
+        self.assertEqual(groups["web"]["Lowest"], 0, "however fast the replacements start")
         self.refused("small is on two sides", "-partition", "dc2 | small")
 
     def additions(self):
