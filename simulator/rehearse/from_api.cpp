@@ -222,8 +222,11 @@ class ApiReader {
   // all namespaces lets a token read one that does not exist.
   void check_namespaces() {
     const auto may_read = [&](const std::string& name) {
-      const auto answer = api_.get("/v1/deployments", {{"namespace", name}, {"per_page", "1"}});
-      return answer || answer.error().status != status_forbidden;
+      for (const char* const list : {"/v1/deployments", "/v1/jobs"}) {
+        const auto answer = api_.get(list, {{"namespace", name}, {"per_page", "1"}});
+        if (!answer && answer.error().status == status_forbidden) return false;
+      }
+      return true;
     };
     if (!error_.empty()) return;
     bool reads_all = may_read("no-such-namespace");
@@ -232,7 +235,8 @@ class ApiReader {
         reads_all = reads_all && may_read(one->namespace_->name);
     if (!reads_all) {
       out_.notes.doubts.emplace_back(
-          "The token lacks read-job in some namespaces. Their allocations are missing, so nodes may have less room.");
+          "The token lacks read-job or list-jobs in some namespaces. Their allocations are missing, so nodes may have "
+          "less room.");
       return;
     }
     const auto token = api_.get("/v1/acl/token/self");

@@ -184,7 +184,11 @@ class BadInput(Rehearsing):
         use_token("jobs", jobs)
         self.refused("it needs node:read", *story)
         use_token("one", jobs.replace("*", "default") + nodes + operator)
-        self.assertIn("UNPROVEN: The token lacks read-job in some namespaces", self.rehearse(4, *story))
+        self.assertIn("UNPROVEN: The token lacks read-job or list-jobs in some", self.rehearse(4, *story))
+        self.server.token = first["SecretID"]
+        self.server.request("PUT", "/v1/namespace/shop", {"Name": "shop"})
+        use_token("unlisted", jobs + 'namespace "shop" {\n capabilities = ["read-job"]\n}\n' + nodes + operator)
+        self.assertIn("UNPROVEN: The token lacks read-job or list-jobs in some", self.rehearse(4, *story))
         use_token("most", jobs + nodes)
         self.assertIn("UNPROVEN: The token lacks operator:read", self.rehearse(4, *story))
         use_token("all", jobs + nodes + operator)
