@@ -42,11 +42,23 @@ bool logs_disabled(const model::Task& task) { return task.log_config && task.log
 
 bool renders_templates(const std::optional<model::RestartPolicy>& policy) { return policy && policy->render_templates; }
 
+// The default identity always has Nomad's audience, and a task has it whether or not its job says so.
+bool same_default_identity(const model::Task& before, const model::Task& after) {
+  const auto in_effect = [](const model::Task& task) {
+    model::WorkloadIdentity identity = task.identity.value_or(model::WorkloadIdentity{});
+    if (!identity.name.empty() && identity.name != "default") return identity;
+    identity.name.clear();
+    identity.audience.clear();
+    return identity;
+  };
+  return equal(before.identity, after.identity) || equal(in_effect(before), in_effect(after));
+}
+
 bool same_task(const model::Task& before, const model::Task& after) {
   return before.driver == after.driver && before.user == after.user && before.config == after.config &&
          before.env == after.env && equal(before.artifacts, after.artifacts) && equal(before.vault, after.vault) &&
          equal(before.templates, after.templates) && equal(before.volume_mounts, after.volume_mounts) &&
-         equal(before.identity, after.identity) && equal(before.identities, after.identities) &&
+         same_default_identity(before, after) && equal(before.identities, after.identities) &&
          equal(before.consul, after.consul) && equal(before.secrets, after.secrets) &&
          equal(before.csi_plugin_config, after.csi_plugin_config) &&
          same_resources(before.resources, after.resources) && same_connect(before.services, after.services) &&

@@ -91,6 +91,9 @@ class Stories(Rehearsing):
 
     def updates(self):
         self.assertFalse(self.outcome("-run", self.write("same.nomad", self.web))[1], "an unchanged job replaces nothing")
+        # HashiCorp's Nomad stores this block in each task that has none.
+        identity = 'identity {\n name = "default"\n aud = ["nomadproject.io"]\n }\n env {'
+        self.assertFalse(self.outcome("-run", self.write("same.nomad", self.web.replace("env {", identity)))[1])
         changed = self.write("changed.nomad", self.web.replace(SECRET, "another"))
         _, groups = self.outcome("-run", changed, "-expect", "deployed")
         self.assertEqual((groups["web"]["Lost"], groups["web"]["Lowest"], groups["web"]["After"]), (2, 1, 2))
