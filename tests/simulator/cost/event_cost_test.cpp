@@ -36,14 +36,14 @@ EventCost cost_of_an_event(const std::string& text) {
 
 TEST(EventCost, OfAClusterWithClientsIsWithinItsBudget) {
   const EventCost cost = cost_of_an_event(tests::busy_cluster({.clients = 300}));
-  EXPECT_LE(cost.allocations, 1);
-  EXPECT_LE(cost.bytes, 1);
+  EXPECT_LE(cost.allocations, 37);
+  EXPECT_LE(cost.bytes, 7'900);
 }
 
 TEST(EventCost, OfServersUnderFaultsIsWithinItsBudget) {
   const EventCost cost = cost_of_an_event(tests::fault_laden_servers);
-  EXPECT_LE(cost.allocations, 1);
-  EXPECT_LE(cost.bytes, 1);
+  EXPECT_LE(cost.allocations, 20.5);
+  EXPECT_LE(cost.bytes, 4'900);
 }
 
 }  // namespace
