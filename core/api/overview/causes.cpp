@@ -115,7 +115,7 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
   for (const auto& [constraint, nodes] : metric.constraint_filtered)
     reasons.push_back(fmt::format("{} on {}", filter_reason(group, constraint), counted(nodes, "node")));
   if (reasons.empty() && metric.nodes_evaluated == 0)
-    return fmt::format("no node is ready in node pool \"{}\" and datacenters \"{}\"", job.node_pool,
+    return fmt::format("no node is ready and eligible in node pool \"{}\" and datacenters \"{}\"", job.node_pool,
                        fmt::join(job.datacenters, ", "));
   if (reasons.empty()) return fmt::format("no node fits ({} evaluated)", metric.nodes_evaluated);
   reasons.resize(std::min(reasons.size(), most_placement_reasons));

@@ -221,7 +221,7 @@ class Diagnosis {
     if (is_critical) return out_.running == 0 ? "failing" : "degraded";
     if (out_.failing > 0) return "degraded";
     if (is_deploying()) return "deploying";
-    if (job_.status == model::JobStatus::dead) return "complete";
+    if (job_.status == model::JobStatus::dead) return job_.type == "service" ? "stopped" : "complete";
     return out_.running + out_.complete < out_.desired ? "starting" : "healthy";
   }
 

@@ -148,6 +148,14 @@ TEST_F(Overview, AFailedAllocationIsForgottenWhenItsPlaceIsGoneOrTheJobIsStopped
   EXPECT_EQ(health().at("Health"), "stopped");
 }
 
+TEST_F(Overview, AServiceWithoutInstancesIsStopped) {
+  register_app("service", 0);
+  model::Evaluation eval = *view.held.eval(eval_id);
+  eval.status = model::EvalStatus::complete;
+  ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  EXPECT_EQ(health().at("Health"), "stopped");
+}
+
 TEST_F(Overview, SaysWhatBlocksAPlacement) {
   register_app();
   model::Evaluation eval = *view.held.eval(eval_id);
