@@ -93,8 +93,8 @@ Outcome nodes_topology(Call& call) {
       return call.budget.spend(200, 256);
     });
     std::ranges::sort(nodes, {}, [](const auto& entry) { return std::string_view(entry.first); });
-    for (auto& entry : nodes)
-      page->add(*entry.second, std::move(entry.first), entry.second->create_index,
+    for (const auto& entry : nodes)
+      page->add(*entry.second, entry.first, entry.second->create_index,
                 [&call, node = entry.second] { return node_topology_json(call, *node); });
     return page->answer(call);
   });
