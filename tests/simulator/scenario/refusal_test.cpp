@@ -154,8 +154,8 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoSuchSetting", "cluster:\n  servers: 3\n  config: {heartbeat_grase: 5s}\nuntil: 1m\n",
               "a.yaml:3:12: found \"heartbeat_grase\", wanted a setting of the agent, as its configuration file names "
               "it (did you mean heartbeat_grace?)"},
-        Wrong{"NoSuchSettingInside", "cluster:\n  servers: 3\n  config: {ui: 1, acl: {enbled: true}}\nuntil: 1m\n",
-              "a.yaml:3:25: found \"enbled\""},
+        Wrong{"NoSuchSettingInside", "cluster:\n  servers: 3\n  config: {ui: {}, acl: {enbled: true}}\nuntil: 1m\n",
+              "a.yaml:3:26: found \"enbled\""},
         Wrong{"SettingOfTheCluster", "cluster:\n  servers: 3\n  config: {region: eu}\nuntil: 1m\n",
               "a.yaml:3:12: found \"region\", wanted settings that the cluster does not decide itself"},
         Wrong{"SettingRefused", "cluster:\n  servers: 3\n  config: {raft_multiplier: 11}\nuntil: 1m\n",
