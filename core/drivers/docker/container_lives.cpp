@@ -46,6 +46,7 @@ void Containers::run(Turn& turn, Life& life) {
   }
   collect(turn, life);
   wait(turn, life);
+  if (!life.signals.empty()) life.signal_delay = turn.now.instant - life.signalled_at;
   for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
   if (life.killed) kill_now(turn, life);
   // Tasks may have come while the engine did not say whether their network runs.
@@ -143,8 +144,14 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
   look(turn, life);
 }
 
+// A task whose stop signal came late still has its whole kill_timeout.
 void Containers::kill_now(Turn& turn, Life& life) {
+  life.kill_due = Instant::never();
   if (life.stage != Stage::runs) return;
+  if (const Instant due = life.killed_at + life.signal_delay; turn.now.instant < due) {
+    life.kill_due = due;
+    return;
+  }
   ask_aside(turn, life, api_.request("POST", target(life, "/kill?signal=SIGKILL")), &Containers::on_killed);
 }
 

@@ -208,6 +208,8 @@ void Containers::refuse(Turn& turn, Life& life, std::string why, bool recoverabl
 void Containers::signal(Turn& turn, const world::TaskKey& key, const std::string& signal) {
   Life* const life = find(key);
   if (life == nullptr || life->stage == Stage::ended) return;
+  life->signalled_at = turn.now.instant;
+  life->signal_delay = {};
   if (life->stage == Stage::runs) return send_signal(turn, *life, signal);
   if (life->signals.size() < max_signals) life->signals.push_back(signal);
 }
@@ -215,6 +217,7 @@ void Containers::signal(Turn& turn, const world::TaskKey& key, const std::string
 void Containers::kill(Turn& turn, const world::TaskKey& key) {
   Life* const life = find(key);
   if (life == nullptr || life->stage == Stage::ended) return;
+  if (!life->killed) life->killed_at = turn.now.instant;
   life->killed = true;
   if (life->stage == Stage::runs) return kill_now(turn, *life);
   const bool is_answered = life->stage == Stage::prepares || life->waits_for_network;
@@ -242,7 +245,7 @@ bool Containers::handle(Turn& turn, const Answer& answer) {
 void Containers::wake(Turn& turn) {
   std::vector<world::TaskKey> due;
   for (const auto& [key, life] : lives_)
-    if (std::min(life.due, life.lost_at) <= turn.now.instant) due.push_back(key);
+    if (std::min({life.due, life.lost_at, life.kill_due}) <= turn.now.instant) due.push_back(key);
   for (const world::TaskKey& key : due) {
     Life* const life = find(key);
     if (life == nullptr) continue;
@@ -250,6 +253,8 @@ void Containers::wake(Turn& turn) {
       lose(turn, *life, "the docker daemon could not be reached");
       continue;
     }
+    if (life->kill_due <= turn.now.instant) kill_now(turn, *life);
+    if (turn.now.instant < life->due) continue;
     life->due = Instant::never();
     (this->*life->next)(turn, *life);
   }
@@ -257,7 +262,7 @@ void Containers::wake(Turn& turn) {
 
 Instant Containers::deadline() const {
   Instant next = Instant::never();
-  for (const auto& [key, life] : lives_) next = std::min({next, life.due, life.lost_at});
+  for (const auto& [key, life] : lives_) next = std::min({next, life.due, life.lost_at, life.kill_due});
   return next;
 }
 

@@ -76,6 +76,10 @@ class Containers {
     bool fetched = false;  // its image is ours to remove
     bool told = false;     // that it runs
     bool killed = false;
+    Instant killed_at;
+    Instant kill_due = Instant::never();
+    Instant signalled_at;     // the last of `signals`
+    Duration signal_delay{};  // how long that one was held back; a kill is held back as long
     bool image_again = false;
     unsigned attempts = 0;
     std::vector<std::string> signals;  // that came before it ran
