@@ -17,14 +17,34 @@ bool wants_pool(const model::Job& job, std::string_view pool) {
   return wanted == model::pool_of_all || wanted == model::pool_named(pool);
 }
 
+namespace {
+
+constexpr std::size_t prefetched_nodes = 8;
+
+// What add_node() reads. Nodes lie far apart in memory, so it mostly waits for them.
+void prefetch(const model::Node& node) {
+  for (const void* const member : std::initializer_list<const void*>{
+           &node.node_pool, &node.status, &node.drain_strategy, &node.scheduling_eligibility, &node.datacenter,
+           &node.node_resources, &node.reserved_resources, &node.computed_class})
+    __builtin_prefetch(member);
+}
+
+}  // namespace
+
 Cluster::Cluster(const state::State& snapshot, std::string_view namespace_, std::string_view job_id,
                  const model::Job& job)
     : snapshot_(&snapshot), class_ids_{{"", 0}}, volumes_(snapshot, namespace_, job_id) {
   slots_.reserve(snapshot.node_count());
+  std::vector<const model::Node*> nodes;
+  nodes.reserve(snapshot.node_count());
   snapshot.nodes("", [&](const state::Ref<model::Node>& node) {
-    add_node(*node, job);
+    nodes.push_back(node.get());
     return true;
   });
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (i + prefetched_nodes < nodes.size()) prefetch(*nodes[i + prefetched_nodes]);
+    add_node(*nodes[i], job);
+  }
   snapshot.allocs_of_job(namespace_, job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->terminal()) add_live(*alloc);
     if (is_stopping(*alloc) && alloc->next_allocation.empty() && alloc->job != nullptr &&

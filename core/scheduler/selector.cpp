@@ -205,7 +205,9 @@ Exclusions::Id Selector::refusal_of_plan(Group& group, SlotIndex slot) {
   return exclusion(Exclusions::Kind::filtered, why, slot);
 }
 
-std::optional<Selector::Ranked> Selector::rank(Group& group, SlotIndex slot, const Wishes& wishes) {
+// Inlined, so that the walk keeps the result in registers: it comes here millions of times for a job with a spread.
+[[gnu::always_inline]] inline std::optional<Selector::Ranked> Selector::rank(Group& group, SlotIndex slot,
+                                                                             const Wishes& wishes) {
   if (group.infeasible[slot] == not_asked)
     group.infeasible[slot] = exclusion(Exclusions::Kind::filtered, feasibility_.refuses(*group.group, slot), slot);
   Exclusions::Id excluded = group.infeasible[slot];
