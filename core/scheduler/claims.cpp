@@ -54,7 +54,9 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
   if (group == nullptr) return;
   const WallTime since = alloc.client_status == ClientStatus::unknown ? away_since(alloc).value_or(now_) : now_;
   if (const auto stop_time = client_stop_time(*group)) {
-    claim.lost_at = since + *stop_time;
+    // A client that was back for one heartbeat has begun to count again, though its allocation has stayed unknown.
+    const auto node = snapshot_.node(alloc.node_id);
+    claim.lost_at = (node != nullptr ? std::max(since, silent_since(*node)) : since) + *stop_time;
     if (claim.lost_at > now_for(alloc)) claim.standing = Standing::cut_off;
     return;
   }

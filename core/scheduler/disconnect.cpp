@@ -50,6 +50,12 @@ std::optional<WallTime> away_since(const model::Allocation& alloc) {
   return alloc.alloc_states.back().time;
 }
 
+// The time of its status is later for a node that went from disconnected to down. It serves when the event is gone.
+WallTime silent_since(const model::Node& node) {
+  const auto missed = std::ranges::find(node.events, node.last_missed_heartbeat_index, &model::NodeEvent::create_index);
+  return missed != node.events.end() ? missed->timestamp : WallTime{node.status_updated_at * 1'000'000'000};
+}
+
 bool keeps_replacement(const model::TaskGroup& group, const model::Allocation& original,
                        const model::Allocation& replacement) {
   const std::string_view wish = group.disconnect ? std::string_view(group.disconnect->reconcile) : std::string_view();

@@ -6,6 +6,7 @@
 
 #include "core/base/time.hpp"
 #include "core/model/allocation.hpp"
+#include "core/model/node.hpp"
 
 namespace core::scheduler {
 
@@ -18,6 +19,8 @@ std::optional<Duration> client_stop_time(const model::TaskGroup& group);
 bool replaces_the_away(const model::TaskGroup& group);
 /// When the servers lost sight of it, if they did and have not decided since about its return.
 std::optional<WallTime> away_since(const model::Allocation& alloc);
+/// When the servers gave up waiting for the heartbeat of a node that is down or disconnected.
+WallTime silent_since(const model::Node& node);
 /// It is back, and what took its place runs the same version: whether the latter stays.
 bool keeps_replacement(const model::TaskGroup& group, const model::Allocation& original,
                        const model::Allocation& replacement);

@@ -145,6 +145,20 @@ TEST_F(SilentNode, IsNotReplacedBeforeItsClientHasStoppedIt) {
   EXPECT_EQ(status(), ClientStatus::lost);
 }
 
+TEST_F(SilentNode, IsWaitedForAgainAfterItWasBackWithoutAReport) {
+  disconnect().stop_on_client_after = 25s;
+  job.task_groups[0].tasks[0].kill_timeout = 10s;
+  start(NodeStatus::down);
+  pass_time(20s);
+  set_node("n0", NodeStatus::ready);
+  pass_time(10s);
+  set_node("n0", NodeStatus::down);
+  pass_time(34s);
+  EXPECT_EQ(replacement(), nullptr);
+  pass_time(1s);
+  EXPECT_NE(replacement(), nullptr);
+}
+
 TEST_F(SilentNode, RunsBatchWorkAgainThatItsClientHasStopped) {
   job = batch(1);
   disconnect().stop_on_client_after = 25s;
