@@ -13,8 +13,10 @@ namespace {
 
 namespace text = model::deployment_text;
 
+// A client gives no verdict on an allocation that failed while an in-place update took it into the deployment.
 std::optional<bool> health_of(const model::Allocation& alloc) {
-  return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
+  if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
+  return alloc.client_status == model::ClientStatus::failed ? std::optional(false) : std::nullopt;
 }
 
 bool has_restarted(const model::Allocation& alloc) {
@@ -60,9 +62,10 @@ void Deployments::applied(Now now, const state::Command&, const state::Applied& 
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
     if (row.table != state::Table::allocs || setbacks_.empty()) continue;
-    // The end or the return of a healthy allocation does not change the deployment's row.
+    // The end or the return of a healthy allocation does not change the deployment's row, nor does a failure without
+    // a verdict.
     const auto alloc = leader_.state().alloc(row.key);
-    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && scheduler::was_healthy(*alloc))
+    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && health_of(*alloc).has_value())
       look_at(alloc->deployment_id, now.instant + gathering_window);
   }
 }

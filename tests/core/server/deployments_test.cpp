@@ -115,6 +115,23 @@ TEST_F(DeploymentWatcher, LetsTheUpdateGoOnWhenAHealthyAllocationHasRestarted) {
   }
 }
 
+TEST_F(DeploymentWatcher, ReplacesAnAllocationThatFailedWhileItWasUpdatedInPlace) {
+  deploy(service(1, "a"));
+  const std::string first = of_release("a").at(0)->id;
+  model::Job job = with_deadline(service(1, "a"));
+  job.priority = 20;
+  const model::Evaluation eval = world.submit(job);
+  const model::Plan plan = world.plan(eval).plan;
+  ASSERT_EQ(plan.placements.at(0).id, first);
+  world.report(first, model::ClientStatus::failed);
+  state::ApplyPlanResult command{eval.id, plan.job, {}, plan.placements, {}, world.now};
+  command.deployment = plan.deployment;
+  world.apply(command);
+  touch(state::Table::deployments, deployment().id);
+  watch(1min);
+  EXPECT_NE(world.state.alloc(first)->next_allocation, "");
+}
+
 TEST_F(DeploymentWatcher, LeavesTheDeploymentOfAPurgedJobToTheScheduler) {
   submit(service(1, "a"));
   report_health(of_release("a").at(0)->id, false);
