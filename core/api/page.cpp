@@ -72,6 +72,15 @@ void Page::read_token(std::string token) {
     token_key_.erase(0, digits + 1);
 }
 
+std::string Page::first_id() const { return is_in_given_order() ? token_key_ : ""; }
+
+std::string Page::first_key(char separator) const {
+  const std::string_view token = token_key_;
+  const std::size_t at = token.find(separator);
+  if (!is_in_given_order() || at == std::string_view::npos) return "";
+  return state::pair_key(token.substr(0, at), token.substr(at + 1));
+}
+
 bool Page::is_visible(const model::Variable& row) {
   return spend_on_row(call_->budget) && may_use_variable(*call_, "list", row.namespace_, row.path);
 }

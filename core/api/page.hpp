@@ -65,6 +65,11 @@ class Page {
   /// An answer when the parameters make no sense.
   static std::expected<Page, Answer> of(const Call& call, Order order = Order::by_key, From from = From::any_namespace);
 
+  /// Where a walk of the state may begin, because the page has no row before it: for rows that are offered by id, and
+  /// for those by namespace and id, with `separator` between the two in the token. Empty: at the first row.
+  std::string first_id() const;
+  std::string first_key(char separator = '.') const;
+
   /// Offers a row of the state; all come in the order of their keys. One that the caller has no right to see is left
   /// out here, whatever the route has checked. The row and the shapes have to last until answer(). False: no further
   /// row can change the answer.

@@ -50,13 +50,15 @@ Ref<model::Allocation> State::alloc(std::string_view id) const {
   return cold != nullptr ? unpacked_.alloc_at(*cold->job, cold->row) : nullptr;
 }
 
-void State::jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {
+void State::jobs_from(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit,
+                      std::string_view from) const {
   for_each_of_both(
       tables_.rows<Jobs>(), tables_.cold().jobs(), namespace_ == "*" ? "" : job_key(namespace_, id_prefix),
       [&](const auto& hot) { return !second_of(hot.key).starts_with(id_prefix) || visit(hot.value.value); },
       [&](const auto& cold) {
         return !second_of(cold.key).starts_with(id_prefix) || visit(unpacked_.job(*cold.value));
-      });
+      },
+      from);
 }
 
 void State::hot_jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {

@@ -54,8 +54,8 @@ Ref<model::Deployment> State::deployment(std::string_view id) const {
   return find_row(tables_.rows<Deployments>(), id);
 }
 
-void State::nodes(std::string_view id_prefix, const Visit<model::Node>& visit) const {
-  for_each_prefixed(tables_.rows<Nodes>(), id_prefix, visit_row<model::Node>(visit));
+void State::nodes_from(std::string_view id_prefix, const Visit<model::Node>& visit, std::string_view from) const {
+  for_each_prefixed(tables_.rows<Nodes>(), id_prefix, visit_row<model::Node>(visit), from);
 }
 
 void State::allocs_of_service(std::string_view namespace_, std::string_view name,

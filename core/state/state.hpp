@@ -106,11 +106,17 @@ class State {
   Ref<model::DynamicHostVolume> host_volume_on(std::string_view node_id, std::string_view name) const;
 
   /// Visitors return false to stop. Order: by id (jobs: by namespace, then id; versions: newest first).
+  /// A walk with `from` begins at that key of its table: an id, or the pair_key() of namespace and id.
   template <class T>
   using Visit = base::FunctionRef<bool(const Ref<T>&)>;
-  void nodes(std::string_view id_prefix, const Visit<model::Node>& visit) const;
+  void nodes(std::string_view id_prefix, const Visit<model::Node>& visit) const { nodes_from(id_prefix, visit, {}); }
+  void nodes_from(std::string_view id_prefix, const Visit<model::Node>& visit, std::string_view from) const;
   /// `namespace_` "*" is every namespace.
-  void jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const;
+  void jobs(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit) const {
+    jobs_from(namespace_, id_prefix, visit, {});
+  }
+  void jobs_from(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit,
+                 std::string_view from) const;
   void job_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const;
   void evals(std::string_view id_prefix, const Visit<model::Evaluation>& visit) const;
   void evals_of_job(std::string_view namespace_, std::string_view job_id, const Visit<model::Evaluation>& visit) const;
@@ -156,8 +162,8 @@ class State {
   }
   /// Calls visit(row) for the rows of a plain table whose keys begin so, in order, until it returns false.
   template <class PlainTable, class Visit>
-  void rows(std::string_view key_prefix, Visit&& visit) const {
-    for_each_prefixed(always_hot<PlainTable>(), key_prefix, [&](const auto& row) { return visit(row.value); });
+  void rows(std::string_view key_prefix, Visit&& visit, std::string_view from = {}) const {
+    for_each_prefixed(always_hot<PlainTable>(), key_prefix, [&](const auto& row) { return visit(row.value); }, from);
   }
   /// When a periodic job was launched last; null when it never was.
   Ref<model::PeriodicLaunch> periodic_launch(std::string_view namespace_, std::string_view job_id) const;

@@ -234,8 +234,8 @@ void Tables::erase(std::string_view key) {
 
 /// Calls visit(value of the map) for all keys with a prefix, in order, until it returns false.
 template <class Map, class Visit>
-void for_each_prefixed(const Map& map, std::string_view prefix, Visit&& visit) {
-  map.for_each_from(prefix, [&](const std::string& key, const auto& value) {
+void for_each_prefixed(const Map& map, std::string_view prefix, Visit&& visit, std::string_view from = {}) {
+  map.for_each_from(std::max(prefix, from), [&](const std::string& key, const auto& value) {
     return std::string_view(key).starts_with(prefix) && visit(value);
   });
 }
@@ -243,9 +243,9 @@ void for_each_prefixed(const Map& map, std::string_view prefix, Visit&& visit) {
 /// The same over two maps that have no key in common. The visitors get whole entries.
 template <class Hot, class Cold, class VisitHot, class VisitCold>
 bool for_each_of_both(const Hot& hot, const Cold& cold, std::string_view prefix, VisitHot&& visit_hot,
-                      VisitCold&& visit_cold) {
-  auto a = hot.lower_bound(prefix);
-  auto b = cold.lower_bound(prefix);
+                      VisitCold&& visit_cold, std::string_view from = {}) {
+  auto a = hot.lower_bound(std::max(prefix, from));
+  auto b = cold.lower_bound(std::max(prefix, from));
   for (;;) {
     const bool has_a = !a.at_end() && a->key.starts_with(prefix);
     const bool has_b = !b.at_end() && b->key.starts_with(prefix);

@@ -41,7 +41,8 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
     const bool of_all = namespace_ == "*";
     std::string_view seen;  // jobs come by namespace
     const describe::JsonShape* filtered = &shown;
-    const auto walk = [&](const auto& offer) { state.jobs(namespace_, call.query.get("prefix"), offer); };
+    const std::string from = of_all ? page->first_key() : state::job_key(namespace_, page->first_id());
+    const auto walk = [&](const auto& offer) { state.jobs_from(namespace_, call.query.get("prefix"), offer, from); };
     read_ahead<model::Job>(walk, [&](const model::Job& job) {
       if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
       // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.

@@ -44,10 +44,13 @@ Outcome list_nodes(Call& call, const std::string& wanted, std::string_view pool)
   const bool resources = call.query.flag("resources");
   const bool os = call.query.flag("os");
   return read(call, call.state().table_index(Table::nodes), {prefix(watch::node(wanted))}, [&] {
-    call.state().nodes(wanted, [&](const auto& node) {
-      if (pool != model::pool_of_all && model::pool_named(node->node_pool) != pool) return true;
-      return page->add(*node, node->id, node->create_index, {node_stub_shape(resources, os), node_shape()});
-    });
+    call.state().nodes_from(
+        wanted,
+        [&](const auto& node) {
+          if (pool != model::pool_of_all && model::pool_named(node->node_pool) != pool) return true;
+          return page->add(*node, node->id, node->create_index, {node_stub_shape(resources, os), node_shape()});
+        },
+        page->first_id());
     return page->answer(call);
   });
 }

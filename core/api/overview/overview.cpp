@@ -184,13 +184,15 @@ Outcome jobs_health(Call& call) {
   if (!page) return page.error();
   const JobSelection selection(call);
   return read_whole_state(call, [&](std::uint64_t /*index*/) {
-    call.state().jobs(call.namespace_(), selection.id_prefix(), [&](const state::Ref<model::Job>& job) {
-      // The separator sorts before every character of a namespace's name, so keys are in the order of the table.
-      if (call.is_listed(job->namespace_) && selection.contains(*job))
-        page->add(*job, job->namespace_ + "," + job->id, job->create_index,
-                  [&call, job] { return job_health_json(call, *job); });
-      return !call.budget.is_used_up();
-    });
+    call.state().jobs_from(
+        call.namespace_(), selection.id_prefix(),
+        [&](const state::Ref<model::Job>& job) {
+          // The separator sorts before every character of a namespace's name, so keys are in the order of the table.
+          if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
+          return page->add(*job, job->namespace_ + "," + job->id, job->create_index,
+                           [&call, job] { return job_health_json(call, *job); });
+        },
+        page->first_key(','));
     return page->answer(call);
   });
 }

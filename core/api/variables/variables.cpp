@@ -92,11 +92,14 @@ Outcome variables_list(Call& call) {
   const std::string prefix = call.query.get("prefix");
   return read(call, call.state().table_index(Table::variables), {everything(Table::variables)}, [&] {
     const std::string rows = wanted == "*" ? "" : state::pair_key(wanted, prefix);
-    call.state().rows<Variables>(rows, [&](const auto& variable) {
-      if (!variable->path.starts_with(prefix)) return true;
-      return page->add(*variable, {variable->namespace_, variable->path}, variable->create_index,
-                       [variable] { return json::value(variable_stub(*variable)); });
-    });
+    call.state().rows<Variables>(
+        rows,
+        [&](const auto& variable) {
+          if (!variable->path.starts_with(prefix)) return true;
+          return page->add(*variable, {variable->namespace_, variable->path}, variable->create_index,
+                           [variable] { return json::value(variable_stub(*variable)); });
+        },
+        page->first_key());
     return page->answer(call);
   });
 }

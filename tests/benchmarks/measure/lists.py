@@ -23,6 +23,7 @@ JOBS = 10_000
 WATCHERS = 30
 WRITES = 30
 ROUNDS = 5
+PAGE_ROUNDS = 101  # a page takes less than a millisecond
 FILTER = urllib.parse.quote('Name contains "77"')
 
 WRITE = Figure(f"a write while {WATCHERS} blocking queries watch a list of {WATCHED_JOBS:,} jobs, mean", "ms")
@@ -140,7 +141,7 @@ def watched_writes(agent: agents.Agent, numbers: range, gzip: bool, health: Heal
 def median_time(connection: Connection, path: str, rows: int) -> float:
     if (found := len(connection.get(path))) != rows:
         raise Failed(f"{path} lists {found} jobs, wanted {rows}")
-    return statistics.median(connection.milliseconds("GET", path) for _ in range(ROUNDS))
+    return statistics.median(connection.milliseconds("GET", path) for _ in range(PAGE_ROUNDS if rows <= 20 else ROUNDS))
 
 
 def measure_one(program: str, folder: str) -> Figures:

@@ -71,6 +71,23 @@ TEST(Growth, CostGrowsNoFasterThanTheRequest) {
   }
 }
 
+TEST(Growth, APageByKeyCostsNothingForTheRowsBeforeIt) {
+  Cluster cluster(200);
+  for (const std::string list :
+       {"/v1/jobs?", "/v1/jobs?namespace=*&", "/v1/jobs/health?", "/v1/nodes?", "/v1/vars?namespace=*&"}) {
+    const auto get = [&](const std::string& query) {
+      Request request = cluster.request_of({.route = "GET /v1/jobs"}, 0);
+      request.target = list + query;
+      return cluster.serve(std::move(request));
+    };
+    const auto page_after = [&](int rows) {
+      const std::string token = get(fmt::format("per_page={}", rows)).answer.headers.at("X-Nomad-NextToken");
+      return get("per_page=2&next_token=" + token).spent.steps;
+    };
+    EXPECT_LE(page_after(190), page_after(10) + 100) << list;
+  }
+}
+
 TEST(Growth, CostGrowsNoFasterThanTheState) {
   const Cluster usual(usual_rows * size_factor);
   const Cluster tenfold(10 * usual_rows * size_factor);
