@@ -128,10 +128,13 @@ class SystemSurvey {
   }
 
   /// A failure frees resources, and that wakes the job's blocked evaluation. If it replaced what has failed since it
-  /// was created, a task that cannot start would be placed in a loop.
-  bool is_postponed(const model::Allocation* last) const {
-    return last != nullptr && eval_.status == model::EvalStatus::blocked && !last->server_terminal() &&
-           last->client_terminal() && last->modify_index > eval_.create_index && !is_older(*last, job_);
+  /// was created, a task that cannot start would be placed in a loop. The same goes for the steps of a deployment
+  /// that is about other groups.
+  bool is_postponed(const model::TaskGroup& group, const model::Allocation* last) const {
+    if (last == nullptr || last->server_terminal() || !last->client_terminal() || is_older(*last, job_)) return false;
+    if (eval_.status == model::EvalStatus::blocked) return last->modify_index > eval_.create_index;
+    const bool is_rolled_out = group.update && group.update->max_parallel > 0;
+    return eval_.triggered_by == model::EvalTrigger::deployment_watcher && !is_rolled_out;
   }
 
   void find_vacancies(Group& group) {
@@ -140,7 +143,7 @@ class SystemSurvey {
       group.found.has_feasible_node = true;
       const Place& place = group.places[slot];
       if (place.is_taken || place.is_done) continue;
-      if (is_postponed(place.last))
+      if (is_postponed(*group.spec, place.last))
         group.found.postponed.push_back(place.last);
       else if (pass_.cluster().volumes().has_plugins(*group.spec, pass_.cluster().node(slot)))
         group.found.vacancies.push_back({slot, place.last});

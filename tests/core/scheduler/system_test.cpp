@@ -241,6 +241,16 @@ TEST_F(OnAllNodes, ABlockedEvaluationDoesNotReplaceWhatFailsWhileItWaits) {
   EXPECT_EQ(on("n0")->previous_allocation, first->id);
 }
 
+TEST_F(OnAllNodes, AStepOfADeploymentDoesNotReplaceWhatFailsOutsideIt) {
+  world.add_nodes(1);
+  world.run(version("1", 0));
+  world.report(on("n0")->id, ClientStatus::failed);
+  world.process(world.new_eval("logs", model::EvalTrigger::deployment_watcher));
+  EXPECT_EQ(on("n0"), nullptr);
+  world.process(world.new_eval("logs", model::EvalTrigger::job_register));
+  EXPECT_NE(on("n0"), nullptr);
+}
+
 TEST_F(OnAllNodes, ASuccessorNamesTheAllocationThatIsStillStopping) {
   run_first(1, version("1"));
   const Alloc first = on("n0");
