@@ -47,7 +47,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
     core/api/costs.cpp core/api/query.cpp core/base/utf8.cpp)
   set(parser_cron core/cron/cron.cpp core/cron/zone.cpp core/cron/zones.cpp)
   set(parser_record io-real/host/task_record.cpp)
-  set(parser_archive core/server/archive.cpp core/server/entries.cpp core/server/snapshots.cpp core/server/tar.cpp
+  set(parser_archive core/server/archive.cpp core/server/archive_files.cpp core/server/entries.cpp core/server/snapshots.cpp core/server/tar.cpp
     core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp)
   file(GLOB_RECURSE parser_template RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/core/template/*.cpp)
   list(APPEND parser_template core/base/base64.cpp core/base/utf8.cpp)
