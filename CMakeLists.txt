@@ -108,7 +108,7 @@ add_compile_definitions(BOOST_CONTAINER_DYN_LINK BOOST_CONTAINER_NO_LIB BOOST_JS
 
 # Folders that hold no CMakeLists.txt yet are left out, so that each can be built as it arrives.
 set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/jobspec core/wire core/storage core/raft core/gossip
-  core/state core/keyring core/scheduler core/server core/drivers core/client core/api core/agent io-real io-sim agent simulator)
+  core/state core/keyring core/scheduler core/server core/migration core/drivers core/client core/api core/agent io-real io-sim agent simulator)
 foreach(folder IN LISTS folders)
   if(EXISTS ${PROJECT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
@@ -126,7 +126,7 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl
-    core/jobspec core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
+    core/jobspec core/migration core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
     io-real/net/http io-real/outgoing simulator/debug simulator/generated simulator/report simulator/shards)
   list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)
@@ -148,7 +148,7 @@ endif()
 # optimised there, which more than halves Clang's time for it.
 if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_COVERAGE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl core/jobspec
-    core/telemetry core/template core/vault core/wire/csi io-real)
+    core/migration core/telemetry core/template core/vault core/wire/csi io-real)
   list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O0)

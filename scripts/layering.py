@@ -34,6 +34,8 @@ ALLOWED = {
     "core/scheduler": ["core/describe", "core/model", "core/state"],
     "core/server": ["core/cron", "core/crypto", "core/describe", "core/gossip", "core/keyring", "core/model", "core/raft", "core/scheduler", "core/state",
                     "core/storage", "core/wire", "core/world"],
+    "core/migration": ["core/acl", "core/crypto", "core/describe", "core/jobspec", "core/keyring", "core/model", "core/server",
+                       "core/state", "core/wire/serf"],
     "core/drivers": ["core/describe", "core/model", "core/world"],
     "core/client": ["core/artifact", "core/consul", "core/crypto", "core/describe", "core/drivers", "core/model", "core/parts", "core/template", "core/vault", "core/wire", "core/world"],
     "core/api": ["core/acl", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model", "core/scheduler", "core/server",

@@ -1,0 +1,231 @@
+#include "core/migration/read.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "core/acl/policy.hpp"
+#include "core/base/utf8.hpp"
+#include "core/jobspec/nomad_form.hpp"
+#include "core/migration/go_struct.hpp"
+#include "core/migration/msgpack_tree.hpp"
+#include "core/migration/record_kinds.hpp"
+#include "core/migration/wrapped_keys.hpp"
+#include "core/server/row_limits.hpp"
+#include "core/state/restore.hpp"
+
+namespace core::migration {
+namespace {
+
+namespace json = boost::json;
+using Read = std::expected<void, std::string>;
+
+constexpr std::size_t memory_a_byte = 16;  // real archives need less than 2
+constexpr std::size_t least_memory = std::size_t{1} << 20;
+constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
+// Nomad computes these from other fields, or has dropped them itself.
+constexpr std::array<std::string_view, 4> derived_fields{".Hash", ".RulesJSON", "Service.Namespace", ".Allocations"};
+
+/// "Job billing/ledger"
+std::string title_of(const RecordKind& kind, const json::value& tree) {
+  const std::string_view in = string_of(tree, "Namespace");
+  for (const char* const key : {"AccessorID", "Path", "ID", "JobID", "KeyID", "Name"})
+    if (const std::string_view name = string_of(tree, key); !name.empty())
+      return base::valid_utf8(
+          fmt::format("{} {}{}{}", kind.name, in.substr(0, 128), in.empty() ? "" : "/", name.substr(0, 256)));
+  return std::string(kind.name);
+}
+
+state::Ref<model::Job> imported(const model::Job& stored) {
+  model::Job job = jobspec::in_own_form(stored);
+  job.consul_token.clear();
+  job.vault_token.clear();
+  if (job.version_tag) job.version_tag->kept = true;
+  return std::make_shared<const model::Job>(std::move(job));
+}
+
+class StateReader {
+ public:
+  explicit StateReader(const server::ArchiveFiles& files)
+      : in_(files.state), reading_{least_memory + memory_a_byte * files.state.size()} {
+    head_.index = std::max<std::uint64_t>(files.meta.index, 1);
+  }
+
+  std::expected<NomadState, std::string> run() && {
+    read_tree(in_);  // the header, which is empty
+    for (std::size_t number = 1; in_.ok() && !in_.rest().empty(); ++number) {
+      const std::size_t begins = in_.offset();
+      const std::uint64_t type = in_.read_uint(0x7f);
+      json::value tree = read_tree(in_);
+      if (!in_.ok()) break;
+      ++tallies_[type].count;
+      tallies_[type].bytes += in_.offset() - begins;
+      if (const Read read = take(type, tree); !read)
+        return std::unexpected(fmt::format("state.bin: record {} at byte {}: {}", number, begins, read.error()));
+    }
+    if (!in_.ok()) return std::unexpected("state.bin: " + wire::serf::describe(*in_.error()));
+    if (head_.index > highest_index) return std::unexpected("its index is beyond what a log can reach");
+    return finish();
+  }
+
+ private:
+  Read take(std::uint64_t type, json::value& tree) {
+    if (type > last_open_record) return {};
+    const RecordKind* const kind = kind_of_type(type == root_key_meta_record ? std::uint64_t{root_key_record} : type);
+    if (kind == nullptr) return std::unexpected(fmt::format("Nomad 1.9 to 2.0 have no records of type {}", type));
+    if (type == index_record) take_index(tree);
+    if (type == cluster_record) head_.cluster_id = string_of(tree, "ClusterID");
+    if (kind->record.empty()) return {};
+    if (!tree.is_object()) return std::unexpected(fmt::format("{}: wanted a map", kind->name));
+    const std::string title = title_of(*kind, tree);
+    const Read read = take_row(*kind, title, tree);
+    return read ? read : std::unexpected(title + ": " + read.error());
+  }
+
+  void take_index(const json::value& tree) {
+    const json::value& value = member_of(tree, "Value");
+    const std::uint64_t index = value.is_int64() ? std::max<std::int64_t>(value.get_int64(), 0) : 0;
+    head_.index = std::max(head_.index, index);
+    if (string_of(tree, "Key") == "acl_token_bootstrap") bootstrap_index_ = index;
+  }
+
+  Read take_row(const RecordKind& kind, const std::string& title, json::value& tree) {
+    if (title == kind.name && kind.record != "SchedulerConfigRecord") return std::unexpected("it has no ID");
+    if (kind.to_ours != nullptr) kind.to_ours(tree.get_object());
+    const auto job = kind.type == alloc_record ? take_job_of(tree.get_object()) : 0;
+    if (!job) return std::unexpected(job.error());
+    state::SnapshotEntry entry;
+    const auto [holder, at] = make_record(kind, entry);
+    reading_.unknown.clear();
+    if (Read read = read_go(holder, tree, at, reading_); !read) return read;
+    if (auto* const alloc = std::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
+    if (!kind.is_history) note_unknown_fields(title);
+    std::string why_not = complete(entry.record, tree);
+    if (why_not.empty()) why_not = server::refusal_of_rows(state::PutRows{{entry}, {}});
+    if (why_not.empty())
+      records_.push_back(std::move(entry.record));
+    else
+      out_.left_behind.push_back(title + ": " + why_not);
+    return {};
+  }
+
+  /// Takes the job out of an allocation, and gives its number. Many allocations have the same, which is read once.
+  std::expected<std::uint64_t, std::string> take_job_of(json::object& alloc) {
+    const json::value tree = std::move(alloc["Job"]);
+    alloc.erase("Job");
+    if (tree.is_null()) return 0;
+    std::string key;
+    for (const char* const part : {"Namespace", "ID", "CreateIndex", "Version", "JobModifyIndex"})
+      key += json::serialize(member_of(tree, part)) + ' ';
+    if (const auto known = job_numbers_.find(key); known != job_numbers_.end()) return known->second;
+    model::Job job;
+    if (const Read read = read_go(describe::type_of<model::Job>(), tree, &job, reading_); !read)
+      return std::unexpected("Job." + read.error());
+    const state::EmbeddedJob record{imported(job)};
+    // The job's own record tells that it is too large.
+    if (!server::refusal_of_rows(state::PutRows{{{record}}, {}}).empty()) return job_numbers_[key] = 0;
+    records_.emplace_back(record);
+    return job_numbers_[key] = ++embedded_jobs_;
+  }
+
+  void note_unknown_fields(const std::string& title) {
+    for (const std::string& field : reading_.unknown)
+      if (std::ranges::none_of(derived_fields, [&](std::string_view derived) { return field.ends_with(derived); }))
+        out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
+  }
+
+  /// What differs beyond the shape. Gives the reason why the row cannot be held, or "".
+  std::string complete(state::Record& record, const json::value& tree) {
+    if (auto* const current = std::get_if<state::JobRecord>(&record)) current->job = imported(*current->job);
+    if (auto* const version = std::get_if<state::JobVersionRecord>(&record)) version->job = imported(*version->job);
+    if (auto* const scaled = std::get_if<state::ScalingEventsRecord>(&record))
+      scaled->events = std::make_shared<const model::JobScalingEvents>(server::shortened(*scaled->events));
+    if (const auto* const policy = std::get_if<state::AclPolicyRecord>(&record))
+      if (const auto rules = acl::parse(policy->policy->rules); !rules) return rules.error();
+    if (auto* const root = std::get_if<state::RootKeyRecord>(&record)) {
+      auto key = std::make_shared<model::RootKey>(*root->key);
+      if (const Read read = unwrap_into(*key, member_of(tree, "WrappedKeys")); !read) return read.error();
+      // Nomad treats such a key as inactive, and our leader would delete it.
+      if (key->state == model::RootKeyState::deprecated) key->state = model::RootKeyState::inactive;
+      root->key = std::move(key);
+    }
+    return "";
+  }
+
+  /// Adds the head and the records for which `is_wanted` holds.
+  std::expected<state::State, std::string> state_of(bool (*is_wanted)(const state::Record&)) const {
+    state::Restore restore;
+    if (const Read added = restore.add(head_); !added) return std::unexpected(added.error());
+    for (const state::Record& record : records_)
+      if (const Read added = is_wanted(record) ? restore.add(record) : Read(); !added)
+        return std::unexpected(added.error());
+    return std::move(restore).finish();
+  }
+
+  // Our seal covers the variable's namespace and path, too. False: it is left behind.
+  bool reseal(const state::State& keys, state::VariableRecord& record) {
+    auto variable = std::make_shared<model::Variable>(*record.variable);
+    const auto key = keys.row<state::RootKeys>(variable->key_id);
+    const auto items = key != nullptr ? open_as_nomad(*key, variable->data) : std::nullopt;
+    if (items && keyring::seal_items(keys, *items, rng_, *variable)) {
+      record.variable = std::move(variable);
+      return true;
+    }
+    out_.left_behind.push_back(base::valid_utf8(fmt::format(
+        "Variables {}/{}: {}", variable->namespace_, variable->path,
+        key != nullptr && !items ? "it is damaged" : "its root key, or the active one, cannot be imported")));
+    return false;
+  }
+
+  void note_tallies() {
+    for (auto& [type, tally] : tallies_) {
+      const RecordKind* const kind = kind_of_type(type);
+      tally.name = kind != nullptr ? std::string(kind->name) : fmt::format("Enterprise type {}", type);
+      const std::string_view loss = kind != nullptr ? kind->loss : "only Nomad Enterprise has such records";
+      if (!loss.empty()) out_.left_behind.push_back(fmt::format("{} ({}): {}", tally.name, tally.count, loss));
+      out_.tallies.push_back(tally);
+    }
+  }
+
+  std::expected<NomadState, std::string> finish() {
+    head_.table_indexes.assign(state::table_count, head_.index);
+    head_.table_indexes[static_cast<std::size_t>(state::Table::acl_bootstrap)] = bootstrap_index_;
+    const auto keys =
+        state_of([](const state::Record& record) { return std::holds_alternative<state::RootKeyRecord>(record); });
+    if (!keys) return std::unexpected(keys.error());
+    std::vector<state::Record> kept;
+    for (state::Record& record : records_)
+      if (auto* const variable = std::get_if<state::VariableRecord>(&record); !variable || reseal(*keys, *variable))
+        kept.push_back(std::move(record));
+    records_ = std::move(kept);
+    auto all = state_of([](const state::Record&) { return true; });
+    if (!all) return std::unexpected(all.error());
+    out_.state = std::move(*all);
+    note_tallies();
+    return std::move(out_);
+  }
+
+  wire::serf::Reader in_;
+  GoReading reading_;
+  Rng rng_{1};  // a nonce is made of the key, the variable's place and its text as well
+  state::SnapshotHead head_;
+  std::uint64_t bootstrap_index_ = 0;
+  std::vector<state::Record> records_;
+  std::map<std::string, std::uint64_t> job_numbers_;
+  std::uint64_t embedded_jobs_ = 0;
+  std::map<std::uint64_t, Tally> tallies_;
+  NomadState out_;
+};
+
+}  // namespace
+
+std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files) {
+  return StateReader(files).run();
+}
+
+}  // namespace core::migration

@@ -1,0 +1,36 @@
+// Reads the state in an archive of HashiCorp's Nomad, 1.9 to 2.0.
+//
+//   auto files = server::unpack_files(bytes);
+//   if (files && files->is_of_nomad) auto read = read_nomad_state(*files);
+#pragma once
+
+#include <cstddef>
+#include <expected>
+#include <string>
+#include <vector>
+
+#include "core/server/archive_files.hpp"
+#include "core/state/state.hpp"
+
+namespace core::migration {
+
+/// The records of one kind in an archive.
+struct Tally {
+  std::string name;
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+};
+
+struct NomadState {
+  /// The cluster as it was, with its nodes up and its allocations running: not yet fit to be restored. Jobs have our
+  /// completions, and keys and variables are sealed in our way.
+  state::State state;
+  /// What the archive has and the state lacks, each as "what: why".
+  std::vector<std::string> left_behind;
+  std::vector<Tally> tallies;  // by Nomad's names, in the order of their type bytes
+};
+
+/// The error names the record that cannot be read. Memory is bounded by a multiple of the size of state.bin.
+std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files);
+
+}  // namespace core::migration

@@ -1,0 +1,52 @@
+// The records of Nomad's snapshots, a row each: what they are called, which record of ours holds the same, and how the
+// two differ in shape.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include <boost/json/object.hpp>
+
+#include "core/state/record.hpp"
+
+namespace core::migration {
+
+/// The type bytes that need code of their own.
+enum NomadRecord : std::uint8_t {
+  index_record = 2,
+  alloc_record = 4,
+  cluster_record = 14,
+  scaling_policy_record = 16,
+  root_key_meta_record = 24,
+  root_key_record = 30,
+  last_open_record = 64,  // higher ones are Nomad Enterprise's
+};
+
+struct RecordKind {
+  std::uint8_t type;
+  std::string_view name;      // as Nomad's `operator snapshot inspect` prints it
+  std::string_view table{};   // Nomad's, whose index an export sets
+  std::string_view record{};  // ours; empty: we derive it, or have no use for it
+  bool is_history = false;    // nobody misses its fields that we lack
+  void (*to_ours)(boost::json::object&){};
+  void (*to_nomad)(boost::json::object&){};
+  std::string_view loss{};  // what it means that we cannot hold such records
+};
+
+std::span<const RecordKind> record_kinds();
+/// Null: Nomad's open edition has no such record.
+const RecordKind* kind_of_type(std::uint64_t type);
+/// Null: Nomad has no such record.
+const RecordKind* kind_of_record(const state::Record& record);
+
+/// The row in a record of a plain table.
+struct RowAt {
+  const describe::Type& type;
+  const void* at;
+};
+RowAt row_in(const state::Record& record);
+/// Makes `entry` the record of that kind, without a row. Gives the member that holds the row.
+std::pair<const describe::Type&, void*> make_record(const RecordKind& kind, state::SnapshotEntry& entry);
+
+}  // namespace core::migration
