@@ -1,0 +1,23 @@
+variable "journal" {
+  default = "/var/lib/shop/journal"
+}
+
+job "convert" {
+  type = "batch"
+  parameterized {
+    payload = "optional"
+  }
+  group "work" {
+    task "main" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "echo $NOMAD_JOB_ID >> ${var.journal}"]
+      }
+      resources {
+        cpu    = 20
+        memory = 16
+      }
+    }
+  }
+}
