@@ -133,7 +133,6 @@ void canonicalize_group(model::TaskGroup& group, const model::Job& job) {
   if (!group.restart_policy) group.restart_policy = default_restart(job.type);
   if (!group.reschedule_policy) group.reschedule_policy = default_reschedule(job.type);
   if (!group.ephemeral_disk) group.ephemeral_disk.emplace();
-  if (group.ephemeral_disk->migrate) group.ephemeral_disk->sticky = true;
   for (model::NetworkResource& network : group.networks) canonicalize_network(network);
   for (model::Service& service : group.services) {
     canonicalize_service(service, {job.name, group.name, {}});

@@ -143,7 +143,11 @@ void to_own_form(model::ScalingPolicy& policy) {
   null_if_empty(policy.policy);
 }
 
-void to_own_form(model::Task& task) {
+void to_own_form(model::Task& task, const model::Job& job) {
+  if (task.resources) task.resources->disk_mb = 0;
+  if (task.vault && task.vault->change_mode != "signal" && task.vault->change_signal == "SIGHUP")
+    task.vault->change_signal.clear();
+  if (task.vault && task.vault->namespace_ == job.vault_namespace) task.vault->namespace_.clear();
   for (model::Service& service : task.services) to_own_form(service, task.name);
   for (model::ScalingPolicy& policy : task.scaling_policies) to_own_form(policy);
   for (model::Secret& secret : task.secrets) null_if_empty(secret.config);
@@ -162,6 +166,8 @@ void to_nomad_form(model::Service& service, const std::string& task) {
 void to_nomad_form(model::Task& task, const model::Job& job) {
   for (model::Service& service : task.services) to_nomad_form(service, task.name);
   if (task.vault && task.vault->namespace_.empty()) task.vault->namespace_ = job.vault_namespace;
+  if (task.vault && task.vault->change_signal.empty()) task.vault->change_signal = "SIGHUP";
+  task.resources->disk_mb = 0;
   if (!task.identity) task.identity.emplace();
   task.identity->name = "default";
   task.identity->audience = {"nomadproject.io"};
@@ -181,7 +187,7 @@ model::Job in_own_form(model::Job job) {
   }
   for (model::TaskGroup& group : job.task_groups) {
     for (model::Service& service : group.services) to_own_form(service, "");
-    for (model::Task& task : group.tasks) to_own_form(task);
+    for (model::Task& task : group.tasks) to_own_form(task, job);
     if (group.scaling) to_own_form(*group.scaling);
     if (group.disconnect && group.disconnect->replace == true) group.disconnect->replace.reset();
   }
@@ -194,6 +200,7 @@ model::Job in_own_form(model::Job job) {
 }
 
 model::Job in_nomad_form(model::Job job) {
+  canonicalize(job);
   drop_implied_constraints(job);
   if (job.update && job.update->max_parallel > 0)
     job.update = model::UpdateStrategy{.stagger = job.update->stagger, .max_parallel = job.update->max_parallel};

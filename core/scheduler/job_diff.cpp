@@ -66,8 +66,14 @@ bool same_task(const model::Task& before, const model::Task& after) {
          logs_disabled(before) == logs_disabled(after);
 }
 
+// A disk that migrates is sticky, whether or not its job says so.
+bool same_disk(std::optional<model::EphemeralDisk> before, std::optional<model::EphemeralDisk> after) {
+  if (before && after && after->migrate) before->sticky = after->sticky;
+  return equal(before, after);
+}
+
 bool same_group(const model::TaskGroup& before, const model::TaskGroup& after) {
-  return before.tasks.size() == after.tasks.size() && equal(before.ephemeral_disk, after.ephemeral_disk) &&
+  return before.tasks.size() == after.tasks.size() && same_disk(before.ephemeral_disk, after.ephemeral_disk) &&
          equal(before.networks, after.networks) && equal(before.consul, after.consul) &&
          equal(before.volumes, after.volumes) && same_connect(before.services, after.services) &&
          renders_templates(before.restart_policy) == renders_templates(after.restart_policy);
