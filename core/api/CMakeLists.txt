@@ -28,4 +28,5 @@ target_sources(core_api
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
 target_sources(core_api PRIVATE search/filter_value.cpp PUBLIC FILE_SET HEADERS FILES read_ahead.hpp search/filter_value.hpp search/row_filter.hpp)
+target_sources(core_api PRIVATE jobs/job_holds.cpp PUBLIC FILE_SET HEADERS FILES jobs/job_holds.hpp)
 add_subdirectory(volumes)

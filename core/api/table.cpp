@@ -4,6 +4,7 @@
 
 #include "core/api/agent/inspection.hpp"
 #include "core/api/catalogue.hpp"
+#include "core/api/jobs/job_holds.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
 #include "core/api/overview/routes.hpp"
@@ -49,6 +50,8 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id/dispatch", By::leader, in_namespace("dispatch-job", Of::the_body), job_dispatch},
     {Method::put, "/v1/job/:id/dispatch/payload", By::leader, in_namespace("dispatch-job"), job_dispatch_payload},
     {Method::put, "/v1/job/:id/periodic/force", By::leader, in_namespace("force-periodic-job"), job_periodic_force},
+    {Method::put, "/v1/job/:id/hold", By::leader, in_namespace("register-job"), job_hold},
+    {Method::put, "/v1/job/:id/release", By::leader, in_namespace("register-job"), job_release},
     {Method::put, "/v1/job/:id/revert", By::leader, in_namespace("revert-job", Of::the_body), job_revert},
     {Method::put, "/v1/job/:id/stable", By::leader, in_namespace("stable-job", Of::the_body), job_stable},
     {Method::put, "/v1/job/:id/versions/:tag/tag", By::leader, in_namespace("tag-job-version"), job_tag},

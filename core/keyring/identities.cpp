@@ -9,6 +9,7 @@
 #include "core/keyring/extra_claims.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/keyring/signer.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::keyring {
 namespace {
@@ -104,7 +105,7 @@ std::optional<Workload> workload_of(const state::State& state, std::string_view 
   const auto believed = believe(state, text, now);
   if (!believed) return std::nullopt;
   auto alloc = state.alloc(believed->text("nomad_allocation_id"));
-  if (alloc == nullptr || alloc->client_terminal()) return std::nullopt;
+  if (alloc == nullptr || (alloc->client_terminal() && !state::may_run_elsewhere(state, *alloc))) return std::nullopt;
   return Workload{std::move(alloc), believed->text("nomad_namespace"), believed->text("nomad_job_id"),
                   believed->text("nomad_task")};
 }

@@ -265,10 +265,11 @@ struct JobSummary {
   std::optional<JobChildrenSummary> children;
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  bool held = false;  // nothing of the job is placed or launched, whatever its version; level 3
 
   NOMAD_COMPILED_ONCE(JobSummary)
 };
-BOOST_DESCRIBE_STRUCT(JobSummary, (), (job_id, namespace_, summary, children, create_index, modify_index))
+BOOST_DESCRIBE_STRUCT(JobSummary, (), (job_id, namespace_, summary, children, create_index, modify_index, held))
 
 /// A group of a job was given another count, or an autoscaler tells why it was not.
 struct ScalingEvent {
@@ -310,6 +311,10 @@ namespace core::describe {
 template <>
 struct JsonRules<model::Job> {
   static constexpr std::array rules{JsonRule{"ui", "UI"}};
+};
+template <>
+struct JsonRules<model::JobSummary> {
+  static constexpr std::array rules{JsonRule{.field = "held", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::JobUiLink> {

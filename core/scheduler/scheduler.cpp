@@ -4,6 +4,7 @@
 
 #include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -60,6 +61,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
     FollowUps(snapshot, eval, out).cancel_unneeded();
     return out;
   }
+  if (state::is_held(snapshot, *job)) return out;
   Pass pass(snapshot, eval, *job, rng, now, config);
   pass.out().plan.job = job;
   pass.out().eval.modify_time = now.unix_ns;

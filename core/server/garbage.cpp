@@ -8,6 +8,7 @@
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::server {
 namespace {
@@ -29,9 +30,10 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
 
 bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
-/// It has ended, but the scheduler would decide differently without it.
+/// It has ended, but the scheduler would decide differently without it, or its identities are still in use.
 bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
   if (job == nullptr || job->stop) return false;
+  if (state::may_run_elsewhere(state, alloc)) return true;
   // The only record that this part of the work is done. It goes with its job, or after the next version.
   if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
   const auto deployment = state.deployment(alloc.deployment_id);

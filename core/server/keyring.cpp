@@ -6,6 +6,7 @@
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::server {
 namespace {
@@ -196,7 +197,8 @@ bool Keyring::is_needed(Now now, const model::RootKey& key) const {
   if (is_wanted_gone) return false;
   bool out = false;
   leader_.state().hot_allocs([&](const auto& alloc) {
-    out = !alloc->client_terminal() && alloc->create_index < key.modify_index;
+    const bool may_run = !alloc->client_terminal() || state::may_run_elsewhere(leader_.state(), *alloc);
+    out = may_run && alloc->create_index < key.modify_index;
     return !out;
   });
   return out;

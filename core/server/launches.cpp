@@ -7,6 +7,7 @@
 
 #include "core/cron/cron.hpp"
 #include "core/server/evaluations.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::server {
 namespace {
@@ -73,7 +74,7 @@ void Launches::take(Now now, const model::Job& job) {
     last = std::max(last, launch->launch <= now.wall + clock_tolerance ? launch->launch : now.wall);
   const auto next = next_launch(job, last, leader_.config().jobs.time_zones.get());
   const JobKey key{job.namespace_, job.id};
-  if (next && !proposing_.contains(key))
+  if (next && !proposing_.contains(key) && !state::is_held(leader_.state(), job))
     due_.insert_or_assign(key, *next);
   else
     forget(key);
@@ -92,6 +93,7 @@ void Launches::applied(Now now, const state::Command& command, const state::Appl
   if (const auto* job = std::get_if<state::RegisterJob>(&command)) changed(job->job.namespace_, job->job.id);
   if (const auto* job = std::get_if<state::DeregisterJob>(&command)) changed(job->namespace_, job->job_id);
   if (const auto* job = std::get_if<state::LaunchJob>(&command)) changed(job->namespace_, job->job_id);
+  if (const auto* job = std::get_if<state::HoldJob>(&command)) changed(job->namespace_, job->job_id);
 }
 
 void Launches::plan_next_look(Now now) {

@@ -100,7 +100,7 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
           evaluate_stranded(now, {what.node_id}, what.evals, effects);
           capacity_changed(now, what.node_id);
         } else if constexpr (std::same_as<T, state::UpdateDeployment> || std::same_as<T, state::PromoteDeployment> ||
-                             std::same_as<T, state::LaunchJob>) {
+                             std::same_as<T, state::LaunchJob> || std::same_as<T, state::HoldJob>) {
           if (what.eval) take(now, {*what.eval}, effects);
           if constexpr (std::same_as<T, state::UpdateDeployment>)
             // While it is paused, repairs use the old version, which may have room where the new one had none.

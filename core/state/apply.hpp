@@ -78,6 +78,10 @@ class Apply {
   /// Erases the claims under a key prefix for which `is_meant` holds, and returns how many they were.
   std::size_t erase_claims(std::string_view prefix, const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
 
+  // holds.cpp
+  Error on(const HoldJob& command);
+  Error check_is_not_held(std::string_view namespace_, std::string_view job_id) const;
+
   // jobs.cpp
   Error on(const RegisterJob& command);
   Error on(const DeregisterJob& command);

@@ -204,6 +204,16 @@ struct LaunchJob {
   std::optional<model::Evaluation> eval;
   WallTime time;
 };
+/// Holds a job that has no running allocations, or releases it. A periodic job that is released is launched next for
+/// the first time after `launched_until`. Changes nothing where the job is already as it is wanted.
+struct HoldJob {
+  std::string namespace_;
+  std::string job_id;
+  bool held = false;
+  WallTime launched_until{};
+  std::optional<model::Evaluation> eval{};
+  WallTime time;
+};
 /// How the schedulers are to work from now on. `enforce_index` as above.
 struct SetSchedulerConfig {
   model::SchedulerConfig config;  // its indexes do not count
@@ -268,6 +278,7 @@ BOOST_DESCRIBE_STRUCT(SetJobStability, (), (namespace_, job_id, version, stable,
 BOOST_DESCRIBE_STRUCT(TagJobVersion, (), (namespace_, job_id, version, tag, time))
 BOOST_DESCRIBE_STRUCT(DrainNode, (), (node_id, drain, mark_eligible, complete, meta, event, evals, time))
 BOOST_DESCRIBE_STRUCT(LaunchJob, (), (namespace_, job_id, launch, child, eval, time))
+BOOST_DESCRIBE_STRUCT(HoldJob, (), (namespace_, job_id, held, launched_until, eval, time))
 BOOST_DESCRIBE_STRUCT(SetSchedulerConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(PutNodePool, (), (pool, time))
 BOOST_DESCRIBE_STRUCT(DeleteNodePool, (), (name, time))
@@ -283,7 +294,7 @@ struct CommandKinds
                          UpdateDeployment, PromoteDeployment, SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig,
                          TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows, BootstrapAcl, ChangeVariable,
                          PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume,
-                         ChangeCsiClaim> {};
+                         ChangeCsiClaim, HoldJob> {};
 using Command = base::Variant<CommandKinds, base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.

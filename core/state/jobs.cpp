@@ -117,6 +117,7 @@ void Apply::register_job(const model::Job& job, std::vector<model::Evaluation>& 
 Apply::Error Apply::on(const LaunchJob& command) {
   const std::string key = job_key(command.namespace_, command.job_id);
   if (!tables_.rows<Jobs>().contains(key)) return fmt::format("job \"{}\" does not exist", command.job_id);
+  if (auto error = check_is_not_held(command.namespace_, command.job_id); !error.empty()) return error;
   std::vector<model::Evaluation> evals;
   if (command.eval) evals.push_back(*command.eval);
   if (auto error = check_evals(evals); !error.empty()) return error;
@@ -235,7 +236,11 @@ void Apply::settle_job_status(const std::string& key, bool eval_deleted) {
   const auto* row = tables_.rows<Jobs>().find(key);
   if (row == nullptr) return;
   const Ref<model::Job> before = row->value;
-  const auto status = status_of(*before, tables_.job_use(key), eval_deleted);
+  auto status = status_of(*before, tables_.job_use(key), eval_deleted);
+  // A held job has work to do, and must not be collected.
+  if (status == model::JobStatus::dead && !before->stop)
+    if (const model::JobSummary* const summary = summary_of(key); summary != nullptr && summary->held)
+      status = model::JobStatus::pending;
   if (status == before->status) return;
   model::Job job = *before;
   job.status = status;

@@ -106,7 +106,7 @@ void add_state_command(std::vector<ValueType>& out) {
       UpdateEvals, JobName, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient, UpdateDesiredTransition,
       SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment, SetJobStability,
       DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows,
-      BootstrapAcl, ChangeVariable, LogEntry, NewerEntry>(out);
+      BootstrapAcl, ChangeVariable, HoldJob, LogEntry, NewerEntry>(out);
 }
 void add_state_snapshot(std::vector<ValueType>& out) {
   using namespace core::state;

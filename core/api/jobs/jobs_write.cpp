@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/monotonic_resource.hpp>
 
+#include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
 #include "core/api/jobs/parsed_job.hpp"
@@ -141,6 +142,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   if (const std::string why = jobspec::refusal_by_vault(*job, call.view.vaults(), verdict.warnings); !why.empty())
     return std::unexpected(failure(500, why));
   if (auto warning = consul_warning(*job, call.state())) verdict.warnings.push_back(std::move(*warning));
+  if (auto warning = held_warning(call.state(), *job)) verdict.warnings.push_back(std::move(*warning));
   const auto in = call.state().find_namespace(job->namespace_);
   if (in == nullptr)
     return std::unexpected(
@@ -155,6 +157,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   if (before != nullptr)
     if (const std::string why = refusal_of_change(*before, *job); !why.empty())
       return std::unexpected(failure(500, why));
+  keep_if_equivalent(*job, before.get());
   return Intake{std::move(*job), std::move(verdict.warnings)};
 }
 

@@ -280,6 +280,7 @@ const std::multimap<std::string, Probe>& particular() {
         {"PUT /v1/job/:id/dispatch/payload", {"/v1/job/ParameterizedJob/dispatch/payload"}},
         {"PUT /v1/jobs/statuses", {"/v1/jobs/statuses", R"({"Jobs": [{"ID": "web"}]})"}},
         {"PUT /v1/job/:id/periodic/force", {"/v1/job/Periodic/periodic/force", "{}"}},
+        {"PUT /v1/job/:id/hold", {"/v1/job/Periodic/hold"}},
         {"PUT /v1/job/:id/evaluate", {"/v1/job/web/evaluate", R"({"JobID": "web"})"}},
         {"PUT /v1/job/:id/revert", {"/v1/job/web/revert", R"({"JobID": "web", "JobVersion": 0})"}},
         {"PUT /v1/job/:id/stable", {"/v1/job/web/stable", R"({"JobID": "web", "JobVersion": 0, "Stable": true})"}},

@@ -71,6 +71,8 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"GET /v1/volumes/snapshot", "plugin_id=disks"},
     {"GET /v1/plugins", "type=csi"},
     {"PUT /v1/job/:id/periodic/force", ""},
+    {"PUT /v1/job/:id/hold", ""},
+    {"PUT /v1/job/:id/release", ""},
     {"PUT /v1/node/:uuid/evaluate", ""},
     {"PUT /v1/node/:uuid/purge", ""},
     {"PUT /v1/allocation/:uuid/stop", ""},

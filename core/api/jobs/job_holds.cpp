@@ -1,0 +1,67 @@
+#include "core/api/jobs/job_holds.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/api/jobs/server_fields.hpp"
+#include "core/describe/text.hpp"
+#include "core/jobspec/nomad_form.hpp"
+#include "core/state/holds.hpp"
+#include "core/state/spec.hpp"
+
+namespace core::api {
+namespace {
+
+Outcome write_hold(const Call& call, state::HoldJob command) {
+  auto answer = [eval_id = command.eval ? command.eval->id : "", pretty = call.query.pretty()](
+                    std::uint64_t index, const state::Applied& applied, const state::State& state) {
+    if (!applied.error.empty()) return failure(400, applied.error);
+    return written({{"EvalID", state.eval(eval_id) != nullptr ? eval_id : ""}}, index, pretty);
+  };
+  return Write{std::move(command), std::move(answer)};
+}
+
+model::Job in_effect(const model::Job& job) {
+  model::Job out = jobspec::in_own_form(job);
+  for (model::TaskGroup& group : out.task_groups) {
+    group.ephemeral_disk->sticky |= group.ephemeral_disk->migrate;
+    for (model::Task& task : group.tasks)
+      if (task.vault) task.vault->policies.clear();
+  }
+  return out;
+}
+
+}  // namespace
+
+Outcome job_hold(Call& call) {
+  if (call.state().job(call.namespace_(), call.id) == nullptr) return failure(404, "job not found");
+  return write_hold(call, {.namespace_ = call.namespace_(), .job_id = call.id, .held = true, .time = call.now.wall});
+}
+
+Outcome job_release(Call& call) {
+  const auto job = call.state().job(call.namespace_(), call.id);
+  if (job == nullptr) return failure(404, "job not found");
+  const auto since = call.query.has("since") ? describe::parse_wall_time(call.query.get("since")) : call.now.wall;
+  if (!since || !since->is_set())
+    return failure(400, fmt::format("since: found \"{}\", wanted a time in RFC 3339", call.query.get("since")));
+  state::HoldJob command{
+      .namespace_ = job->namespace_, .job_id = job->id, .launched_until = *since, .time = call.now.wall};
+  if (!job->is_periodic() && !job->is_parameterized() && !job->stop)
+    command.eval = new_eval(call, *job, model::EvalTrigger::job_register);
+  return write_hold(call, std::move(command));
+}
+
+std::optional<std::string> held_warning(const state::State& state, const model::Job& job) {
+  if (!state::is_held(state, job)) return std::nullopt;
+  return fmt::format("job \"{}\" is held: nothing of it starts until \"nomad job release\"", job.id);
+}
+
+void keep_if_equivalent(model::Job& job, const model::Job* stored) {
+  if (stored == nullptr || !state::spec_changed(*stored, job)) return;
+  if (state::spec_changed(in_effect(*stored), in_effect(job))) return;
+  job = *stored;
+  reset_server_fields(job, stored);
+}
+
+}  // namespace core::api
