@@ -219,7 +219,7 @@ json::value write_field(const Type& owner, const describe::Field& field, const v
   json::value out = write_go(field.type(), at);
   // Nomad tells nil from empty when it compares jobs, and its parser makes these empty.
   if (out.is_null() && owner.name == "ChangeScript" && field.name == "args") out.emplace_array();
-  if (out.is_null() && owner.name == "Secret" && field.name == "env") out.emplace_object();
+  if (out.is_null() && owner.name == "PeriodicConfig" && field.name == "specs") out.emplace_array();
   return out;
 }
 

@@ -31,16 +31,6 @@ constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
 // Nomad computes these from other fields, or has dropped them itself.
 constexpr std::array<std::string_view, 4> derived_fields{".Hash", ".RulesJSON", "Service.Namespace", ".Allocations"};
 
-/// "Job billing/ledger"
-std::string title_of(const RecordKind& kind, const json::value& tree) {
-  const std::string_view in = string_of(tree, "Namespace");
-  for (const char* const key : {"AccessorID", "Path", "ID", "JobID", "KeyID", "Name"})
-    if (const std::string_view name = string_of(tree, key); !name.empty())
-      return base::valid_utf8(
-          fmt::format("{} {}{}{}", kind.name, in.substr(0, 128), in.empty() ? "" : "/", name.substr(0, 256)));
-  return std::string(kind.name);
-}
-
 state::Ref<model::Job> imported(const model::Job& stored) {
   model::Job job = jobspec::in_own_form(stored);
   job.consul_token.clear();

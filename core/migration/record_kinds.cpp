@@ -4,9 +4,11 @@
 #include <array>
 #include <utility>
 
+#include <fmt/format.h>
 #include <boost/json/array.hpp>
 
 #include "core/base/check.hpp"
+#include "core/base/utf8.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/msgpack_tree.hpp"
 
@@ -155,6 +157,15 @@ const RecordKind* kind_of_record(const state::Record& record) {
   const std::string_view name = any_record().alternatives[record.index()]().name;
   const auto* const found = std::ranges::find(all_record_kinds, name, &RecordKind::record);
   return found != std::end(all_record_kinds) ? found : nullptr;
+}
+
+std::string title_of(const RecordKind& kind, const json::value& tree) {
+  const std::string_view in = string_of(tree, "Namespace");
+  for (const char* const key : {"AccessorID", "Path", "ID", "JobID", "KeyID", "Name"})
+    if (const std::string_view name = string_of(tree, key); !name.empty())
+      return base::valid_utf8(
+          fmt::format("{} {}{}{}", kind.name, in.substr(0, 128), in.empty() ? "" : "/", name.substr(0, 256)));
+  return std::string(kind.name);
 }
 
 RowAt row_in(const state::Record& record) {

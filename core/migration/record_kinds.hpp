@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
+#include <utility>
 
 #include <boost/json/object.hpp>
 
@@ -39,6 +41,9 @@ std::span<const RecordKind> record_kinds();
 const RecordKind* kind_of_type(std::uint64_t type);
 /// Null: Nomad has no such record.
 const RecordKind* kind_of_record(const state::Record& record);
+
+/// "Job billing/ledger". Only the kind's name where the record has no ID.
+std::string title_of(const RecordKind& kind, const boost::json::value& tree);
 
 /// The row in a record of a plain table.
 struct RowAt {

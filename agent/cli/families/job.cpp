@@ -11,6 +11,8 @@ int job_eval(Call& call);
 int job_history(Call& call);
 int job_init(Call& call);
 int job_inspect(Call& call);
+int job_hold(Call& call);
+int job_release(Call& call);
 int job_periodic_force(Call& call);
 int job_plan(Call& call);
 int job_promote(Call& call);
@@ -64,6 +66,12 @@ constexpr Command job_commands[] = {
      .synopsis = "Show the versions of a job",
      .help = "Shows the versions of a job that the servers keep, the newest first.",
      .run = job_history},
+    {.name = "job hold",
+     .arguments = "[options] <job>",
+     .synopsis = "Keep a job from starting",
+     .help = "Nothing of a held job is placed or launched until `job release`, also when it is registered again.\nThe "
+             "job must have no running allocations. Launches that have begun go on.",
+     .run = job_hold},
     {.name = "job init",
      .arguments = "[options] [<filename>]",
      .synopsis = "Write an example job file",
@@ -94,6 +102,16 @@ constexpr Command job_commands[] = {
      .synopsis = "Let the rest follow the canaries of a job",
      .help = "Promotes the newest deployment of a job. All canaries must be healthy.",
      .run = job_promote},
+    {.name = "job release",
+     .arguments = "[options] <job>",
+     .synopsis = "Let a held job start",
+     .help =
+         "Releases a job that `job hold` or the import of a snapshot of HashiCorp's Nomad has held. Stop it\nin the "
+         "old cluster first.",
+     .run = job_release,
+     .examples = "nomad job release report\n"
+                 "nomad job release -since 1798332510 report\n"
+                 "nomad job release -all -namespace '*'"},
     {.name = "job restart",
      .arguments = "[options] <job>",
      .synopsis = "Start the tasks of a job again, some at a time",

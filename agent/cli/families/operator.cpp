@@ -225,14 +225,18 @@ constexpr Command operator_commands[] = {
      .synopsis = "Let a saved state take the place of the region's",
      .help = "Restores what `operator snapshot save` wrote, on all servers at once. The set of servers\nstays as it "
              "is. Jobs that were registered since are gone, and clients end the tasks that the\nsaved state does not "
-             "know: save the present state first.\n\nSnapshots of HashiCorp's Nomad are refused: their format is "
-             "another. One of more than\n32 MiB, up to 1 GiB, only the leader itself takes: name it by -address.",
+             "know: save the present state first.\n\nA snapshot of HashiCorp's Nomad 1.9 to 2.0 is imported: its "
+             "nodes are down until their clients\nhave moved, and jobs that must not run twice are held. See "
+             "docs/moving.md.\n\nA snapshot of more than 32 MiB, up to 1 GiB, only the leader itself takes: name it by "
+             "-address.",
      .run = snapshot_restore},
     {.name = "operator snapshot save",
      .arguments = "[options] [<file>]",
      .synopsis = "Save the state of the region to a file",
-     .help = "Saves jobs, allocations, nodes and settings as the leader has them. The file is a gzipped\ntar of "
-             "meta.json, state.bin and SHA256SUMS; state.bin is in this program's own format.",
+     .help =
+         "Saves jobs, allocations, nodes and settings as the leader has them. The file is a gzipped\ntar of "
+         "meta.json, state.bin and SHA256SUMS; state.bin is in this program's own format,\nor with -format nomad in "
+         "that of HashiCorp's Nomad 2.0.",
      .run = snapshot_save},
     {.name = "operator snapshot state",
      .arguments = "[options] <file>",

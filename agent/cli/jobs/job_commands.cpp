@@ -42,9 +42,13 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (!job) return call.fail("Error querying job: " + job.error().text);
   // Nomad prints a list of one job. Scripts written for release 0.1 read the object.
   if (call.wants_format()) return print_with_parts(call, std::move(*job), flags.all_allocs);
+  // The summary says whether the job is held.
+  auto summary = call.api().get(job_path(id) + "/summary");
+  if (summary && job->is_object()) job->get_object()["JobSummary"] = *summary;
   call.output(format_job_basics(*job, call.io()));
   if (flags.brief) return 0;
-  JobParts parts{.job = std::move(*job)};
+  if (!summary) return call.fail("Error querying job summary: " + summary.error().text);
+  JobParts parts{.job = std::move(*job), .summary = std::move(*summary)};
   std::string failure;
   const auto read = [&](Json& into, const std::string& path, const char* what, const Query& query = {}) {
     auto answer = call.api().get(path, query);
@@ -54,7 +58,6 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
       failure = fmt::format("Error querying {}: {}", what, answer.error().text);
     }
   };
-  read(parts.summary, job_path(id) + "/summary", "job summary");
   if (at(parts.job, "Periodic").is_object() || at(parts.job, "ParameterizedJob").is_object()) {
     read(parts.children, "/v1/jobs", "job children", {{"prefix", id + "/"}});
   }

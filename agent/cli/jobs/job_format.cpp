@@ -28,7 +28,11 @@ std::string job_type(const Json& job) {
   return out;
 }
 
-std::string job_state(const Json& job) { return text(job, "Status") + (truth(job, "Stop") ? " (stopped)" : ""); }
+bool is_held(const Json& job) { return truth(at(job, {"JobSummary", "Held"})); }
+
+std::string job_state(const Json& job) {
+  return text(job, "Status") + (truth(job, "Stop") ? " (stopped)" : is_held(job) ? " (held)" : "");
+}
 
 std::string format_summary(const Json& summary, const Style& style) {
   bool unknown = false;  // since Nomad 1.3
@@ -181,7 +185,9 @@ std::string format_job_basics(const Json& job, const Streams& io) {
   rows.push_back({"Periodic", periodic ? "true" : "false"});
   rows.push_back({"Parameterized", parameterized ? "true" : "false"});
   if (periodic && !parameterized)
-    rows.push_back({"Next Periodic Launch", truth(job, "Stop") ? "none (job stopped)" : format_next_launch(job, io)});
+    rows.push_back({"Next Periodic Launch", truth(job, "Stop") ? "none (job stopped)"
+                                            : is_held(job)     ? "none (job held)"
+                                                               : format_next_launch(job, io)});
   return format_pairs(rows);
 }
 

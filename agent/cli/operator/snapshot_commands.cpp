@@ -8,10 +8,13 @@
 
 #include "agent/cli/commands.hpp"
 #include "agent/cli/files.hpp"
+#include "agent/cli/operator/nomad_archive.hpp"
 #include "agent/cli/operator/state_json.hpp"
 #include "agent/cli/output/times.hpp"
 #include "core/api/search/filter.hpp"
-#include "core/server/archive.hpp"
+#include "core/migration/hand_over.hpp"
+#include "core/migration/read.hpp"
+#include "core/server/archive_files.hpp"
 #include "core/server/snapshots.hpp"
 #include "core/state/restore.hpp"
 
@@ -35,18 +38,31 @@ std::string stamp(std::int64_t nanos) {
 
 struct Opened {
   std::string bytes;
-  core::server::Archive archive;
+  core::server::ArchiveFiles files;
+  core::server::Archive archive;  // empty where the files are Nomad's
 };
+
+std::string unreadable_snapshot(const std::string& path, const std::string& why) {
+  return fmt::format("Error reading snapshot file {}: {}", agent::cli::quoted(path), why);
+}
 
 std::expected<Opened, std::string> open_file(Call& call, const std::string& path) {
   auto bytes = read_file(call.io(), path);
   if (!bytes)
     return std::unexpected(fmt::format("Error opening snapshot file {}: {}", agent::cli::quoted(path), bytes.error()));
-  auto archive = core::server::open_archive(*bytes);
-  if (!archive)
-    return std::unexpected(
-        fmt::format("Error reading snapshot file {}: {}", agent::cli::quoted(path), archive.error()));
-  return Opened{std::move(*bytes), std::move(*archive)};
+  auto files = core::server::unpack_files(*bytes);
+  if (!files) return std::unexpected(unreadable_snapshot(path, files.error()));
+  if (files->is_of_nomad) return Opened{{}, std::move(*files), {}};
+  auto archive = core::server::open_archive(*files);
+  if (!archive) return std::unexpected(unreadable_snapshot(path, archive.error()));
+  return Opened{std::move(*bytes), {files->meta, {}}, std::move(*archive)};
+}
+
+std::expected<core::state::State, std::string> state_in(const Opened& opened) {
+  if (!opened.files.is_of_nomad) return core::server::open_snapshot(opened.archive.snapshot);
+  auto read = core::migration::read_nomad_state(opened.files);
+  if (!read) return std::unexpected(read.error());
+  return std::move(read->state);
 }
 
 /// When it was saved: its ID ends in the milliseconds since 1970.
@@ -85,17 +101,15 @@ std::expected<std::string, std::string> redacted_archive(const core::server::Arc
   return save.take();
 }
 
-struct RecordTally {
-  std::string name;
-  std::size_t count = 0;
-  std::size_t bytes = 0;
+using core::migration::Tally;
 
-  Row row() const { return {name, std::to_string(count), binary_bytes(static_cast<double>(bytes))}; }
-};
+Row tally_row(const Tally& one) {
+  return {one.name, std::to_string(one.count), binary_bytes(static_cast<double>(one.bytes))};
+}
 
-/// By kind of record, the largest first.
-std::expected<std::vector<RecordTally>, std::string> tally_records(const core::raft::Snapshot& snapshot) {
-  std::vector<RecordTally> out;
+/// By kind of record.
+std::expected<std::vector<Tally>, std::string> tally_records(const core::raft::Snapshot& snapshot) {
+  std::vector<Tally> out;
   const auto& kinds = core::describe::type_of<core::state::SnapshotEntry>().fields.front().type().alternatives;
   for (const auto& kind : kinds) {
     const std::string name(kind().name);
@@ -108,9 +122,19 @@ std::expected<std::vector<RecordTally>, std::string> tally_records(const core::r
         return std::string();
       });
   if (!read) return std::unexpected(read.error());
-  std::erase_if(out, [](const RecordTally& one) { return one.count == 0; });
-  std::ranges::stable_sort(out, std::greater{}, &RecordTally::bytes);
+  std::erase_if(out, [](const Tally& one) { return one.count == 0; });
   return out;
+}
+
+std::expected<std::vector<Tally>, std::string> tally_nomad_records(const core::server::ArchiveFiles& files,
+                                                                   std::int64_t now,
+                                                                   std::vector<std::string>& left_behind) {
+  auto read = core::migration::read_nomad_state(files);
+  if (!read) return std::unexpected(read.error());
+  left_behind = std::move(read->left_behind);
+  const auto moved = core::migration::hand_over(read->state, core::migration::Destination::here, {now});
+  left_behind.insert(left_behind.end(), moved.left_behind.begin(), moved.left_behind.end());
+  return std::move(read->tallies);
 }
 
 /// A row that lacks a field of the filter does not match: one filter is tried on rows of every kind.
@@ -127,10 +151,15 @@ void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
 
 int snapshot_save(Call& call) {
   bool stale = false, redact = false;
+  std::string format = "own";
+  call.flags.add("format", format, "`own`, or `nomad` for a file that HashiCorp's Nomad 2.0 restores.", "format");
   call.flags.add("redact", redact, "Leave the root keys out, as `operator snapshot redact` does.");
   call.flags.add("stale", stale, "Let any server answer, with what it knows, not only the leader.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes one argument at most: [<file>]");
+  if (format != "own" && format != "nomad")
+    return call.usage(fmt::format("-format: found {}, wanted own or nomad", agent::cli::quoted(format)));
+  if (redact && format == "nomad") return call.usage("-redact cannot be used with -format nomad");
   const std::string path =
       call.args.empty() ? fmt::format("nomad-state-{}.snap", stamp(call.io().now())) : call.args[0];
   if (file_exists(call.io(), path)) return call.usage("Destination file already exists: " + agent::cli::quoted(path));
@@ -144,17 +173,29 @@ int snapshot_save(Call& call) {
     if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
     *bytes = std::move(*redacted);
   }
+  std::string notes;
+  if (format == "nomad") {
+    auto exported = export_nomad_archive(call, *archive);
+    if (!exported) return call.fail("Error converting the snapshot: " + exported.error());
+    *bytes = std::move(exported->bytes);
+    notes = std::move(exported->notes);
+  }
   if (auto written = write_new_file(call.io(), path, *bytes); !written)
     return call.fail(fmt::format("Error writing snapshot file {}: {}", agent::cli::quoted(path), written.error()));
   call.output("State file written to " + path);
+  if (!notes.empty()) call.output(notes);
   return 0;
 }
 
 int snapshot_restore(Call& call) {
+  bool leave_behind = false;
+  call.flags.add("leave-behind", leave_behind,
+                 "Import a snapshot of HashiCorp's Nomad although parts of it cannot be imported.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
+  if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, leave_behind);
   auto done = call.api().put_bytes(snapshot_path, std::move(opened->bytes));
   if (!done) return call.fail("Error restoring the snapshot: " + done.error().text);
   call.output("Snapshot Restored");
@@ -168,24 +209,31 @@ int snapshot_inspect(Call& call) {
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   const auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
-  const core::server::ArchiveMeta& meta = opened->archive.meta;
+  const core::server::ArchiveMeta& meta = opened->files.meta;
+  std::vector<std::string> left_behind;
+  auto tallies = opened->files.is_of_nomad ? tally_nomad_records(opened->files, call.io().now(), left_behind)
+                                           : tally_records(opened->archive.snapshot);
   // The records of a newer release may be unreadable; what the archive says of itself is shown all the same.
-  const auto tallies = tally_records(opened->archive.snapshot);
-  if (!tallies) call.warn("Warning: the records cannot be counted: " + tallies.error());
+  if (tallies)
+    std::ranges::stable_sort(*tallies, std::greater{}, &Tally::bytes);
+  else
+    call.warn("Warning: the records cannot be counted: " + tallies.error());
   boost::json::array stats;
   std::vector<Row> rows{{"Type", "Count", "Size"}};
-  RecordTally total{"Total"};
-  for (const RecordTally& one : tallies.value_or(std::vector<RecordTally>{})) {
+  Tally total{"Total"};
+  for (const Tally& one : tallies.value_or(std::vector<Tally>{})) {
     stats.push_back(boost::json::object{{"Name", one.name}, {"Sum", one.bytes}, {"Count", one.count}});
-    rows.push_back(one.row());
+    rows.push_back(tally_row(one));
     total.count += one.count;
     total.bytes += one.bytes;
   }
   if (json) {
-    call.output(pretty(boost::json::object{{"Meta", archive_meta_json(meta)}, {"Stats", stats}}));
+    boost::json::object shown{{"Meta", archive_meta_json(meta)}, {"Stats", stats}};
+    if (opened->files.is_of_nomad) shown["LeftBehind"] = boost::json::array(left_behind.begin(), left_behind.end());
+    call.output(pretty(shown));
     return 0;
   }
-  rows.push_back(total.row());
+  rows.push_back(tally_row(total));
   call.output(format_pairs({{"Created", format_time(saved_at(meta))},
                             {"ID", meta.id},
                             {"Size", binary_bytes(static_cast<double>(meta.size))},
@@ -193,6 +241,7 @@ int snapshot_inspect(Call& call) {
                             {"Term", std::to_string(meta.term)},
                             {"Version", std::to_string(meta.version)}}));
   call.output("\n" + format_table(rows));
+  if (!left_behind.empty()) call.output(format_left_behind(left_behind));
   return 0;
 }
 
@@ -200,6 +249,8 @@ int snapshot_redact(Call& call) {
   if (!call.parse_one("<file>")) return call.exit();
   const auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
+  if (opened->files.is_of_nomad)
+    return call.fail("Failed to redact snapshot: it is one of HashiCorp's Nomad, whose own command redacts it");
   const auto redacted = redacted_archive(opened->archive);
   if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
   if (const auto done = replace_file(call.io(), call.args[0], *redacted); !done)
@@ -219,13 +270,11 @@ int snapshot_state(Call& call) {
     return call.fail(fmt::format("Invalid filter expression {}: {}", quoted(filter), wanted.error()));
   const auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
-  const auto state = core::server::open_snapshot(opened->archive.snapshot);
-  if (!state)
-    return call.fail(
-        fmt::format("Error reading snapshot file {}: {}", agent::cli::quoted(call.args[0]), state.error()));
+  const auto state = state_in(*opened);
+  if (!state) return call.fail(unreadable_snapshot(call.args[0], state.error()));
   Json tables = state_json(*state);
   if (!filter.empty()) keep_matching_rows(tables, *wanted);
-  tables.as_object()["SnapshotMeta"].emplace_array().push_back(archive_meta_json(opened->archive.meta));
+  tables.as_object()["SnapshotMeta"].emplace_array().push_back(archive_meta_json(opened->files.meta));
   call.output(pretty(tables));
   return 0;
 }

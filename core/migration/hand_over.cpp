@@ -1,0 +1,253 @@
+#include "core/migration/hand_over.hpp"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/base/check.hpp"
+#include "core/describe/hash.hpp"
+#include "core/server/entries.hpp"
+#include "core/server/evaluations.hpp"
+#include "core/state/holds.hpp"
+#include "core/state/restore.hpp"
+
+namespace core::migration {
+namespace {
+
+using model::JobStatus;
+
+// The `status_description` by which an import knows a job that an export has disabled or stopped.
+constexpr std::string_view paused_by_export = "Paused by the export: run the job again to resume it";
+
+bool runs_to_an_end(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
+
+// A system job has the host volumes of its own node, which is in one cluster at a time.
+bool writes_to_a_volume(const model::Job& job) {
+  for (const model::TaskGroup& group : job.task_groups)
+    for (const auto& [name, volume] : group.volumes)
+      if (!volume.read_only && (job.type != "system" || volume.type == "csi")) return true;
+  return false;
+}
+
+/// Empty: it may run in both clusters.
+std::string_view reason_to_wait(const model::Job& job, bool was_held) {
+  if (job.stop || job.is_parameterized()) return "";
+  if (job.is_periodic()) return job.periodic->enabled ? "it is periodic" : "";
+  if (runs_to_an_end(job)) return job.status != JobStatus::dead || was_held ? "it has not ended" : "";
+  if (writes_to_a_volume(job)) return "it writes to a volume";
+  return was_held ? "it was held" : "";
+}
+
+void set_paused(model::Job& job, bool is_paused) {
+  if (job.is_periodic())
+    job.periodic->enabled = !is_paused;
+  else
+    job.stop = is_paused;
+  job.status_description = is_paused ? paused_by_export : "";
+}
+
+JobStatus status_without_allocs(const model::Job& job, bool waits) {
+  if (job.stop) return JobStatus::dead;
+  if (job.type == "system" || job.is_periodic() || job.is_parameterized()) return JobStatus::running;
+  return waits || !runs_to_an_end(job) ? JobStatus::pending : JobStatus::dead;
+}
+
+class HandOver {
+ public:
+  HandOver(const state::State& running, Destination destination, WallTime now)
+      : running_(running), destination_(destination), now_(now), rng_(running.hash() ^ describe::hash_of(now)) {}
+
+  HandedOver run() && {
+    // A server that does not know holds must refuse the whole state.
+    add(state::SnapshotLevel{server::known_level(0), NOMAD_VERSION});
+    running_.dump([this](const state::Record& record) {
+      std::visit([this](const auto& one) { take(one); }, record);
+      return true;
+    });
+    for (const auto& [key, job] : jobs_) add_rows_of(job);
+    auto state = std::move(restore_).finish();
+    check(state.has_value(), "the records of a state make a state");
+    out_.state = std::move(*state);
+    return std::move(out_);
+  }
+
+ private:
+  struct Job {
+    state::Ref<model::Job> job;
+    bool waits = false;
+    model::JobChildrenSummary children{};  // those that have not ended
+  };
+
+  void add(const state::Record& record) { check(restore_.add(record).has_value(), "a state's records are restored"); }
+
+  template <class Row>
+  static std::shared_ptr<Row> copy_of(const state::Ref<Row>& row) {
+    return std::make_shared<Row>(*row);
+  }
+
+  template <class Other>
+  void take(const Other& record) {
+    add(record);
+  }
+  void take(const state::SnapshotLevel&) {}
+  void take(const state::JobSummaryRecord&) {}  // add_rows_of
+
+  void take(const state::NodeRecord& record) {
+    const auto node = copy_of(record.node);
+    node->status = model::NodeStatus::down;
+    node->status_description = state::node_not_moved;
+    node->status_updated_at = now_.unix_ns / 1'000'000'000;
+    node->drain_strategy.reset();
+    node->csi_controller_plugins.clear();
+    node->csi_node_plugins.clear();
+    node->gc_volumes_on_node_gc = false;  // it may be collected before its turn has come
+    add(state::NodeRecord{node});
+  }
+
+  void take(const state::JobRecord& record) {
+    const auto job = copy_of(record.job);
+    const bool was_paused = job->status_description == paused_by_export;
+    if (was_paused) set_paused(*job, false);
+    const std::string_view why = reason_to_wait(*job, was_paused || state::is_held(running_, *job));
+    if (!why.empty()) out_.waiting.push_back({job->namespace_, job->id, std::string(why)});
+    if (!why.empty() && destination_ == Destination::nomad) set_paused(*job, true);
+    job->status = status_without_allocs(*job, !why.empty());
+    jobs_[state::Jobs::key(*job)] = {job, !why.empty()};
+    // A parent's ID is the beginning of its children's, so it has come before them.
+    const auto parent = jobs_.find(state::job_key(job->namespace_, job->parent_id));
+    if (parent != jobs_.end() && job->status == JobStatus::pending) ++parent->second.children.pending;
+    if (parent != jobs_.end() && job->status == JobStatus::running) ++parent->second.children.running;
+    add(state::JobRecord{job});
+  }
+
+  void take(const state::JobVersionRecord& record) {
+    const auto current = jobs_.find(state::Jobs::key(*record.job));
+    if (current == jobs_.end()) return;
+    const state::Ref<model::Job>& job = current->second.job;
+    add(state::JobVersionRecord{job->version == record.job->version ? job : record.job});
+  }
+
+  void take(const state::EvalRecord& record) {
+    if (record.eval->terminal()) return add(record);
+    const auto eval = copy_of(record.eval);
+    eval->status = model::EvalStatus::canceled;
+    eval->status_description = "canceled because the cluster has moved";
+    add(state::EvalRecord{eval});
+  }
+
+  void take(const state::DeploymentRecord& record) {
+    if (!record.deployment->active()) return add(record);
+    const auto deployment = copy_of(record.deployment);
+    deployment->status = model::DeploymentStatus::cancelled;
+    deployment->status_description = "Cancelled because the cluster has moved";
+    out_.left_behind.push_back(
+        fmt::format("Deployment of {}/{}: it has not ended, and version {} would be placed whole, without canaries",
+                    deployment->namespace_, deployment->job_id, deployment->job_version));
+    add(state::DeploymentRecord{deployment});
+  }
+
+  void take(const state::AllocRecord& record) {
+    const bool was_running = !record.alloc->client_terminal();
+    if (destination_ == Destination::here &&
+        (was_running || record.alloc->client_description == state::alloc_not_moved))
+      claim_sticky_volumes(*record.alloc);
+    if (!was_running) return add(record);
+    const auto alloc = copy_of(record.alloc);
+    if (!alloc->server_terminal()) alloc->desired_description = "alloc stays in the cluster that has moved";
+    alloc->desired_status = model::DesiredStatus::stop;
+    alloc->desired_transition = {};
+    alloc->client_status = model::ClientStatus::lost;
+    alloc->client_description = state::alloc_not_moved;
+    alloc->services.clear();
+    alloc->modify_time = now_.unix_ns;
+    add(state::AllocRecord{alloc, record.job});
+  }
+
+  // Nomad's archives lack these claims.
+  void claim_sticky_volumes(const model::Allocation& alloc) {
+    const auto job = running_.job(alloc.namespace_, alloc.job_id);
+    const model::TaskGroup* const group = job != nullptr ? job->find_group(alloc.task_group) : nullptr;
+    if (group == nullptr || !alloc.next_allocation.empty()) return;
+    for (const auto& [name, request] : group->volumes) {
+      const auto volume = running_.host_volume_on(alloc.node_id, request.source);
+      if (request.type != "host" || !request.sticky || volume == nullptr) continue;
+      add(state::HostVolumeClaimRecord{std::make_shared<const model::HostVolumeClaim>(
+          model::HostVolumeClaim{rng_.uuid(), alloc.namespace_, alloc.job_id, alloc.task_group, alloc.id, volume->id,
+                                 request.source, alloc.create_index, alloc.create_index})});
+    }
+  }
+
+  void take(const state::VariableRecord& record) {
+    const model::Variable& variable = *record.variable;
+    if (!variable.lock.id.empty())
+      out_.left_behind.push_back(fmt::format(
+          "Lock on {}/{}: its holder renews it in the old cluster only, so the new one frees it after its TTL",
+          variable.namespace_, variable.path));
+    add(record);
+  }
+
+  void take(const state::HostVolumeRecord& record) {
+    const auto volume = copy_of(record.volume);
+    volume->state = model::HostVolumeState::unavailable;
+    volume->changing = false;
+    add(state::HostVolumeRecord{volume});
+  }
+
+  void take(const state::CsiVolumeRecord& record) {
+    const auto volume = copy_of(record.volume);
+    volume->claims.clear();
+    add(state::CsiVolumeRecord{volume});
+  }
+
+  model::JobSummary summary_of(const Job& moved) const {
+    const model::Job& job = *moved.job;
+    model::JobSummary summary{};
+    if (const auto stored = running_.job_summary(job.namespace_, job.id)) summary = *stored;
+    summary.namespace_ = job.namespace_;
+    summary.job_id = job.id;
+    summary.create_index = job.create_index;
+    summary.modify_index = running_.index();
+    summary.held = moved.waits && destination_ == Destination::here;
+    for (const model::TaskGroup& group : job.task_groups) summary.summary[group.name];
+    for (auto& [name, group] : summary.summary) {
+      const std::int64_t lost = std::int64_t{group.lost} + group.running + group.starting + group.unknown;
+      group = {.complete = group.complete,
+               .failed = group.failed,
+               .lost = static_cast<std::int32_t>(std::clamp<std::int64_t>(lost, 0, INT32_MAX))};
+    }
+    if (summary.children) summary.children = {moved.children.pending, moved.children.running, summary.children->dead};
+    return summary;
+  }
+
+  void add_rows_of(const Job& moved) {
+    const model::Job& job = *moved.job;
+    add(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(summary_of(moved))});
+    // Each new leader of Nomad wants this row, and launches at once if it is old.
+    if (job.is_periodic() && destination_ == Destination::nomad)
+      add(state::PeriodicLaunchRecord{std::make_shared<const model::PeriodicLaunch>(
+          model::PeriodicLaunch{job.namespace_, job.id, now_, job.create_index, running_.index()})});
+    if (job.status != JobStatus::pending || moved.waits) return;
+    model::Evaluation eval = server::evaluation_of(job, model::EvalTrigger::job_register, {{}, now_}, rng_);
+    eval.create_index = eval.modify_index = running_.index();
+    add(state::EvalRecord{std::make_shared<const model::Evaluation>(std::move(eval))});
+  }
+
+  const state::State& running_;
+  Destination destination_;
+  WallTime now_;
+  Rng rng_;
+  state::Restore restore_;
+  std::map<std::string, Job> jobs_;  // by their keys
+  HandedOver out_;
+};
+
+}  // namespace
+
+HandedOver hand_over(const state::State& running, Destination destination, WallTime now) {
+  return HandOver(running, destination, now).run();
+}
+
+}  // namespace core::migration

@@ -1,0 +1,173 @@
+#include "core/migration/write.hpp"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "core/crypto/seal.hpp"
+#include "core/describe/hash.hpp"
+#include "core/jobspec/nomad_form.hpp"
+#include "core/keyring/root_keys.hpp"
+#include "core/migration/go_struct.hpp"
+#include "core/migration/msgpack_tree.hpp"
+#include "core/migration/record_kinds.hpp"
+#include "core/migration/wrapped_keys.hpp"
+#include "core/server/archive_files.hpp"
+
+namespace core::migration {
+namespace {
+
+namespace json = boost::json;
+
+// Nomad indexes these as UUIDs, and a server that meets anything else in a restore stops.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 8> uuid_fields{{{"Node", "ID"},
+                                                                                    {"Node", "SecretID"},
+                                                                                    {"Eval", "ID"},
+                                                                                    {"Alloc", "ID"},
+                                                                                    {"Alloc", "EvalID"},
+                                                                                    {"Deployment", "ID"},
+                                                                                    {"ACLToken", "AccessorID"},
+                                                                                    {"ACLToken", "SecretID"}}};
+
+bool is_uuid(std::string_view text) {
+  constexpr std::string_view shape = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+  return std::ranges::equal(text, shape, [](char found, char wanted) {
+    return wanted == '-' ? found == '-' : std::string_view("0123456789abcdefABCDEF").contains(found);
+  });
+}
+
+// Nomad has a table of scaling policies beside the jobs, so they need IDs.
+model::Job exported(const model::Job& stored) {
+  model::Job job = jobspec::in_nomad_form(stored);
+  for (model::TaskGroup& group : job.task_groups)
+    if (group.scaling) group.scaling->id = Rng(describe::hash_of(group.scaling->target)).uuid();
+  return job;
+}
+
+class StateWriter {
+ public:
+  StateWriter(const state::State& state, WallTime now) : state_(state), now_(now) {}
+
+  std::string run(std::vector<std::string>& left_behind) && {
+    out_.map(0);
+    write_indexes();
+    if (!state_.cluster_id().empty())
+      write(cluster_record, json::object{{"ClusterID", state_.cluster_id()}, {"CreateTime", now_.unix_ns}});
+    // These are there without rows of their own.
+    for (const auto& [name, pool] : state_.node_pools()) write_row(state::NodePoolRecord{pool});
+    for (const auto& [name, one] : state_.namespaces()) write_row(state::NamespaceRecord{one});
+    write_row(state::SchedulerConfigRecord{std::make_shared<const model::SchedulerConfig>(state_.scheduler_config())});
+    state_.dump([this](const state::Record& record) {
+      take(record);
+      return true;
+    });
+    left_behind = std::move(left_behind_);
+    return out_.take();
+  }
+
+ private:
+  void write(std::uint8_t type, const json::value& tree) {
+    out_.uint(type);
+    write_tree(out_, tree);
+  }
+
+  void write_indexes() {
+    for (const RecordKind& kind : record_kinds())
+      if (!kind.table.empty()) write(index_record, json::object{{"Key", kind.table}, {"Value", state_.index()}});
+    if (const std::uint64_t index = state_.table_index(state::Table::acl_bootstrap); index != 0)
+      write(index_record, json::object{{"Key", "acl_token_bootstrap"}, {"Value", index}});
+  }
+
+  /// `more` takes the place of the row's members of the same names.
+  void write_row(const state::Record& record, const json::object& more = {}) {
+    const RecordKind* const kind = kind_of_record(record);
+    if (kind == nullptr) return;
+    const RowAt row = row_in(record);
+    json::value tree = write_go(row.type, row.at);
+    if (kind->to_nomad != nullptr) kind->to_nomad(tree.get_object());
+    for (const auto& [name, field] : uuid_fields)
+      if (name == kind->name && !is_uuid(string_of(tree, field)))
+        return left_behind_.push_back(fmt::format("{}: Nomad wants a UUID as its {}", title_of(*kind, tree), field));
+    // Other regions compare these hashes, and look no closer.
+    if (kind->name.starts_with("ACL") || kind->name == "Namespace" || kind->name == "NodePool")
+      tree.get_object()["Hash"] = crypto::sha256(json::serialize(tree));
+    for (const auto& member : more) tree.get_object()[member.key()] = member.value();
+    write(kind->type, tree);
+  }
+
+  void take(const state::Record& record) {
+    if (const auto* const current = std::get_if<state::JobRecord>(&record)) return write_job(*current->job);
+    if (const auto* const version = std::get_if<state::JobVersionRecord>(&record))
+      return write_row(state::JobVersionRecord{std::make_shared<const model::Job>(exported(*version->job))});
+    if (const auto* const embedded = std::get_if<state::EmbeddedJob>(&record)) return jobs_.push_back(embedded->job);
+    if (const auto* const alloc = std::get_if<state::AllocRecord>(&record)) {
+      if (alloc->job != 0) write_row(record, {{"Job", write_go(exported(*jobs_[alloc->job - 1]))}});
+      return;
+    }
+    if (const auto* const root = std::get_if<state::RootKeyRecord>(&record)) return write_key(*root);
+    if (const auto* const variable = std::get_if<state::VariableRecord>(&record)) return write_variable(*variable);
+    if (!std::holds_alternative<state::NodePoolRecord>(record) &&
+        !std::holds_alternative<state::NamespaceRecord>(record) &&
+        !std::holds_alternative<state::SchedulerConfigRecord>(record))
+      write_row(record);
+  }
+
+  void write_job(const model::Job& stored) {
+    const auto job = std::make_shared<const model::Job>(exported(stored));
+    write_row(state::JobRecord{job});
+    for (const model::TaskGroup& group : job->task_groups) {
+      if (!group.scaling) continue;
+      model::ScalingPolicy policy = *group.scaling;
+      policy.create_index = job->create_index;
+      policy.modify_index = job->job_modify_index;
+      write(scaling_policy_record, write_go(policy));
+    }
+  }
+
+  void write_key(const state::RootKeyRecord& record) {
+    const auto wrapped = wrapped_for_nomad(*record.key);
+    if (!wrapped) return left_behind_.push_back(fmt::format("Root key {}: it is redacted", record.key->key_id));
+    auto key = std::make_shared<model::RootKey>(*record.key);
+    key->wrapping_key = key->wrapped_key = key->wrapped_signer = key->wrapped_rsa = {};
+    write_row(state::RootKeyRecord{std::move(key)}, {{"WrappedKeys", *wrapped}});
+  }
+
+  // A lock without items has no key here, and needs one there.
+  void write_variable(const state::VariableRecord& record) {
+    auto variable = std::make_shared<model::Variable>(*record.variable);
+    const auto items = keyring::open_items(state_, *variable);
+    auto key = state_.row<state::RootKeys>(variable->key_id);
+    if (key == nullptr) key = keyring::active_key(state_);
+    auto sealed = items && key != nullptr ? seal_as_nomad(*key, *items) : std::nullopt;
+    if (!sealed)
+      return left_behind_.push_back(
+          fmt::format("Variable {}/{}: no root key opens it", variable->namespace_, variable->path));
+    variable->data = std::move(*sealed);
+    variable->key_id = key->key_id;
+    write_row(state::VariableRecord{std::move(variable)});
+  }
+
+  const state::State& state_;
+  WallTime now_;
+  wire::serf::Writer out_;
+  std::vector<state::Ref<model::Job>> jobs_;  // of allocations; number 1 is at 0
+  std::vector<std::string> left_behind_;
+};
+
+}  // namespace
+
+std::expected<NomadArchive, std::string> write_nomad_archive(const state::State& state, std::uint64_t term,
+                                                             WallTime now) {
+  NomadArchive out;
+  // The servers that restore it keep their own Raft configuration.
+  auto bytes = server::pack_files(state.index(), term, StateWriter(state, now).run(out.left_behind), {}, now);
+  if (!bytes) return std::unexpected(std::move(bytes.error()));
+  out.bytes = std::move(*bytes);
+  return out;
+}
+
+}  // namespace core::migration
