@@ -42,6 +42,10 @@ void CommandPoints::on(const state::RestoreSnapshot& command, const state::State
   if (command.restore_id.empty()) coverage_.reached("a restore was given up");
 }
 
+void CommandPoints::on(const state::HoldJob& command, const state::State&) {
+  if (!command.held) coverage_.reached("a held job was released");
+}
+
 void CommandPoints::on(const state::ChangeVariable& command, const state::State&) {
   if (command.change == model::VariableChange::reseal) coverage_.reached("variables were sealed anew");
 }

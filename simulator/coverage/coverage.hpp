@@ -84,6 +84,7 @@ inline constexpr std::string_view points[] = {
     "a root key was removed",
     "a token was copied from another region",
     "a restore was given up",
+    "a held job was released",
     "an evaluation was blocked",
     "a blocked evaluation was woken",
     "an evaluation was canceled",

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
 
+#include "core/state/holds.hpp"
 #include "simulator/generated/job_files.hpp"
 #include "simulator/generated/job_text.hpp"
 #include "simulator/generated/placement_blocks.hpp"
@@ -99,6 +100,10 @@ Drawn dispatch(Scene& scene) {
   if (scene.job == nullptr || scene.job->stop) return std::nullopt;
   if (scene.job->is_periodic() && scene.dice.chance(30))
     return put("force a launch of " + scene.id, "/v1/job/" + scene.id + "/periodic/force");
+  if (scene.job->is_periodic() && !scene.job->is_parameterized() && scene.dice.chance(25)) {
+    const std::string verb = core::state::is_held(scene.state, *scene.job) ? "release" : "hold";
+    return put(fmt::format("{} {}", verb, scene.id), fmt::format("/v1/job/{}/{}", scene.id, verb));
+  }
   if (!scene.job->is_parameterized()) return std::nullopt;
   const std::size_t token = scene.dice.below(4);
   const std::size_t times = 1 + scene.dice.below(3);

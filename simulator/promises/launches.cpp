@@ -16,6 +16,8 @@ class Launches final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
+    for (auto& [id, busy_at] : busy_at_)
+      if (is_on_hold(change.before, id)) busy_at = change.now;
     for (const auto& [before, after] : change.jobs) {
       if (after == nullptr) continue;
       if (after->is_periodic() && (before == nullptr || before->version != after->version))
@@ -34,6 +36,7 @@ class Launches final : public Promise {
       if (group.spec == nullptr || group.spec != &group.job->task_groups.front()) continue;
       const model::Job& job = *group.job;
       if (!job.is_periodic() || job.is_parameterized() || job.stop || !job.periodic->enabled) continue;
+      if (is_on_hold(moment.state, job.id)) continue;
       const auto period = period_of(*job.periodic);
       const auto busy = busy_at_.find(job.id);
       if (!period || busy == busy_at_.end() || !is_over(moment.now, busy->second, *period)) continue;
@@ -43,6 +46,12 @@ class Launches final : public Promise {
   }
 
  private:
+  // Only generated jobs are held, and they are in the default namespace.
+  static bool is_on_hold(const State& state, const std::string& id) {
+    const auto summary = state.job_summary("default", id);
+    return summary != nullptr && summary->held;
+  }
+
   // Known only for "*/N * * * * * *", which is every N seconds.
   static std::optional<Duration> period_of(const model::PeriodicConfig& periodic) {
     const std::string& spec = periodic.specs.empty() ? periodic.spec : periodic.specs.front();

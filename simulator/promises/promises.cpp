@@ -17,6 +17,7 @@ namespace state = core::state;
 struct Listed {
   std::string_view invariant;
   MakePromise* make;
+  bool outlasts_restores = false;  // it remembers nothing of the state that a restore has replaced
 };
 
 constexpr std::array listed{
@@ -32,7 +33,7 @@ constexpr std::array listed{
     Listed{"VERDICT", make_health},      Listed{"LIFECYCLE", make_lifecycle},
     Listed{"RANK", make_ranking},        Listed{"SCORES", make_scores},
     Listed{"RESOURCES", make_resources}, Listed{"REASON", make_reasons},
-    Listed{"EVENTS", make_task_events},
+    Listed{"EVENTS", make_task_events},  Listed{"HELD", make_holds, true},
 };
 
 constexpr std::size_t most_earlier_states = 2000;
@@ -87,8 +88,10 @@ Promises::~Promises() = default;
 
 template <class Ask>
 void Promises::ask_all(const Ask& ask) {
-  for (std::size_t i = 0; i < promises_.size() && !broken_ && !is_restored_; ++i)
+  for (std::size_t i = 0; i < promises_.size() && !broken_; ++i) {
+    if (is_restored_ && !listed[i].outlasts_restores) continue;
     if (Wrong wrong = ask(*promises_[i])) broken_ = Broken{std::string(listed[i].invariant), std::move(*wrong)};
+  }
 }
 
 void Promises::committed(WallTime now, std::uint64_t log_index, const state::Command& command) {
