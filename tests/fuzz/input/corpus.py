@@ -51,6 +51,40 @@ def archives() -> list[bytes]:
     return [bytes([number]) + data for number, data in enumerate(layers)] + [b"\x04" + head + row for row in rows]
 
 
+def end_of_value(data: bytes, at: int) -> int:
+    """Where the MessagePack value ends that begins at `at`. It knows the forms that Nomad writes."""
+    first, at = data[at], at + 1
+    if 0xCA <= first <= 0xD3:
+        return at + (4, 8, 1, 2, 4, 8, 1, 2, 4, 8)[first - 0xCA]
+    if 0xDA <= first <= 0xDF:
+        width = 4 if first % 2 else 2
+        count, at = int.from_bytes(data[at:at + width], "big"), at + width
+    elif 0x80 <= first < 0xC0:
+        count = first & (0x1F if first >= 0xA0 else 0x0F)
+    else:
+        return at
+    if 0xA0 <= first <= 0xDB:
+        return at + count
+    for _ in range(count * (2 if first < 0x90 or first >= 0xDE else 1)):
+        at = end_of_value(data, at)
+    return at
+
+
+def nomad_records() -> list[bytes]:
+    """The records of each type in an archive of HashiCorp's Nomad, and those that only make sense together."""
+    with tarfile.open(TESTS / "core/migration/data/shop.snap") as saved:
+        state_file = saved.extractfile("state.bin")
+        assert state_file is not None
+        state = state_file.read()
+    by_type: dict[int, list[bytes]] = {}
+    at = 1
+    while at < len(state):
+        begins, at = at, end_of_value(state, at + 1)
+        by_type.setdefault(state[begins], []).append(state[begins:at])
+    alone = [record for records in by_type.values() for record in records[:4]]
+    return [*alone, *(b"".join(record for kind in kinds for record in by_type[kind][:3]) for kinds in ((30, 22), (0, 1, 7, 4, 31)))]
+
+
 def split(data: bytes, head_bytes: int) -> list[bytes]:
     """The parts of `data`, each with a head that begins with the length of what follows the head."""
     parts = []
@@ -68,6 +102,7 @@ def templates() -> list[bytes]:
 
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
+              "migration": nomad_records(),
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind

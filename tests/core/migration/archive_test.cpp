@@ -1,0 +1,284 @@
+// The import and the export, on an archive that HashiCorp's Nomad 2.0.5 has saved (tests/interop/save_archives.py).
+#include <fstream>
+#include <functional>
+#include <sstream>
+
+#include <gtest/gtest.h>
+#include <boost/json/parse.hpp>
+
+#include "core/describe/compare.hpp"
+#include "core/describe/json.hpp"
+#include "core/jobspec/jobspec.hpp"
+#include "core/jobspec/nomad_form.hpp"
+#include "core/jobspec/vault.hpp"
+#include "core/keyring/identities.hpp"
+#include "core/keyring/items.hpp"
+#include "core/migration/go_struct.hpp"
+#include "core/migration/hand_over.hpp"
+#include "core/migration/msgpack_tree.hpp"
+#include "core/migration/read.hpp"
+#include "core/migration/write.hpp"
+#include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/scheduler.hpp"
+#include "core/server/garbage.hpp"
+#include "core/state/holds.hpp"
+#include "core/state/spec.hpp"
+
+namespace core::migration {
+namespace {
+
+namespace json = boost::json;
+
+std::string data_file(const std::string& name) {
+  std::ostringstream out;
+  out << std::ifstream(NOMAD_SOURCE_DIR "/tests/core/migration/data/" + name, std::ios::binary).rdbuf();
+  return out.str();
+}
+
+server::ArchiveFiles shop_files() { return server::unpack_files(data_file("shop.snap")).value(); }
+state::State shop() { return read_nomad_state(shop_files()).value().state; }
+WallTime saved_at() { return WallTime{shop().job("default", "catalog")->submit_time} + 10s; }
+state::State imported_shop() { return hand_over(shop(), Destination::here, saved_at()).state; }
+std::string token_of(const char* whose) { return std::string(string_of(json::parse(data_file("tokens.json")), whose)); }
+
+/// The archive with each record of one type changed, and with `more` at its end.
+server::ArchiveFiles shop_with(std::uint64_t changed, const std::function<void(json::object&)>& change,
+                               std::string_view more = "") {
+  server::ArchiveFiles files = shop_files();
+  wire::serf::Reader in(files.state);
+  wire::serf::Writer out;
+  write_tree(out, read_tree(in));
+  while (!in.rest().empty()) {
+    const std::uint64_t type = in.read_uint();
+    json::value tree = read_tree(in);
+    if (type == changed) change(tree.as_object());
+    out.uint(type);
+    write_tree(out, tree);
+  }
+  out.raw(more);
+  files.state = out.take();
+  return files;
+}
+
+keyring::Items items_of(const state::State& state, const char* in, const char* path) {
+  return keyring::open_items(state, *state.row<state::Variables>(state::pair_key(in, path))).value();
+}
+
+std::string applied(state::State& state, const state::Command& command) {
+  return state.apply(state.log_index() + 1, command).error;
+}
+
+void expect_the_shop(const state::State& state) {
+  EXPECT_EQ(items_of(state, "default", "nomad/jobs/web"), (keyring::Items{{"greeting", "Welcome"}}));
+  EXPECT_EQ(items_of(state, "billing", "bank").at("note"), "größer\nals 1");
+  EXPECT_TRUE(state.token_by_secret(token_of("Management"))->is_management());
+  const auto reader = state.token_by_secret(token_of("Reader"));
+  EXPECT_EQ(state.row<state::AclRoles>(reader->roles.at(0))->policies, std::vector<std::string>{"read"});
+  EXPECT_NE(state.table_index(state::Table::acl_bootstrap), 0U);
+  EXPECT_EQ(state.row<state::AuthMethods>("staff")->config.jwks_url, "https://example.com/keys");
+  EXPECT_EQ(state.find_namespace("billing")->meta.at("owner"), "finance");
+  EXPECT_EQ(state.node_pool("edge")->description, "Near the customers");
+  EXPECT_EQ(state.scheduler_config().scheduler_algorithm, "spread");
+  EXPECT_EQ(state.job_version("default", "catalog", 1)->task_groups[0].count, 4);
+  EXPECT_EQ(state.scaling_events("default", "catalog")->events.at(0).task_group, "api");
+  EXPECT_EQ(state.job("default", "collector")->version_tag->name, "first");
+  EXPECT_EQ(state.row<state::JobSources>(state::version_key(state::job_key("default", "web"), 0))->source,
+            data_file("jobs/web.nomad.hcl"));
+  EXPECT_EQ(keyring::public_keys(state).size(), 2U);
+  EXPECT_EQ(keyring::workload_of(state, token_of("Workload"), saved_at()).value().job_id, "web");
+}
+
+TEST(NomadArchive, IsReadWhole) {
+  const NomadState read = read_nomad_state(shop_files()).value();
+  EXPECT_EQ(read.left_behind, std::vector<std::string>{});
+  EXPECT_EQ(read.state.node_count(), 2U);
+  expect_the_shop(read.state);
+}
+
+TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
+  const state::State first = imported_shop();
+  const NomadArchive written =
+      write_nomad_archive(hand_over(first, Destination::nomad, saved_at()).state, 2, saved_at()).value();
+  EXPECT_EQ(written.left_behind, std::vector<std::string>{});
+  const NomadState read = read_nomad_state(server::unpack_files(written.bytes).value()).value();
+  EXPECT_EQ(read.left_behind, std::vector<std::string>{});
+  EXPECT_FALSE(read.state.job("default", "report")->periodic->enabled);
+  EXPECT_TRUE(read.state.job("default", "backfill")->stop);
+  const state::State second = hand_over(read.state, Destination::here, saved_at()).state;
+  expect_the_shop(second);
+  first.jobs("*", "", [&](const state::Ref<model::Job>& job) {
+    EXPECT_EQ(describe::to_json(*second.job(job->namespace_, job->id)), describe::to_json(*job));
+    EXPECT_EQ(state::is_held(second, *job), state::is_held(first, *job)) << job->id;
+    return true;
+  });
+}
+
+TEST(NomadArchive, HasTheJobsThatTheirFilesGiveHere) {
+  const state::State state = shop();
+  const jobspec::VaultClusters vaults{
+      {"default", {.default_identity = model::WorkloadIdentity{.audience = {"vault.io"}, .ttl = 1h}}}};
+  for (const std::string name :
+       {"backfill", "catalog", "collector", "convert", "ledger", "report", "setup", "sweep", "web"}) {
+    SCOPED_TRACE(name);
+    model::Job job = jobspec::parse_job(data_file("jobs/" + name + ".nomad.hcl"), name).value();
+    jobspec::canonicalize(job);
+    jobspec::add_implied_constraints(job);
+    jobspec::add_vault_identities(job, vaults);
+    const auto stored = state.job(job.namespace_, job.id);
+    job.nomad_token_id = stored->nomad_token_id;
+    for (const model::TaskGroup& group : job.task_groups)
+      EXPECT_FALSE(scheduler::needs_replacement(*stored, job, group.name));
+    EXPECT_FALSE(state::spec_changed(*stored, jobspec::in_own_form(job)));
+    EXPECT_TRUE(describe::equal(jobspec::in_own_form(*stored), *stored));
+  }
+}
+
+TEST(NomadForm, IsWhatNomadHasStored) {
+  std::map<std::string, json::value> stored;
+  shop_with(1, [&](json::object& job) { stored[std::string(job["ID"].as_string())] = job["TaskGroups"]; });
+  const state::State state = shop();
+  for (const char* const id : {"catalog", "collector", "mesh", "web"}) {
+    std::vector<model::TaskGroup> wanted;
+    GoReading reading{1 << 20};
+    ASSERT_TRUE(read_go(describe::type_of<decltype(wanted)>(), stored[id], &wanted, reading));
+    model::Job job = jobspec::in_nomad_form(*state.job("default", id));
+    for (std::size_t i = 0; i < wanted.size(); ++i) {
+      job.task_groups[i].scaling = wanted[i].scaling;  // its ID is drawn
+      if (id == std::string_view("mesh")) job.task_groups[i].services[0].connect = wanted[i].services[0].connect;
+      EXPECT_EQ(describe::to_json(job.task_groups[i]), describe::to_json(wanted[i])) << id;
+    }
+  }
+}
+
+TEST(NomadArchive, HasConnectInTheFormOfJobFiles) {
+  const model::Job job = jobspec::parse_job(data_file("jobs/mesh.nomad.hcl"), "mesh").value();
+  EXPECT_EQ(shop().job("default", "mesh")->task_groups[0].services[0].connect, job.task_groups[0].services[0].connect);
+}
+
+TEST(NomadArchive, OfVersion19HasOtherRecordsAndFields) {
+  // A time table, and the accessor of a Vault token.
+  const std::string_view more =
+      "\x05\x91\x81\xa5Index\x01\x08\x81\xa8"
+      "Accessor\xa1x";
+  const auto as_in_19 = [](json::object& job) {
+    job["VaultToken"] = "secret";
+    for (json::value& task : job["TaskGroups"].at(0).at("Tasks").as_array()) task.as_object().erase("Secrets");
+  };
+  const NomadState read = read_nomad_state(shop_with(1, as_in_19, more)).value();
+  EXPECT_EQ(read.left_behind,
+            std::vector<std::string>{
+                "VaultAccessor (1): Vault tokens that Nomad's servers have derived are not revoked here"});
+  EXPECT_TRUE(describe::equal(*read.state.job("default", "web"), *shop().job("default", "web")));
+}
+
+TEST(NomadArchive, ListsKeysOfAKmsAndTheirVariables) {
+  const auto by_kms = [](json::object& key) {
+    if (key["State"] == "inactive") key["WrappedKeys"].at(0).at("Provider") = "awskms";
+  };
+  const NomadState read = read_nomad_state(shop_with(30, by_kms)).value();
+  ASSERT_EQ(read.left_behind.size(), 2U);
+  EXPECT_TRUE(read.left_behind[0].ends_with("only its keyring provider \"awskms\" can unwrap it"));
+  EXPECT_TRUE(read.left_behind[1].starts_with("Variables default/nomad/jobs/web: its root key"));
+  EXPECT_EQ(items_of(read.state, "billing", "bank").size(), 2U);
+}
+
+TEST(NomadArchive, ListsUnknownFieldsAndEnterpriseRecords) {
+  const auto with_assertion = [](json::object& method) {
+    method["Config"].at("OIDCClientAssertion") = json::object{{"KeySource", "nomad"}};
+  };
+  EXPECT_EQ(read_nomad_state(shop_with(26, with_assertion, "\x42\x80")).value().left_behind,
+            (std::vector<std::string>{
+                "ACLAuthMethod staff: its field AuthMethodConfig.OIDCClientAssertion does not exist here",
+                "Enterprise type 66 (1): only Nomad Enterprise has such records"}));
+}
+
+TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
+  const auto error_of = [](const server::ArchiveFiles& files) {
+    const auto read = read_nomad_state(files);
+    return read ? "" : read.error();
+  };
+  const auto same = [](json::object&) {};
+  EXPECT_TRUE(error_of(shop_with(1, [](json::object& job) {
+                job["TaskGroups"].at(0).at("Count") = "3";
+              })).ends_with("TaskGroups.Count: the value has another type, or is out of range"));
+  EXPECT_TRUE(error_of(shop_with(0, same, "\x28\x80")).ends_with("have no records of type 40"));
+  EXPECT_TRUE(error_of(shop_with(0, same, "\x01\x81")).contains("truncated"));
+  EXPECT_TRUE(error_of(shop_with(0, same, "\x01" + std::string(100, '\x91'))).contains("nested too deep"));
+  const auto bomb = [](json::object& job) {
+    job["TaskGroups"].at(0).at("Tasks") = json::array(20'000, json::object());
+  };
+  EXPECT_TRUE(error_of(shop_with(1, bomb)).contains("too much memory"));
+}
+
+TEST(HandOver, HoldsWhatMustNotRunTwice) {
+  const HandedOver moved = hand_over(shop(), Destination::here, saved_at());
+  std::map<std::string, std::string> held;
+  for (const WaitingJob& job : moved.waiting) held[job.id] = job.why;
+  EXPECT_EQ(held["backfill"], "it has not ended");
+  EXPECT_EQ(held["ledger"], "it writes to a volume");
+  EXPECT_EQ(held["report"], "it is periodic");
+  for (const char* const id : {"web", "collector", "convert", "setup", "sweep"}) EXPECT_FALSE(held.contains(id)) << id;
+  ASSERT_EQ(moved.left_behind.size(), 2U);
+  EXPECT_TRUE(moved.left_behind[0].starts_with("Deployment of default/catalog"));
+  EXPECT_TRUE(moved.left_behind[1].starts_with("Lock on default/leader"));
+
+  moved.state.allocs("", [](const state::Ref<model::Allocation>& alloc) {
+    EXPECT_TRUE(alloc->client_terminal());
+    return true;
+  });
+  std::set<std::string> evaluated;
+  moved.state.evals("", [&](const auto& eval) { return eval->terminal() || evaluated.insert(eval->job_id).second; });
+  EXPECT_EQ(evaluated, (std::set<std::string>{"catalog", "mesh", "web"}));
+  int claims = 0;
+  moved.state.rows<state::HostVolumeClaims>("", [&](const auto& claim) { return claims += claim->job_id == "ledger"; });
+  EXPECT_EQ(claims, 1);
+}
+
+void bring_nodes_over(state::State& state) {
+  shop().nodes("", [&](const state::Ref<model::Node>& node) {
+    EXPECT_EQ(applied(state, state::RegisterNode{*node, {}, saved_at()}), "");
+    return true;
+  });
+}
+
+TEST(HandOver, KeepsIdentitiesValidUntilTheirNodeHasMoved) {
+  state::State state = imported_shop();
+  EXPECT_EQ(applied(state, server::garbage_of(state, saved_at() + 12h, {})), "");
+  EXPECT_TRUE(keyring::workload_of(state, token_of("Workload"), saved_at()));
+  bring_nodes_over(state);
+  EXPECT_FALSE(keyring::workload_of(state, token_of("Workload"), saved_at()));
+}
+
+TEST(HeldJob, IsNeitherPlacedNorCollectedUntilItIsReleased) {
+  state::State state = imported_shop();
+  bring_nodes_over(state);
+  model::Evaluation eval{};
+  eval.id = "e";
+  eval.namespace_ = "default";
+  eval.job_id = "backfill";
+  eval.type = "batch";
+  const auto plan = [&] { return scheduler::plan(state, eval, Rng(1), saved_at(), {}); };
+  EXPECT_TRUE(plan().plan.placements.empty());
+  EXPECT_EQ(applied(state, state::UpdateEvals{{plan().eval}, saved_at()}), "");
+  EXPECT_EQ(applied(state, server::garbage_of(state, saved_at() + 1h, server::at_once)), "");
+  ASSERT_EQ(state.job("default", "backfill")->status, model::JobStatus::pending);
+
+  state::HoldJob hold{.namespace_ = "default", .job_id = "backfill", .eval = eval, .time = saved_at()};
+  EXPECT_EQ(applied(state, hold), "");
+  const model::Plan placed = plan().plan;
+  EXPECT_EQ(placed.placements.size(), 1U);
+  // The plan is overtaken by another hold.
+  hold.held = true;
+  EXPECT_EQ(applied(state, hold), "");
+  EXPECT_EQ(applied(state, state::ApplyPlanResult{"e", placed.job, {}, placed.placements, {}, saved_at()}),
+            "job \"backfill\" is held");
+}
+
+TEST(HeldJob, IsRefusedForOneThatRuns) {
+  state::State state = shop();
+  EXPECT_EQ(applied(state, state::HoldJob{.namespace_ = "default", .job_id = "web", .held = true, .time = saved_at()}),
+            "job \"web\" has allocations that run");
+}
+
+}  // namespace
+}  // namespace core::migration

@@ -1,0 +1,1 @@
+nomad_test(tests_core_migration core/migration LINK core_jobspec core_migration)
