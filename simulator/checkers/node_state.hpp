@@ -15,6 +15,7 @@ class NodeState final : public Checker {
   /// Of one region. `heartbeats`: as its servers are configured.
   NodeState(const Cluster& cluster, std::size_t region, const core::server::HeartbeatConfig& heartbeats);
   std::string_view invariant() const override { return "NODESTATE"; }
+  std::optional<std::string> committed(const Commit& commit) override;
   std::optional<std::string> at_intervals(const Round& round) override;
 
  private:
