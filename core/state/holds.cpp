@@ -16,7 +16,7 @@ bool is_held(const State& state, const model::Job& job) {
 bool may_run_elsewhere(const State& state, const model::Allocation& alloc) {
   if (alloc.client_description != alloc_not_moved) return false;
   const auto node = state.node(alloc.node_id);
-  return node != nullptr && node->status_description == node_not_moved;
+  return node != nullptr && node->status == model::NodeStatus::down && node->status_description == node_not_moved;
 }
 
 // A launch or a plan may have been decided before the job was held, and stand behind that in the log.
