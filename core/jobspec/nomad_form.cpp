@@ -59,9 +59,19 @@ bool any_task_of(const model::TaskGroup& group, bool (*is)(const model::Task&)) 
   return std::ranges::any_of(group.tasks, is);
 }
 
+bool is_behind_transparent_proxy(const model::Service& service) {
+  boost::system::error_code error;
+  const boost::json::value* const proxy = service.connect.find_pointer("/SidecarService/Proxy/TransparentProxy", error);
+  return proxy != nullptr && !proxy->is_null();
+}
+
 /// In the order in which Nomad adds them.
 NomadImplications implied_by_nomad(const model::Job& job, const model::TaskGroup& group) {
   NomadImplications out;
+  if (group.consul && !group.consul->partition.empty()) {
+    const std::string cluster = group.consul->cluster == "default" ? "" : group.consul->cluster + ".";
+    out.push_back({{fmt::format("${{attr.consul.{}partition}}", cluster), group.consul->partition, "="}, false});
+  }
   for (const model::Task& task : group.tasks)
     if (task.vault)
       out.push_back(at_least(version_attribute("vault", task.vault->cluster),
@@ -80,6 +90,10 @@ NomadImplications implied_by_nomad(const model::Job& job, const model::TaskGroup
   if (!group.networks.empty() && group.networks.front().mode == "bridge")
     for (const char* const plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
       out.push_back(at_least(fmt::format("plugins.cni.version.{}", plugin), "0.4.0"));
+  if (any_service_of(group, is_behind_transparent_proxy)) {
+    out.push_back(at_least("plugins.cni.version.consul-cni", "1.4.2"));
+    out.push_back(at_least("nomad.version", "1.8.0-dev"));
+  }
   if (any_service_of(group, [](const model::Service& one) { return one.identity.has_value(); }) ||
       any_task_of(group, [](const model::Task& task) { return !task.identities.empty(); }))
     out.push_back(at_least("nomad.version", "1.7.0-a", false));
