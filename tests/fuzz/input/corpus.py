@@ -82,7 +82,8 @@ def nomad_records() -> list[bytes]:
         begins, at = at, end_of_value(state, at + 1)
         by_type.setdefault(state[begins], []).append(state[begins:at])
     alone = [record for records in by_type.values() for record in records[:4]]
-    return [*alone, *(b"".join(record for kind in kinds for record in by_type[kind][:3]) for kinds in ((30, 22), (0, 1, 7, 4, 31)))]
+    together = (30, 22), (0, 1, 7, 4, 31)
+    return [*alone, *(b"".join(record for kind in kinds for record in by_type[kind][:3]) for kinds in together)]
 
 
 def split(data: bytes, head_bytes: int) -> list[bytes]:
