@@ -135,6 +135,12 @@ core::client::VolumeSettings volume_settings(const AgentConfig& config, const st
           .gc_on_node_gc = config.client.gc_volumes_on_node_gc};
 }
 
+// Programs are never run from a folder that the operator has not chosen.
+std::string secret_provider_dir(const AgentConfig& config) {
+  if (!config.client.common_plugin_dir.empty()) return config.client.common_plugin_dir + "/secrets";
+  return config.data_dir.empty() ? "" : config.data_dir + "/common_plugins/secrets";
+}
+
 core::client::Config client_config(const AgentConfig& config, const Addresses& addresses,
                                    const std::string& alloc_dir) {
   core::client::Config out;
@@ -193,6 +199,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.artifacts = fetch_limits(config.client.artifact);
   out.artifact_git_timeout = config.client.artifact.git_timeout;
   out.templates = template_settings(config.client.template_);
+  out.templates.secret_provider_dir = secret_provider_dir(config);
   out.placement.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.placement.reservable_cores);
   out.placement.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.placement.reserved_cores);
   out.placement.preferred_address_family = config.client.preferred_address_family;

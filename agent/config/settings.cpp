@@ -198,6 +198,8 @@ constexpr Setting rows[] = {
     {"client.cgroup_parent", "The control group in which those of the tasks are made."},
     {"client.host_volumes_dir", "Where dynamic host volumes are created. Default: `host_volumes` in `data_dir`."},
     {"client.host_volume_plugin_dir", "Where host volume plugins are. Default: `host_volume_plugins` in `data_dir`."},
+    {"client.common_plugin_dir",
+     "Its folder `secrets` has the external secret providers. Default: `common_plugins` in `data_dir`."},
     {"client.gc_volumes_on_node_gc", "The servers forget the node's dynamic host volumes when they forget the node."},
     {"client.host_volume.path", "The folder that the volume of this name is, as an absolute path. It must be there."},
     {"client.host_volume.read_only", "Tasks can only read it."},

@@ -59,6 +59,7 @@ void check_directories(const AgentConfig& config, Texts& out) {
       {"state-dir", config.client.state_dir},
       {"host-volumes-dir", config.client.host_volumes_dir},
       {"host-volume-plugin-dir", config.client.host_volume_plugin_dir},
+      {"client.common_plugin_dir", config.client.common_plugin_dir},
       {"server data-dir", config.server.data_dir},
   };
   for (const auto& [name, path] : directories)

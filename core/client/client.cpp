@@ -17,6 +17,7 @@
 #include "core/client/node/local_node.hpp"
 #include "core/client/node/node_identity.hpp"
 #include "core/client/node/node_metadata.hpp"
+#include "core/client/node/secret_providers.hpp"
 #include "core/client/node/shutdown.hpp"
 #include "core/client/node/startup.hpp"
 #include "core/client/node/unrecorded_tasks.hpp"
@@ -38,6 +39,7 @@
 #include "core/client/task/steps/identities.hpp"
 #include "core/client/task/steps/name_files.hpp"
 #include "core/client/task/steps/payload.hpp"
+#include "core/client/task/steps/secrets.hpp"
 #include "core/client/task/steps/step.hpp"
 #include "core/client/task/steps/template_addresses.hpp"
 #include "core/client/task/steps/template_consul.hpp"
@@ -94,6 +96,7 @@ using ClientParts = parts::Parts<
     Wired<CopiedNode, Calls, Store, LocalNode>,
     Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
     Wired<UnrecordedTasks, Calls, Startup>,
+    Wired<SecretProviders, Config, Calls, LocalNode, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
 // clang-format on
 
@@ -112,7 +115,7 @@ std::span<const StepRow> step_rows() {
               &make_api_socket_step},
       StepRow{"volumes", StepSpan::before_start,
               [](const model::TaskGroup& group, const model::Task& task) {
-                return !group.volumes.empty() || !task.volume_mounts.empty();
+                return wants_volumes(group, task) && !wants_secrets(group, task);
               },
               &make_volumes_step},
       StepRow{"csi_plugin", StepSpan::whole_run,
@@ -121,6 +124,13 @@ std::span<const StepRow> step_rows() {
       StepRow{"identities", StepSpan::whole_run, &wants_identities, &make_identities_step},
       // Before those who read secrets: they find its token in Prepared.
       StepRow{"vault", StepSpan::whole_run, &wants_vault_token, &make_vault_token_step},
+      StepRow{"secrets", StepSpan::whole_run, &wants_secrets, &make_secrets_step},
+      // The mounts of a task with secrets may name them.
+      StepRow{"volumes", StepSpan::before_start,
+              [](const model::TaskGroup& group, const model::Task& task) {
+                return wants_volumes(group, task) && wants_secrets(group, task);
+              },
+              &make_volumes_step},
       StepRow{"payload", StepSpan::before_start, &wants_payload, &make_payload_step},
       StepRow{"artifacts", StepSpan::before_start,
               [](const model::TaskGroup&, const model::Task& task) { return !task.artifacts.empty(); },

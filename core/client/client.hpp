@@ -49,7 +49,7 @@ struct BridgeSettings {
 };
 BOOST_DESCRIBE_STRUCT(BridgeSettings, (), (name, subnet, hairpin_mode, subnet_ipv6))
 
-/// What the operator allows the templates of tasks.
+/// What the operator allows the `template` and `secret` blocks of tasks.
 struct TemplateSettings {
   std::optional<std::vector<std::string>> denied_functions;  // nothing: templates::default_denylist
   bool reads_host_files = false;
@@ -59,9 +59,11 @@ struct TemplateSettings {
   Duration most_wait{};
   /// Keys and salts that templates generate are derived from it. Empty is good enough for a simulation only.
   describe::Bytes secret{};
+  std::string secret_provider_dir{};  // of external providers; empty: there are none
 };
 BOOST_DESCRIBE_STRUCT(TemplateSettings, (),
-                      (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait, secret))
+                      (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait, secret,
+                       secret_provider_dir))
 
 /// What the operator lets schedulers place on this node.
 struct PlacementSettings {

@@ -6,5 +6,5 @@ target_sources(core_jobspec
     validate_policies.cpp validate_services.cpp validate_task.cpp validate_workload.cpp variables.cpp vault.cpp warnings.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES api_json.hpp canonicalize.hpp checks.hpp connect.hpp forms.hpp
     init.hpp job_diff.hpp jobspec.hpp node_pool.hpp policies.hpp reader.hpp support.hpp validate.hpp variables.hpp vault.hpp)
-target_sources(core_jobspec PRIVATE nomad_form.cpp PUBLIC FILE_SET HEADERS FILES nomad_form.hpp)
+target_sources(core_jobspec PRIVATE nomad_form.cpp secrets.cpp PUBLIC FILE_SET HEADERS FILES nomad_form.hpp secrets.hpp)
 target_link_libraries(core_jobspec PUBLIC core_hcl core_model PRIVATE core_cron core_template fmt::fmt PkgConfig::re2)

@@ -9,6 +9,7 @@
 
 #include "core/jobspec/connect.hpp"
 #include "core/jobspec/policies.hpp"
+#include "core/jobspec/secrets.hpp"
 #include "core/model/consul_wish.hpp"
 
 namespace core::jobspec {
@@ -112,6 +113,8 @@ void canonicalize_task(model::Task& task, const model::TaskGroup& group, const m
     make_upper(task.vault->change_signal);
     set_if_empty(task.vault->cluster, "default");
   }
+  for (model::Secret& secret : task.secrets)
+    if (secret.config.is_object() && secret.config.get_object().empty()) secret.config = nullptr;
   if (task.identity) make_upper(task.identity->change_signal);
   for (model::WorkloadIdentity& identity : task.identities) make_upper(identity.change_signal);
   if (task.consul) set_if_empty(task.consul->cluster, "default");
@@ -215,12 +218,14 @@ void canonicalize(model::Job& job, std::string_view region, std::string_view nam
 }
 
 void add_implied_constraints(model::Job& job) {
+  const std::vector<std::string> providers = secret_providers(job);
   for (model::TaskGroup& group : job.task_groups) {
     const std::size_t written = group.constraints.size();
     for (const model::Service& service : group.services) imply_of_service(service, group);
     for (const model::Task& task : group.tasks) imply_of_task(task, group);
     imply_of_network(group);
     drop_repeated(group.constraints, written);
+    add_secret_constraints(group, written, providers);
   }
 }
 

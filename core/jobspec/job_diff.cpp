@@ -104,6 +104,8 @@ void flatten_fields(const Type& type, const void* object, const std::set<std::st
     const void* at = unwrap(field.type(), field.in(object));
     if (is_plain(inner)) {
       out[field.json_name] = at == nullptr ? "" : plain_text(inner, at);
+    } else if (inner.kind == Kind::json && type.name == "Secret" && at != nullptr) {
+      flatten(*static_cast<const json::value*>(at), field.json_name, out);
     } else if (inner.kind == Kind::map && is_plain(inner.element()) && at != nullptr) {
       struct Visit {
         Flat& out;
@@ -250,7 +252,7 @@ class Objects {
     flatten_fields(type, pair.before, hidden_in(name), before);
     flatten_fields(type, pair.after, hidden_in(name), after);
     diff.fields = field_diffs(before, after, contextual_ && name != "Scaling");
-    Objects(contextual_, diff.objects).add_all(type, pair, {});
+    if (name != "Secret") Objects(contextual_, diff.objects).add_all(type, pair, {});  // its config is among its fields
     out_.push_back(std::move(diff));
   }
 

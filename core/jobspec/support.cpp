@@ -58,9 +58,10 @@ constexpr UsedFields used_rows[] = {
     {"Task",
      "name driver user config env constraints affinities resources restart_policy lifecycle meta kill_timeout "
      "log_config leader shutdown_delay kill_signal dispatch_payload artifacts templates volume_mounts services "
-     "identity identities vault actions csi_plugin_config"},
+     "identity identities vault actions secrets csi_plugin_config"},
     {"CsiPluginConfig", "id type mount_dir stage_publish_base_dir health_timeout"},
     {"Action", "name command args"},
+    {"Secret", "name provider path config env"},
     {"Vault", "namespace_ env disable_file change_mode change_signal role cluster allow_token_expiration"},
     {"WorkloadIdentity", "name env file audience change_mode change_signal filepath ttl extra_claims"},
     {"Service",
@@ -111,7 +112,6 @@ constexpr IgnoredField ignored_rows[] = {
     {"Task", "kind", "the kind of a task has no effect yet"},
     {"WorkloadIdentity", "service_name", "service_name of an identity has no effect"},
     {"Task", "consul", "consul blocks have no effect yet"},
-    {"Task", "secrets", "secret blocks have no effect yet"},
     {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},
     {"VolumeMount", "selinux_label", "selinux_label has no effect yet"},
     {"Resources", "disk_mb", "disk in the resources of a task has no effect: the group's ephemeral_disk has a size"},

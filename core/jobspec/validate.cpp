@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/jobspec/checks.hpp"
+#include "core/jobspec/secrets.hpp"
 
 namespace core::jobspec {
 namespace {
@@ -155,6 +156,8 @@ Validation validate(const model::Job& job, const ValidateLimits& limits) {
   check_count(job, limits, out.errors);
   check_groups(job, out.errors);
   check_launching(job, limits, out.errors);
+  if (secret_providers(job).size() > max_secret_providers)
+    out.errors.push_back(fmt::format("A job may name at most {} secret providers", max_secret_providers));
   checks::warnings(job, out.warnings);
   return out;
 }

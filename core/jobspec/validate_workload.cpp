@@ -6,6 +6,7 @@
 #include <re2/re2.h>
 
 #include "core/jobspec/checks.hpp"
+#include "core/jobspec/validate.hpp"
 
 namespace core::jobspec::checks {
 namespace {
@@ -33,17 +34,17 @@ void check_secrets(const model::Task& task, Errors& out) {
   for (const model::Secret& secret : task.secrets) {
     Errors inner;
     const bool known = secret.provider == "nomad" || secret.provider == "vault";
-    if (!seen.insert(secret.name).second) inner.push_back(fmt::format("Duplicate secret \"{}\" found", secret.name));
-    if (!RE2::FullMatch(secret.name, name))
-      inner.emplace_back("secret name must be made of up to 128 letters, digits and underscores");
+    if (!seen.insert(secret.name).second) out.push_back(fmt::format("Duplicate secret \"{}\" found", secret.name));
+    if (secret.provider == "vault" && !task.vault)
+      out.push_back(fmt::format("Secret \"{}\" has provider \"vault\" but no vault block", secret.name));
+    if (!RE2::FullMatch(secret.name, name)) inner.emplace_back("secret name must match regex ^[a-zA-Z0-9_]{1,128}$");
     if (secret.provider.empty()) inner.emplace_back("secret provider cannot be empty");
     if (secret.path.empty()) inner.emplace_back("secret path cannot be empty");
-    if (secret.provider == "vault" && !task.vault) inner.emplace_back("provider \"vault\" needs a vault block");
     if (known && !secret.env.empty())
       inner.push_back(fmt::format("{} provider cannot use the env block", secret.provider));
     if (!known && secret.config.is_object() && !secret.config.get_object().empty())
       inner.push_back(fmt::format("custom plugin provider {} cannot use the config block", secret.provider));
-    nest(out, fmt::format("Secret \"{}\"", secret.name), inner);
+    if (!inner.empty()) out.push_back(fmt::format("Secret \"{}\" is invalid: {}", secret.name, multi_error(inner)));
   }
 }
 

@@ -137,6 +137,7 @@ struct ClientConfig {
   std::string host_volumes_dir;
   std::string host_volume_plugin_dir;
   bool gc_volumes_on_node_gc = false;
+  std::string common_plugin_dir;
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -148,6 +149,6 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                        bridge_network_name, bridge_network_subnet, bridge_network_subnet_ipv6,
                        bridge_network_hairpin_mode, cgroup_parent, host_volume, host_network, template_, artifact,
                        drain_on_shutdown, intro_token, preferred_address_family, default_ineligible, alloc_mounts_dir,
-                       host_volumes_dir, host_volume_plugin_dir, gc_volumes_on_node_gc))
+                       host_volumes_dir, host_volume_plugin_dir, gc_volumes_on_node_gc, common_plugin_dir))
 
 }  // namespace agent::config

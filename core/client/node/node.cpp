@@ -29,6 +29,8 @@ void add_attributes(model::Node& node, const Config& config) {
   set("nomad.revision", config.revision);
   set("unique.advertise.address", config.http_address);
   set("nomad.advertise.address", config.http_address);  // its name before Nomad 1.10
+  set("plugins.secrets.nomad.version", "1.0.0");
+  set("plugins.secrets.vault.version", "1.0.0");
   if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";
 }
 

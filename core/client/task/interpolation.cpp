@@ -1,5 +1,6 @@
 #include "core/client/task/interpolation.hpp"
 
+#include <optional>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
@@ -40,7 +41,10 @@ model::Service interpolated(const TaskEnv& env, const model::Service& written) {
   for (auto* const tags : {&out.tags, &out.canary_tags}) *tags = env.interpolate_each(std::move(*tags));
   for (auto* const pairs : {&out.meta, &out.canary_meta, &out.tagged_addresses})
     *pairs = interpolated_pairs(env, *pairs);
-  for (model::ServiceCheck& check : out.checks) interpolate_check(env, check);
+  // The output of a check that the client runs is open to all who may read the job, and it may quote the request.
+  const bool hides_secrets = out.provider == "nomad" && !out.checks.empty() && !env.added().secrets.empty();
+  const std::optional<TaskEnv> plain = hides_secrets ? std::optional(env.without_secrets()) : std::nullopt;
+  for (model::ServiceCheck& check : out.checks) interpolate_check(plain ? *plain : env, check);
   return out;
 }
 
@@ -69,7 +73,7 @@ drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& e
 }
 
 Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env) {
-  if (env.added().provided.empty() && env.added().overriding.empty()) return {};
+  if (env.added().provided.empty() && env.added().overriding.empty() && env.added().secrets.empty()) return {};
   std::string text;
   for (const model::Service& service : place.task.services) text += boost::json::serialize(describe::to_json(service));
   for (const model::Service& service : place.group.services)

@@ -1,6 +1,7 @@
 #include "core/client/task/preparation.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -29,6 +30,7 @@ bool Preparation::make_steps(const StepTurn& turn) {
 
 void Preparation::begin(StepTurn& turn) {
   make_steps(turn);
+  to_resume_.reset();
   at_ = 0;
   step_began_ = turn.now.instant;
   steps_.front().step->begin(turn);
@@ -42,6 +44,7 @@ void Preparation::count_step(const StepTurn& turn, bool failed) {
 }
 
 void Preparation::go_on(StepTurn& turn) {
+  if (to_resume_) return resume(turn);
   while (at_) {
     if (std::ranges::any_of(turn.news, is_step_failure)) {
       count_step(turn, true);
@@ -70,15 +73,25 @@ void Preparation::wake(StepTurn& turn) {
 
 void Preparation::started(StepTurn& turn) {
   if (make_steps(turn)) {
-    turn.task_runs = true;
-    for (const Entry& entry : steps_)
-      if (entry.row->span == StepSpan::whole_run) entry.step->begin(turn);
-    std::erase_if(turn.news, is_step_done);  // nobody waits for them
+    to_resume_ = 0;
+    return resume(turn);
   }
-  for (const Entry& entry : steps_) entry.step->started(turn);
+  for (const Entry& entry : std::span(steps_).first(to_resume_.value_or(steps_.size()))) entry.step->started(turn);
+}
+
+void Preparation::resume(StepTurn& turn) {
+  const std::size_t first = *to_resume_;
+  std::size_t next = first;
+  turn.task_runs = true;
+  for (; next < steps_.size() && (next == 0 || !steps_[next - 1].step->holds_later_steps()); ++next)
+    if (steps_[next].row->span == StepSpan::whole_run) steps_[next].step->begin(turn);
+  std::erase_if(turn.news, is_step_done);  // nobody waits for them
+  to_resume_ = next < steps_.size() ? std::optional(next) : std::nullopt;
+  for (std::size_t place = first; place < next; ++place) steps_[place].step->started(turn);
 }
 
 void Preparation::stop(StepTurn& turn) {
+  to_resume_.reset();
   at_.reset();
   for (const Entry& entry : steps_) entry.step->stop(turn);
 }

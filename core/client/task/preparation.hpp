@@ -25,7 +25,8 @@ class Preparation {
   void go_on(StepTurn& turn);
   void input_changed(StepTurn& turn, StepInput input);
   void wake(StepTurn& turn);
-  /// The task runs. If an earlier life of the agent has started it, the steps that last begin now, all at once.
+  /// The task runs. If an earlier life of the agent has started it, the steps that last begin now, up to one that
+  /// holds the later ones.
   void started(StepTurn& turn);
   void stop(StepTurn& turn);
   Instant deadline() const;
@@ -41,11 +42,13 @@ class Preparation {
 
   /// False: they were there already.
   bool make_steps(const StepTurn& turn);
+  void resume(StepTurn& turn);
   void count_step(const StepTurn& turn, bool failed);
 
-  std::vector<Entry> steps_;       // empty until they are first needed
-  StoredStep stored_;              // until then
-  std::optional<std::size_t> at_;  // the step under way
+  std::vector<Entry> steps_;              // empty until they are first needed
+  StoredStep stored_;                     // until then
+  std::optional<std::size_t> at_;         // the step under way
+  std::optional<std::size_t> to_resume_;  // the first step that has not begun for a task of an earlier life
   Instant step_began_;
 };
 

@@ -9,6 +9,7 @@
 #include "core/client/options.hpp"
 #include "core/client/services/consul_link.hpp"
 #include "core/client/task/interpolation.hpp"
+#include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/text.hpp"
 
@@ -88,15 +89,28 @@ Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement,
 void Task::update(const model::Task& spec) {
   spec_ = &spec;
   runner_.update(runner_config(facilities_.config, placement_, spec));
+  if (!prepared_ || !is_running()) return;
+  // Services are changed in place, and may name other secrets now.
+  const std::size_t before = remembered_.size();
+  remembered_.merge(secrets_in_services(place(), prepared_->env));
+  has_changes_ = has_changes_ || remembered_.size() != before;
 }
 
 void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   const bool was_dead = is_dead();
   if (const auto* const started = std::get_if<TaskRunner::Started>(&event)) handle_ = started->handle;
-  if (std::holds_alternative<TaskRunner::Prepared>(event))
+  if (std::holds_alternative<TaskRunner::Prepared>(event)) {
     remembered_ = added_variables_in_services(place(), prepared_->env);
+    remembered_.merge(secrets_in_services(place(), prepared_->env));
+  }
   TaskRunner::Effects effects;
-  runner_.handle(turn.now, event, effects);
+  if (const auto* const failed = std::get_if<TaskRunner::StartFailed>(&event); failed != nullptr && prepared_) {
+    TaskRunner::StartFailed told = *failed;
+    told.error = without_secret_values(prepared_->env, std::move(told.error));
+    runner_.handle(turn.now, std::move(told), effects);
+  } else {
+    runner_.handle(turn.now, event, effects);
+  }
   carry_out(turn, effects);
   if (!was_dead && is_dead())
     carry_out(turn, TaskRunner::StopPreparing{});  // nothing is watched for a task that has ended
@@ -273,6 +287,8 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   const auto logs = log_limits_of(*spec_);
   if (!logs) return fail("log limits must be at least one file of 1 MB", false, true);
   const TaskEnv& env = prepared_->env;
+  if (const std::string unknown = spec_->secrets.empty() ? "" : unknown_secret_in(env, spec_->config); !unknown.empty())
+    return fail(fmt::format("failed to parse config: the task's secrets have no value for {}", unknown), false, true);
   boost::json::value config = env.interpolate(spec_->config);
   const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
   if (env.has_overflowed())

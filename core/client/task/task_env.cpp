@@ -63,6 +63,19 @@ std::optional<Indexed> indexed(std::string_view reference) {
   return Indexed{reference.substr(0, open), reference.substr(open + 2, reference.size() - open - 4)};
 }
 
+// The name under which the value of a reference is kept. `reference` has no braces.
+std::string name_in(std::string_view reference) {
+  std::string name(reference);
+  if (const auto index = indexed(reference)) {
+    name = index->object == "env" ? std::string(index->key) : fmt::format("{}.{}", index->object, index->key);
+  }
+  if (name.starts_with("node.attr.") || name.starts_with("node.meta.")) name.erase(0, name.find('.') + 1);
+  return name;
+}
+
+bool names_secret(std::string_view text) { return text.starts_with("${secret.") && text.ends_with('}'); }
+std::string secret_name_in(std::string_view reference) { return name_in(reference.substr(2, reference.size() - 3)); }
+
 }  // namespace
 
 TaskPlace group_place(const TaskPlace& of_task) {
@@ -94,8 +107,7 @@ TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? Added
     variables_.insert(place.host_env->begin(), place.host_env->end());  // names that are there stay as they are
   add_env_block(place.task);
   clean_names();
-  if (place.remembered != nullptr)
-    for (const auto& [name, value] : *place.remembered) variables_[name] = value;
+  if (place.remembered != nullptr) add_remembered(*place.remembered);
   for (const auto& [name, value] : added_.overriding) variables_[name] = value;
 }
 
@@ -104,6 +116,32 @@ void TaskEnv::provide(const TaskPlace& place, const Variables& more) {
   TaskPlace extended = place;
   extended.added = &added_;
   *this = TaskEnv(extended);
+}
+
+void TaskEnv::set_secrets(const TaskPlace& place, Variables secrets) {
+  added_.secrets = std::move(secrets);
+  provide(place, {});
+}
+
+const std::string* TaskEnv::secret(std::string_view reference) const {
+  const auto found = names_secret(reference) ? added_.secrets.find(secret_name_in(reference)) : added_.secrets.end();
+  return found == added_.secrets.end() ? nullptr : &found->second;
+}
+
+TaskEnv TaskEnv::without_secrets() const {
+  TaskEnv out = *this;
+  out.added_.secrets.clear();
+  return out;
+}
+
+// A variable keeps the value that its process has. A secret that was fetched again has its new value, as in Nomad.
+void TaskEnv::add_remembered(const Variables& remembered) {
+  for (const auto& [name, value] : remembered) {
+    if (names_secret(name))
+      added_.secrets.emplace(secret_name_in(name), value);
+    else
+      variables_[name] = value;
+  }
 }
 
 void TaskEnv::set(std::string name, std::string value) {
@@ -115,7 +153,7 @@ void TaskEnv::set(std::string name, std::string value) {
 void TaskEnv::add_env_block(const model::Task& task) {
   Variables own;
   for (const auto& [name, value] : task.env) {
-    std::string full_name = interpolate(name);
+    std::string full_name = fill(name, Secrets::left);
     own[std::move(full_name)] = interpolate(value);
   }
   for (auto& [name, value] : own) variables_[name] = std::move(value);
@@ -212,7 +250,7 @@ void TaskEnv::add_meta(const TaskPlace& place) {
   meta.insert(job.meta.begin(), job.meta.end());
   if (job.parameterized_job && job.dispatched)
     for (const std::string& key : job.parameterized_job->meta_optional) meta.emplace(key, "");
-  for (auto& [key, value] : meta) value = interpolate(value);
+  for (auto& [key, value] : meta) value = fill(value, Secrets::left);
   for (const auto& [key, value] : meta) {
     variables_["NOMAD_META_" + upper(key)] = value;
     variables_["NOMAD_META_" + key] = value;
@@ -225,15 +263,12 @@ void TaskEnv::clean_names() {
   variables_ = std::move(cleaned);
 }
 
-const std::string* TaskEnv::find(std::string_view reference) const {
-  std::string name(reference);
-  if (const auto index = indexed(reference)) {
-    name = index->object == "env" ? std::string(index->key) : fmt::format("{}.{}", index->object, index->key);
-  }
-  if (name.starts_with("node.attr.") || name.starts_with("node.meta.")) name.erase(0, name.find('.') + 1);
+const std::string* TaskEnv::find(std::string_view reference, Secrets secrets) const {
+  const std::string name = name_in(reference);
   if (const auto found = variables_.find(name); found != variables_.end()) return &found->second;
   if (const auto found = node_values_.find(name); found != node_values_.end()) return &found->second;
-  return nullptr;
+  const auto found = added_.secrets.find(name);
+  return secrets == Secrets::left || found == added_.secrets.end() ? nullptr : &found->second;
 }
 
 std::map<std::string, std::string> TaskEnv::all() const {
@@ -242,14 +277,14 @@ std::map<std::string, std::string> TaskEnv::all() const {
   return out;
 }
 
-std::string TaskEnv::interpolate(std::string_view text) const {
+std::string TaskEnv::fill(std::string_view text, Secrets secrets) const {
   std::string out;
   while (true) {
     const auto open = text.find("${");
     if (open == std::string_view::npos) return out.append(text);
     const auto close = text.substr(0, open + max_reference_length + 3).find('}', open);
     const std::string* const value =
-        close == std::string_view::npos ? nullptr : find(text.substr(open + 2, close - open - 2));
+        close == std::string_view::npos ? nullptr : find(text.substr(open + 2, close - open - 2), secrets);
     if (value != nullptr && !has_overflowed()) expanded_ += value->size();
     if (value != nullptr && !has_overflowed()) {
       out.append(text.substr(0, open)).append(*value);
@@ -271,7 +306,7 @@ std::string TaskEnv::interpolate_alone(std::string_view text) const {
   // No path or argument is longer.
   constexpr std::size_t room = 128 << 10;
   const std::size_t before = std::exchange(expanded_, max_expansion_bytes - room);
-  std::string out = interpolate(text);
+  std::string out = fill(text, Secrets::left);
   expanded_ = before;
   return out;
 }

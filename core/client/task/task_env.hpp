@@ -4,6 +4,7 @@
 // Of two variables with one name, the later in this list counts:
 //   the agent's own (not in containers); NOMAD_*; what steps provide (tokens); `meta`; the `env` block; templates.
 // `meta` and `env` are interpolated with what comes before them. A group has no task folders, limits or `env` block.
+// Secrets are no variables. As in Nomad, `${secret.NAME.KEY}` is not replaced in `meta`, in paths or for a group.
 #pragma once
 
 #include <map>
@@ -27,6 +28,7 @@ using Variables = std::map<std::string, std::string>;
 struct AddedVariables {
   Variables provided;    // the job's `meta` and `env` can read and replace these
   Variables overriding;  // of templates
+  Variables secrets{};   // by "secret.NAME.KEY"
 };
 
 /// A task, or its group (group_place), with all that is around it. It holds references: do not keep it.
@@ -42,6 +44,7 @@ struct TaskPlace {
   std::string_view cgroup_parent = "nomad.slice";
   const AddedVariables* added = nullptr;
   /// Values that its run was started with. They stand in for `added` while a restarted agent does not have that yet.
+  /// A secret is named by its reference, with the braces.
   const Variables* remembered = nullptr;
   const world::TaskHandle* handle = nullptr;  // while it runs
 
@@ -58,11 +61,11 @@ class TaskEnv {
  public:
   explicit TaskEnv(const TaskPlace& place);
 
-  /// `text` with `${NAME}`, `${env["NAME"]}`, `${attr.x}`, `${meta.x}` and `${node.x}` replaced. What is not known
-  /// stays as written.
-  std::string interpolate(std::string_view text) const;
+  /// `text` with `${NAME}`, `${env["NAME"]}`, `${attr.x}`, `${meta.x}`, `${node.x}` and `${secret.x.y}` replaced. What
+  /// is not known stays as written.
+  std::string interpolate(std::string_view text) const { return fill(text, Secrets::replaced); }
   std::vector<std::string> interpolate_each(std::vector<std::string> texts) const;
-  /// For what is filled in again and again while the task runs: each call has a small limit of its own.
+  /// For paths, which are filled in again and again while the task runs: each call has a small limit of its own.
   std::string interpolate_alone(std::string_view text) const;
   /// All texts in it, names of keys included.
   boost::json::value interpolate(const boost::json::value& value) const;
@@ -71,6 +74,12 @@ class TaskEnv {
 
   /// Adds to AddedVariables::provided, and interpolates `meta` and `env` again. `place` is the one that it was made of.
   void provide(const TaskPlace& place, const Variables& more);
+  /// The same for AddedVariables::secrets, which it replaces.
+  void set_secrets(const TaskPlace& place, Variables secrets);
+  /// The value of a reference such as "${secret.db.password}"; null: there is none.
+  const std::string* secret(std::string_view reference) const;
+  /// A copy in which references to secrets stay as written. Variables that were made of secrets keep their values.
+  TaskEnv without_secrets() const;
   /// Adds to AddedVariables::overriding.
   void set(std::string name, std::string value);
   const AddedVariables& added() const { return added_; }
@@ -79,6 +88,10 @@ class TaskEnv {
   std::map<std::string, std::string> all() const;
 
  private:
+  enum class Secrets { replaced, left };
+
+  std::string fill(std::string_view text, Secrets secrets) const;
+  void add_remembered(const Variables& remembered);
   void add_place(const TaskPlace& place);
   void add_folders(const TaskPlace& place);
   void add_limits(const TaskPlace& place);
@@ -87,7 +100,7 @@ class TaskEnv {
   void add_meta(const TaskPlace& place);
   void add_env_block(const model::Task& task);
   void clean_names();
-  const std::string* find(std::string_view reference) const;
+  const std::string* find(std::string_view reference, Secrets secrets) const;
 
   AddedVariables added_;
   std::map<std::string, std::string> variables_;

@@ -108,7 +108,7 @@ TEST(Validate, FindsMoreThanOneThing) {
                  "template { data = \"x\" destination = \"a\" }\ntemplate { data = \"y\" destination = \"a\" }"),
        "Template 2 has same destination as 1"},
       {small_job("", "", "identity { name = \"a b\" }"), "invalid name \"a b\""},
-      {small_job("", "", "secret \"s\" { provider = \"vault\" path = \"p\" }"), "needs a vault block"},
+      {small_job("", "", "secret \"s\" { provider = \"vault\" path = \"p\" }"), "but no vault block"},
       {small_job("", "disconnect { lost_after = \"1h\" stop_on_client_after = \"1m\" }"), "cannot be used together"},
       {small_job("", "network { mode = \"cni/x\" cni { args = { a = \"b;c\" } } }"), "invalid ';' character"},
       {small_job("", "volume \"v\" { type = \"csi\" source = \"s\" }"), "CSI volumes must have an access mode"},

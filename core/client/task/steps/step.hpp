@@ -160,6 +160,8 @@ class Step {
   /// The task ends, or is not to start after all: open work is ended, and nothing is watched any more.
   virtual void stop(StepTurn& /*turn*/) {}
   virtual StoredStep stored() const { return {}; }
+  /// After begin() with `task_runs`: the steps after this one cannot begin yet, because they read what it provides.
+  virtual bool holds_later_steps() const { return false; }
 };
 
 enum class StepSpan {

@@ -9,4 +9,8 @@ namespace core::client {
 
 std::unique_ptr<Step> make_volumes_step(const StoredStep& stored);
 
+inline bool wants_volumes(const model::TaskGroup& group, const model::Task& task) {
+  return !group.volumes.empty() || !task.volume_mounts.empty();
+}
+
 }  // namespace core::client

@@ -1,0 +1,32 @@
+// How the client talks to an external secret provider: a program in one folder (docs/job-reference/secrets.md).
+//
+// What a provider prints may hold secrets. No error quotes any of it, except for the `error` of its own answer.
+#pragma once
+
+#include <cstddef>
+#include <expected>
+#include <map>
+#include <string>
+
+#include "core/world/work.hpp"
+
+namespace core::client {
+
+/// The items of one `secret` block, by key.
+using SecretItems = std::map<std::string, std::string>;
+
+/// The limit for the answer to one block, from any provider.
+inline constexpr std::size_t max_secret_bytes = std::size_t{1} << 20;
+
+/// `program` is an absolute path. The effects have no token yet.
+world::RunProgram secret_fingerprint_call(const std::string& program);
+world::RunProgram secret_fetch_call(const std::string& program, const std::string& path,
+                                    std::map<std::string, std::string> env);
+
+/// The provider's version.
+std::expected<std::string, std::string> read_secret_fingerprint(const world::ProgramRan& ran);
+/// The error names `provider` and `secret`, in Nomad's words.
+std::expected<SecretItems, std::string> read_fetched_secret(const world::ProgramRan& ran, const std::string& provider,
+                                                            const std::string& secret);
+
+}  // namespace core::client

@@ -1,0 +1,246 @@
+#include "core/client/task/steps/secrets.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <expected>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/json/object.hpp>
+
+#include "core/client/task/secret_program.hpp"
+#include "core/client/task/steps/template_inputs.hpp"
+#include "core/client/task/task_event.hpp"
+#include "core/template/print.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration missing_secrets_told_after = 3s;
+constexpr Duration secrets_retry = 30s;  // for a task that runs
+constexpr std::size_t most_secrets_named = 3;
+
+bool has_built_in_provider(const model::Secret& secret) {
+  return secret.provider == "nomad" || secret.provider == "vault";
+}
+
+// Empty: it is not set. As in Nomad, keys match in any case and others are ignored.
+std::expected<std::string, std::string> secret_setting(const model::Secret& secret, std::string_view key) {
+  if (!secret.config.is_object()) return "";
+  const auto is_same = [](unsigned char given, char wanted) { return std::tolower(given) == wanted; };
+  for (const auto& item : secret.config.get_object()) {
+    if (item.value().is_null() || !std::ranges::equal(item.key(), key, is_same)) continue;
+    if (!item.value().is_string()) return std::unexpected(fmt::format("config.{} must be a string", key));
+    return std::string(item.value().get_string());
+  }
+  return "";
+}
+
+// A block of a built-in provider, as the read that a template would make.
+struct SecretRead {
+  templates::Dependency dependency;
+  bool is_nested = false;  // Vault's engine "kv" of version 2 has the items one level deeper
+};
+
+std::expected<SecretRead, std::string> secret_read_of(const model::Secret& secret, const std::string& name_space) {
+  using Kind = templates::Dependency::Kind;
+  const bool is_vault = secret.provider == "vault";
+  const auto setting = secret_setting(secret, is_vault ? "engine" : "namespace");
+  if (!setting) return std::unexpected(setting.error());
+  // Paths are not interpolated. Without this, "${NOMAD_JOB_ID}" in one would be waited for without end.
+  if (secret.path.find_first_of("(){}") != std::string::npos)
+    return std::unexpected("path cannot contain template delimiters or parenthesis");
+  const std::size_t from = secret.path.find_first_not_of("/ ");
+  if (from == std::string::npos) return std::unexpected("path cannot be empty");
+  const std::string path = secret.path.substr(from, secret.path.find_last_not_of("/ ") + 1 - from);
+  if (is_vault)
+    return SecretRead{{.kind = Kind::outside, .function = "secret", .arguments = {path}, .service = "Vault"},
+                      *setting == "kv_v2"};
+  return SecretRead{{.kind = Kind::nomad_variable,
+                     .function = "nomadVar",
+                     .subject = path,
+                     .name_space = setting->empty() ? name_space : *setting}};
+}
+
+// Values that are not strings are printed as a template prints them.
+std::expected<SecretItems, std::string> secret_items_in(const templates::Value& answer, const SecretRead& read) {
+  const templates::Value* data = &answer;
+  if (answer.kind() == templates::Type::Kind::record && !answer.is_typed_nil()) data = answer.record().find("Data");
+  const auto has_items = [&] { return data != nullptr && data->is_map() && templates::truth(*data); };
+  if (read.is_nested && has_items()) data = data->map().find("data");
+  SecretItems items;
+  if (!has_items()) return items;
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : data->map().entries) {
+    std::string& text = items[key.text()];
+    if (value.is_nil())
+      text = "<no value>";
+    else
+      templates::print(text, value, max_secret_bytes);
+    bytes += key.text().size() + text.size();
+    if (bytes > max_secret_bytes) return std::unexpected(fmt::format("it has more than {} bytes", max_secret_bytes));
+  }
+  return items;
+}
+
+class SecretsStep final : public Step {
+ public:
+  void begin(StepTurn& turn) override {
+    cancel(turn);
+    task_waits_ = !turn.task_runs;
+    told_.clear();
+    if (is_complete_) return finish(turn);
+    fetch(turn);
+  }
+
+  void input_changed(StepTurn& turn, StepInput /*input*/) override { take_answers(turn); }
+
+  void wake(StepTurn& turn) override {
+    if (retry_at_ <= turn.now.instant) return fetch(turn);
+    if (tell_at_ <= turn.now.instant) tell_missing(turn);
+    inputs_.ask(turn);
+  }
+
+  Instant deadline() const override { return std::min({retry_at_, tell_at_, inputs_.deadline()}); }
+  bool holds_later_steps() const override { return !is_complete_; }
+
+  void stop(StepTurn& turn) override {
+    cancel(turn);
+    turn.catalogue.forget(turn.key());  // the identity with which variables were read
+  }
+
+ private:
+  void cancel(StepTurn& turn) {
+    inputs_.clear(turn);
+    reads_.clear();
+    programs_.cancel_all();
+    tell_at_ = retry_at_ = Instant::never();
+  }
+
+  void fetch(StepTurn& turn) {
+    retry_at_ = Instant::never();
+    values_.clear();
+    const std::vector<model::Secret>& all = turn.place.task.secrets;
+    for (std::size_t index = 0; index < all.size(); ++index) {
+      if (!has_built_in_provider(all[index])) continue;
+      auto read = secret_read_of(all[index], turn.place.alloc.namespace_);
+      if (!read) return fail_in(turn, all[index], read.error());
+      inputs_.use(turn, index, {read->dependency});
+      reads_.emplace(index, std::move(*read));
+    }
+    if (reads_.empty()) return run_program_from(turn, 0);
+    tell_at_ = turn.now.instant + missing_secrets_told_after;
+    take_answers(turn);
+  }
+
+  void take_answers(StepTurn& turn) {
+    if (reads_.empty()) return;
+    inputs_.refresh(turn);
+    for (auto read = reads_.begin(); read != reads_.end();) {
+      const model::Secret& secret = turn.place.task.secrets[read->first];
+      const TemplateInput input = inputs_.used_by(read->first).begin()->second;
+      if (!input.query) return fail_in(turn, secret, input.query.error());
+      if (input.answer == nullptr) {
+        ++read;
+        continue;
+      }
+      const auto items = secret_items_in(input.query->value_of(*input.answer), read->second);
+      if (!items) return fail_in(turn, secret, items.error());
+      add(secret, *items);
+      inputs_.use(turn, read->first, {});
+      read = reads_.erase(read);
+    }
+    if (!reads_.empty()) return inputs_.ask(turn);
+    tell_at_ = Instant::never();
+    // The `env` of a program may name these secrets, and not those of other programs.
+    turn.prepared.env.set_secrets(turn.place, values_);
+    run_program_from(turn, 0);
+  }
+
+  void run_program_from(StepTurn& turn, std::size_t index) {
+    const std::vector<model::Secret>& all = turn.place.task.secrets;
+    while (index < all.size() && has_built_in_provider(all[index])) ++index;
+    if (index == all.size()) return finish(turn);
+    const model::Secret& secret = all[index];
+    const std::string& folder = turn.config.templates.secret_provider_dir;
+    if (folder.empty() || secret.provider.contains('/'))
+      return fail(turn, fmt::format("plugin not found: \"{}\"", secret.provider));
+    const TaskEnv of_task =
+        turn.prepared.env;  // a copy, so that these references do not count against the task's limit
+    Variables env;
+    for (const auto& [name, value] : secret.env) env[name] = of_task.interpolate(std::string_view(value));
+    env["NOMAD_JOB_ID"] = turn.place.alloc.job->id;
+    env["NOMAD_NAMESPACE"] = turn.place.alloc.namespace_;
+    programs_.send<world::ProgramRan>(
+        turn, secret_fetch_call(folder + '/' + secret.provider, secret.path, std::move(env)),
+        "the secret provider " + secret.provider,
+        [this, index](StepTurn& next, const world::ProgramRan& ran) { program_ran(next, index, ran); });
+  }
+
+  void program_ran(StepTurn& turn, std::size_t index, const world::ProgramRan& ran) {
+    const model::Secret& secret = turn.place.task.secrets[index];
+    const auto items = read_fetched_secret(ran, secret.provider, secret.name);
+    if (!items) return fail(turn, items.error());
+    add(secret, *items);
+    run_program_from(turn, index + 1);
+  }
+
+  void add(const model::Secret& secret, const SecretItems& items) {
+    for (const auto& [key, value] : items) values_[fmt::format("secret.{}.{}", secret.name, key)] = value;
+  }
+
+  void finish(StepTurn& turn) {
+    is_complete_ = true;
+    turn.prepared.env.set_secrets(turn.place, values_);
+    if (task_waits_) turn.news.emplace_back(StepDone{});
+  }
+
+  // Nomad reads these blocks with templates, and its event says so.
+  void tell_missing(StepTurn& turn) {
+    tell_at_ = Instant::never();
+    std::vector<std::string> names;
+    for (const auto& [index, read] : reads_)
+      if (names.size() < most_secrets_named) names.push_back(read.dependency.shown());
+    if (reads_.size() > names.size()) names.push_back(fmt::format("and {} more", reads_.size() - names.size()));
+    turn.news.emplace_back(
+        StepNoted{task_event::of_source("Template", fmt::format("Missing: {}", fmt::join(names, ", ")))});
+  }
+
+  void fail_in(StepTurn& turn, const model::Secret& secret, const std::string& why) {
+    fail(turn, fmt::format("secret \"{}\": {}", secret.name, why));
+  }
+
+  void fail(StepTurn& turn, const std::string& why) {
+    model::TaskEvent event = task_event::hook_failed("secrets: " + why);
+    event.details["message"] = event.message = event.display_message;
+    cancel(turn);
+    if (task_waits_) {
+      turn.news.emplace_back(StepFailed{std::move(event), false});
+      return;
+    }
+    retry_at_ = turn.now.instant + secrets_retry;
+    if (std::exchange(told_, event.message) != event.message) turn.news.emplace_back(StepNoted{std::move(event)});
+  }
+
+  Variables values_;  // by "secret.NAME.KEY"
+  bool is_complete_ = false;
+  bool task_waits_ = false;
+  std::map<std::size_t, SecretRead> reads_;  // without an answer yet, by the block's place in the task
+  TemplateInputs inputs_{[this](StepTurn& turn) { take_answers(turn); }};
+  StepCalls programs_;
+  std::string told_;  // the last failure that was told of a task that runs
+  Instant tell_at_ = Instant::never();
+  Instant retry_at_ = Instant::never();
+};
+
+}  // namespace
+
+bool wants_secrets(const model::TaskGroup&, const model::Task& task) { return !task.secrets.empty(); }
+
+std::unique_ptr<Step> make_secrets_step(const StoredStep&) { return std::make_unique<SecretsStep>(); }
+
+}  // namespace core::client
