@@ -69,6 +69,7 @@ std::string wanted(const Type& type) {
   }
 }
 
+// Where `at` is null, it only checks.
 class Reader {
  public:
   std::expected<void, std::string> read_struct(const Type& type, const json::object& object, void* at,
@@ -79,7 +80,8 @@ class Reader {
         return std::unexpected(
             fmt::format("{}Invalid label: No argument or block type is named \"{}{}\".", prefix, path, key));
       if (value.is_null()) continue;
-      if (auto read = this->read(field->type(), value, field->in(at), path + std::string(key)); !read) return read;
+      void* const member = at == nullptr ? nullptr : field->in(at);
+      if (auto read = this->read(field->type(), value, member, path + std::string(key)); !read) return read;
     }
     return {};
   }
@@ -102,7 +104,7 @@ class Reader {
   std::expected<void, std::string> read(const Type& type, const json::value& value, void* at, const std::string& path) {
     switch (type.kind) {
       case Kind::optional:
-        return read(type.element(), value, type.emplace(at), path);
+        return read(type.element(), value, at == nullptr ? nullptr : type.emplace(at), path);
       case Kind::structure:
         return read_block(type, value, at, path);
       case Kind::list:
@@ -126,7 +128,11 @@ class Reader {
     } else if (type.kind == Kind::integer || type.kind == Kind::natural) {
       fitting = number_of(value);
     }
-    if (!describe::from_json(type, fitting, at)) return refuse(type, path);
+    std::uint64_t unused = 0;  // large enough for the kinds that are left
+    if (at == nullptr &&
+        (type.size > sizeof unused || (value.is_string() && std::string_view(value.get_string()).contains("${"))))
+      return {};
+    if (!describe::from_json(type, fitting, at == nullptr ? &unused : at)) return refuse(type, path);
     return {};
   }
 
@@ -150,7 +156,8 @@ class Reader {
     const std::size_t count = list == nullptr ? 1 : list->size();
     for (std::size_t i = 0; i < count; ++i) {
       const json::value& item = list == nullptr ? value : (*list)[i];
-      if (auto read = this->read(type.element(), item, type.list_append(at), fmt::format("{}[{}]", path, i)); !read)
+      void* const added = at == nullptr ? nullptr : type.list_append(at);
+      if (auto read = this->read(type.element(), item, added, fmt::format("{}[{}]", path, i)); !read)
         return type.element().kind == Kind::text ? refuse(type, path) : read;
     }
     return {};
@@ -169,7 +176,8 @@ class Reader {
     if (object == nullptr) return refuse(type, path);
     for (const auto& [key, item] : *object) {
       const std::string name(key);
-      if (auto read = this->read(type.element(), item, type.map_at(at, &name), path + '.' + name); !read) return read;
+      void* const entry = at == nullptr ? nullptr : type.map_at(at, &name);
+      if (auto read = this->read(type.element(), item, entry, path + '.' + name); !read) return read;
     }
     return {};
   }
@@ -182,6 +190,10 @@ std::expected<void, std::string> read_config(const Type& type, const json::value
   const auto* object = config.if_object();
   if (object == nullptr) return std::unexpected(fmt::format("{}an object is required", prefix));
   return Reader{}.read_struct(type, *object, at, "");
+}
+
+std::expected<void, std::string> check_config(const Type& type, const json::value& config) {
+  return read_config(type, config, nullptr);
 }
 
 std::optional<bool> parse_bool(std::string_view text) {

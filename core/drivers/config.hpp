@@ -18,6 +18,9 @@ namespace core::drivers {
 /// Reads `config`, an object or null, over what is at `at`. The error names the key.
 std::expected<void, std::string> read_config(const describe::Type& type, const boost::json::value& config, void* at);
 
+/// What read_config() would refuse, for a `config` that is not interpolated yet: `${...}` may become any plain value.
+std::expected<void, std::string> check_config(const describe::Type& type, const boost::json::value& config);
+
 template <class T>
 std::expected<T, std::string> read_config(const boost::json::value& config) {
   T out{};
