@@ -40,7 +40,8 @@ target_sources(agent_cli
     variables/var_format.hpp variables/var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
 target_link_libraries(agent_cli PRIVATE core_migration)
-target_sources(agent_cli PRIVATE jobs/job_hold.cpp operator/nomad_archive.cpp PUBLIC FILE_SET HEADERS FILES operator/nomad_archive.hpp)
+target_sources(agent_cli PRIVATE jobs/job_hold.cpp operator/nomad_archive.cpp PUBLIC FILE_SET HEADERS FILES operator/nomad_archive.hpp
+add_subdirectory(migrate)
 add_subdirectory(volumes)
 
 # A library of its own, so that the tests of TLS can make certificates without the whole command line.

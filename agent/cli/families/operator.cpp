@@ -16,6 +16,7 @@ int operator_api(Call& call);
 int client_state(Call& call);
 int operator_debug(Call& call);
 int operator_metrics(Call& call);
+int operator_migrate_check(Call& call);
 int operator_rehearse(Call& call);
 int operator_root_keyring_list(Call& call);
 int operator_root_keyring_remove(Call& call);
@@ -116,6 +117,19 @@ constexpr Command operator_commands[] = {
      .help = "Prints the metrics of the agent that is asked.",
      .run = operator_metrics,
      .examples = "nomad operator metrics -format prometheus"},
+    family("operator migrate", "Move a cluster from HashiCorp's Nomad"),
+    {.name = "operator migrate check",
+     .arguments = "[options] <address>|<archive>",
+     .synopsis = "List what of a Nomad cluster would run here",
+     .help =
+         "Reads a cluster of HashiCorp's Nomad, from a server's address or from a saved archive, and judges each job\n"
+         "of all namespaces: it runs, it differs, or it is blocked. It changes nothing. With ACLs it needs a\n"
+         "management token.\n\n"
+         "Exit codes: 0 everything runs, 1 the check failed or is incomplete, 2 something is blocked, 3 something\n"
+         "differs.",
+     .run = operator_migrate_check,
+     .examples = "nomad operator migrate check http://127.0.0.1:4646\n"
+                 "nomad operator migrate check -json backup.snap"},
     family("operator raft", "The Raft peers"),
     {.name = "operator raft info",
      .arguments = "[options] <path>",

@@ -1,0 +1,37 @@
+// Judges what a cluster has beside its jobs. Arguments are in the JSON of Nomad's API.
+#pragma once
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "agent/cli/migrate/findings.hpp"
+
+namespace agent::cli::migrate {
+
+class ClusterCheck {
+ public:
+  /// `version` is such as "2.0.5" or "1.10.3+ent".
+  void add_server(const std::string& name, const std::string& version);
+  /// As in a list with `resources=true&os=true`, or whole.
+  void add_node(const Json& node);
+  void add_namespace(const Json& name_space);
+  void add_node_pool(const Json& pool);
+  /// What a server's `keyring` blocks say.
+  void add_key_providers(const Json& providers);
+  /// Findings with the same message are told once, with the names of those that they are about.
+  void add(Severity severity, const std::string& kind, const std::string& message, const std::string& name = "");
+
+  bool is_enterprise() const { return is_enterprise_; }
+  /// The worst first.
+  std::vector<Finding> findings() const;
+
+ private:
+  void add_dropped(const char* what, const Json& given, const Json& kept);
+
+  std::map<std::tuple<Severity, std::string, std::string>, std::vector<std::string>> names_;
+  bool is_enterprise_ = false;
+};
+
+}  // namespace agent::cli::migrate

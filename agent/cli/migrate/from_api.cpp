@@ -1,0 +1,147 @@
+#include "agent/cli/migrate/from_api.hpp"
+
+#include <optional>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "agent/cli/migrate/cluster_check.hpp"
+#include "agent/cli/migrate/job_check.hpp"
+#include "core/base/function_ref.hpp"
+
+namespace agent::cli::migrate {
+namespace {
+
+constexpr std::size_t items_per_page = 250;
+constexpr std::size_t most_pages = 10'000;
+constexpr std::uint16_t bad_request_status = 400;
+constexpr std::uint16_t not_found_status = 404;
+
+class ClusterReader {
+ public:
+  ClusterReader(Api& api, const core::cron::TimeZones& zones) : api_(api), zones_(zones) {}
+
+  std::expected<Findings, std::string> read() && {
+    if (auto known = read_token(); !known) return std::unexpected(std::move(known.error()));
+    read_servers();
+    read_settings();
+    each_in("/v1/namespaces", {}, "Namespaces", [&](const Json& one) { cluster_.add_namespace(one); });
+    each_in("/v1/node/pools", {}, "Node pools", [&](const Json& one) { cluster_.add_node_pool(one); });
+    each_in("/v1/nodes", {{"resources", "true"}, {"os", "true"}}, "Nodes",
+            [&](const Json& one) { cluster_.add_node(one); });
+    if (cluster_.is_enterprise())
+      each_in("/v1/sentinel/policies", {}, "Sentinel policies", [&](const Json& one) {
+        cluster_.add(Severity::differs, "enterprise", "Sentinel policies are not enforced here", text(one, "Name"));
+      });
+    each_in("/v1/jobs", {{"namespace", "*"}}, "Jobs", [&](const Json& stub) { read_job(stub); });
+    found_.cluster = cluster_.findings();
+    return std::move(found_);
+  }
+
+ private:
+  // Lists leave out what a token may not see, without saying so. Only a management token is sure to see everything.
+  std::expected<void, std::string> read_token() {
+    const auto token = api_.get("/v1/acl/token/self");
+    if (!token) {
+      const bool has_no_acls =
+          token.error().status == bad_request_status && token.error().body.contains("ACL support disabled");
+      if (has_no_acls) return {};
+      // A workload identity is no token of this kind, and older servers say the same of no token at all.
+      if (token.error().status != not_found_status) return std::unexpected(token.error().text);
+    }
+    if (!token || (text(*token, "Type") != "management" && text(*token, "AccessorID") != "acls-disabled"))
+      found_.unread.emplace_back(
+          "Namespaces and jobs that the token may not see: Nomad leaves them out of its lists. Use a management "
+          "token.");
+    return {};
+  }
+
+  void read_servers() {
+    const auto answer = get("/v1/agent/members", {}, "Servers");
+    if (!answer) return;
+    region_ = api_.options().region.empty() ? text(*answer, "ServerRegion") : api_.options().region;
+    bool has_server = false;
+    for (const Json& member : items(*answer, "Members")) {
+      if (text(member, "Status") == "left") continue;
+      const Json& tags = at(member, "Tags");
+      const bool is_of_region = text(tags, "region") == region_;
+      has_server = has_server || is_of_region;
+      if (is_of_region)
+        cluster_.add_server(text(member, "Name"), text(tags, "build"));
+      else if (other_regions_.insert(text(tags, "region")).second)
+        cluster_.add(Severity::note, "region", "Other regions need a check of their own", text(tags, "region"));
+    }
+    if (!has_server) found_.unread.push_back(fmt::format("Servers: the agent names none in region \"{}\"", region_));
+  }
+
+  // An agent tells its own configuration only.
+  void read_settings() {
+    const auto self = get("/v1/agent/self", {}, "The servers' keyring settings");
+    if (!self) return;
+    const Json& config = at(*self, "config");
+    if (!truth(at(config, "Server"), "Enabled") || (!region_.empty() && text(config, "Region") != region_)) {
+      found_.unread.emplace_back("The servers' keyring settings: the address is not that of a server of the region");
+      return;
+    }
+    cluster_.add_key_providers(at(config, "KEKProviders"));
+    if (truth(at(config, "Audit"), "Enabled"))
+      cluster_.add(Severity::differs, "enterprise", "Audit logging is on, and this agent has none");
+  }
+
+  void read_job(const Json& stub) {
+    JobFindings job{text(stub, "Namespace"), text(stub, "ID"), text(stub, "Type"), text(stub, "Status")};
+    if (!text(stub, "ParentID").empty() && job.status == "dead") {
+      ++found_.ended_launches;
+      return;
+    }
+    const auto whole = api_.get("/v1/job/" + url_escaped(job.id), {{"namespace", job.name_space}});
+    if (!whole && whole.error().status == not_found_status && whole.error().body.contains("job not found"))
+      return;  // it was purged after it was listed
+    // Nomad takes the end of an ID such as "x/summary" for a route, and answers with something else.
+    if (!whole || text(*whole, "ID") != job.id) {
+      found_.unread.push_back(fmt::format("Job \"{}\" in namespace \"{}\": {}", job.id, job.name_space,
+                                          whole ? "the answer is not this job" : whole.error().text));
+      return;
+    }
+    job.findings = check_job_json(*whole, zones_);
+    found_.jobs.push_back(std::move(job));
+  }
+
+  std::optional<Json> get(std::string_view path, const Query& query, std::string_view what) {
+    auto answer = api_.get(path, query);
+    if (answer) return std::move(*answer);
+    found_.unread.push_back(fmt::format("{}: {}", what, answer.error().text));
+    return std::nullopt;
+  }
+
+  void each_in(std::string_view path, Query query, std::string_view what,
+               core::base::FunctionRef<void(const Json&)> visit) {
+    query["per_page"] = std::to_string(items_per_page);
+    std::set<std::string> tokens;
+    while (const auto page = get(path, query, what)) {
+      if (!page->is_array()) return found_.unread.push_back(fmt::format("{}: the answer is not a list", what));
+      const std::string next = api_.next_token();
+      for (const Json& item : items(*page)) visit(item);
+      if (next.empty()) return;
+      if (!tokens.insert(next).second || tokens.size() == most_pages)
+        return found_.unread.push_back(fmt::format("{}: the pages of the list do not end", what));
+      query["next_token"] = next;
+    }
+  }
+
+  Api& api_;
+  const core::cron::TimeZones& zones_;
+  Findings found_;
+  ClusterCheck cluster_;
+  std::string region_;  // that is checked; empty: not known
+  std::set<std::string> other_regions_;
+};
+
+}  // namespace
+
+std::expected<Findings, std::string> check_cluster(Api& api, const core::cron::TimeZones& zones) {
+  return ClusterReader(api, zones).read();
+}
+
+}  // namespace agent::cli::migrate

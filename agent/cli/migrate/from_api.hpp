@@ -1,0 +1,16 @@
+// Reads one region of a running cluster for the check, with GET requests only.
+#pragma once
+
+#include <expected>
+#include <string>
+
+#include "agent/cli/api.hpp"
+#include "agent/cli/migrate/findings.hpp"
+#include "core/cron/time_zones.hpp"
+
+namespace agent::cli::migrate {
+
+/// The error: no agent answers, or it refuses the token. Whatever else cannot be read is in Findings::unread.
+std::expected<Findings, std::string> check_cluster(Api& api, const core::cron::TimeZones& zones);
+
+}  // namespace agent::cli::migrate

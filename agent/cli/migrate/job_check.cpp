@@ -1,0 +1,144 @@
+#include "agent/cli/migrate/job_check.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "core/describe/json.hpp"
+#include "core/drivers/config.hpp"
+#include "core/drivers/driver.hpp"
+#include "core/jobspec/api_json.hpp"
+#include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/support.hpp"
+#include "core/jobspec/validate.hpp"
+
+namespace agent::cli::migrate {
+namespace {
+
+// Nomad writes every field, so one that is zero or empty is not used.
+bool is_unset(const Json& value) {
+  if (const auto* const object = value.if_object())
+    return std::ranges::all_of(*object, [](const auto& member) { return is_unset(member.value()); });
+  if (const auto* const list = value.if_array()) return list->empty();
+  if (const auto* const words = value.if_string()) return words->empty();
+  return value.is_number() ? real(value) == 0 : !truth(value);
+}
+
+void add_dropped_fields(const Json& given, const Json& kept, const std::string& path, std::vector<std::string>& out) {
+  for (const auto& [key, value] : members(given)) {
+    if (is_unset(*value)) continue;
+    const std::string inner = path.empty() ? key : path + '.' + key;
+    if (has(kept, key))
+      add_dropped_fields(*value, at(kept, key), inner, out);
+    else
+      out.push_back(inner);
+  }
+  const std::span<const Json> all = items(given);
+  for (std::size_t place = 0; place < std::min(all.size(), items(kept).size()); ++place) {
+    const std::string name = text(all[place], "Name");
+    add_dropped_fields(all[place], items(kept)[place],
+                       fmt::format("{}[{}]", path, name.empty() ? std::to_string(place) : name), out);
+  }
+}
+
+// The cluster has taken the job, so its servers' limits are wide enough, and ours can be set alike.
+core::jobspec::Validation validation_of(const core::model::Job& job, const core::cron::TimeZones& zones) {
+  return core::jobspec::validate(job, {.max_count = std::numeric_limits<std::int32_t>::max(),
+                                       .max_priority = std::numeric_limits<std::int16_t>::max(),
+                                       .time_zones = &zones});
+}
+
+// Something of a task that may keep it from being placed or started, though its job is accepted with a warning.
+struct Obstacle {
+  const char* kind;
+  /// Takes it out of the task. False: the task does not have it.
+  bool (*remove)(core::model::Task& task);
+};
+constexpr Obstacle obstacles[] = {
+    {"driver",
+     [](core::model::Task& task) {
+       if (core::drivers::find_row(task.driver) != nullptr) return false;
+       task.driver = "exec";
+       return true;
+     }},
+    {"device",
+     [](core::model::Task& task) { return task.resources && !std::exchange(task.resources->devices, {}).empty(); }},
+    {"template",
+     [](core::model::Task& task) {
+       for (core::model::Template& one : task.templates)
+         if (!one.embedded_tmpl.empty()) one.embedded_tmpl = "text";
+       return !task.templates.empty();
+     }},
+};
+
+// The warnings that are about the obstacle are those that go away with it.
+std::vector<std::string> warnings_about(const Obstacle& obstacle, core::model::Job job,
+                                        std::vector<std::string> warnings, const core::cron::TimeZones& zones) {
+  bool had_any = false;
+  for (core::model::TaskGroup& group : job.task_groups)
+    for (core::model::Task& task : group.tasks) had_any = obstacle.remove(task) || had_any;
+  if (!had_any) return {};
+  const std::vector<std::string> left = validation_of(job, zones).warnings;
+  std::erase_if(warnings, [&](const std::string& one) { return std::ranges::find(left, one) != left.end(); });
+  return warnings;
+}
+
+void add_driver_findings(const core::model::Job& job, std::vector<Finding>& out) {
+  for (const core::model::TaskGroup& group : job.task_groups)
+    for (const core::model::Task& task : group.tasks) {
+      const core::drivers::Row* const driver = core::drivers::find_row(task.driver);
+      if (driver == nullptr) continue;
+      if (const auto read = core::drivers::check_config(driver->task_config(), task.config); !read)
+        out.push_back({Severity::blocked, "config",
+                       fmt::format("Task \"{}\" of group \"{}\", driver \"{}\": {}", task.name, group.name, task.driver,
+                                   read.error())});
+    }
+}
+
+}  // namespace
+
+std::vector<std::string> dropped_fields(const Json& given, const Json& kept) {
+  std::vector<std::string> out;
+  add_dropped_fields(given, kept, "", out);
+  return out;
+}
+
+std::vector<Finding> check_job(core::model::Job job, const core::cron::TimeZones& zones) {
+  core::jobspec::canonicalize(job, job.region, job.namespace_);
+  const core::jobspec::Validation validation = validation_of(job, zones);
+  std::vector<Finding> out;
+  std::set<std::string> told;
+  const auto add = [&](Severity severity, const char* kind, const std::string& message) {
+    if (!message.empty() && told.insert(message).second) out.push_back({severity, kind, message});
+  };
+  add(Severity::blocked, "refused", core::jobspec::refused_here(job));
+  for (const std::string& error : validation.errors) add(Severity::blocked, "invalid", error);
+  for (const Obstacle& obstacle : obstacles)
+    for (const std::string& warning : warnings_about(obstacle, job, validation.warnings, zones))
+      add(Severity::blocked, obstacle.kind, warning);
+  add_driver_findings(job, out);
+  for (const std::string& warning : core::jobspec::ignored_warnings(job)) add(Severity::differs, "ignored", warning);
+  for (const std::string& warning : validation.warnings) add(Severity::note, "warning", warning);
+  return out;
+}
+
+std::vector<Finding> check_job_json(const Json& job, const core::cron::TimeZones& zones) {
+  if (!job.is_object()) return {{Severity::blocked, "unreadable", "The job is not a JSON object"}};
+  auto read = core::jobspec::job_from_json(job.get_object());
+  if (!read) return {{Severity::blocked, "unreadable", "This agent cannot read the job: " + read.error()}};
+  const std::vector<std::string> dropped = dropped_fields(job, core::describe::to_json(*read));
+  std::vector<Finding> out = check_job(std::move(*read), zones);
+  for (const std::string& path : dropped)
+    if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies it from the job
+      out.push_back({Severity::differs, "dropped", path + " is not known to this agent, and is not kept"});
+  std::ranges::stable_sort(out, std::ranges::greater{}, &Finding::severity);
+  return out;
+}
+
+}  // namespace agent::cli::migrate

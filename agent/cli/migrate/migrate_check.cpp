@@ -1,0 +1,42 @@
+// nomad operator migrate check: what of a cluster of HashiCorp's Nomad would run here.
+#include <chrono>
+#include <string>
+
+#include "agent/cli/call.hpp"
+#include "agent/cli/migrate/from_api.hpp"
+#include "agent/config/tzdata.hpp"
+
+namespace agent::cli {
+namespace {
+
+constexpr core::Duration migrate_patience = std::chrono::seconds(60);  // with each request
+
+core::cron::TimeZones zones_of_machine(const Streams& io) {
+  const auto folder = io.environment.find("ZONEINFO");
+  return config::read_tzdata(folder == io.environment.end() ? config::usual_tzdata_folder : folder->second,
+                             core::Duration(io.now()) / std::chrono::seconds(1));
+}
+
+std::expected<migrate::Findings, std::string> findings_in(Call& call, const std::string& source) {
+  const core::cron::TimeZones zones = zones_of_machine(call.io());
+  if (!source.contains("://")) return std::unexpected("an address begins with http:// or https://");
+  ApiOptions& options = call.api().options();
+  options.address = source;
+  options.name_space.clear();
+  options.patience = migrate_patience;
+  return migrate::check_cluster(call.api(), zones);
+}
+
+}  // namespace
+
+int operator_migrate_check(Call& call) {
+  call.formats();
+  if (!call.parse_one("<address>|<archive>")) return call.exit();
+  if (call.names_namespace()) return call.usage("This command checks all namespaces, and takes no -namespace");
+  const auto findings = findings_in(call, call.args.front());
+  if (!findings) return call.fail("Error reading the cluster: " + findings.error());
+  const int printed = call.print(migrate::findings_json(*findings), migrate::findings_text(*findings));
+  return printed != 0 ? printed : migrate::exit_code_of(*findings);
+}
+
+}  // namespace agent::cli
