@@ -14,7 +14,7 @@
 #include "core/drivers/config.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/jobspec/api_json.hpp"
-#include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
 #include "core/jobspec/validate.hpp"
 
@@ -109,8 +109,7 @@ std::vector<std::string> dropped_fields(const Json& given, const Json& kept) {
   return out;
 }
 
-std::vector<Finding> check_job(core::model::Job job, const core::cron::TimeZones& zones) {
-  core::jobspec::canonicalize(job, job.region, job.namespace_);
+std::vector<Finding> check_job(const core::model::Job& job, const core::cron::TimeZones& zones) {
   const core::jobspec::Validation validation = validation_of(job, zones);
   std::vector<Finding> out;
   std::set<std::string> told;
@@ -133,7 +132,7 @@ std::vector<Finding> check_job_json(const Json& job, const core::cron::TimeZones
   auto read = core::jobspec::job_from_json(job.get_object());
   if (!read) return {{Severity::blocked, "unreadable", "This agent cannot read the job: " + read.error()}};
   const std::vector<std::string> dropped = dropped_fields(job, core::describe::to_json(*read));
-  std::vector<Finding> out = check_job(std::move(*read), zones);
+  std::vector<Finding> out = check_job(core::jobspec::in_own_form(std::move(*read)), zones);
   for (const std::string& path : dropped)
     if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies it from the job
       out.push_back({Severity::differs, "dropped", path + " is not known to this agent, and is not kept"});

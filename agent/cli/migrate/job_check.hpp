@@ -11,7 +11,8 @@
 
 namespace agent::cli::migrate {
 
-std::vector<Finding> check_job(core::model::Job job, const core::cron::TimeZones& zones);
+/// `job` is complete, in the form that an import gives it.
+std::vector<Finding> check_job(const core::model::Job& job, const core::cron::TimeZones& zones);
 /// The same for a job as Nomad's API gives it. Fields that the model does not keep are findings, too.
 std::vector<Finding> check_job_json(const Json& job, const core::cron::TimeZones& zones);
 

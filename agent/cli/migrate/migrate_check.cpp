@@ -2,8 +2,12 @@
 #include <chrono>
 #include <string>
 
+#include <fmt/format.h>
+
 #include "agent/cli/call.hpp"
+#include "agent/cli/files.hpp"
 #include "agent/cli/migrate/from_api.hpp"
+#include "agent/cli/migrate/from_archive.hpp"
 #include "agent/config/tzdata.hpp"
 
 namespace agent::cli {
@@ -19,7 +23,12 @@ core::cron::TimeZones zones_of_machine(const Streams& io) {
 
 std::expected<migrate::Findings, std::string> findings_in(Call& call, const std::string& source) {
   const core::cron::TimeZones zones = zones_of_machine(call.io());
-  if (!source.contains("://")) return std::unexpected("an address begins with http:// or https://");
+  if (!source.contains("://")) {
+    const auto bytes = read_file(call.io(), source);
+    if (bytes) return migrate::check_archive(*bytes, zones);
+    return std::unexpected(fmt::format("open {}: {}{}", source, bytes.error(),
+                                       source.contains(':') ? " (an address begins with http:// or https://)" : ""));
+  }
   ApiOptions& options = call.api().options();
   options.address = source;
   options.name_space.clear();

@@ -1,0 +1,209 @@
+"""`nomad operator migrate check`, against a double that answers as Nomad 2.0.5 does, and on an archive that Nomad has saved."""
+
+from __future__ import annotations
+
+import http.server
+import json
+import os
+import pathlib
+import ssl
+import threading
+import unittest
+import urllib.parse
+
+import certificates
+import support
+
+ARCHIVE = pathlib.Path(__file__).resolve().parents[1] / "core/migration/data/shop.snap"
+PAGE = 2  # Nomad may give fewer than are asked for
+
+
+def stored(name, namespace="default", task=None, **more):
+    """A job as Nomad's API gives it, with what its servers fill in."""
+    return {
+        "ID": name, "Name": name, "Namespace": namespace, "Region": "global", "Type": "service", "Status": "running",
+        "ParentID": "", "Datacenters": ["*"], "Multiregion": None, "Update": {"MaxParallel": 1, "Stagger": 30 * 10**9},
+        "TaskGroups": [{
+            "Name": "all", "Count": 1, "Services": [{"Name": "web", "Provider": "nomad", "Namespace": namespace}],
+            "Tasks": [{"Name": "main", "Driver": "docker", "Config": {"image": "web:1", "cpu_cfs_period": "${PERIOD}"},
+                       "Identity": {"Name": "default", "Audience": ["nomadproject.io"]}, "Unused": None, **(task or {})}]}],
+        **more}
+
+
+class NomadDouble(http.server.ThreadingHTTPServer):
+    """The tokens are "management" and "reader", who sees the namespace "default" and nothing else."""
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.address = f"http://127.0.0.1:{self.server_port}"
+        self.jobs = [stored("web"), stored("shop", "team"), stored("a?b/c", "team")]
+        self.requests = []
+        self.failing = {}
+        self.endless = False
+        self.answers = {
+            "/v1/agent/members": {"ServerRegion": "global", "Members": [
+                {"Name": "one.global", "Status": "alive", "Tags": {"region": "global", "build": "2.0.5"}}]},
+            "/v1/agent/self": {"config": {"Region": "global", "Server": {"Enabled": True}, "KEKProviders": []}},
+            "/v1/namespaces": [{"Name": "default", "Hash": "AAAA", "Quota": ""}],
+            "/v1/node/pools": [{"Name": "default", "NodeIdentityTTL": 86400 * 10**9}],
+            "/v1/nodes": [{"Name": "oak", "Attributes": {"os.name": "debian"},
+                           "Drivers": {"exec": {"Detected": True}, "lxc": {"Detected": False}}}],
+        }
+
+    def answer(self, path, query, token):
+        if token not in ("management", "reader"):
+            return 403, "Permission denied"
+        if path in self.failing:
+            return self.failing[path]
+        if path == "/v1/acl/token/self":
+            return 200, {"AccessorID": "a", "Type": "management" if token == "management" else "client"}
+        seen = [job for job in self.jobs if token == "management" or job["Namespace"] == "default"]
+        seen = [job for job in seen if query.get("namespace", "default") in ("*", job["Namespace"])]
+        if path == "/v1/jobs":
+            return 200, [{key: job[key] for key in ("ID", "Namespace", "Type", "Status", "ParentID")} for job in seen]
+        if path.startswith("/v1/job/"):
+            return next(((200, job) for job in seen if path == "/v1/job/" + job["ID"]), (404, "job not found"))
+        return (200, self.answers[path]) if path in self.answers else (501, "Nomad Enterprise only endpoint")
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        target = urllib.parse.urlsplit(self.path)
+        query = dict(urllib.parse.parse_qsl(target.query))
+        status, body = self.server.answer(urllib.parse.unquote(target.path), query, self.headers["X-Nomad-Token"])
+        self.send_response(status)
+        if isinstance(body, list):
+            start = int(query.get("next_token", 0))
+            if self.server.endless or start + PAGE < len(body):
+                self.send_header("X-Nomad-NextToken", "0" if self.server.endless else str(start + PAGE))
+            body = body[start:start + PAGE]
+        data = (body if isinstance(body, str) else json.dumps(body)).encode()
+        self.send_header("Content-Length", str(len(data)))
+        self.end_headers()
+        self.wfile.write(data)
+
+    def log_request(self, *_):
+        self.server.requests.append(self.command)
+
+
+def check(*arguments, token="management"):
+    return support.run(["operator", "migrate", "check", "-token", token, *arguments])
+
+
+def findings(section):
+    return [(one["Severity"], one["Kind"]) for one in section]
+
+
+class AddressTest(support.TestCase):
+    def setUp(self):
+        super().setUp()
+        self.nomad = NomadDouble()
+        self.addCleanup(self.nomad.server_close)
+
+    def serve(self):
+        threading.Thread(target=self.nomad.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(self.nomad.shutdown)
+
+    def report(self, code, *flags, token="management"):
+        got, output, errors = check("-json", *flags, self.nomad.address, token=token)
+        self.assertEqual(got, code, output + errors)
+        self.assertEqual(set(self.nomad.requests), {"GET"})
+        return json.loads(output)
+
+    def test_all_namespaces_and_pages_are_read(self):
+        self.nomad.jobs.append(stored("web/dispatch-1", ParentID="web", Status="dead", task={"Driver": "lxc"}))
+        self.serve()
+        report = self.report(0)
+        self.assertEqual([(job["Namespace"], job["ID"], job["Verdict"], job["Findings"]) for job in report["Jobs"]],
+                         [("default", "web", "runs", []), ("team", "shop", "runs", []), ("team", "a?b/c", "runs", [])])
+        self.assertEqual((report["Verdict"], report["Cluster"], report["EndedLaunches"]), ("runs", [], 1))
+        self.assertIn("Jobs checked: 3 (runs: 3, differs: 0, blocked: 0)", check(self.nomad.address)[1])
+
+    def test_each_job_has_its_reasons(self):
+        cases = {
+            "driver": ({"Driver": "lxc"}, "blocked", '"lxc"'),
+            "device": ({"Resources": {"Devices": [{"Name": "nvidia/gpu", "Count": 1}]}}, "blocked", "device"),
+            "config": ({"Config": {"image": "a", "mount": [{"colour": "red"}]}}, "blocked", "mount[0].colour"),
+            "template": ({"Templates": [{"DestPath": "a", "EmbeddedTmpl": "{{ nothing }}"}]}, "blocked", "nothing"),
+            "invalid": ({"KillTimeout": -1}, "blocked", "KillTimeout"),
+            "unreadable": ({"Leader": "yes"}, "blocked", "Leader"),
+            "ignored": ({"Resources": {"NUMA": {"Affinity": "prefer"}}}, "differs", "numa"),
+            "dropped": ({"Gpu": {"Count": 1}}, "differs", "TaskGroups[all].Tasks[main].Gpu"),
+        }
+        self.nomad.jobs = [stored(kind, task=task) for kind, (task, _, _) in cases.items()]
+        self.serve()
+        for job, (kind, (_, verdict, words)) in zip(self.report(2)["Jobs"], cases.items(), strict=True):
+            self.assertEqual((job["Verdict"], findings(job["Findings"])), (verdict, [(verdict, kind)]), job)
+            self.assertIn(words, job["Findings"][0]["Message"])
+        self.assertIn('Job "driver" in namespace "default"\n  blocked: ', check(self.nomad.address)[1])
+        self.nomad.jobs = self.nomad.jobs[-2:]
+        self.assertEqual(self.report(3)["Verdict"], "differs")
+
+    def test_what_concerns_the_cluster(self):
+        answers = self.nomad.answers
+        answers["/v1/agent/members"]["Members"] += [
+            {"Name": "two.global", "Status": "alive", "Tags": {"region": "global", "build": "1.8.4+ent"}},
+            {"Name": "far.west", "Status": "alive", "Tags": {"region": "west", "build": "0.9.0"}}]
+        answers["/v1/agent/self"]["config"]["KEKProviders"] = [{"Provider": "awskms", "Active": True}]
+        answers["/v1/namespaces"].append({"Name": "team", "Quota": "small", "VaultConfiguration": {"Default": "a"}})
+        answers["/v1/sentinel/policies"] = [{"Name": "no-root"}]
+        answers["/v1/nodes"] += [
+            {"Name": "elm", "Attributes": {"os.name": "Microsoft Windows Server 2022"}},
+            {"Name": "ash", "Drivers": {"lxc": {"Detected": True}},
+             "NodeResources": {"Devices": [{"Vendor": "nvidia", "Type": "gpu", "Name": "T4"}]}}]
+        self.serve()
+        cluster = self.report(2)["Cluster"]
+        self.assertEqual(findings(cluster), [
+            ("blocked", "keyring"), ("blocked", "os"), ("blocked", "version"), ("differs", "device"), ("differs", "driver"),
+            ("differs", "dropped"), *[("differs", "enterprise")] * 3, ("note", "region")])
+        for words in ("awskms", "(elm)", "(two.global)", "nvidia/gpu/T4", "(ash)", "VaultConfiguration", "(no-root)", "(west)"):
+            self.assertIn(words, json.dumps(cluster))
+
+    def test_what_is_not_read_gives_no_verdict(self):
+        self.serve()
+        report = self.report(1, token="reader")
+        self.assertEqual((report["Verdict"], [job["ID"] for job in report["Jobs"]]), ("incomplete", ["web"]))
+        self.assertIn("management token", report["NotChecked"][0])
+        self.assertEqual(check(self.nomad.address, token="wrong")[:2], (1, ""))
+        for path in ("/v1/jobs", "/v1/job/shop", *self.nomad.answers):
+            for failure in ((500, "No cluster leader"), (200, {}), (200, "<html>")):
+                self.nomad.failing = {path: failure}
+                self.assertEqual(self.report(1)["Verdict"], "incomplete", (path, failure))
+        self.nomad.failing = {"/v1/acl/token/self": (400, "ACL support disabled"), "/v1/job/shop": (404, "job not found")}
+        self.assertEqual(len(self.report(0)["Jobs"]), 2)
+        self.nomad.endless = True
+        self.assertIn("do not end", self.report(1)["NotChecked"][0])
+
+    def test_the_flags_for_tls_count(self):
+        authority = certificates.Authority(os.path.join(self.folder, "tls"))
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(*authority.make("server"))
+        self.nomad.socket = context.wrap_socket(self.nomad.socket, server_side=True)
+        self.nomad.address = self.nomad.address.replace("http:", "https:")
+        self.serve()
+        self.assertEqual(self.report(0, "-ca-cert", authority.ca)["Verdict"], "runs")
+        self.assertEqual(check(self.nomad.address)[:2], (1, ""))
+
+
+class ArchiveTest(support.TestCase):
+    def test_an_archive_of_nomad_is_judged_and_stays_as_it_is(self):
+        before = ARCHIVE.read_bytes()
+        code, output, errors = check("-json", str(ARCHIVE))
+        self.assertIn(code, (0, 2, 3), errors)
+        verdicts = {job["ID"]: job["Verdict"] for job in json.loads(output)["Jobs"]}
+        self.assertLessEqual({one.name.split(".")[0] for one in (ARCHIVE.parent / "jobs").iterdir()}, set(verdicts))
+        self.assertEqual([verdicts[name] for name in ("web", "report", "collector")], ["runs"] * 3)
+        self.assertEqual(ARCHIVE.read_bytes(), before)
+
+    def test_what_is_no_whole_archive_of_nomad_is_refused(self):
+        damaged = pathlib.Path(self.folder, "damaged.snap")
+        damaged.write_bytes(ARCHIVE.read_bytes()[:-200])
+        ours = ARCHIVE.parents[2] / "server/first-release/state.snap"
+        for source, words in ((damaged, "Error"), (ours, "not by HashiCorp's Nomad"), ("absent:4646", "begins with http://")):
+            code, output, errors = check(str(source))
+            self.assertEqual((code, output), (1, ""))
+            self.assertIn(words, errors)
+
+
+if __name__ == "__main__":
+    unittest.main()
