@@ -14,4 +14,5 @@ target_sources(io_sim
     host/agent_link.hpp host/artifacts.hpp host/command.hpp host/engine_socket.hpp host/files.hpp host/instruments.hpp host/machinery.hpp
     host/networks.hpp host/programs.hpp host/sessions.hpp host/task_life.hpp host/tasks.hpp host/volumes.hpp
     outside/consul_catalog.hpp outside/services.hpp outside/troubles.hpp outside/web.hpp)
+target_sources(io_sim PRIVATE host/secret_providers.cpp PUBLIC FILE_SET HEADERS FILES host/secret_providers.hpp)
 target_link_libraries(io_sim PUBLIC core_artifact core_world core_describe Boost::json PRIVATE PkgConfig::zstd)

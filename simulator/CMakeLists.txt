@@ -54,6 +54,7 @@ target_sources(simulator
     search/packing.hpp search/points.hpp search/purposes.hpp search/replay_file.hpp search/slim.hpp workload/generated.hpp workload/own_jobs.hpp workload/registers.hpp)
 target_link_libraries(simulator PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state
   core_wire_protobuf simulator_generated simulator_mutants simulator_promises PRIVATE agent_cli simulator_load simulator_quick simulator_explore fmt::fmt Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
+target_sources(simulator PRIVATE checkers/task_secrets.cpp PUBLIC FILE_SET HEADERS FILES checkers/task_secrets.hpp)
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION}
     -DOUT=${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp -P ${CMAKE_CURRENT_SOURCE_DIR}/search/build_id.cmake)

@@ -1,5 +1,7 @@
 #include "io-sim/host/programs.hpp"
 
+#include "io-sim/host/secret_providers.hpp"
+
 namespace io_sim {
 
 namespace world = core::world;
@@ -14,6 +16,7 @@ CommandResult Programs::run_on_host(const world::RunProgram& program) const {
 
 void Programs::on(const world::RunProgram& program) {
   if (program.env.contains("CNI_COMMAND")) return networks_.run_plugin(program);
+  if (run_secret_provider(link_, machinery_, program)) return;
   if (Volumes::is_helper(program)) return volumes_.run_helper(program);
   const HostTask* const task = program.inside ? tasks_.running(*program.inside) : nullptr;
   if (program.inside && task == nullptr)

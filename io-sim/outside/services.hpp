@@ -23,6 +23,7 @@ inline constexpr std::array services{
     ServiceRow{"csi", "the CSI plugins"},
     ServiceRow{"consul", "Consul", true},
     ServiceRow{"vault", "Vault", true},
+    ServiceRow{"secrets", "the external secret providers"},
     ServiceRow{"dns", "the name servers"},
     ServiceRow{"identity", "the identity providers and other sites", true},
     ServiceRow{"artifacts", "the artifact servers"},

@@ -16,7 +16,7 @@ cluster:
           host_network: {private: {cidr: 10.0.0.0/8, reserved_ports: "20002"}}
           host_volume: {data: {path: /srv/data, read_only: true}}
     - {count: 0..2, datacenter: dc2, meta: {rack: r2, release: 1.10.0, features: ssd}}
-  machine: {cpu_mhz: 4000, cores: 4, memory_mb: 1000, disk_mb: 10000}
+  machine: {cpu_mhz: 4000, cores: 4, memory_mb: 1000, disk_mb: 10000, files: {/var/lib/nomad/common_plugins/secrets/sim: 1.0.0}}
   config: {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 15s, num_schedulers: 2}
 network: {latency: 200us..5ms}
 workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker]}

@@ -67,6 +67,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       health_(cluster.servers()),
       task_starts_(cluster, coverage_),
       task_templates_(cluster, coverage_),
+      task_secrets_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
       single_writer_(cluster, coverage_),
       task_checks_(cluster, coverage_, may_turn_unhealthy(scenario) || scenario.cluster.consul),
@@ -161,6 +162,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   if (!cluster_.is_server(node)) {
     task_starts_.saw(node, event, effects);
     auto wrong = task_volumes_.saw(node, at, event, effects);
+    if (!wrong) wrong = task_secrets_.saw(node, at, effects);
     if (!wrong) wrong = task_templates_.saw(node, at, effects, faults_.felt(at));
     if (!wrong) wrong = task_checks_.look(node, at);
     if (wrong && !violation_) violation_ = std::move(wrong);
@@ -198,6 +200,7 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
   const auto* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(launch.key.alloc_id);
   auto wrong = task_starts_.launching(node, at, alloc, launch);
   if (!wrong && alloc != nullptr) wrong = task_volumes_.launching(node, at, launch);
+  if (!wrong && alloc != nullptr) wrong = task_secrets_.launching(node, at, *alloc, launch);
   if (!wrong && alloc != nullptr) wrong = single_writer_.launching(node, at, launch);
   if (wrong && !violation_) violation_ = std::move(wrong);
   if (alloc == nullptr) return;

@@ -14,6 +14,7 @@
 #include "simulator/checkers/rate.hpp"
 #include "simulator/checkers/single_writer.hpp"
 #include "simulator/checkers/task_checks.hpp"
+#include "simulator/checkers/task_secrets.hpp"
 #include "simulator/checkers/task_starts.hpp"
 #include "simulator/checkers/task_templates.hpp"
 #include "simulator/checkers/task_volumes.hpp"
@@ -82,6 +83,7 @@ class Watch final : public io_sim::Watcher {
   DurableLogs disk_logs_;
   TaskStarts task_starts_;
   TaskTemplates task_templates_;
+  TaskSecrets task_secrets_;
   TaskVolumes task_volumes_;
   SingleWriter single_writer_;
   TaskChecks task_checks_;

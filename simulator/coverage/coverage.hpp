@@ -107,6 +107,7 @@ inline constexpr std::string_view points[] = {
     "an artifact was fetched",
     "an artifact could not be fetched",
     "a template was written",
+    "a task started with secrets",
     "a template's change was acted on",
     "a template kept the value of a deleted key",
     "an agent restarted before it acted on a template's change",

@@ -45,6 +45,16 @@ json::object task_of(const Drawing& drawing, const char* name, std::int64_t memo
           {"Env", std::move(env)}};
 }
 
+// The build's number decides, so that clusters with and without the provider draw the same jobs otherwise.
+void add_secret(const Drawing& drawing, json::object& task) {
+  json::object& env = task.at("Env").as_object();
+  const bool has_provider = drawing.nodes.front()->attributes.contains("plugins.secrets.sim.version");
+  if (!has_provider || !(env.at("BUILD").as_string().ends_with('3') || env.at("BUILD").as_string().ends_with('7')))
+    return;
+  env["PASSWORD"] = "${secret.db.password}";
+  task["Secrets"] = json::array{json::object{{"Name", "db"}, {"Provider", "sim"}, {"Path", "db"}}};
+}
+
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
   constexpr std::int64_t least_memory = 10;
@@ -53,6 +63,7 @@ json::value draw_tasks(const Drawing& drawing) {
   json::object env = draw_main_behaviour(drawing);
   env["BUILD"] = std::to_string(dice.below(1000));
   json::object main = task_of(drawing, "main", memory, std::move(env));
+  add_secret(drawing, main);
   draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};

@@ -146,6 +146,9 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"M151", "template-inputs"},
                                                                   {"M152", "template-inputs"},
                                                                   {"M153", "template-inputs"},
+                                                                  {"M240", "secrets-after-restart"},
+                                                                  {"M241", "secrets"},
+                                                                  {"M242", "secrets"},
                                                                   {"M29", "ports"},
                                                                   {"M30", "lifecycle"},
                                                                   {"M31", "upgrade-and-back"},
@@ -212,6 +215,7 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
 
 INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                          testing::Values("K03", "K04", "K06", "K16", "K22", "K43", "K46", "M23", "M24", "M25", "M26",
+                                         "M240", "M241", "M242",  // secrets
                                          "M150", "M151", "M152", "M153", "M27", "M28", "M29", "M30", "M31", "M32",
                                          "M33", "M34", "M35", "M36", "M37", "M38", "M39", "M40", "M48", "M49", "M50",
                                          "M51", "M52", "M53", "M57", "M59", "M60", "M61", "M62", "M63", "M64", "M65",
