@@ -77,8 +77,9 @@ std::vector<std::string> interpolated_fields() {
                                       "checks.body"});
 }
 
-// A name that ends in a dot stands for a whole block. Nomad also interpolates `connect` and `secrets`, which have no
-// effect here. The scheduler resolves the references of constraints, affinities, spreads and host networks.
+// A name that ends in a dot stands for a whole block. Nomad also interpolates `connect`, which has no effect here. The
+// `env` of a secret is tested end to end. The scheduler resolves the references of constraints, affinities, spreads and
+// host networks.
 std::vector<std::string> other_fields() {
   return with_both_kinds_of_services(
       {"name",

@@ -23,6 +23,7 @@ CRON_SPECS = [b"30 2 * * *", b"*/15 0-6/2 1,15 jan-jun MON-FRI", b"0 0 L * ?", b
               b"10 30 1 * * 5L,0#2 *", b"0 0 29 february *", b"@weekly", b"* * * * * * *"]
 # Shortly before clocks change in 2026: forward and back in Berlin, back on Lord Howe Island, forward in Santiago.
 CRON_STARTS = [(1774745000, 0), (1792889000, 0), (1775314000, 2), (1788666000, 3)]
+SECRETS = [b'{"result": {"a": "b", "c": null}}', b'{"Error": "\\u00e4"}', b'{"type": "secrets", "version": "v1.2.3-rc.1"}']
 RECORD = b"nomad task 1\nboot b\nsupervisor 10 20\ntask 11 21\ncgroup /a\n"
 RECORDS = [RECORD + b"whole\n",
            RECORD + b"limits /b\ndirectory\\ /c\\nuser 0 0\\\\\nuser 1 2 3\ncapabilities 0 5\nend 137 9 1 5\nwhole\n",
@@ -103,7 +104,7 @@ def templates() -> list[bytes]:
 
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
-              "migration": nomad_records(),
+              "migration": nomad_records(), "secret": SECRETS,
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind

@@ -1,0 +1,59 @@
+// The answers of external secret providers, and a task whose provider does not answer.
+#include <gtest/gtest.h>
+
+#include "core/client/task/secret_program.hpp"
+#include "tests/core/client/rig.hpp"
+
+namespace tests {
+namespace {
+
+std::expected<core::client::SecretItems, std::string> fetched(std::string output) {
+  return core::client::read_fetched_secret({.output = std::move(output)}, "p", "s");
+}
+
+TEST(SecretProvider, AnswersAreReadAsGoReadsThem) {
+  const core::client::SecretItems wanted{{"a", "x\ny"}, {"b", ""}};
+  EXPECT_EQ(fetched(R"({"Result": {"a": "x\ny", "b": null}, "error": null})").value(), wanted);
+  EXPECT_TRUE(fetched("{}").value().empty());
+  EXPECT_EQ(fetched(R"({"error": "a\nb"})").error(), R"(provider "p" for secret "s" response contained error: "a\nb")");
+}
+
+TEST(SecretProvider, ErrorsQuoteNothingOfABadAnswer) {
+  for (const std::string& output :
+       {std::string("hunter2"), std::string(R"({"result": "hunter2"})"), std::string(R"({"result": {"hunter2": 1}})"),
+        std::string(R"({"error": ["hunter2"]})"),
+        R"({"result": {"a": "hunter2"}})" + std::string(core::client::max_secret_bytes, ' ')}) {
+    const auto items = fetched(output);
+    ASSERT_FALSE(items.has_value());
+    EXPECT_FALSE(items.error().contains("hunter2")) << items.error();
+  }
+}
+
+TEST(SecretProvider, NeedsItsTypeAndAVersion) {
+  const auto version = [](const char* output) {
+    return core::client::read_secret_fingerprint({.output = output}).value_or("refused");
+  };
+  EXPECT_EQ(version(R"({"type": "secrets", "version": "v1.2-rc.1"})"), "v1.2-rc.1");
+  EXPECT_EQ(version(R"({"type": "secrets", "version": "latest"})"), "refused");
+  EXPECT_EQ(version(R"({"version": "1.0.0"})"), "refused");
+}
+
+TEST(SecretProvider, ThatHangsDoesNotHoldATaskThatIsToStop) {
+  core::client::Config config = Rig::default_config();
+  config.templates.secret_provider_dir = "/providers";
+  Rig rig(config);
+  core::model::Task task = Rig::task("t");
+  task.secrets = {{.name = "s", .provider = "p", .path = "a"}};
+  rig.run(std::chrono::seconds(2));
+  rig.programs_hang_ = true;
+  rig.place("a1", Rig::job_of({task}));
+  rig.run(std::chrono::seconds(5));
+  EXPECT_EQ(rig.told("a1").client_status, core::model::ClientStatus::pending);
+  rig.stop("a1");
+  rig.run(std::chrono::seconds(5));
+  EXPECT_EQ(rig.told("a1").client_status, core::model::ClientStatus::complete);
+  for (const core::parts::Waiting& wait : rig.client_->waits()) EXPECT_FALSE(wait.what.contains("secret provider"));
+}
+
+}  // namespace
+}  // namespace tests
