@@ -32,10 +32,11 @@ void check_plugins(const core::hcl::Body& file, core::jobspec::BodyReader& reade
                    const core::jobspec::Context& context, FileNotes& notes) {
   core::hcl::Diagnostics told;  // blocks in a wrong form are reported where they are read
   for (const core::hcl::Block& plugin : core::hcl::find_blocks(file, "plugin", 1, told)) {
-    const core::drivers::Row* const driver = core::drivers::find_row(plugin.label());
+    const core::drivers::Row* const driver = core::drivers::find_row_of_plugin(plugin.label());
     if (driver == nullptr) {
       std::vector<std::string> drivers;
-      for (const auto& row : core::drivers::rows()) drivers.emplace_back(row.name);
+      for (const auto& row : core::drivers::rows())
+        drivers.emplace_back(row.plugin_name.empty() ? row.name : row.plugin_name);
       notes.warnings.push_back(
           warning_at(plugin.header, fmt::format("plugin \"{}\" has no effect: there is no such driver{}",
                                                 plugin.label(), did_you_mean(plugin.label(), drivers))));

@@ -2,19 +2,23 @@
 add_library(core_drivers STATIC)
 target_sources(core_drivers
   PRIVATE config.cpp drivers.cpp process_driver.cpp
-    docker/api.cpp docker/config.cpp docker/container_lives.cpp docker/containers.cpp docker/creation.cpp docker/credentials.cpp
-    docker/docker.cpp docker/engine_watch.cpp docker/execs.cpp docker/group_networks.cpp docker/image_name.cpp docker/images.cpp docker/limits.cpp
-    docker/mounts.cpp docker/older_options.cpp docker/ports.cpp docker/pull_progress.cpp docker/removals.cpp docker/sessions.cpp
+    docker/config.cpp docker/creation.cpp docker/docker.cpp docker/limits.cpp docker/mounts.cpp docker/older_options.cpp docker/ports.cpp
+    engine/api.cpp engine/binds.cpp engine/container_lives.cpp engine/containers.cpp engine/creation.cpp engine/credentials.cpp
+    engine/engine_driver.cpp engine/engine_watch.cpp engine/execs.cpp engine/group_networks.cpp engine/image_name.cpp engine/images.cpp
+    engine/pull_progress.cpp engine/removals.cpp engine/sessions.cpp
     exec/exec.cpp exec/id_ranges.cpp exec/isolation.cpp
     java/java.cpp
+    podman/image.cpp podman/network.cpp podman/podman.cpp podman/security.cpp podman/socket.cpp podman/spec.cpp
     qemu/qemu.cpp
     raw_exec/raw_exec.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES config.hpp driver.hpp process_driver.hpp
-    docker/api.hpp docker/config.hpp docker/containers.hpp docker/creation.hpp docker/credentials.hpp docker/docker.hpp
-    docker/engine_watch.hpp docker/execs.hpp docker/image_name.hpp docker/images.hpp docker/older_options.hpp docker/programs.hpp
-    docker/pull_progress.hpp docker/removals.hpp docker/sessions.hpp
+    docker/config.hpp docker/creation.hpp docker/docker.hpp docker/older_options.hpp
+    engine/api.hpp engine/binds.hpp engine/containers.hpp engine/creation.hpp engine/credentials.hpp engine/dialect.hpp
+    engine/engine_driver.hpp engine/engine_watch.hpp engine/execs.hpp engine/image_name.hpp engine/images.hpp engine/programs.hpp
+    engine/pull_progress.hpp engine/removals.hpp engine/sessions.hpp engine/settings.hpp
     exec/exec.hpp exec/id_ranges.hpp exec/isolation.hpp
     java/java.hpp
+    podman/config.hpp podman/image.hpp podman/podman.hpp podman/socket.hpp podman/spec.hpp
     qemu/qemu.hpp
     raw_exec/raw_exec.hpp)
 target_link_libraries(core_drivers PUBLIC core_model core_world core_describe PRIVATE fmt::fmt Boost::json)

@@ -80,6 +80,7 @@ struct TaskOrder {
   std::map<std::string, std::string> env;
   std::string alloc_dir;  // this allocation's, on the host
   std::vector<world::TaskMount> mounts;
+  std::map<std::string, std::string> selinux_labels{};  // "z" or "Z", by the target of one of `mounts`
   world::TaskLimits limits;
   LogLimits logs;
   std::string network_namespace;  // a path; empty: the host's network
@@ -193,10 +194,15 @@ struct Row {
   std::unique_ptr<Driver> (*make)(const Setup& setup);
   /// Of an interpolated `config`. Null: the driver has no such options.
   NetworkOptions (*network_options)(const boost::json::value& config) = nullptr;
+  /// Its name as a plugin of HashiCorp's Nomad, which its `plugin` block may have in place of `name`. Such a driver is
+  /// off unless the agent's configuration has its block.
+  std::string_view plugin_name{};
 };
 
 /// All there are, by name.
 std::span<const Row> rows();
 const Row* find_row(std::string_view driver);
+/// The driver that `plugin "LABEL"` configures.
+const Row* find_row_of_plugin(std::string_view label);
 
 }  // namespace core::drivers

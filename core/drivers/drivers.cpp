@@ -5,6 +5,7 @@
 #include "core/drivers/driver.hpp"
 #include "core/drivers/exec/exec.hpp"
 #include "core/drivers/java/java.hpp"
+#include "core/drivers/podman/podman.hpp"
 #include "core/drivers/qemu/qemu.hpp"
 #include "core/drivers/raw_exec/raw_exec.hpp"
 
@@ -13,8 +14,11 @@ namespace {
 
 template <class TaskConfig, class PluginConfig>
 constexpr Row row(std::string_view name, Abilities abilities, std::unique_ptr<Driver> (*make)(const Setup&),
-                  NetworkOptions (*network_options)(const boost::json::value&) = nullptr) {
-  return {name, abilities, &describe::type_of<TaskConfig>, &describe::type_of<PluginConfig>, make, network_options};
+                  NetworkOptions (*network_options)(const boost::json::value&) = nullptr,
+                  std::string_view plugin_name = {}) {
+  return {
+      name,       abilities, &describe::type_of<TaskConfig>, &describe::type_of<PluginConfig>, make, network_options,
+      plugin_name};
 }
 
 constexpr std::array all{
@@ -25,6 +29,9 @@ constexpr std::array all{
                                               &exec::make),
     row<java::TaskConfig, java::PluginConfig>("java", {.files = Files::root, .mounts = true, .default_user = "nobody"},
                                               &java::make),
+    row<podman::TaskConfig, podman::PluginConfig>("podman",
+                                                  {.files = Files::image, .mounts = true, .own_stop_signal = true},
+                                                  &podman::make, &podman::network_options, "nomad-driver-podman"),
     row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host}, &qemu::make),
     row<raw_exec::TaskConfig, raw_exec::PluginConfig>("raw_exec", {.files = Files::host}, &raw_exec::make),
 };
@@ -36,6 +43,11 @@ std::span<const Row> rows() { return all; }
 const Row* find_row(std::string_view driver) {
   const auto* const found = std::ranges::find(all, driver, &Row::name);
   return found == all.end() ? nullptr : found;
+}
+
+const Row* find_row_of_plugin(std::string_view label) {
+  const auto* const found = std::ranges::find(all, label, &Row::plugin_name);
+  return label.empty() || found == all.end() ? find_row(label) : found;
 }
 
 }  // namespace core::drivers

@@ -12,7 +12,7 @@
 namespace core::jobspec::checks {
 namespace {
 
-constexpr std::string_view known_drivers[] = {"docker", "exec", "java", "qemu", "raw_exec"};
+constexpr std::string_view known_drivers[] = {"docker", "exec", "java", "podman", "qemu", "raw_exec"};
 
 void warn_of_update(const model::TaskGroup& group, Errors& out) {
   const std::int32_t count = group.count.value_or(1);

@@ -1,6 +1,10 @@
 #include "io-real/engine/collector.hpp"
 
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include <cerrno>
+#include <csignal>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -55,6 +59,9 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   }
   // The process is still waited for: it is our child.
   void end() { ended_ = true; }
+  void stop() {
+    if (process_) ::syscall(SYS_pidfd_send_signal, process_->get(), SIGKILL, nullptr, 0);
+  }
 
  private:
   // What the journal says: it is done, somebody is at it, or nobody.
@@ -110,5 +117,7 @@ Collector::Collector(asio::io_context& loop, const CollectorPlace& place, const 
   impl_->begin();
 }
 Collector::~Collector() { impl_->end(); }
+
+void Collector::stop() { impl_->stop(); }
 
 }  // namespace io_real::engine

@@ -32,6 +32,9 @@ class Collector {
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
+  /// Ends the process, too. What it has written stays, and a later Collector would go on from there.
+  void stop();
+
  private:
   class Impl;
   std::shared_ptr<Impl> impl_;

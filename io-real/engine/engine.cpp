@@ -39,7 +39,7 @@ class Engine::Impl {
   }
   void end(world::EngineCallId call) {
     calls_.erase(call);
-    collectors_.erase(call);
+    if (const auto ended = collectors_.extract(call)) ended.mapped()->stop();
   }
 
  private:

@@ -22,7 +22,9 @@ core::world::TaskKey task_of(const std::string& name) {
 Launch launch_of(const std::string& name, const json::object& configuration) {
   Launch launch;
   launch.key = task_of(name);
-  launch.driver = "docker";
+  const std::string driver = text_of(configuration.at("Labels").as_object(), "com.hashicorp.nomad.driver");
+  launch.driver = driver.empty() ? "docker" : driver;
+  launch.hostname = text_of(configuration, "Hostname");
   launch.image = text_of(configuration, "Image");
   launch.args = texts_of(configuration, "Cmd");
   if (!launch.args.empty()) {
@@ -35,6 +37,7 @@ Launch launch_of(const std::string& name, const json::object& configuration) {
   launch.user = text_of(configuration, "User");
   const json::object& host = configuration.at("HostConfig").as_object();
   launch.network_mode = text_of(host, "NetworkMode");
+  if (launch.network_mode.starts_with("ns:")) launch.network_namespace = launch.network_mode.substr(3);
   if (const auto* const bindings = host.if_contains("PortBindings"))
     for (const auto& [inside, outside] : bindings->as_object())
       for (const json::value& one : outside.as_array())
@@ -74,7 +77,7 @@ json::object Container::listed(const std::string& id) const {
 
 std::string Container::network() const {
   const std::string mode = text_of(configuration.at("HostConfig").as_object(), "NetworkMode");
-  if (!network_of.empty() || mode == "host" || mode == "none") return "";
+  if (mode.contains(':') || mode == "host" || mode == "none" || mode == "slirp4netns") return "";
   return mode.empty() || mode == "default" ? "bridge" : mode;
 }
 

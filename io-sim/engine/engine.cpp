@@ -7,6 +7,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "io-sim/engine/libpod.hpp"
+
 namespace io_sim {
 namespace {
 
@@ -17,6 +19,14 @@ using engine::refusal;
 constexpr core::Duration killed_in{1'000'000};
 constexpr std::int32_t ended_by_signal = 128;  // plus its number: an exit code
 constexpr std::int32_t ended_unseen = 255;
+
+bool is_of_podman(const engine::Container& container) { return container.launch.driver == "podman"; }
+
+// Podman's own API answers with the number alone.
+std::string waited_for(const engine::Container& container) {
+  if (is_of_podman(container)) return std::to_string(container.exit_code);
+  return json::serialize(json::object{{"StatusCode", container.exit_code}});
+}
 
 }  // namespace
 
@@ -57,6 +67,7 @@ void Engine::send(TrueTime now, const world::SendToEngine& input) {
 
 Engine::Reply Engine::answer(const Request& request) {
   const std::string& path = request.path;
+  if (auto reply = engine::about_podman(request)) return std::move(*reply);
   if (path == "/version")
     return {200,
             R"({"Version":"20.10.24","ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"Engine"}]})"};
@@ -91,17 +102,25 @@ Engine::Reply Engine::answer_image(const Request& request, const std::string& na
     return images_.inspect(image, life_of(image));
   }
   if (hooks.is_disk_full && hooks.is_disk_full()) return refusal(500, "write /var/lib/docker: no space left on device");
-  if (name == "load") return images_.load();
+  if (name == "load") {
+    Reply loaded = images_.load();
+    if (engine::is_libpod(request)) loaded.body = R"({"Names":["localhost/loaded:latest"]})";
+    return loaded;
+  }
   if (!traits_.registry_is_up)
     return refusal(500, "Get \"https://registry-1.docker.io/v2/\": dial tcp: connection refused");
   return images_.pull(request, life_of(engine::Images::pulled_name(request)), traits_.pulls_in);
 }
 
 Engine::Reply Engine::create(const Request& request) {
-  const std::string& name = request.query.at("name");
+  const bool is_libpod = engine::is_libpod(request);
+  json::object body = json::parse(request.call.body).as_object();
+  const std::string name = is_libpod ? engine::text_of(body, "name") : request.query.at("name");
+  if (!find(name).empty() && is_libpod) return refusal(500, "creating container storage: that name is already in use");
   if (!find(name).empty()) return refusal(409, "Conflict. The container name \"/" + name + "\" is already in use");
-  Container container(name, json::parse(request.call.body).as_object(), request.now);
-  if (!images().contains(container.launch.image)) return refusal(404, "No such image: " + container.launch.image);
+  Container container(name, is_libpod ? engine::configuration_of(body) : std::move(body), request.now);
+  if (const std::string& image = container.launch.image; !images().contains(image))
+    return is_libpod ? refusal(500, image + ": image not known") : refusal(404, "No such image: " + image);
   if (hooks.is_disk_full && hooks.is_disk_full()) return refusal(500, "mkdir /var/lib/docker: no space left on device");
   std::string id = std::to_string(++last_id_);
   id.insert(0, 12 - std::min<std::size_t>(id.size(), 12), 'c');
@@ -115,8 +134,16 @@ Engine::Reply Engine::answer_container(const Request& request, const std::string
   if (id.empty()) return refusal(404, "No such container: " + name);
   Container& container = containers_.at(id);
   if (request.call.method == "DELETE") {
-    if (container.runs()) end_container(request.now, container, ended_by_signal + sigkill, false);
-    containers_.erase(id);
+    std::vector<std::string> removed;
+    for (const auto& [other_id, other] : containers_)
+      if (is_of_podman(other) && other.network_of == container.name) removed.push_back(other_id);
+    if (!removed.empty() && !request.query.contains("depend"))
+      return refusal(500, "container " + id + " has dependent containers which must be removed before it");
+    removed.push_back(id);
+    for (const std::string& one : removed) {
+      if (containers_.at(one).runs()) end_container(request.now, containers_.at(one), ended_by_signal + sigkill, false);
+      containers_.erase(one);
+    }
     return {204};
   }
   if (what == "/start") return start_container(request, id);
@@ -128,7 +155,7 @@ Engine::Reply Engine::answer_container(const Request& request, const std::string
     return execs_.create(request, container.life.is_healthy(request.now - container.started_at));
   }
   if (what != "/wait") return refusal(404, "page not found");
-  if (!container.runs()) return {200, json::serialize(json::object{{"StatusCode", container.exit_code}})};
+  if (!container.runs()) return {200, waited_for(container)};
   container.waiting.push_back(request.call.call);
   return {Reply::later};
 }
@@ -172,7 +199,7 @@ void Engine::end_container(TrueTime now, Container& container, std::int32_t exit
   container.oom_killed = oom_killed;
   container.ends_at = TrueTime::never();
   if (hooks.ended) hooks.ended(container);
-  const std::string body = json::serialize(json::object{{"StatusCode", exit_code}});
+  const std::string body = waited_for(container);
   for (auto* const calls : {&container.collecting, &container.waiting})
     for (const world::EngineCallId call : std::exchange(*calls, {})) say(now, call, {200, body});
 }
@@ -221,7 +248,9 @@ void Engine::stop(TrueTime now, Ending how) {
   for (const auto& [when, answered] : std::exchange(answers_, {})) cut.insert(answered.call);
   for (auto& [id, container] : containers_) {
     for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
-    if (!container.runs() || how == Ending::live_restore) continue;
+    // Each of Podman's containers has a process of its own that watches it, and needs no service.
+    if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && how != Ending::power_loss))
+      continue;
     for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
     const std::int32_t signal = how == Ending::shut_down && container.life.is_ended_by(sigterm) ? sigterm : sigkill;
     end_container(now, container, how == Ending::power_loss ? ended_unseen : ended_by_signal + signal, false);

@@ -24,7 +24,8 @@ std::string unescaped(std::string_view text) {
 
 Request::Request(const core::world::CallEngine& sent, TrueTime at) : call(sent), now(at) {
   std::string_view rest = sent.target;
-  if (rest.starts_with("/v1.")) rest.remove_prefix(rest.find('/', 1));
+  for (const std::string_view prefix : {"/v1.", "/v4.", "/libpod/"})
+    if (rest.starts_with(prefix)) rest.remove_prefix(rest.find('/', 1));
   const auto take = [&](char separator) {
     const std::string_view piece = rest.substr(0, rest.find(separator));
     rest.remove_prefix(std::min(piece.size() + 1, rest.size()));

@@ -4,9 +4,12 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "io-sim/engine/libpod.hpp"
+
 namespace io_sim::engine {
 
 std::string Images::pulled_name(const Request& request) {
+  if (is_libpod(request)) return request.query.at("reference");
   const std::string& tag = request.query.at("tag");
   return request.query.at("fromImage") + (tag.contains(':') ? "@" : ":") + tag;
 }
@@ -19,8 +22,16 @@ Reply Images::inspect(const std::string& name, const ImageLife& life) {
 
 Reply Images::pull(const Request& request, const ImageLife& life, core::Duration usual) {
   const std::string name = pulled_name(request);
+  // Podman has begun its answer before it asks the registry.
+  if (life.missing && is_libpod(request))
+    return {200, R"({"error":"reading manifest: manifest unknown"})"
+                 "\n"};
   if (life.missing) return refusal(404, "manifest for " + name + " not found: manifest unknown: manifest unknown");
   pulls_[request.call.call] = name;
+  if (is_libpod(request)) {
+    const boost::json::object report{{"id", name}, {"images", boost::json::array{boost::json::value(name)}}};
+    return {200, boost::json::serialize(report) + '\n', life.pulls_in.value_or(usual)};
+  }
   return {200,
           R"({"status":"Downloading","id":"a","progressDetail":{"current":1048576,"total":4194304}})"
           "\n"

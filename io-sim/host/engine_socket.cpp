@@ -15,7 +15,9 @@ constexpr world::EngineCallId nobody{~std::uint64_t{0}};  // the call of an agen
 // The container that holds a group's network is no task.
 bool is_task(const Launch& launch) { return launch.env.contains("NOMAD_ALLOC_ID"); }
 
-bool is_pull(const world::CallEngine& call) { return call.target.contains("/images/create"); }
+bool is_pull(const world::CallEngine& call) {
+  return call.target.contains("/images/create") || call.target.contains("/images/pull");
+}
 
 world::EngineAnswered refusal_of(const world::CallEngine& call) {
   constexpr std::uint16_t server_error = 500;

@@ -35,6 +35,7 @@ void Host::lose_data() {
 
 void Host::lose_power(Engine::Ending containers) {
   engine_.stop(containers);
+  if (containers != Engine::Ending::power_loss) engine_.stop(Engine::Ending::power_loss);  // for those of Podman
   tasks_.lose_power();
   networks_.all().clear();
   volumes_.lose_power();

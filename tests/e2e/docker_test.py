@@ -165,6 +165,34 @@ plugin "docker" {{
         alloc = agent.in_state("reader", "complete")[0]
         self.assertEqual(agent.logs(alloc), "1000\nhidden mine\n")
 
+    def test_a_volume_mount_has_its_selinux_label(self) -> None:
+        agent = self.dev_agent(f"""
+client {{
+  host_volume "data" {{ path = "{self.folder}/dev/tmp" }}
+}}
+plugin "docker" {{
+  config {{ endpoint = "{self.engine.endpoint}" }}
+}}
+""")
+        text = READS_SECRETS.replace("IMAGE", self.engine.image).replace('id -u;', 'touch /data/x 2>&1; sleep 1000;')
+        text = text.replace('    task "main" {', """
+    volume "data" {
+      type   = "host"
+      source = "data"
+    }
+    task "main" {
+      volume_mount {
+        volume        = "data"
+        destination   = "/data"
+        read_only     = true
+        selinux_label = "Z"
+      }""")
+        self.run_job(agent, "reader", text)
+        alloc = agent.running("reader")[0]
+        wait_until(lambda: "Read-only file system" in agent.logs(alloc), "the task has its volume")
+        modes = {mount["Destination"]: mount["Mode"] for mount in self.containers_of(alloc)[0]["Mounts"]}
+        self.assertEqual(modes["/data"], "ro,rprivate,Z")
+
     def test_local_that_became_a_link_is_refused(self) -> None:
         agent, outside = self.docker_agent(), Path(self.folder, "outside")
         outside.mkdir(mode=0o700)

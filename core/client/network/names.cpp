@@ -37,7 +37,7 @@ bool is_ip_address(const std::string& text) {
 
 bool runs_in_container(const model::Task& task) {
   const drivers::Row* const row = drivers::find_row(task.driver);
-  return row != nullptr && row->abilities.group_networks;
+  return row != nullptr && row->abilities.files == drivers::Files::image;
 }
 
 // Without what steps add: the network is made before any task starts.

@@ -26,7 +26,11 @@ Drivers::Drivers(const Config& config, Calls& calls, LocalNode& node) : node_(no
   for (const drivers::Row& row : drivers::rows()) {
     const std::string name(row.name);
     if (!may_use_driver(config.options, name)) continue;
-    const auto plugin = config.plugins.find(name);
+    auto plugin = config.plugins.find(name);
+    if (plugin == config.plugins.end() && !row.plugin_name.empty()) {
+      plugin = config.plugins.find(std::string(row.plugin_name));
+      if (plugin == config.plugins.end()) continue;
+    }
     drivers_[name].driver = row.make({.plugin = plugin == config.plugins.end() ? boost::json::value() : plugin->second,
                                       .options = config.options,
                                       .chroot_env = config.chroot_env,

@@ -1,6 +1,7 @@
 #include "core/client/task/placement.hpp"
 
 #include "core/client/node/local_node.hpp"
+#include "core/client/task/interpolation.hpp"
 
 namespace core::client {
 
@@ -25,6 +26,13 @@ std::string user_of(const model::Task& task) {
 void set_owner(world::WriteTaskFile& file, const model::Task& task) {
   constexpr std::uint32_t for_others = 077;
   if ((file.mode & for_others) == 0 && !file.uid && !file.gid) file.owner = user_of(task);
+}
+
+std::map<std::string, std::string> selinux_labels_of(const model::Task& task, const TaskEnv& env) {
+  std::map<std::string, std::string> out;
+  for (const model::VolumeMount& mount : task.volume_mounts)
+    if (!mount.selinux_label.empty()) out[interpolated(env, mount).destination] = mount.selinux_label;
+  return out;
 }
 
 std::string task_label(const world::TaskKey& key) { return "task \"" + key.task + "\" of allocation " + key.alloc_id; }

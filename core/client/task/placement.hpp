@@ -48,6 +48,8 @@ std::string user_of(const model::Task& task);
 /// One rule for all files that are written for a task. A file that only its owner may read belongs to the task's user,
 /// unless the job gives it a `uid` or a `gid`. All others are the agent's.
 void set_owner(world::WriteTaskFile& file, const model::Task& task);
+/// The `selinux_label` of each `volume_mount` that has one, by its destination.
+std::map<std::string, std::string> selinux_labels_of(const model::Task& task, const TaskEnv& env);
 /// For operators: `task "web" of allocation 5f1c...`.
 std::string task_label(const world::TaskKey& key);
 

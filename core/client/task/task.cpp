@@ -307,6 +307,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                   .env = env.variables(),
                   .alloc_dir = fmt::format("{}/{}", facilities_.config.alloc_dir, placement_.alloc.id),
                   .mounts = prepared_->mounts,
+                  .selinux_labels = selinux_labels_of(*spec_, env),
                   .limits = limits_of(placement_.alloc, *spec_, env),
                   .logs = *logs,
                   .network_namespace = network_.path(),

@@ -11,20 +11,12 @@
 
 #include "core/base/time.hpp"
 #include "core/describe/type.hpp"
+#include "core/drivers/engine/settings.hpp"
 
 namespace core::drivers::docker {
 
-using Words = std::vector<std::string>;
-using Pairs = std::map<std::string, std::string>;
-
-struct RegistryLogin {
-  std::string username;
-  std::string password;
-  std::string email;
-  std::string server_address;
-  bool empty() const { return username.empty() && password.empty() && server_address.empty(); }
-};
-BOOST_DESCRIBE_STRUCT(RegistryLogin, (), (username, password, email, server_address))
+using engine::Pairs;
+using engine::Words;
 
 struct Device {
   std::string host_path;
@@ -85,7 +77,7 @@ struct ProgramConfig {
   std::optional<std::string> image;
   bool advertise_ipv6_address = false;
   Words args;
-  RegistryLogin auth;
+  engine::RegistryLogin auth;
   bool auth_soft_fail = false;
   std::string command;
   std::uint32_t container_exists_attempts = 0;  // 0: as the plugin has it
@@ -160,34 +152,12 @@ BOOST_DESCRIBE_STRUCT(HostAccessConfig, (),
 struct TaskConfig : ProgramConfig, HostAccessConfig {};
 BOOST_DESCRIBE_STRUCT(TaskConfig, (), ())
 
-struct AuthConfig {
-  std::string config;  // a file as `docker login` writes it
-  std::string helper;  // "ecr-login" runs docker-credential-ecr-login
-};
-BOOST_DESCRIBE_STRUCT(AuthConfig, (), (config, helper))
-
 struct TlsConfig {
   std::string cert;
   std::string key;
   std::string ca;
 };
 BOOST_DESCRIBE_STRUCT(TlsConfig, (), (cert, key, ca))
-
-struct DanglingConfig {
-  bool enabled = true;
-  bool dry_run = false;
-  Duration period = 5min;
-  Duration creation_grace = 5min;
-};
-BOOST_DESCRIBE_STRUCT(DanglingConfig, (), (enabled, dry_run, period, creation_grace))
-
-struct GcConfig {
-  bool image = true;
-  Duration image_delay = 3min;
-  bool container = true;
-  DanglingConfig dangling_containers;
-};
-BOOST_DESCRIBE_STRUCT(GcConfig, (), (image, image_delay, container, dangling_containers))
 
 struct VolumesConfig {
   bool enabled = false;
@@ -205,11 +175,11 @@ BOOST_DESCRIBE_STRUCT(AllowedModes, (), (pid, ipc, userns, uts))
 
 struct PluginConfig {
   std::string endpoint;  // nothing: the agent's DOCKER_HOST, else Docker's usual socket
-  AuthConfig auth;
+  engine::AuthConfig auth;
   TlsConfig tls;
   Words extra_labels;
   std::optional<Logging> logging;  // nothing: json-file, two files of 2 MB
-  GcConfig gc;
+  engine::GcConfig gc;
   VolumesConfig volumes;
   bool allow_privileged = false;
   std::optional<Words> allow_caps;  // nothing: Docker's own but for net_raw

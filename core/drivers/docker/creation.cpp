@@ -1,30 +1,18 @@
 #include "core/drivers/docker/creation.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cctype>
-#include <charconv>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 
-#include "core/base/address.hpp"
 #include "core/drivers/config.hpp"
 
 namespace core::drivers::docker {
 namespace {
 
 namespace json = boost::json;
-
-json::array list(const Words& words) {
-  json::array out;
-  for (const std::string& word : words) out.emplace_back(word);
-  return out;
-}
 
 std::string_view trimmed(std::string_view text) {
   constexpr std::string_view space = " \t\r\n";
@@ -44,7 +32,7 @@ std::string set_command(Parts& parts) {
   }
   for (const std::string& word : config.args) command.emplace_back(word);
   if (!command.empty()) body["Cmd"] = std::move(command);
-  if (!config.entrypoint.empty()) body["Entrypoint"] = list(config.entrypoint);
+  if (!config.entrypoint.empty()) body["Entrypoint"] = as_list(config.entrypoint);
   return "";
 }
 
@@ -62,7 +50,7 @@ std::string set_plain(Parts& parts) {
   host["CgroupnsMode"] = config.cgroupns;
   host["OomScoreAdj"] = config.oom_score_adj;
   host["StorageOpt"] = as_object(config.storage_opt);
-  host["GroupAdd"] = list(config.group_add);
+  host["GroupAdd"] = as_list(config.group_add);
   host["ReadonlyRootfs"] = config.readonly_rootfs;
   host["Sysctls"] = as_object(config.sysctl);
   // The client restarts tasks, by its own rules.
@@ -73,38 +61,15 @@ std::string set_plain(Parts& parts) {
 }
 
 std::string set_env(Parts& parts) {
-  auto env = parts.order.env;
-  for (const auto& [label, port] : parts.config.port_map) {
-    std::string name = "NOMAD_PORT_" + label;
-    std::ranges::replace_if(
-        name, [](char c) { return c != '.' && std::isalnum(static_cast<unsigned char>(c)) == 0; }, '_');
-    env[name] = std::to_string(port);
-  }
   json::array out;
-  for (const auto& [name, value] : env) out.emplace_back(fmt::format("{}={}", name, value));
+  for (const auto& [name, value] : engine::environment_of(parts.order, parts.config.port_map))
+    out.emplace_back(fmt::format("{}={}", name, value));
   parts.creation.body["Env"] = std::move(out);
   return "";
 }
 
 std::string set_labels(Parts& parts) {
-  const model::Allocation& alloc = parts.order.alloc;
-  json::object labels = as_object(parts.config.labels);
-  labels[alloc_label] = alloc.id;
-  labels[folder_label] = parts.order.alloc_dir;
-  const std::array<std::pair<std::string_view, std::string>, 8> known{
-      {{"job_name", alloc.job ? alloc.job->name : ""},
-       {"job_id", alloc.job_id},
-       {"parent_job_id", alloc.job ? alloc.job->parent_id : ""},
-       {"task_group_name", alloc.task_group},
-       {"task_name", parts.order.task.name},
-       {"namespace", alloc.namespace_},
-       {"node_name", alloc.node_name},
-       {"node_id", alloc.node_id}}};
-  for (const std::string& wanted : parts.plugin.extra_labels)
-    for (const auto& [name, value] : known)
-      if (matches_glob(wanted, name) && !(name == "parent_job_id" && value.empty()))
-        labels[fmt::format("com.hashicorp.nomad.{}", name)] = value;
-  parts.creation.body["Labels"] = std::move(labels);
+  parts.creation.body["Labels"] = engine::labels_of(parts.order, parts.config.labels, parts.plugin.extra_labels);
   return "";
 }
 
@@ -164,7 +129,7 @@ std::string set_security_options(Parts& parts) {
     const std::string value = end == std::string::npos ? "" : option.substr(end + 1);
     if (option.starts_with("seccomp") && end == 7 && value != "unconfined") parts.creation.profiles.push_back(value);
   }
-  parts.host_config["SecurityOpt"] = list(parts.config.security_opt);
+  parts.host_config["SecurityOpt"] = as_list(parts.config.security_opt);
   return "";
 }
 
@@ -186,27 +151,12 @@ std::string set_devices(Parts& parts) {
 std::string set_ulimits(Parts& parts) {
   json::array ulimits;
   for (const auto& [name, written] : parts.config.ulimit) {
-    const auto wrong = [&](std::string_view what) {
-      return fmt::format("failed to parse ulimit configuration: Malformed {} {}: {}", what, name, written);
-    };
-    const auto colon = written.find(':');
-    const std::string_view soft = std::string_view(written).substr(0, colon);
-    const std::string_view hard = colon == std::string::npos ? soft : std::string_view(written).substr(colon + 1);
-    std::int64_t numbers[2]{};
-    for (const int i : {0, 1}) {
-      const std::string_view text = i == 0 ? soft : hard;
-      const auto read = std::from_chars(text.data(), text.data() + text.size(), numbers[i]);
-      if (text.empty() || read.ec != std::errc{} || read.ptr != text.data() + text.size())
-        return wrong(written.empty() ? "ulimit specification" : i == 0 ? "soft ulimit" : "hard ulimit");
-    }
-    ulimits.push_back({{"Name", name}, {"Soft", numbers[0]}, {"Hard", numbers[1]}});
+    const auto limit = engine::parse_ulimit(name, written);
+    if (!limit) return limit.error();
+    ulimits.push_back({{"Name", name}, {"Soft", limit->soft}, {"Hard", limit->hard}});
   }
   parts.host_config["Ulimits"] = std::move(ulimits);
   return "";
-}
-
-bool is_address(const std::string& text) {
-  return Address::parse(text.find(':') == std::string::npos ? text : '[' + text + ']', 0).has_value();
 }
 
 const model::NetworkResource* group_network(const TaskOrder& order) {
@@ -223,16 +173,16 @@ std::string set_network(Parts& parts) {
     return fmt::format("the docker driver cannot join a network of mode \"{}\"", group->mode);
   if (shared) parts.creation.group_network.emplace();
   const std::string own = config.network_mode.empty() ? "default" : config.network_mode;
-  const std::string mode = shared ? "container:" + container_name({parts.order.key.alloc_id, ""}) : own;
+  const std::string mode = shared ? "container:" + engine::container_name({parts.order.key.alloc_id, ""}) : own;
   parts.host_config["NetworkMode"] = mode;
 
   json::object endpoint;
-  if (!config.network_aliases.empty()) endpoint["Aliases"] = list(config.network_aliases);
+  if (!config.network_aliases.empty()) endpoint["Aliases"] = as_list(config.network_aliases);
   json::object addresses;
   for (const auto& [key, field, address] : {std::tuple{"ipv4_address", "IPv4Address", &config.ipv4_address},
                                             std::tuple{"ipv6_address", "IPv6Address", &config.ipv6_address}}) {
     if (address->empty()) continue;
-    if (!is_address(*address)) return fmt::format("failed to parse {} \"{}\"", key, *address);
+    if (!engine::is_address(*address)) return fmt::format("failed to parse {} \"{}\"", key, *address);
     addresses[field] = *address;
   }
   if (!addresses.empty()) endpoint["IPAMConfig"] = std::move(addresses);
@@ -245,19 +195,18 @@ std::string set_network(Parts& parts) {
 
 // Where the client has made the files, they hold all that the job says.
 std::string set_names(Parts& parts) {
-  const auto is_made = [&](std::string_view target) {
-    return std::ranges::count(parts.order.mounts, target, &world::TaskMount::target) > 0;
-  };
   const TaskConfig& config = parts.config;
-  parts.host_config["ExtraHosts"] = is_made("/etc/hosts") ? json::array{} : list(config.extra_hosts);
+  parts.host_config["ExtraHosts"] =
+      engine::is_mounted(parts.order, "/etc/hosts") ? json::array{} : as_list(config.extra_hosts);
   const model::DnsConfig dns =
-      is_made("/etc/resolv.conf") ? model::DnsConfig{}
-                                  : model::DnsConfig{config.dns_servers, config.dns_search_domains, config.dns_options};
+      engine::is_mounted(parts.order, "/etc/resolv.conf")
+          ? model::DnsConfig{}
+          : model::DnsConfig{config.dns_servers, config.dns_search_domains, config.dns_options};
   for (const std::string& server : dns.servers)
-    if (!is_address(server)) return fmt::format("invalid ip address for container dns server: \"{}\"", server);
-  parts.host_config["Dns"] = list(dns.servers);
-  parts.host_config["DnsSearch"] = list(dns.searches);
-  parts.host_config["DnsOptions"] = list(dns.options);
+    if (!engine::is_address(server)) return fmt::format("invalid ip address for container dns server: \"{}\"", server);
+  parts.host_config["Dns"] = as_list(dns.servers);
+  parts.host_config["DnsSearch"] = as_list(dns.searches);
+  parts.host_config["DnsOptions"] = as_list(dns.options);
   return "";
 }
 
@@ -271,11 +220,11 @@ std::string set_group_network(Parts& parts) {
     host[field] = std::exchange(parts.host_config[field], json::array{});
   body["Hostname"] = parts.order.hostname;
   parts.creation.body["Hostname"] = "";
-  body["Labels"] = {{alloc_label, parts.order.alloc.id}, {folder_label, parts.order.alloc_dir}};
+  body["Labels"] = {{engine::alloc_label, parts.order.alloc.id}, {engine::folder_label, parts.order.alloc_dir}};
   body["ExposedPorts"] = json::object{};
   host["PortBindings"] = json::object{};
   for (const model::AllocatedPort& port : parts.order.alloc.allocated_resources.shared.ports)
-    publish(body, host, port.host_ip, port.value, port.to);
+    publish(body, host, engine::published(port));
   body["HostConfig"] = std::move(host);
   return "";
 }
@@ -285,44 +234,21 @@ std::string set_group_network(Parts& parts) {
 json::object network_holder(const NetworkOrder& order) {
   json::object host{{"NetworkMode", "none"}, {"RestartPolicy", {{"Name", "no"}}}};
   return {{"Hostname", order.hostname},
-          {"Labels", {{alloc_label, order.alloc.id}, {folder_label, order.alloc_dir}}},
+          {"Labels", {{engine::alloc_label, order.alloc.id}, {engine::folder_label, order.alloc_dir}}},
           {"HostConfig", std::move(host)}};
-}
-
-json::object as_object(const Pairs& pairs) {
-  json::object out;
-  for (const auto& [key, value] : pairs) out[key] = value;
-  return out;
-}
-
-std::string container_name(const world::TaskKey& key) {
-  if (key.task.empty()) return "nomad_init_" + key.alloc_id;
-  std::string task = key.task;
-  std::ranges::replace(task, '/', '_');
-  return fmt::format("{}-{}", task, key.alloc_id);
 }
 
 std::expected<Creation, std::string> make_creation(const TaskOrder& order, const TaskConfig& config,
                                                    const PluginConfig& plugin, const HostFacts& host) {
   Creation creation;
   json::object host_config;
-  Parts parts{order, config, plugin, host, creation, host_config};
+  Parts parts{order, config, plugin, host, creation, host_config, {order, plugin.volumes.enabled, creation.paths}};
   for (const auto& add : {add_limits, add_binds, set_plain, set_runtime, set_logging, set_privileges, add_capabilities,
                           set_devices, add_mounts, set_names, set_security_options, set_ulimits, set_network, add_ports,
                           set_command, set_env, set_labels, set_group_network})
     if (std::string why = add(parts); !why.empty()) return std::unexpected(std::move(why));
   creation.body["HostConfig"] = std::move(host_config);
   return creation;
-}
-
-void insert_profile(json::object& body, const std::string& path, const std::string& profile) {
-  // Its line ends and blanks are left out, as Docker's own client does.
-  boost::system::error_code error;
-  const json::value parsed = json::parse(profile, error);
-  const std::string compact = error ? profile : json::serialize(parsed);
-  for (json::value& option : body["HostConfig"].get_object()["SecurityOpt"].get_array())
-    if (const std::string text(option.get_string()); text.starts_with("seccomp") && text.substr(8) == path)
-      option = "seccomp=" + compact;
 }
 
 }  // namespace core::drivers::docker

@@ -5,16 +5,22 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/drivers/config.hpp"
-#include "core/drivers/docker/containers.hpp"
-#include "core/drivers/docker/engine_watch.hpp"
-#include "core/drivers/docker/execs.hpp"
+#include "core/drivers/docker/creation.hpp"
 #include "core/drivers/docker/older_options.hpp"
-#include "core/drivers/docker/sessions.hpp"
+#include "core/drivers/engine/engine_driver.hpp"
 
 namespace core::drivers::docker {
 namespace {
+
+using engine::Api;
+using engine::Containers;
+using engine::escaped;
+using engine::ImageName;
+using engine::ImageWish;
+using engine::text_at;
 
 constexpr std::string_view usual_endpoint = "unix:///var/run/docker.sock";
 
@@ -25,138 +31,139 @@ std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   if (config->gc.dangling_containers.creation_grace < 1min)
     return std::unexpected("creation_grace is less than minimum, 1m0s");
   if (config->pull_activity_timeout < 1min) return std::unexpected("pull_activity_timeout is less than minimum, 1m0s");
+  if (!config->tls.cert.empty() || !config->tls.key.empty() || !config->tls.ca.empty())
+    return std::unexpected("TLS to the docker daemon is not supported: use its Unix socket");
   return config;
 }
 
-class Docker final : public Driver {
+class DockerDialect final : public engine::Dialect {
  public:
-  explicit Docker(const Setup& setup)
-      : read_(read_plugin(setup)),
-        config_(read_.value_or(PluginConfig{})),
-        images_(api_, config_, programs_),
-        removals_(api_, config_, setup.alloc_dir),
-        containers_(api_, config_, images_, removals_, programs_),
-        engine_(api_, config_),
-        execs_(api_),
-        sessions_(api_) {}
+  explicit DockerDialect(Duration pull_activity_timeout) : pull_activity_timeout_(pull_activity_timeout) {}
 
-  void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
-  void start(Now now, TaskOrder order, Out& out) override;
-  void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
-               Out& out) override {
-    Turn turn{now, out};
-    containers_.recover(turn, key, handle, logs);
+  std::vector<Question> questions(const Api& api) const override {
+    return {{api.request("GET", "/info")},
+            {api.request("GET", api.is_podman() ? "/networks/podman" : "/networks/bridge")}};
   }
-  void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) override {
-    Turn turn{now, out};
-    containers_.signal(turn, key, signal);
+  world::CallEngine inspect_image(const Api& api, std::string_view name) const override {
+    return api.request("GET", fmt::format("/images/{}/json", name));
   }
-  void kill(Now now, const world::TaskKey& key, Out& out) override {
-    Turn turn{now, out};
-    containers_.kill(turn, key);
+  world::CallEngine pull(const Api& api, const ImageWish& wish) const override {
+    world::CallEngine call =
+        api.request("POST", fmt::format("/images/create?fromImage={}&tag={}", escaped(wish.name.repository),
+                                        escaped(wish.name.digest.empty() ? wish.name.tag : wish.name.digest)));
+    call.patience = pull_activity_timeout_;
+    return call;
   }
-  void run(Now now, world::RunProgram program, Out& out) override {
-    Turn turn{now, out};
-    const std::string container = program.inside ? containers_.running(*program.inside) : "";
-    if (container.empty())
-      out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the task does not run"});
-    else
-      execs_.run(turn, container, std::move(program));
+  world::CallEngine load(const Api& api, const ImageWish&) const override {
+    return api.request("POST", "/images/load?quiet=1");
   }
-  void open_session(Now now, const world::OpenSession& session, Out& out) override {
-    Turn turn{now, out};
-    const std::string container = containers_.running(session.inside);
-    if (container.empty())
-      out.news.emplace_back(world::SessionEnded{session.session, 0, "the task does not run"});
-    else
-      sessions_.open(turn, container, session);
+  world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
+                           const engine::Image& image) const override {
+    body["Image"] = image.name;
+    // Told to later lives of the agent, which remove the image in the end.
+    if (image.fetched) body["Labels"].get_object()[engine::fetched_label] = "true";
+    return api.request("POST", "/containers/create?name=" + escaped(name), body);
   }
-  void tell_session(Now now, const SessionWord& word, Out& out) override {
-    Turn turn{now, out};
-    sessions_.tell(turn, word);
-  }
-  void measure(Now now, const world::MeasureTask& what, Out& out) override {
-    Turn turn{now, out};
-    const std::string container = containers_.running(what.key);
-    if (container.empty())
-      out.news.emplace_back(world::TaskMeasured{.token = what.token, .error = "the task does not run"});
-    else
-      sessions_.measure(turn, container, what);
-  }
-  void forget(Now now, const world::TaskKey& key, Out& out) override {
-    Turn turn{now, out};
-    containers_.forget(turn, key);
-  }
-  void hold_network(Now now, const NetworkOrder& order, Out& out) override;
-  void release_network(Now now, const std::string& alloc_id, Out& out) override {
-    Turn turn{now, out};
-    containers_.release_network(turn, alloc_id);
-  }
-  void handle(Now now, const world::EngineAnswered& event, Out& out) override;
-  void handle(Now now, const world::ProgramRan& event, Out& out) override {
-    Turn turn{now, out};
-    programs_.handle(turn, event);
-    settle(turn);
-  }
-  void wake(Now now, Out& out) override;
-  Instant deadline() const override {
-    return std::min(
-        {images_.deadline(), containers_.deadline(), removals_.deadline(), engine_.deadline(), execs_.deadline()});
+  bool has_address(const boost::json::object& body) const override {
+    const std::string mode = text_at(body, "/HostConfig/NetworkMode");
+    return mode != "host" && mode != "none" && !mode.starts_with("container:");
   }
 
  private:
-  std::expected<Containers::Plan, Refused> plan(const TaskOrder& order) const;
-  std::expected<Images::Wish, std::string> network_image() const;
-  // What one part has learnt and another waits for.
-  void settle(Turn& turn) {
-    for (const Images::Result& result : images_.take_results()) containers_.on_image(turn, result);
-  }
-
-  std::expected<PluginConfig, std::string> read_;
-  PluginConfig config_;
-  HostFacts host_;
-  std::string infra_image_;
-  Api api_;
-  Programs programs_;
-  Images images_;
-  Removals removals_;
-  Containers containers_;
-  EngineWatch engine_;
-  Execs execs_;
-  Sessions sessions_;
+  Duration pull_activity_timeout_;
 };
 
+// "latest" may have become another one.
+bool may_change(const ImageName& name) { return name.tag == "latest"; }
+
+class Docker final : public engine::EngineDriver {
+ public:
+  Docker(const Setup& setup, PluginConfig config, std::string config_error)
+      : EngineDriver(std::make_unique<DockerDialect>(config.pull_activity_timeout),
+                     {.driver = "docker",
+                      .title = "Docker",
+                      .service = "docker daemon",
+                      .mark = "",
+                      .alloc_dir = setup.alloc_dir,
+                      .auth = config.auth,
+                      .gc = config.gc,
+                      .collects_logs = !config.disable_log_collection},
+                     0),
+        config_(std::move(config)),
+        config_error_(std::move(config_error)) {}
+
+  void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
+  void start(Now now, TaskOrder order, Out& out) override;
+  void hold_network(Now now, const NetworkOrder& order, Out& out) override;
+
+ private:
+  Found found() const override;
+  std::expected<Containers::Plan, Refused> plan(const TaskOrder& order) const;
+  std::expected<ImageWish, std::string> network_image() const;
+
+  PluginConfig config_;
+  std::string config_error_;
+  HostFacts host_;
+  std::string infra_image_;
+};
+
+Found Docker::found() const {
+  const auto& facts = watch().facts();
+  if (!watch().is_up())
+    return {.driver = "docker",
+            .detected = !facts.empty(),
+            .healthy = false,
+            .health_description = "Failed to connect to docker daemon",
+            .attributes = {}};
+  Pairs attributes{{"driver.docker", "1"}, {"driver.docker.version", text_at(facts[0], "/Version")}};
+  if (config_.allow_privileged) attributes["driver.docker.privileged.enabled"] = "true";
+  if (config_.volumes.enabled) attributes["driver.docker.volumes.enabled"] = "true";
+  if (config_.pids_limit > 0) attributes["driver.docker.pids.limit"] = std::to_string(config_.pids_limit);
+  if (std::string type = text_at(facts[1], "/OSType"); !type.empty())
+    attributes["driver.docker.os_type"] = std::move(type);
+  if (const auto* runtimes = engine::value_at(facts[1], "/Runtimes"); runtimes != nullptr && runtimes->is_object()) {
+    Words names;
+    for (const auto& [name, what] : runtimes->get_object()) names.emplace_back(name);
+    std::ranges::sort(names);
+    attributes["driver.docker.runtimes"] = fmt::format("{}", fmt::join(names, ","));
+  }
+  if (std::string ip = text_at(facts[2], "/IPAM/Config/0/Gateway"); !ip.empty())
+    attributes["driver.docker.bridge_ip"] = std::move(ip);
+  return {.driver = "docker",
+          .detected = true,
+          .healthy = true,
+          .health_description = "Healthy",
+          .attributes = std::move(attributes)};
+}
+
 void Docker::begin(Now now, const world::HostFingerprinted& host, Out& out) {
-  if (!read_) {
+  if (!config_error_.empty()) {
     out.news.emplace_back(Found{.driver = "docker",
                                 .detected = false,
                                 .healthy = false,
-                                .health_description = read_.error(),
+                                .health_description = config_error_,
                                 .attributes = {}});
     return;
   }
-  const auto cgroups = host.attributes.find("unique.cgroup.version");
-  host_ = {.cpu_mhz = host.cpu_mhz,
-           .cpu_cores = host.cpu_cores,
-           .cgroup_v1 = cgroups != host.attributes.end() && cgroups->second == "v1"};
+  host_ = engine::facts_of(host);
   const auto arch = host.attributes.find("cpu.arch");
   infra_image_ = config_.infra_image;
   if (infra_image_.starts_with("https://")) infra_image_.erase(0, 8);
   if (infra_image_.empty())
     infra_image_ = fmt::format("registry.k8s.io/pause-{}:3.3", arch == host.attributes.end() ? "amd64" : arch->second);
   const auto environment = host.environment.find("DOCKER_HOST");
-  api_.set_endpoint(!config_.endpoint.empty()               ? config_.endpoint
-                    : environment != host.environment.end() ? environment->second
-                                                            : std::string(usual_endpoint));
-  Turn turn{now, out};
-  engine_.begin(turn);
+  connect(now,
+          !config_.endpoint.empty()               ? config_.endpoint
+          : environment != host.environment.end() ? environment->second
+                                                  : std::string(usual_endpoint),
+          false, out);
 }
 
 std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) const {
   const auto refuse = [](std::string why, bool invalid = false) {
     return std::unexpected(Refused{.error = std::move(why), .recoverable = false, .invalid = invalid});
   };
-  if (!read_) return refuse(read_.error());
+  if (!config_error_.empty()) return refuse(config_error_);
   auto config = read_config<TaskConfig>(order.config);
   if (!config) return refuse(config.error(), true);
   if (!config->image) return refuse(missing_argument("image"), true);
@@ -175,13 +182,13 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
   Containers::Plan plan;
   plan.key = order.key;
   plan.image = {.name = *name,
-                .fresh = config->force_pull,
+                .fresh = config->force_pull || may_change(*name),
                 .archive = "",
                 .login = config->auth,
                 .login_may_fail = config->auth_soft_fail,
                 .pull_timeout = config->image_pull_timeout.value_or(config_.image_pull_timeout)};
   if (!config->load.empty()) {
-    plan.image.archive = clean_path(fmt::format("{}/local/{}", order.task.name, config->load));
+    plan.image.archive = engine::clean_path(fmt::format("{}/local/{}", order.task.name, config->load));
     if (!plan.image.archive.starts_with(order.task.name + '/'))
       return refuse(fmt::format("unable to open image archive: \"{}\" leads out of the task's folder", config->load));
   }
@@ -198,10 +205,10 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
   return plan;
 }
 
-std::expected<Images::Wish, std::string> Docker::network_image() const {
+std::expected<ImageWish, std::string> Docker::network_image() const {
   const auto name = ImageName::parse(infra_image_);
   if (!name) return std::unexpected(fmt::format("infra_image \"{}\" names no image", infra_image_));
-  return Images::Wish{.name = *name, .archive = "", .login = {}, .pull_timeout = config_.infra_image_pull_timeout};
+  return ImageWish{.name = *name, .fresh = may_change(*name), .pull_timeout = config_.infra_image_pull_timeout};
 }
 
 void Docker::hold_network(Now now, const NetworkOrder& order, Out& out) {
@@ -215,9 +222,7 @@ void Docker::hold_network(Now now, const NetworkOrder& order, Out& out) {
   plan.image = *image;
   plan.creation.body = network_holder(order);
   plan.logs.disabled = true;
-  Turn turn{now, out};
-  containers_.hold_network(turn, std::move(plan));
-  settle(turn);
+  launch(now, std::move(plan), out);
 }
 
 void Docker::start(Now now, TaskOrder order, Out& out) {
@@ -226,37 +231,15 @@ void Docker::start(Now now, TaskOrder order, Out& out) {
     out.news.emplace_back(NotStarted{order.key, std::move(ready.error())});
     return;
   }
-  Turn turn{now, out};
-  containers_.start(turn, std::move(*ready));
-  settle(turn);
-}
-
-void Docker::handle(Now now, const world::EngineAnswered& event, Out& out) {
-  Turn turn{now, out};
-  api_.heard(event);
-  const bool was_up = engine_.is_up();
-  if (engine_.handle(turn, event)) {
-    if (engine_.is_up() && !was_up) containers_.on_engine_up(turn);
-  } else if (!images_.handle(turn, event) && !containers_.handle(turn, event) && !execs_.handle(turn, event) &&
-             !sessions_.handle(turn, event)) {
-    removals_.handle(turn, event, [this] { return containers_.known(); });
-  }
-  settle(turn);
-}
-
-void Docker::wake(Now now, Out& out) {
-  Turn turn{now, out};
-  if (engine_.deadline() <= now.instant) engine_.wake(turn);
-  images_.wake(turn);
-  containers_.wake(turn);
-  execs_.wake(turn);
-  removals_.wake(turn, engine_.is_up());
-  settle(turn);
+  launch(now, std::move(*ready), out);
 }
 
 }  // namespace
 
-std::unique_ptr<Driver> make(const Setup& setup) { return std::make_unique<Docker>(setup); }
+std::unique_ptr<Driver> make(const Setup& setup) {
+  const auto config = read_plugin(setup);
+  return std::make_unique<Docker>(setup, config.value_or(PluginConfig{}), config ? "" : config.error());
+}
 
 NetworkOptions network_options(const boost::json::value& config) {
   const auto read = read_config<TaskConfig>(config);

@@ -15,16 +15,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::int64_t mib = 1024 * 1024;
-constexpr std::int64_t least_shares = 2;
-constexpr std::int64_t most_shares = 262'144;  // the kernel's
 constexpr std::int64_t longest_period = 1'000'000;
-
-// All of the node's MHz fit into the kernel's range, if need be by dividing it anew.
-std::int64_t cpu_shares(std::int64_t wanted, std::uint64_t all_mhz) {
-  const auto all = static_cast<std::int64_t>(all_mhz);
-  if (all >= most_shares) wanted = wanted * most_shares / all;
-  return std::clamp(wanted, least_shares, most_shares);
-}
 
 std::string set_memory(Parts& parts) {
   const world::TaskLimits& limits = parts.order.limits;
@@ -70,14 +61,13 @@ std::string add_limits(Parts& parts) {
   const world::TaskLimits& limits = parts.order.limits;
   const TaskConfig& config = parts.config;
   json::object& host = parts.host_config;
-  host["CpuShares"] = cpu_shares(limits.cpu_mhz, parts.host.cpu_mhz);
+  host["CpuShares"] = engine::cpu_shares(parts.order, parts.host);
   host["CpusetCpus"] = limits.cores;
   if (config.cpu_hard_limit) {
     if (config.cpu_cfs_period < 0 || config.cpu_cfs_period > longest_period) return "invalid value for cpu_cfs_period";
     const std::int64_t period = config.cpu_cfs_period == 0 ? 100'000 : config.cpu_cfs_period;
-    const auto all = static_cast<std::int64_t>(std::max<std::uint64_t>(parts.host.cpu_mhz, 1));
     host["CpuPeriod"] = period;
-    host["CpuQuota"] = limits.cpu_mhz * period * parts.host.cpu_cores / all;
+    host["CpuQuota"] = engine::cpu_quota(parts.order, parts.host, period);
   }
   const std::int64_t most_pids = parts.plugin.pids_limit;
   if (config.pids_limit > 0 && most_pids > 0 && config.pids_limit > most_pids)

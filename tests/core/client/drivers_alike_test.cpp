@@ -75,7 +75,7 @@ void in_each_place(void (*expect)(PlacedTask& placed, const drivers::Row& driver
 TEST(EachDriver, FindsItsOwnNameInItsHostsFile) {
   in_each_place([](PlacedTask& placed, const drivers::Row& driver, const std::string& mode) {
     const std::string address = mode == "none" ? "127.0.0.1" : "172.26.64.2";
-    const std::string unnamed = driver.name == "docker" ? "013d598ab28f" : "worker";
+    const std::string unnamed = driver.abilities.files == drivers::Files::image ? "013d598ab28f" : "worker";
     EXPECT_TRUE(placed.hosts().ends_with(mode == "host" ? "(none)" : address + ' ' + unnamed + '\n')) << placed.hosts();
     placed.network().hostname = "shop-${NOMAD_ALLOC_INDEX}";
     EXPECT_EQ(hostname_of(placed.place()), mode == "host" ? "" : "shop-3");

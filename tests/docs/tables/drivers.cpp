@@ -12,6 +12,7 @@
 #include "core/drivers/driver.hpp"
 #include "core/drivers/exec/exec.hpp"
 #include "core/drivers/java/java.hpp"
+#include "core/drivers/podman/config.hpp"
 #include "core/drivers/qemu/qemu.hpp"
 #include "core/drivers/raw_exec/raw_exec.hpp"
 #include "tests/docs/tables/described.hpp"
@@ -33,6 +34,7 @@ constexpr std::array all{
     Keys{"docker", leaves<drivers::docker::PluginConfig>, leaves<drivers::docker::TaskConfig>},
     Keys{"exec", leaves<drivers::exec::PluginConfig>, leaves<drivers::exec::TaskConfig>},
     Keys{"java", leaves<drivers::java::PluginConfig>, leaves<drivers::java::TaskConfig>},
+    Keys{"podman", leaves<drivers::podman::PluginConfig>, leaves<drivers::podman::TaskConfig>},
     Keys{"qemu", leaves<drivers::qemu::PluginConfig>, leaves<drivers::qemu::TaskConfig>},
     Keys{"raw_exec", leaves<drivers::raw_exec::PluginConfig>, leaves<drivers::raw_exec::TaskConfig>},
 };

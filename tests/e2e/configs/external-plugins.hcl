@@ -1,4 +1,5 @@
-# warns plugin_dir plugin plugin
+# warns plugin_dir plugin
+# shows Plugin/nomad-driver-podman/Config/socket/1/name = "b"
 data_dir = "/srv/nomad"
 plugin_dir = "/srv/nomad/plugins"
 
@@ -9,10 +10,12 @@ client {
 plugin "nomad-driver-podman" {
   config {
     socket {
-      name = "a"
+      name        = "a"
+      socket_path = "unix:///srv/a/podman.sock"
     }
     socket {
-      name = "b"
+      name        = "b"
+      socket_path = "unix:///srv/b/podman.sock"
     }
   }
 }

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 
-#include "core/drivers/docker/pull_progress.hpp"
+#include "core/drivers/engine/pull_progress.hpp"
 #include "tests/core/drivers/docker/rig.hpp"
 
 namespace tests {
@@ -38,7 +38,7 @@ TEST(EngineWatch, CallsAnEngineUnhealthyThatKeepsItsSocketOpenAndHangs) {
 
 TEST(PullProgress, ReadsAnErrorInEitherField) {
   for (const char* const line : {R"({"error":"denied"})", R"({"errorDetail":{"message":"denied"}})"}) {
-    core::drivers::docker::PullProgress progress(core::Instant{});
+    core::drivers::engine::PullProgress progress(core::Instant{});
     progress.take(std::string(line) + '\n');
     EXPECT_EQ(progress.error(), "denied");
   }

@@ -1,8 +1,8 @@
-#include "core/drivers/docker/image_name.hpp"
+#include "core/drivers/engine/image_name.hpp"
 
 #include <gtest/gtest.h>
 
-namespace core::drivers::docker {
+namespace core::drivers::engine {
 namespace {
 
 const std::string digest = "sha256:" + std::string(64, 'a');
@@ -42,4 +42,4 @@ INSTANTIATE_TEST_SUITE_P(Docker, BadImageNames,
                                          "${image}", "host:port/app", "redis:" + std::string(129, 'a')));
 
 }  // namespace
-}  // namespace core::drivers::docker
+}  // namespace core::drivers::engine

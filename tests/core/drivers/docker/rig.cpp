@@ -42,8 +42,10 @@ drivers::TaskOrder DockerJob::order() const {
           .logs = logs};
 }
 
-DockerRig::DockerRig(boost::json::value plugin)
-    : engine({}, [this](const world::StartTask& start) { return lives[start.key.task]; }), plugin_(std::move(plugin)) {
+DockerRig::DockerRig(boost::json::value plugin, std::string driver)
+    : driver_name(std::move(driver)),
+      engine({}, [this](const world::StartTask& start) { return lives[start.key.task]; }),
+      plugin_(std::move(plugin)) {
   restart_agent();
 }
 
@@ -51,11 +53,16 @@ core::Now DockerRig::now() const { return {time_, core::WallTime{io_sim::world_b
 
 void DockerRig::restart_agent() {
   engine.hang_up();
-  driver_ = drivers::docker::make(
-      {.plugin = plugin_, .options = {}, .chroot_env = {}, .alloc_dir = std::string(allocs), .node_name = "node"});
+  driver_ = drivers::find_row(driver_name)
+                ->make({.plugin = plugin_,
+                        .options = {},
+                        .chroot_env = {},
+                        .alloc_dir = std::string(allocs),
+                        .node_name = "node"});
   world::HostFingerprinted host;
   host.cpu_mhz = 4000;
   host.cpu_cores = 4;
+  host.is_root = true;
   with_driver([&](drivers::Driver& driver, core::Now at, drivers::Out& out) { driver.begin(at, host, out); });
 }
 

@@ -1,4 +1,4 @@
-// The docker driver with a simulated engine, and time that passes when it is told to.
+// The docker or the podman driver with a simulated engine, and time that passes when it is told to.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "core/drivers/docker/docker.hpp"
+#include "core/drivers/driver.hpp"
 #include "io-sim/engine.hpp"
 
 namespace tests {
@@ -29,7 +29,7 @@ struct DockerJob {
 
 class DockerRig {
  public:
-  explicit DockerRig(boost::json::value plugin = nullptr);
+  explicit DockerRig(boost::json::value plugin = nullptr, std::string driver = "docker");
 
   /// The agent's process ends, and another begins: it knows nothing, and is told of nothing yet.
   void restart_agent();
@@ -48,6 +48,7 @@ class DockerRig {
   }
   core::Now now() const;
 
+  std::string driver_name;  // from the next restart_agent() on
   io_sim::Engine engine;
   std::map<std::string, io_sim::TaskLife> lives;  // by task
   std::vector<core::drivers::News> news;

@@ -1,0 +1,231 @@
+// From the moment a container runs.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/drivers/engine/containers.hpp"
+
+namespace core::drivers::engine {
+namespace {
+
+constexpr Duration engine_patience = 5min;  // how long nobody may know how a task is
+constexpr Duration look_pause = 5s;         // while the engine does not answer
+constexpr Duration wait_pause = 100ms;
+constexpr Duration kill_pause = 1s;
+// A task is told to have ended once its output is in the files, unless that takes longer than this.
+constexpr Duration output_patience = 5s;
+constexpr Duration removal_patience = 30s;
+constexpr Duration removal_delay = 10s;
+
+}  // namespace
+
+// Of the first network in which it has an address. Podman calls its default bridge "podman".
+world::TaskHandle Containers::addresses_of(const boost::json::value& container) const {
+  const boost::json::value* const networks = value_at(container, "/NetworkSettings/Networks");
+  if (networks == nullptr || !networks->is_object()) return {};
+  for (const auto& [name, network] : networks->get_object()) {
+    world::TaskHandle out;
+    out.address = text_at(network, "/IPAddress");
+    out.address_ipv6 = text_at(network, "/GlobalIPv6Address");
+    out.in_named_network = settings_.advertises_all_addresses || (name != "bridge" && name != "podman");
+    if (!out.address.empty() || !out.address_ipv6.empty()) return out;
+  }
+  return {};
+}
+
+void Containers::run(Turn& turn, Life& life) {
+  life.stage = Stage::runs;
+  life.lost_at = Instant::never();
+  life.said_waiting = false;
+  if (!std::exchange(life.told, true)) {
+    const Life* const holder = life.joins_network ? find({life.plan.key.alloc_id, ""}) : nullptr;
+    world::TaskHandle handle = holder != nullptr && life.addresses.address.empty() ? holder->addresses : life.addresses;
+    handle.container = life.id;
+    tell(turn, world::TaskStarted{life.plan.key, std::move(handle)});
+  }
+  collect(turn, life);
+  wait(turn, life);
+  if (!life.signals.empty()) life.signal_delay = turn.now.instant - life.signalled_at;
+  for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
+  if (life.killed) kill_now(turn, life);
+  // Tasks may have come while the engine did not say whether their network runs.
+  if (is_network(life)) on_network(turn, life.plan.key.alloc_id);
+}
+
+void Containers::collect(Turn& turn, Life& life) {
+  if (life.plan.logs.disabled || !settings_.collects_logs || life.collecting.value != 0 || life.collected) return;
+  life.collecting = api_.next_call();
+  turn.out.world.emplace_back(world::CollectContainerLogs{.call = life.collecting,
+                                                          .key = life.plan.key,
+                                                          .endpoint = api_.endpoint(),
+                                                          .container = life.id,
+                                                          .tty = life.plan.tty,
+                                                          .log_max_files = life.plan.logs.max_files,
+                                                          .log_max_file_bytes = life.plan.logs.max_file_bytes});
+}
+
+void Containers::wait(Turn& turn, Life& life) { ask(turn, life, api_.wait_request(life.id), &Containers::on_waited); }
+
+void Containers::on_waited(Turn& turn, Life& life, const Answer& answer) {
+  if (succeeded(answer)) life.exit_code = exit_code_of(answer);
+  look(turn, life);
+}
+
+void Containers::look(Turn& turn, Life& life) {
+  ask(turn, life, api_.request("GET", target(life, "/json")), &Containers::on_looked);
+}
+
+void Containers::on_looked(Turn& turn, Life& life, const Answer& answer) {
+  if (succeeded(answer)) return on_found(turn, life, body_of(answer));
+  if (answer.status != 404 || broke(answer)) return drift(turn, life, reason(answer));
+  if (!life.exit_code) return lose(turn, life, "the container is gone");
+  end(turn, life, world::TaskExited{life.plan.key, *life.exit_code, 0, false});
+}
+
+void Containers::on_found(Turn& turn, Life& life, const boost::json::value& container) {
+  // Podman calls a container "stopping" from its stop signal to its end.
+  const bool runs = flag_at(container, "/State/Running") || text_at(container, "/State/Status") == "stopping";
+  if (!life.told) {  // found again: what a start would have known
+    life.id = text_at(container, "/Id");
+    life.image.stop_signal = text_at(container, "/Config/StopSignal");
+    life.plan.tty = flag_at(container, "/Config/Tty");
+    const bool fetched = value_at(container, fmt::format("/Config/Labels/{}", fetched_label)) != nullptr;
+    images_.hold(life.plan.key, text_at(container, "/Image"), fetched);
+    life.joins_network = text_at(container, "/HostConfig/NetworkMode").starts_with("container:");
+    if (!life.joins_network) life.addresses = addresses_of(container);
+  }
+  if (text_at(container, "/State/Status") == "created") {
+    removals_.remove(turn, std::exchange(life.id, {}));
+    return lose(turn, life, "the agent ended before the container was started");
+  }
+  if (!runs && is_network(life) && !life.told) return begin_network(turn, life);
+  if (!runs)
+    return end(turn, life,
+               world::TaskExited{life.plan.key, static_cast<std::int32_t>(number_at(container, "/State/ExitCode")), 0,
+                                 flag_at(container, "/State/OOMKilled")});
+  if (life.stage == Stage::adrift) return run(turn, life);
+  if (life.killed) kill_now(turn, life);
+  again(turn, life, wait_pause, &Containers::wait);
+}
+
+// It is asked after until somebody knows, and given up at last.
+void Containers::drift(Turn& turn, Life& life, const std::string& why) {
+  life.stage = Stage::adrift;
+  if (!is_network(life) && !std::exchange(life.said_waiting, true))
+    turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to answer", {{"error", why}}});
+  if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_patience;
+  again(turn, life, look_pause, &Containers::look);
+}
+
+void Containers::on_engine_up(Turn& turn) {
+  removals_.on_engine_up(turn);
+  for (auto& [key, life] : lives_) {
+    if (life.stage != Stage::adrift) continue;
+    life.due = Instant::never();
+    look(turn, life);
+  }
+}
+
+void Containers::recover(Turn& turn, const world::TaskKey& key, const world::TaskHandle& handle,
+                         const LogLimits& logs) {
+  removals_.stir(turn);
+  Plan plan;
+  plan.key = key;
+  plan.logs = logs;
+  Life& life = add(turn, std::move(plan));
+  life.addresses = handle;     // of a container that joins another, the engine tells none
+  life.id = handle.container;  // who was killed before it kept the id finds it by its name
+  life.stage = Stage::adrift;
+  life.lost_at = turn.now.instant + engine_patience;
+  look(turn, life);
+}
+
+// A task whose stop signal came late still has its whole kill_timeout.
+void Containers::kill_now(Turn& turn, Life& life) {
+  life.kill_due = Instant::never();
+  if (life.stage != Stage::runs) return;
+  if (const Instant due = life.killed_at + life.signal_delay; turn.now.instant < due) {
+    life.kill_due = due;
+    return;
+  }
+  ask_aside(turn, life, api_.request("POST", target(life, "/kill?signal=SIGKILL")), &Containers::on_killed);
+}
+
+void Containers::on_killed(Turn& turn, Life& life, const Answer& answer) {
+  const bool again_later = broke(answer) || answer.status >= 500;  // else it has ended, or is about to
+  if (again_later && life.stage == Stage::runs) again(turn, life, kill_pause, &Containers::look);
+}
+
+void Containers::send_signal(Turn& turn, Life& life, const std::string& signal) {
+  const std::string usual = life.image.stop_signal.empty() ? "SIGTERM" : life.image.stop_signal;
+  ask_aside(turn, life, api_.request("POST", target(life, "/kill?signal=" + escaped(signal.empty() ? usual : signal))),
+            &Containers::ignore);
+}
+
+void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
+  life.stage = Stage::ended;
+  life.due = life.lost_at = Instant::never();
+  life.exit = std::move(exit);
+  removals_.stir(turn);
+  // Found ended: what it said at last may not have been written yet.
+  collect(turn, life);
+  if (life.collecting.value == 0) return tell_end(turn, life);
+  again(turn, life, output_patience, &Containers::tell_end);
+}
+
+void Containers::tell_end(Turn& turn, Life& life) {
+  if (std::exchange(life.exit_told, true)) return;
+  // By then the client has written down how it ended, and need not ask the engine should it be killed.
+  again(turn, life, removal_delay, &Containers::remove);
+  not_held(turn, life, "its container ended");
+  tell(turn, *life.exit);
+}
+
+void Containers::lose(Turn& turn, Life& life, const std::string& why) {
+  if (is_network(life) && !life.told) return begin_network(turn, life);  // there was none yet
+  const world::TaskKey key = life.plan.key;
+  // Should it run after all, it must not go on beside the next one.
+  if (!life.id.empty()) removals_.remove(turn, life.id);
+  const bool joined = life.joins_network;
+  not_held(turn, life, why);
+  images_.release(turn, key);
+  lives_.erase(key);
+  tell(turn, world::TaskLost{key, why});
+  leave_network(turn, key, joined);
+}
+
+void Containers::forget(Turn& turn, const world::TaskKey& key) {
+  Life* const life = find(key);
+  if (life == nullptr) {
+    if (settings_.gc.container) removals_.remove_pending(turn, container_name(key));
+    return;
+  }
+  if (life->stage == Stage::prepares) images_.cancel(turn, key);
+  life->forgotten = true;
+  if (life->stage == Stage::ended && life->collecting.value != 0)
+    return again(turn, *life, removal_patience, &Containers::remove);
+  remove(turn, *life);
+}
+
+void Containers::abandon(Turn& turn, const world::TaskKey& key) {
+  images_.release(turn, key);
+  lives_.erase(key);
+}
+
+void Containers::remove(Turn& turn, Life& life) {
+  const world::TaskKey key = life.plan.key;
+  if (life.collecting.value != 0) turn.out.world.emplace_back(world::EndEngineCall{life.collecting});
+  const bool runs = life.stage != Stage::ended;
+  const bool may_exist = runs && life.stage != Stage::prepares;
+  if (may_exist && life.id.empty())  // a create may be on its way: its name is known in any case
+    removals_.remove_pending(turn, container_name(key));
+  else if (may_exist || (!life.id.empty() && settings_.gc.container))
+    removals_.remove(turn, life.id);
+  const bool joined = life.joins_network;
+  images_.release(turn, key);
+  lives_.erase(key);
+  leave_network(turn, key, joined);
+}
+
+}  // namespace core::drivers::engine

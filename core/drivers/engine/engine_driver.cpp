@@ -1,0 +1,138 @@
+#include "core/drivers/engine/engine_driver.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace core::drivers::engine {
+
+EngineDriver::EngineDriver(std::unique_ptr<Dialect> dialect, Settings settings, std::size_t number)
+    : dialect_(std::move(dialect)),
+      settings_(std::move(settings)),
+      api_(number, settings_.call_timeout),
+      programs_(number),
+      images_(api_, *dialect_, settings_, programs_),
+      removals_(api_, settings_),
+      containers_(api_, *dialect_, settings_, images_, removals_, programs_),
+      watch_(api_, *dialect_),
+      execs_(api_),
+      sessions_(api_) {}
+
+void EngineDriver::connect(Now now, std::string endpoint, bool is_podman, Out& out) {
+  api_.set_endpoint(std::move(endpoint));
+  api_.set_podman(is_podman);
+  Turn turn{now, out};
+  watch_.begin(turn);
+}
+
+void EngineDriver::launch(Now now, Containers::Plan plan, Out& out) {
+  Turn turn{now, out};
+  if (plan.key.task.empty())
+    containers_.hold_network(turn, std::move(plan));
+  else
+    containers_.start(turn, std::move(plan));
+  settle(turn);
+}
+
+void EngineDriver::recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
+                           Out& out) {
+  Turn turn{now, out};
+  containers_.recover(turn, key, handle, logs);
+}
+
+void EngineDriver::signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) {
+  Turn turn{now, out};
+  containers_.signal(turn, key, signal);
+}
+
+void EngineDriver::kill(Now now, const world::TaskKey& key, Out& out) {
+  Turn turn{now, out};
+  containers_.kill(turn, key);
+}
+
+void EngineDriver::run(Now now, world::RunProgram program, Out& out) {
+  Turn turn{now, out};
+  const std::string container = program.inside ? containers_.running(*program.inside) : "";
+  if (container.empty())
+    out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the task does not run"});
+  else
+    execs_.run(turn, container, std::move(program));
+}
+
+void EngineDriver::open_session(Now now, const world::OpenSession& session, Out& out) {
+  Turn turn{now, out};
+  const std::string container = containers_.running(session.inside);
+  if (container.empty())
+    out.news.emplace_back(world::SessionEnded{session.session, 0, "the task does not run"});
+  else
+    sessions_.open(turn, container, session);
+}
+
+void EngineDriver::tell_session(Now now, const SessionWord& word, Out& out) {
+  Turn turn{now, out};
+  sessions_.tell(turn, word);
+}
+
+void EngineDriver::measure(Now now, const world::MeasureTask& what, Out& out) {
+  Turn turn{now, out};
+  const std::string container = containers_.running(what.key);
+  if (container.empty())
+    out.news.emplace_back(world::TaskMeasured{.token = what.token, .error = "the task does not run"});
+  else
+    sessions_.measure(turn, container, what);
+}
+
+void EngineDriver::forget(Now now, const world::TaskKey& key, Out& out) {
+  Turn turn{now, out};
+  containers_.forget(turn, key);
+}
+
+void EngineDriver::abandon(Now now, const world::TaskKey& key, Out& out) {
+  Turn turn{now, out};
+  containers_.abandon(turn, key);
+}
+
+void EngineDriver::release_network(Now now, const std::string& alloc_id, Out& out) {
+  Turn turn{now, out};
+  containers_.release_network(turn, alloc_id);
+}
+
+void EngineDriver::handle(Now now, const world::EngineAnswered& event, Out& out) {
+  Turn turn{now, out};
+  api_.heard(event);
+  const bool was_up = watch_.is_up();
+  if (watch_.handle(turn, event)) {
+    if (watch_.take_change()) out.news.emplace_back(found());
+    if (watch_.is_up() && !was_up) containers_.on_engine_up(turn);
+  } else if (!images_.handle(turn, event) && !containers_.handle(turn, event) && !execs_.handle(turn, event) &&
+             !sessions_.handle(turn, event)) {
+    removals_.handle(turn, event, [this] { return tracked_containers(); });
+  }
+  settle(turn);
+}
+
+void EngineDriver::handle(Now now, const world::ProgramRan& event, Out& out) {
+  Turn turn{now, out};
+  programs_.handle(turn, event);
+  settle(turn);
+}
+
+void EngineDriver::wake(Now now, Out& out) {
+  Turn turn{now, out};
+  watch_.wake(turn);
+  images_.wake(turn);
+  containers_.wake(turn);
+  execs_.wake(turn);
+  removals_.wake(turn, watch_.is_up());
+  settle(turn);
+}
+
+Instant EngineDriver::deadline() const {
+  return std::min(
+      {images_.deadline(), containers_.deadline(), removals_.deadline(), watch_.deadline(), execs_.deadline()});
+}
+
+void EngineDriver::settle(Turn& turn) {
+  for (const Images::Result& result : images_.take_results()) containers_.on_image(turn, result);
+}
+
+}  // namespace core::drivers::engine

@@ -1,0 +1,46 @@
+// Programs that run within a task's container: checks, and what templates run when they change.
+#pragma once
+
+#include <map>
+
+#include "core/drivers/engine/api.hpp"
+
+namespace core::drivers::engine {
+
+class Execs {
+ public:
+  explicit Execs(Api& api) : api_(api) {}
+
+  /// Ends in ProgramRan.
+  void run(Turn& turn, const std::string& container, world::RunProgram program);
+  bool handle(Turn& turn, const Answer& answer);
+  void wake(Turn& turn);
+  Instant deadline() const;
+
+ private:
+  using Step = void (Execs::*)(Turn&, world::EngineCallId, const Answer&);
+  struct Exec {
+    world::RunProgram program;
+    Step then = nullptr;
+    Instant gives_up;
+    std::string id;
+    world::ProgramRan ran;
+  };
+  void ask(Turn& turn, Exec exec, world::CallEngine call, Step then);
+  void on_made(Turn& turn, world::EngineCallId call, const Answer& answer);
+  void on_ran(Turn& turn, world::EngineCallId call, const Answer& answer);
+  void on_inspected(Turn& turn, world::EngineCallId call, const Answer& answer);
+  void finish(Turn& turn, world::EngineCallId call, std::string error);
+
+  Api& api_;
+  std::map<world::EngineCallId, Exec> execs_;  // by the call that each waits for
+};
+
+/// Docker's frames taken apart: what went to the standard output, and what to the errors.
+struct Outputs {
+  std::string output;
+  std::string errors;
+};
+Outputs outputs_of(std::string_view frames);
+
+}  // namespace core::drivers::engine

@@ -1,0 +1,41 @@
+// What the engine tells while it pulls an image: lines of JSON, one for each change of a layer.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.hpp"
+
+namespace core::drivers::engine {
+
+class PullProgress {
+ public:
+  explicit PullProgress(Instant begun) : begun_(begun) {}
+  void take(std::string_view bytes);
+  /// What went wrong, if the engine said so. Its answer is a success all the same.
+  const std::string& error() const { return error_; }
+  /// "Pulled 1/3 (12.5MiB/40MiB) layers: 1 waiting/1 pulling - est 12.0s remaining"
+  std::string text(Instant now) const;
+  /// Empty unless the engine has told it.
+  const std::string& image_id() const { return image_id_; }
+
+ private:
+  enum class Stage { waiting, pulling, pulled };
+  struct Layer {
+    Stage stage = Stage::waiting;
+    std::int64_t bytes = 0;
+    std::int64_t of = 0;
+  };
+  void take_line(std::string_view line);
+
+  Instant begun_;
+  std::map<std::string, Layer> layers_;
+  std::string unread_;
+  std::string error_;
+  std::string last_step_;
+  std::string image_id_;
+};
+
+}  // namespace core::drivers::engine

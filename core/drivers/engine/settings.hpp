@@ -1,0 +1,63 @@
+// What a driver's configuration says to the code that all container drivers share.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+
+#include "core/base/time.hpp"
+
+namespace core::drivers::engine {
+
+using Words = std::vector<std::string>;
+using Pairs = std::map<std::string, std::string>;
+
+struct RegistryLogin {
+  std::string username;
+  std::string password;
+  std::string email;
+  std::string server_address;
+  bool empty() const { return username.empty() && password.empty() && server_address.empty(); }
+};
+BOOST_DESCRIBE_STRUCT(RegistryLogin, (), (username, password, email, server_address))
+
+struct AuthConfig {
+  std::string config;  // a file as `docker login` writes it
+  std::string helper;  // "ecr-login" runs docker-credential-ecr-login
+};
+BOOST_DESCRIBE_STRUCT(AuthConfig, (), (config, helper))
+
+struct DanglingConfig {
+  bool enabled = true;
+  bool dry_run = false;
+  Duration period = 5min;
+  Duration creation_grace = 5min;
+};
+BOOST_DESCRIBE_STRUCT(DanglingConfig, (), (enabled, dry_run, period, creation_grace))
+
+struct GcConfig {
+  bool image = true;
+  Duration image_delay = 3min;
+  bool container = true;
+  DanglingConfig dangling_containers;
+};
+BOOST_DESCRIBE_STRUCT(GcConfig, (), (image, image_delay, container, dangling_containers))
+
+struct Settings {
+  std::string_view driver;   // "docker"
+  std::string_view title;    // in messages: "Docker"
+  std::string_view service;  // in messages: "docker daemon"
+  /// The `driver_label` of its containers. Two drivers may use one engine, and each removes only its own.
+  std::string_view mark;
+  std::string alloc_dir;  // of all allocations: containers that have a folder below it are this agent's
+  AuthConfig auth;
+  GcConfig gc;
+  bool collects_logs = true;
+  bool advertises_all_addresses = false;  // not only those in networks that an operator has made
+  Duration call_timeout = 5min;           // Nomad's limit for all but waiting
+};
+
+}  // namespace core::drivers::engine

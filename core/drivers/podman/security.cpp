@@ -1,0 +1,110 @@
+// What a container may do, and which users of the host its own are.
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/drivers/config.hpp"
+#include "core/drivers/podman/spec.hpp"
+
+namespace core::drivers::podman {
+namespace {
+
+namespace json = boost::json;
+
+void append(json::object& object, std::string_view key, json::value item) {
+  json::value& list = object[key];
+  (list.is_array() ? list.get_array() : list.emplace_array()).push_back(std::move(item));
+}
+
+// As for `podman run --security-opt`: "NAME=VALUE", or "NAME:VALUE" in older job files.
+bool add_security_option(json::object& body, const std::string& option) {
+  const std::string name = option.substr(0, option.find(option.contains('=') ? '=' : ':'));
+  const std::string value = option.substr(std::min(name.size() + 1, option.size()));
+  if (name == "no-new-privileges") {
+    const std::optional<bool> wanted = value.empty() ? true : parse_bool(value);
+    if (wanted) body["no_new_privileges"] = *wanted;
+    return wanted.has_value();
+  }
+  if (value.empty()) return false;
+  if (name == "label" && value == "nested") {
+    body["label_nested"] = true;
+  } else if (name == "label") {
+    append(body, "selinux_opts", json::value(value));
+  } else if (name == "apparmor" || name == "seccomp") {
+    body[name == "apparmor" ? "apparmor_profile" : "seccomp_profile_path"] = value;
+  } else if (name == "proc-opts") {
+    body["procfs_opts"] = engine::as_list(split(value, ','));
+  } else if (name == "mask" || name == "unmask") {
+    for (const std::string& path : split(value, ':')) append(body, name, json::value(path));
+  } else if (name == "systempaths" && value == "unconfined") {
+    append(body, "unmask", "ALL");
+  } else {
+    return false;
+  }
+  return true;
+}
+
+std::optional<std::uint32_t> id_of(std::string_view text) {
+  std::uint32_t number = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+  return read.ec == std::errc{} && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+// "size=65536", "uidmapping=CONTAINER:HOST:COUNT" or the same for "gidmapping".
+bool add_auto_option(json::object& options, const std::string& option) {
+  const Words sides = split(option, '=');
+  if (sides.size() != 2) return false;
+  if (sides[0] == "size") {
+    const auto size = id_of(sides[1]);
+    if (size) options["Size"] = *size;
+    return size.has_value();
+  }
+  const Words ids = split(sides[1], ':');
+  if ((sides[0] != "uidmapping" && sides[0] != "gidmapping") || ids.size() != 3 ||
+      !std::ranges::all_of(ids, [](const std::string& id) { return id_of(id).has_value(); }))
+    return false;
+  append(options, sides[0] == "uidmapping" ? "AdditionalUIDMappings" : "AdditionalGIDMappings",
+         json::object{{"container_id", *id_of(ids[0])}, {"host_id", *id_of(ids[1])}, {"size", *id_of(ids[2])}});
+  return true;
+}
+
+}  // namespace
+
+std::string add_security(Spec& spec) {
+  const TaskConfig& config = spec.config;
+  spec.body["privileged"] = config.privileged;
+  spec.body["cap_add"] = engine::as_list(config.cap_add);
+  spec.body["cap_drop"] = engine::as_list(config.cap_drop);
+  spec.body["selinux_opts"] = engine::as_list(config.selinux_opts);
+  spec.body["apparmor_profile"] = config.apparmor_profile;
+  spec.body["sysctl"] = engine::as_object(config.sysctl);
+  for (const std::string& option : config.security_opt)
+    if (!add_security_option(spec.body, option))
+      return fmt::format("failed to parse security_opt configuration: invalid security_opt: \"{}\"", option);
+  return "";
+}
+
+std::string add_user_namespace(Spec& spec) {
+  const std::string& written = spec.config.userns;
+  if (written.empty()) return "";
+  const std::string mode = written.substr(0, written.find(':'));
+  const std::string value = written.substr(std::min(mode.size() + 1, written.size()));
+  if (mode == "auto") {
+    json::object options;
+    for (const std::string& option : split(value, ','))
+      if (!add_auto_option(options, option))
+        return fmt::format("failed to parse userns configuration: invalid option \"{}\"", option);
+    spec.body["idmappings"] = json::object{{"AutoUserNs", true}, {"AutoUserNsOpts", std::move(options)}};
+  } else if (mode != "host" && mode != "keep-id" && mode != "nomap" && mode != "ns") {
+    return fmt::format("failed to parse userns configuration: unknown userns mode \"{}\"", mode);
+  }
+  // The API has other names for two of the modes than the command line.
+  const std::string api_mode = mode == "nomap" ? "no-map" : mode == "ns" ? "path" : mode;
+  spec.body["userns"] = json::object{{"nsmode", api_mode}, {"value", value}};
+  return "";
+}
+
+}  // namespace core::drivers::podman

@@ -1,0 +1,158 @@
+#include "core/drivers/podman/socket.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "core/drivers/config.hpp"
+#include "core/drivers/podman/image.hpp"
+
+namespace core::drivers::podman {
+namespace {
+
+using engine::Api;
+using engine::flag_at;
+using engine::text_at;
+
+// Through Docker's API, Podman takes every short name for one of Docker Hub, and lacks several options of containers.
+class LibpodDialect final : public engine::Dialect {
+ public:
+  std::vector<Question> questions(const Api& api) const override {
+    return {{api.libpod_request("GET", "/info"), true}};
+  }
+  world::CallEngine inspect_image(const Api& api, std::string_view name) const override {
+    return api.libpod_request("GET", fmt::format("/images/{}/json", name));
+  }
+  // Podman is silent while it copies a layer.
+  world::CallEngine pull(const Api& api, const engine::ImageWish& wish) const override {
+    world::CallEngine call = api.libpod_request(
+        "POST", fmt::format("/images/pull?reference={}{}", engine::escaped(wish.name.text()), wish.pull_options));
+    call.patience = {};
+    return call;
+  }
+  world::CallEngine load(const Api& api, const engine::ImageWish& wish) const override {
+    world::CallEngine call = api.libpod_request("POST", "/images/load");
+    call.patience = wish.pull_timeout;
+    return call;
+  }
+  world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
+                           const engine::Image& image) const override {
+    body["name"] = name;
+    body["image"] = image.id;
+    world::CallEngine call = api.libpod_request("POST", "/containers/create");
+    call.headers["Content-Type"] = "application/json";
+    call.body = boost::json::serialize(body);
+    return call;
+  }
+  bool has_address(const boost::json::object& body) const override { return body.contains("Networks"); }
+};
+
+engine::Settings settings_of(const PluginConfig& plugin, std::string alloc_dir) {
+  return {.driver = "podman",
+          .title = "Podman",
+          .service = "podman service",
+          .mark = "podman",
+          .alloc_dir = std::move(alloc_dir),
+          .auth = plugin.auth,
+          .gc = {.image = false, .container = plugin.gc.container, .dangling_containers = {}},
+          .collects_logs = !plugin.disable_log_collection,
+          .advertises_all_addresses = true,
+          .call_timeout = plugin.client_http_timeout};
+}
+
+// The plugin takes "unix:/path", too.
+std::string endpoint_of(const std::string& path) {
+  constexpr std::string_view scheme = "unix:";
+  return path.starts_with(scheme) && !path.starts_with("unix://") ? "unix://" + path.substr(scheme.size()) : path;
+}
+
+}  // namespace
+
+Socket::Socket(SocketConfig config, const PluginConfig& plugin, std::string alloc_dir, const All& all)
+    : EngineDriver(std::make_unique<LibpodDialect>(), settings_of(plugin, std::move(alloc_dir)), all.size()),
+      config_(std::move(config)),
+      plugin_(plugin),
+      all_(all),
+      is_default_(all.empty()) {}
+
+void Socket::begin(Now now, const world::HostFingerprinted& host, Out& out) {
+  host_ = engine::facts_of(host);
+  connect(now, endpoint_of(config_.socket_path), true, out);
+}
+
+Found Socket::found() const {
+  std::string part = config_.name;
+  std::ranges::replace_if(part, [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; }, '_');
+  const std::string prefix = is_default_ ? "driver.podman." : "driver.podman." + part + '.';
+  const auto& facts = watch().facts();
+  Found out{.driver = "podman",
+            .detected = !facts.empty(),
+            .healthy = watch().is_up(),
+            .health_description = "",
+            .attributes = {{prefix + "health", watch().is_up() ? "healthy" : "unhealthy"}}};
+  if (!out.healthy) return out;
+  out.attributes[prefix + "defaultPodman"] = is_default_ ? "true" : "false";
+  out.attributes[prefix + "socketName"] = config_.name;
+  out.attributes[prefix + "version"] = text_at(facts[0], "/Version");
+  for (const auto& [name, at] : {std::pair{"capabilities", "/host/security/capabilities"},
+                                 {"cgroupVersion", "/host/cgroupVersion"},
+                                 {"ociRuntime", "/host/ociRuntime/path"},
+                                 {"socket", "/host/remoteSocket/path"}})
+    out.attributes[prefix + name] = text_at(facts[1], at);
+  for (const auto& [name, at] : {std::pair{"appArmor", "/host/security/apparmorEnabled"},
+                                 {"rootless", "/host/security/rootless"},
+                                 {"seccompEnabled", "/host/security/seccompEnabled"},
+                                 {"selinuxEnabled", "/host/security/selinuxEnabled"}})
+    out.attributes[prefix + name] = flag_at(facts[1], at) ? "true" : "false";
+  return out;
+}
+
+// Two sockets may lead to one service.
+std::set<std::string> Socket::tracked_containers() const {
+  std::set<std::string> out;
+  for (const auto& socket : all_) out.merge(socket->own_containers());
+  return out;
+}
+
+ServiceFacts Socket::service() const {
+  const boost::json::value& info = watch().facts()[1];
+  ServiceFacts out{.rootless = flag_at(info, "/host/security/rootless"),
+                   .cgroup_v2 = text_at(info, "/host/cgroupVersion") == "v2",
+                   .systemd_cgroups = text_at(info, "/host/cgroupManager") == "systemd"};
+  const std::string version = text_at(watch().facts()[0], "/Version");
+  std::from_chars(version.data(), version.data() + version.size(), out.major_version);
+  return out;
+}
+
+std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& order) const {
+  const auto config = read_config<TaskConfig>(order.config);
+  if (!config || !config->image)
+    return std::unexpected(Refused{.error = config ? missing_argument("image") : config.error(), .invalid = true});
+  engine::Containers::Plan plan;
+  auto image = image_wish(*config, plugin_, {order, plugin_.volumes.enabled, plan.creation.paths});
+  if (!image) return std::unexpected(Refused{.error = image.error()});
+  if (watch().facts().empty())
+    return std::unexpected(
+        Refused{.error = "the podman service at " + config_.socket_path + " has not answered", .recoverable = true});
+  auto creation = make_spec(order, *config, plugin_, host_, service());
+  if (!creation) return std::unexpected(Refused{.error = creation.error()});
+  plan.key = order.key;
+  plan.image = std::move(*image);
+  plan.creation = std::move(*creation);
+  plan.logs = order.logs;
+  plan.tty = config->tty;
+  return plan;
+}
+
+void Socket::start(Now now, TaskOrder order, Out& out) {
+  if (auto ready = plan(order))
+    launch(now, std::move(*ready), out);
+  else
+    out.news.emplace_back(NotStarted{order.key, std::move(ready.error())});
+}
+
+}  // namespace core::drivers::podman

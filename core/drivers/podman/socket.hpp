@@ -1,0 +1,44 @@
+// One Podman service, as a driver of its own. The podman driver has one for each `socket` block.
+#pragma once
+
+#include <expected>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/drivers/engine/engine_driver.hpp"
+#include "core/drivers/podman/config.hpp"
+#include "core/drivers/podman/spec.hpp"
+
+namespace core::drivers::podman {
+
+class Socket final : public engine::EngineDriver {
+ public:
+  using All = std::vector<std::unique_ptr<Socket>>;
+
+  /// It is about to become the next of `all`. The first of them is the default. `plugin` and `all` outlive it.
+  Socket(SocketConfig config, const PluginConfig& plugin, std::string alloc_dir, const All& all);
+
+  const std::string& name() const { return config_.name; }
+  /// For a socket whose path is not in the configuration, before `begin`.
+  void set_path(std::string path) { config_.socket_path = std::move(path); }
+
+  void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
+  void start(Now now, TaskOrder order, Out& out) override;
+
+ private:
+  Found found() const override;
+  std::set<std::string> tracked_containers() const override;
+  ServiceFacts service() const;
+  std::expected<engine::Containers::Plan, Refused> plan(const TaskOrder& order) const;
+
+  SocketConfig config_;
+  const PluginConfig& plugin_;
+  const All& all_;
+  bool is_default_;
+  engine::HostFacts host_;
+};
+
+}  // namespace core::drivers::podman
