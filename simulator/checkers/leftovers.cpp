@@ -7,13 +7,14 @@
 namespace simulator::checkers {
 namespace {
 
-bool keeps_ended_containers(const agent::config::AgentConfig& config) {
-  const auto docker = config.plugin.find("docker");
-  if (docker == config.plugin.end()) return false;
+bool keeps_ended_containers(const agent::config::AgentConfig& config, const std::string& driver) {
+  auto plugin = config.plugin.find(driver);
+  if (plugin == config.plugin.end()) plugin = config.plugin.find("nomad-driver-" + driver);
+  if (plugin == config.plugin.end()) return false;
   // A block of the configuration is an object, or a list of one.
   return std::ranges::any_of(std::array{"/gc/container", "/gc/0/container"}, [&](const char* pointer) {
     boost::system::error_code error;
-    const boost::json::value* const setting = docker->second.config.find_pointer(pointer, error);
+    const boost::json::value* const setting = plugin->second.config.find_pointer(pointer, error);
     return setting != nullptr && *setting == false;
   });
 }
@@ -36,7 +37,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
   if (const io_sim::Engine* const engine = host.engine().engine())
     for (const auto& [id, container] : engine->containers())
       if (has_ended(container.launch.key.alloc_id) &&
-          (container.runs() || !keeps_ended_containers(*cluster.plan(node).config)))
+          (container.runs() || !keeps_ended_containers(*cluster.plan(node).config, container.launch.driver)))
         say(fmt::format("the container {}, and its allocation has ended", container.name));
 
   bool is_any_published = false;

@@ -49,11 +49,12 @@ class StartedTask {
   std::string mounted_file(const std::string& target) const;
   std::vector<std::string> config_list(const char* key) const;
 
-  bool is_container() const { return task_.driver == "docker"; }
+  bool is_container() const { return task_.driver == "docker" || task_.driver == "podman"; }
   bool has_root() const { return is_container() || task_.driver == "exec" || task_.driver == "java"; }
   std::string mode() const { return group_.networks.empty() ? "" : group_.networks.front().mode; }
   bool is_in_group_network() const {
-    const bool leaves = task_.config.is_object() && task_.config.get_object().contains("network_mode");
+    const bool leaves =
+        task_.driver == "docker" && task_.config.is_object() && task_.config.get_object().contains("network_mode");
     return !mode().empty() && mode() != "host" && !leaves;
   }
   std::string address() const { return network_ == nullptr ? "" : network_->address; }
@@ -249,9 +250,9 @@ StartedTask::Fault StartedTask::wrong_program() const {
 }
 
 StartedTask::Fault StartedTask::wrong_network() const {
-  const bool has_joined =
-      is_container() ? launch_.network_mode.starts_with("container:") && launch_.network_mode.ends_with(alloc_.id)
-                     : launch_.network_namespace.ends_with(alloc_.id);
+  const bool has_joined = task_.driver == "docker" ? launch_.network_mode.starts_with("container:") &&
+                                                         launch_.network_mode.ends_with(alloc_.id)
+                                                   : launch_.network_namespace.ends_with(alloc_.id);
   if (has_joined != is_in_group_network())
     return has_joined ? "is in a network of its group that it is not to be in" : "is not in the network of its group";
   const std::vector<std::string> labels = config_list("ports");

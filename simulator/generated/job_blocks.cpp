@@ -38,9 +38,10 @@ json::object draw_main_behaviour(const Drawing& drawing) {
 
 json::object task_of(const Drawing& drawing, const char* name, std::int64_t memory_mb, json::object env) {
   const std::string driver = drawing.mix.drivers.empty() ? "raw_exec" : drawing.dice.pick(drawing.mix.drivers);
+  const bool has_image = driver == "docker" || driver == "podman";
   return {{"Name", name},
           {"Driver", driver},
-          {"Config", driver == "docker" ? json::object{{"image", "app:1"}} : json::object{{"command", "/bin/sleep"}}},
+          {"Config", has_image ? json::object{{"image", "app:1"}} : json::object{{"command", "/bin/sleep"}}},
           {"Resources", json::object{{"CPU", 20}, {"MemoryMB", memory_mb}}},
           {"Env", std::move(env)}};
 }

@@ -14,7 +14,7 @@ inline constexpr std::string_view job_prefix = "gen-";
 
 inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
                                                            "sysbatch", "periodic", "parameterized"};
-inline constexpr std::array<std::string_view, 3> task_drivers{"raw_exec", "exec", "docker"};
+inline constexpr std::array<std::string_view, 4> task_drivers{"raw_exec", "exec", "docker", "podman"};
 inline constexpr std::array<std::string_view, 26> step_kinds{
     "change",     "scale", "promote", "pause",   "fail",       "revert",     "stop",       "start",  "purge",
     "dispatch",   "drain", "undrain", "exclude", "stop_alloc", "evaluate",   "collect",    "lock",   "end_task",

@@ -237,7 +237,8 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("within", &WorkloadPlan::within, "how soon what is due must be done, while no fault is felt")
       .key("types", &WorkloadPlan::types,
            "the types of jobs, of service, batch, system, sysbatch, periodic and parameterized; none: all")
-      .key("drivers", &WorkloadPlan::drivers, "the drivers of tasks, of raw_exec, exec and docker; none: raw_exec")
+      .key("drivers", &WorkloadPlan::drivers,
+           "the drivers of tasks, of raw_exec, exec, docker and podman; none: raw_exec")
       .key("without", &WorkloadPlan::without, "kinds of steps that are not taken, such as drain or power_loss")
       .check(check_workload);
 }
