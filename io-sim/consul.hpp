@@ -5,11 +5,13 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <boost/json/object.hpp>
 
 #include "core/world/calls.hpp"
+#include "io-sim/outside/consul_acl.hpp"
 
 namespace io_sim {
 
@@ -20,7 +22,16 @@ class Consul {
   /// Where it listens on each machine.
   static constexpr const char* url = "http://127.0.0.1:8500";
 
+  /// From now on it is a recent release with Connect and ACLs.
+  void enable_mesh() { acl_.emplace(name_); }
+  /// Null: it has no ACLs.
+  const ConsulAcl* acl() const { return acl_ ? &*acl_ : nullptr; }
+  /// The names of the configuration entries that were written here.
+  const std::set<std::string>& config_entries() const { return config_entries_; }
+
   core::world::HttpAnswered answer(const core::world::CallHttp& call);
+  /// `consul connect envoy -bootstrap`, run on its machine.
+  core::world::ProgramRan bootstrap(const core::world::RunProgram& program) const;
   void stop() {
     up_ = false;
     ++life_;
@@ -45,7 +56,9 @@ class Consul {
     std::optional<core::Instant> due{};  // nothing: it has just been registered
   };
 
+  boost::json::value self() const;
   void register_service(const boost::json::object& asked);
+  void remove_service(const std::string& id);
   void remove_checks(const std::string& service_id);
 
   std::string name_;
@@ -55,6 +68,9 @@ class Consul {
   boost::json::object services_;
   boost::json::object checks_;
   std::map<std::string, Schedule> schedules_;  // by check
+  std::set<std::string> new_sidecars_;         // registered in this life: only these go with their services
+  std::optional<ConsulAcl> acl_;
+  std::set<std::string> config_entries_;
 };
 
 }  // namespace io_sim

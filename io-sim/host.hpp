@@ -23,11 +23,14 @@
 
 namespace io_sim {
 
-/// The tasks that have a socket to the agent's API.
+/// The tasks that have a socket to the agent's API, and the sockets that lead elsewhere.
 struct TaskSockets {
   void on(const core::world::OpenTaskSocket& socket) { open.insert(socket.key); }
   void on(const core::world::CloseTaskSocket& socket) { open.erase(socket.key); }
+  void on(const core::world::OpenRelaySocket& socket) { relays[{socket.key.alloc_id, socket.path}] = socket.address; }
+  void on(const core::world::CloseRelaySocket& socket) { relays.erase({socket.key.alloc_id, socket.path}); }
   std::set<core::world::TaskKey> open;
+  std::map<AllocFiles::FileName, std::string> relays;  // to their addresses
 };
 
 template <class Part, class Effect>
@@ -67,6 +70,7 @@ class Host {
   const std::set<std::string>& volume_mounts() const { return volumes_.mounts(); }
   std::size_t staged_artifacts() const { return artifacts_.staged(); }
   const std::set<core::world::TaskKey>& sockets() const { return sockets_.open; }
+  const std::map<FileName, std::string>& relays() const { return sockets_.relays; }
   std::uint64_t metric_packets() const { return instruments_.metric_packets(); }
   std::string boot_id() const { return tasks_.boot_id(); }
   AgentLink& link() { return link_; }

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 
 namespace agent::config {
@@ -18,7 +19,8 @@ namespace consul = core::consul;
 constexpr const char* variables[] = {"CONSUL_HTTP_ADDR",  "CONSUL_HTTP_TOKEN",      "CONSUL_HTTP_TOKEN_FILE",
                                      "CONSUL_HTTP_AUTH",  "CONSUL_HTTP_SSL",        "CONSUL_CACERT",
                                      "CONSUL_CAPATH",     "CONSUL_CLIENT_CERT",     "CONSUL_HTTP_SSL_VERIFY",
-                                     "CONSUL_CLIENT_KEY", "CONSUL_TLS_SERVER_NAME", "CONSUL_NAMESPACE"};
+                                     "CONSUL_CLIENT_KEY", "CONSUL_TLS_SERVER_NAME", "CONSUL_NAMESPACE",
+                                     "CONSUL_GRPC_ADDR",  "CONSUL_GRPC_CACERT"};
 
 constexpr core::Duration http_interval = 10s;
 constexpr core::Duration http_timeout = 5s;
@@ -79,10 +81,23 @@ class Reader {
     out.tls.server_name = text("", "CONSUL_TLS_SERVER_NAME");
     out.tls.skip_verify = !truth(config_.verify_ssl, "CONSUL_HTTP_SSL_VERIFY", true);
     if (config_.timeout > core::Duration{}) out.timeout = config_.timeout;
+    if (!config_.service_auth_method.empty()) out.service_auth_method = config_.service_auth_method;
+    if (!config_.task_auth_method.empty()) out.task_auth_method = config_.task_auth_method;
+    if (std::string error = read_connect(out); !error.empty()) return std::unexpected(std::move(error));
     return out;
   }
 
  private:
+  std::string read_connect(consul::Config& out) const {
+    out.shares_tls = config_.share_ssl.value_or(true);
+    out.grpc_ca_file = text(config_.grpc_ca_file, "CONSUL_GRPC_CACERT");
+    std::string& address = out.grpc_address = text(config_.grpc_address, "CONSUL_GRPC_ADDR");
+    // Bytes are passed on as they are, so it is Envoy that speaks TLS or does not.
+    if (address.starts_with("http://") || address.starts_with("https://")) address.erase(0, address.find("://") + 3);
+    if (address.empty() || (address.contains(':') && address.find_first_of(" {}") == std::string::npos)) return "";
+    return fmt::format("consul.grpc_address: \"{}\" is neither HOST:PORT nor unix:///PATH", address);
+  }
+
   const ConsulConfig& config_;
   const Environment& environment_;
 };
@@ -171,6 +186,12 @@ class OwnServices {
   const Addresses& addresses_;
 };
 
+std::optional<core::model::WorkloadIdentity> consul_identity(const VaultIdentity& wanted) {
+  if (core::describe::equal(wanted, VaultIdentity{})) return std::nullopt;
+  return core::model::WorkloadIdentity{
+      .env = wanted.env, .file = wanted.file, .audience = wanted.aud, .filepath = wanted.filepath, .ttl = wanted.ttl};
+}
+
 }  // namespace
 
 Environment consul_environment() {
@@ -189,6 +210,8 @@ std::string add_consul(const AgentConfig& config, const Addresses& addresses, co
   out.services = OwnServices(config, addresses).all();
   out.auto_join = config.server.enabled ? config.consul.server_auto_join : config.consul.client_auto_join;
   out.server_service = config.consul.server_service_name;
+  to.consul_identities = {consul_identity(config.consul.service_identity),
+                          consul_identity(config.consul.task_identity)};
   if (to.client) to.client->consul = std::move(*read);
   return "";
 }

@@ -30,6 +30,7 @@ std::vector<HostValue> host_values(AgentConfig& config) {
     out.push_back({"advertise.serf", config.advertise.serf, address});
   }
   if (!config.client.enabled) return out;
+  out.push_back({"consul.grpc_address", config.consul.grpc_address});
   out.push_back({"client.network_interface", config.client.network_interface});
   for (auto& [name, network] : config.client.host_network) {
     out.push_back({"client.host_network.interface", network.interface});

@@ -41,9 +41,11 @@ constexpr IdleSettings idle_rows[] = {
     {"the timing of templates' queries and retries cannot be set",
      "client.template.max_stale client.template.block_query_wait client.template.consul_retry "
      "client.template.vault_retry client.template.nomad_retry client.template.vault_default_lease_duration"},
-    {"the proxies of Consul Connect are not started", "consul.grpc_address consul.grpc_ca_file consul.share_ssl"},
-    {"services and templates use the agent's Consul token",
-     "consul.service_identity consul.task_identity consul.service_auth_method consul.task_auth_method "
+    {"tokens for Consul have no extra claims of the servers",
+     "consul.service_identity.extra_claims consul.task_identity.extra_claims"},
+    {"the token of a service is given to Consul alone",
+     "consul.service_identity.env consul.service_identity.file consul.service_identity.filepath"},
+    {"templates of tasks without an identity for Consul always use the agent's token",
      "client.template.use_client_consul_token=true"},
     {"CSI claims are released at once, and plugins are not stored",
      "server.csi_volume_claim_gc_interval server.csi_volume_claim_gc_threshold server.csi_plugin_gc_threshold"},

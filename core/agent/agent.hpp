@@ -21,6 +21,7 @@
 #include "core/base/compiled_once.hpp"
 #include "core/client/client.hpp"
 #include "core/consul/registration.hpp"
+#include "core/jobspec/consul.hpp"
 #include "core/jobspec/vault.hpp"
 #include "core/server/server.hpp"
 #include "core/telemetry/config.hpp"
@@ -74,6 +75,7 @@ struct Config {
   std::optional<ConsulSettings> consul;  // nothing: no Consul is asked
   jobspec::VaultClusters vaults;         // that the jobs of a server may use
   api::AclSettings acl;
+  jobspec::ConsulIdentities consul_identities;  // that a server adds to jobs
   /// What /v1/agent/self shows as the configuration.
   boost::json::value shown;
 
@@ -84,7 +86,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        leave_on_terminate, log_level, start_join, retry_join, retry_interval, retry_max,
                        rpc_handshake_timeout, rpc_tls, certificate_ends, allowed_origin, client_servers,
                        publish_node_metrics, publish_allocation_metrics, telemetry, enable_debug, consul, vaults, acl,
-                       shown, discovery_environment))
+                       shown, discovery_environment, consul_identities))
 
 class Agent final : public world::Machine {
  public:

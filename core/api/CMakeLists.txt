@@ -30,3 +30,5 @@ target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_tele
 target_sources(core_api PRIVATE search/filter_value.cpp PUBLIC FILE_SET HEADERS FILES read_ahead.hpp search/filter_value.hpp search/row_filter.hpp)
 target_sources(core_api PRIVATE jobs/job_holds.cpp PUBLIC FILE_SET HEADERS FILES jobs/job_holds.hpp)
 add_subdirectory(volumes)
+target_sources(core_api PRIVATE jobs/gateway_entries.cpp PUBLIC FILE_SET HEADERS FILES jobs/gateway_entries.hpp)
+target_link_libraries(core_api PUBLIC core_consul)

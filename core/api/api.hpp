@@ -20,6 +20,8 @@
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
+#include "core/consul/config.hpp"
+#include "core/jobspec/consul.hpp"
 #include "core/jobspec/vault.hpp"
 #include "core/model/node.hpp"
 #include "core/server/job_limits.hpp"
@@ -150,6 +152,9 @@ class View {
   virtual std::size_t evaluations_at_work() const { return 0; }
   /// The clusters of Vault that jobs may use.
   virtual const jobspec::VaultClusters& vaults() const;
+  /// The Consul beside this agent; null: none is asked.
+  virtual const consul::Config* consul() const { return nullptr; }
+  virtual const jobspec::ConsulIdentities& consul_identities() const;
   /// After which root keys are rotated.
   virtual Duration root_key_rotation() const { return 720h; }
 

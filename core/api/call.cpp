@@ -50,6 +50,11 @@ const jobspec::VaultClusters& View::vaults() const {
   return none;
 }
 
+const jobspec::ConsulIdentities& View::consul_identities() const {
+  static const jobspec::ConsulIdentities none;
+  return none;
+}
+
 const AclSettings& View::acl() const {
   static const AclSettings off;
   return off;

@@ -22,6 +22,7 @@ class FrozenView final : public View {
         issuer_(live.issuer()),
         acl_(live.acl()),
         vaults_(live.vaults()),
+        consul_identities_(live.consul_identities()),
         job_limits_(live.job_limits()),
         last_contact_(live.last_contact()),
         root_key_rotation_(live.root_key_rotation()),
@@ -29,6 +30,7 @@ class FrozenView final : public View {
         is_leader_(live.is_leader()),
         knows_deployments_(live.knows_deployments()) {
     if (live.state() != nullptr) state_ = *live.state();
+    if (live.consul() != nullptr) consul_ = *live.consul();
   }
 
   bool is_server() const override { return is_server_; }
@@ -41,6 +43,8 @@ class FrozenView final : public View {
   const state::State* state() const override { return state_ ? &*state_ : nullptr; }
   const AclSettings& acl() const override { return acl_; }
   const jobspec::VaultClusters& vaults() const override { return vaults_; }
+  const consul::Config* consul() const override { return consul_ ? &*consul_ : nullptr; }
+  const jobspec::ConsulIdentities& consul_identities() const override { return consul_identities_; }
   server::JobLimits job_limits() const override { return job_limits_; }
   Duration last_contact() const override { return last_contact_; }
   Duration root_key_rotation() const override { return root_key_rotation_; }
@@ -84,6 +88,8 @@ class FrozenView final : public View {
   std::string issuer_;
   AclSettings acl_;
   jobspec::VaultClusters vaults_;
+  std::optional<consul::Config> consul_;
+  jobspec::ConsulIdentities consul_identities_;
   server::JobLimits job_limits_;
   Duration last_contact_;
   Duration root_key_rotation_;

@@ -29,13 +29,18 @@
 #include "core/client/servers/registration.hpp"
 #include "core/client/servers/server_link.hpp"
 #include "core/client/services/consul_link.hpp"
+#include "core/client/services/consul_logins.hpp"
+#include "core/client/services/consul_sockets.hpp"
 #include "core/client/services/consul_sync.hpp"
 #include "core/client/services/health_watch.hpp"
 #include "core/client/services/vault_presence.hpp"
 #include "core/client/store.hpp"
 #include "core/client/task/steps/api_socket.hpp"
 #include "core/client/task/steps/artifacts.hpp"
+#include "core/client/task/steps/connect_native.hpp"
+#include "core/client/task/steps/consul_token.hpp"
 #include "core/client/task/steps/csi_plugin.hpp"
+#include "core/client/task/steps/envoy_bootstrap.hpp"
 #include "core/client/task/steps/identities.hpp"
 #include "core/client/task/steps/name_files.hpp"
 #include "core/client/task/steps/payload.hpp"
@@ -83,6 +88,8 @@ using ClientParts = parts::Parts<
     Wired<TaskSessions, Drivers, Allocations>,
     // services
     Wired<ConsulSync, Calls, ConsulLink, Drivers, Allocations>,
+    Wired<ConsulLogins, Config, Calls, Store, ServerLink, ConsulLink, Allocations>,
+    Wired<ConsulSockets, Config, LocalNode, Allocations>,
     Wired<HealthWatch, Config, Calls, Allocations, ConsulSync>,
     Wired<VaultPresence, Config, Calls, LocalNode>,
     // the servers
@@ -122,6 +129,8 @@ std::span<const StepRow> step_rows() {
               [](const model::TaskGroup&, const model::Task& task) { return task.csi_plugin_config.has_value(); },
               &make_csi_plugin_step},
       StepRow{"identities", StepSpan::whole_run, &wants_identities, &make_identities_step},
+      StepRow{"consul", StepSpan::whole_run, &wants_consul_token, &make_consul_token_step},
+      StepRow{"connect_native", StepSpan::whole_run, &wants_connect_native, &make_connect_native_step},
       // Before those who read secrets: they find its token in Prepared.
       StepRow{"vault", StepSpan::whole_run, &wants_vault_token, &make_vault_token_step},
       StepRow{"secrets", StepSpan::whole_run, &wants_secrets, &make_secrets_step},
@@ -140,6 +149,7 @@ std::span<const StepRow> step_rows() {
               &make_templates_step},
       // After the templates, whose variables `dns` and `extra_hosts` may name.
       StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step},
+      StepRow{"envoy_bootstrap", StepSpan::whole_run, &wants_envoy_bootstrap, &make_envoy_bootstrap_step},
   };
   return rows;
 }

@@ -16,6 +16,7 @@ constexpr std::string_view alloc_prefix = "alloc-";
 constexpr std::string_view tasks_prefix = "tasks-";
 constexpr const char* metadata_file = "node-meta";
 constexpr const char* volumes_file = "volumes";
+constexpr const char* consul_tokens_file = "consul-tokens";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -56,6 +57,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.secret_id = file.bytes;
     else if (file.name == "identity")
       out.identity = file.bytes;
+    else if (file.name == consul_tokens_file)
+      out.consul_tokens = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -135,6 +138,12 @@ StoreChange Store::put_volumes(const StoredVolumes& volumes) const {
   std::vector<world::DiskOp> ops;
   replace(ops, volumes_file, wire::protobuf::encode(volumes));
   return {"the state of volumes", std::move(ops)};
+}
+
+StoreChange Store::put_consul_tokens(std::string tokens) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, consul_tokens_file, std::move(tokens));
+  return {"the tokens for Consul", std::move(ops)};
 }
 
 StoreChange Store::put_heartbeat_due(WallTime due) const {

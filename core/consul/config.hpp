@@ -19,7 +19,15 @@ struct Config {
   world::ClientTls tls;
   Duration timeout = 5s;
   bool expected = false;  // somebody has set it up: its silence is worth a warning
+  std::string service_auth_method = "nomad-workloads";
+  std::string task_auth_method = "nomad-workloads";
+  // For Connect.
+  std::string grpc_address;  // "HOST:PORT" or "unix:///PATH"; empty: the host of `url`, at the port that Consul reports
+  std::string grpc_ca_file;
+  bool shares_tls = true;  // native tasks get the files of `tls`
 };
-BOOST_DESCRIBE_STRUCT(Config, (), (url, unix_socket, token, auth, name_space, tls, timeout, expected))
+BOOST_DESCRIBE_STRUCT(Config, (),
+                      (url, unix_socket, token, auth, name_space, tls, timeout, expected, service_auth_method,
+                       task_auth_method, grpc_address, grpc_ca_file, shares_tls))
 
 }  // namespace core::consul

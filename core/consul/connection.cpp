@@ -13,27 +13,41 @@ constexpr std::size_t longest_reason = 300;
 
 }  // namespace
 
-world::WorkToken Connection::send(const char* method, const std::string& path, std::string body, Duration timeout,
-                                  world::Effects& effects) {
+world::CallHttp request(const Config& config, const char* method, const std::string& path, std::string body,
+                        const std::string& secret) {
   world::CallHttp call;
-  call.token = next_token();
   call.method = method;
-  call.url = config_.url + path;
-  if (!config_.name_space.empty())
-    call.url += (path.find('?') == std::string::npos ? "?ns=" : "&ns=") + escaped(config_.name_space);
-  call.unix_socket = config_.unix_socket;
-  if (!config_.token.empty()) call.headers["X-Consul-Token"] = {config_.token};
-  if (!config_.auth.empty()) call.headers["Authorization"] = {"Basic " + describe::to_base64(config_.auth)};
+  call.url = config.url + path;
+  if (!config.name_space.empty())
+    call.url += (path.find('?') == std::string::npos ? "?ns=" : "&ns=") + escaped(config.name_space);
+  call.unix_socket = config.unix_socket;
+  if (const std::string& shown = secret.empty() ? config.token : secret; !shown.empty())
+    call.headers["X-Consul-Token"] = {shown};
+  if (!config.auth.empty()) call.headers["Authorization"] = {"Basic " + describe::to_base64(config.auth)};
   if (!body.empty()) call.headers["Content-Type"] = {"application/json"};
   call.body = std::move(body);
-  call.tls = config_.tls;
-  call.timeout = timeout;
+  call.tls = config.tls;
+  call.timeout = config.timeout;
   call.answer_limit = largest_answer;
   call.to_service = true;
-  const world::WorkToken token = call.token;
+  return call;
+}
+
+world::WorkToken Connection::send(const char* method, const std::string& path, std::string body, Duration timeout,
+                                  world::Effects& effects, const std::string& secret) {
+  world::CallHttp call = request(config_, method, path, std::move(body), secret);
+  call.timeout = timeout;
+  const world::WorkToken token = call.token = next_token();
   effects.push_back(std::move(call));
   return token;
 }
+
+std::string http_address(const Config& config) {
+  if (!config.unix_socket.empty()) return "unix://" + config.unix_socket;
+  return config.url.substr(config.url.find("://") + 3);
+}
+
+bool speaks_tls(const Config& config) { return config.url.starts_with("https://"); }
 
 std::string escaped(std::string_view text) { return base::url_escaped(text); }
 

@@ -17,14 +17,16 @@ class Connection {
  public:
   Connection(Config config, Asker asker) : config_(std::move(config)), asker_(asker) {}
 
-  /// `path` with its parameters: "/v1/agent/self", "/v1/kv/web/?recurse". Answered by HttpAnswered.
+  /// `path` with its parameters: "/v1/agent/self", "/v1/kv/web/?recurse". Answered by HttpAnswered. `secret` is as
+  /// in request().
   world::WorkToken send(const char* method, const std::string& path, std::string body, Duration timeout,
-                        world::Effects& effects);
+                        world::Effects& effects, const std::string& secret = {});
   world::WorkToken get(const std::string& path, world::Effects& effects) {
     return send("GET", path, "", config_.timeout, effects);
   }
-  world::WorkToken put(const std::string& path, std::string body, world::Effects& effects) {
-    return send("PUT", path, std::move(body), config_.timeout, effects);
+  world::WorkToken put(const std::string& path, std::string body, world::Effects& effects,
+                       const std::string& secret = {}) {
+    return send("PUT", path, std::move(body), config_.timeout, effects, secret);
   }
   /// For work of another kind that belongs to the same asker.
   world::WorkToken next_token() { return {static_cast<std::uint64_t>(asker_) | ++last_}; }
@@ -37,6 +39,13 @@ class Connection {
   Asker asker_;
   std::uint64_t last_ = 0;
 };
+
+/// A request without a number. `secret` is the ACL token that it shows; empty: the agent's own.
+world::CallHttp request(const Config& config, const char* method, const std::string& path, std::string body = {},
+                        const std::string& secret = {});
+/// As Consul's own programs take it: "127.0.0.1:8500" or "unix:///run/consul.sock".
+std::string http_address(const Config& config);
+bool speaks_tls(const Config& config);
 
 /// A part of a path or of a query, with what has a meaning there written as %XX.
 std::string escaped(std::string_view text);

@@ -75,7 +75,7 @@ Consul::News Consul::handle(Now now, const world::HttpAnswered& answer, world::E
 
 void Consul::found(Now now, const world::HttpAnswered& answer, News& news, world::Effects& effects) {
   if (const std::string why = failure_of(answer); !why.empty()) return lost(now, why, effects);
-  auto attributes = attributes_of(answer.body);
+  auto attributes = attributes_of(answer.body, speaks_tls(connection_.config()));
   if (attributes.empty()) return lost(now, "what answers is no agent of Consul's", effects);
   is_there_ = true;
   failures_ = 0;

@@ -16,6 +16,9 @@ constexpr Duration between_asking = 1s;  // however fast the answers come
 constexpr Duration without_index = 15s;  // between questions that Consul answers at once
 constexpr Duration retry = 3s;
 constexpr std::uint16_t not_there = 404;
+constexpr char before_secret = ' ';  // is in no path
+
+std::string path_of(const std::string& question) { return question.substr(0, question.find(before_secret)); }
 
 // What the answer says; nothing: it is none. Consul says 404 of keys only: any other comes from a proxy.
 std::optional<json::value> value_of(const std::string& question, const world::HttpAnswered& answer) {
@@ -30,6 +33,10 @@ std::optional<json::value> value_of(const std::string& question, const world::Ht
 
 }  // namespace
 
+std::string Questions::with_token(const std::string& path, const std::string& secret) {
+  return secret.empty() ? path : path + before_secret + secret;
+}
+
 void Questions::forget(const std::string& question, const world::TaskKey& who) {
   if (const auto call = HeldQuestions::forget(question, who)) abandoned_.push_back(*call);
 }
@@ -38,7 +45,9 @@ void Questions::put_due(Now now, Connection& connection, world::Effects& effects
   for (const world::WorkToken call : std::exchange(abandoned_, {})) effects.push_back(world::EndWork{call});
   for (auto& [text, question] : questions_) {
     if (question.call || question.due > now.instant) continue;
-    question.call = connection.send("GET", target(text, question, held_back) + "&stale", "", patience, effects);
+    const std::string path = path_of(text);
+    question.call = connection.send("GET", target(path, question, held_back) + "&stale", "", patience, effects,
+                                    text.substr(std::min(path.size() + 1, text.size())));
   }
 }
 
@@ -54,8 +63,10 @@ std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const wo
     question.index = 0;
     const std::string why = failure_of(answer);
     if (std::exchange(question.failure, why) != why)
-      effects.push_back(world::Logged{
-          world::LogLevel::warn, "consul", "a template cannot be read for", {{"question", text}, {"error", why}}});
+      effects.push_back(world::Logged{world::LogLevel::warn,
+                                      "consul",
+                                      "a template cannot be read for",
+                                      {{"question", path_of(text)}, {"error", why}}});
     return std::vector<world::TaskKey>{};
   }
   question.failure.clear();

@@ -15,6 +15,8 @@ namespace core::consul {
 /// no leader.
 class Questions : public HeldQuestions<world::WorkToken> {
  public:
+  /// The question for a path that is read with this ACL token; empty: with the agent's. Tokens share no answers.
+  static std::string with_token(const std::string& path, const std::string& secret);
   /// Consul limits the connections of one address, so put_due() ends the request of a question that nobody has any
   /// more.
   void forget(const std::string& question, const world::TaskKey& who);

@@ -88,6 +88,9 @@ std::string body_of(const Registration& service) {
                    {"EnableTagOverride", service.enable_tag_override},
                    {"Weights", {{"Passing", service.weight_passing}, {"Warning", service.weight_warning}}}};
   if (service.speaks_connect) out["Connect"] = {{"Native", true}};
+  if (!service.sidecar.is_null()) out["Connect"].emplace_object()["SidecarService"] = service.sidecar;
+  if (!service.kind.empty()) out["Kind"] = service.kind;
+  if (!service.proxy.is_null()) out["Proxy"] = service.proxy;
   json::object meta;
   for (const auto& [name, value] : service.meta) meta[name] = value;
   out["Meta"] = std::move(meta);
@@ -109,7 +112,7 @@ bool is_same(const Registration& wanted, const json::object& there, bool tags_co
       wanted.port != number_in(there, "Port") || wanted.meta != map_in(there, "Meta") ||
       wanted.weight_passing != number_in(weights, "Passing") || wanted.weight_warning != number_in(weights, "Warning"))
     return false;
-  if (wanted.enable_tag_override != is_true(there, "EnableTagOverride") ||
+  if (wanted.enable_tag_override != is_true(there, "EnableTagOverride") || wanted.kind != text_in(there, "Kind") ||
       wanted.speaks_connect != is_true(object_in(there, "Connect"), "Native"))
     return false;
   if (tags_count && !same_set(wanted.tags, texts_in(there, "Tags"))) return false;

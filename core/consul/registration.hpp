@@ -60,11 +60,18 @@ struct Registration {
   bool enable_tag_override = false;  // the tags may be changed in Consul
   bool speaks_connect = false;       // it takes part in the service mesh without a proxy
   std::vector<Check> checks;
+  std::string kind;              // "ingress-gateway"; empty: an ordinary service
+  boost::json::value proxy;      // of a gateway, in Consul's own form
+  boost::json::value sidecar;    // the same for `Connect.SidecarService`, of which Consul makes a second service
+  std::string secret;            // the ACL token that it is registered with; empty: the agent's
+  bool waits_for_token = false;  // until then Consul keeps what it has of it
 };
 BOOST_DESCRIBE_STRUCT(Registration, (),
                       (id, name, tags, address, port, meta, tagged_addresses, weight_passing, weight_warning,
-                       enable_tag_override, speaks_connect, checks))
+                       enable_tag_override, speaks_connect, checks, kind, proxy, sidecar, secret, waits_for_token))
 
+/// Consul appends it to the ID and the name of a service, for its sidecar.
+inline constexpr std::string_view sidecar_suffix = "-sidecar-proxy";
 inline constexpr std::string_view check_prefix = "_nomad-check-";
 /// The id of a check of this service: another one when anything in the check differs.
 std::string check_id(const std::string& service_id, const Check& check);

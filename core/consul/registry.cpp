@@ -14,8 +14,11 @@ namespace json = boost::json;
 constexpr std::string_view own_prefix = "_nomad-";
 constexpr std::uint16_t no_such_service = 404;
 constexpr std::size_t most_open = 8;  // changes at once
-// Consul names a service's proxy so, and removes it with the service.
-constexpr std::string_view sidecar_suffix = "-sidecar-proxy";
+
+// The service that a sidecar of this ID would be of; empty: it is no such ID.
+std::string parent_of(const std::string& id) {
+  return id.ends_with(sidecar_suffix) ? id.substr(0, id.size() - sidecar_suffix.size()) : "";
+}
 
 std::optional<json::object> object_of(const world::HttpAnswered& answer) {
   json::error_code error;
@@ -38,7 +41,10 @@ bool Registry::want(const std::string& owner, std::vector<Registration> services
     changed = true;
     dropped_.erase(service.id);
     const std::string id = service.id;
-    wanted_[id] = {owner, std::move(service), found != wanted_.end()};
+    const bool is_edited = found != wanted_.end();
+    const bool has_new_token =
+        is_edited && (found->second.has_new_token || found->second.service.secret != service.secret);
+    wanted_[id] = {owner, std::move(service), is_edited, has_new_token};
   }
   for (const std::string& id : gone) {
     wanted_.erase(id);
@@ -109,6 +115,15 @@ bool Registry::is_marked(const std::string& id, const json::object& service) con
   return mark.starts_with(node_id_ + "@") || mark.ends_with("@" + address_);
 }
 
+// Consul removes a sidecar with its service, but not one that it has read from its disk after a restart.
+bool Registry::is_to_go(const std::string& id, const json::object& service) const {
+  if (wanted_.contains(id)) return false;
+  const std::string parent = parent_of(id);
+  if (const auto found = wanted_.find(parent); found != wanted_.end())
+    return found->second.service.sidecar.is_null() && is_marked(id, service);
+  return is_marked(id, service) || dropped_.contains(id) || dropped_.contains(parent);
+}
+
 Registry::Answer Registry::compare(Connection& connection, world::Effects& effects) {
   std::map<std::string, std::set<std::string>> checks_there;  // of ours, by service
   for (const auto& [id, check] : *checks_)
@@ -116,20 +131,24 @@ Registry::Answer Registry::compare(Connection& connection, world::Effects& effec
       checks_there[text_in(check.get_object(), "ServiceID")].emplace(id);
   read_results(*checks_);
   for (auto& [id, wanted] : wanted_) {
+    if (wanted.service.waits_for_token) continue;
     const json::object& there = object_in(*services_, id);
+    const bool lacks_sidecar =
+        !wanted.service.sidecar.is_null() && !services_->contains(id + std::string(sidecar_suffix));
     std::set<std::string> checks;
     for (const Check& check : wanted.service.checks) checks.insert(check.id);
     const bool tags_count = wanted.edited || !wanted.service.enable_tag_override;
-    if (!there.empty() && is_same(wanted.service, there, tags_count) && checks_there[id] == checks) {
+    if (!there.empty() && is_same(wanted.service, there, tags_count) && checks_there[id] == checks && !lacks_sidecar &&
+        !wanted.has_new_token) {
       wanted.edited = false;
       continue;
     }
-    changes_.push_back({id, "/v1/agent/service/register?replace-existing-checks=true", body_of(wanted.service), true});
+    changes_.push_back({id, "/v1/agent/service/register?replace-existing-checks=true", body_of(wanted.service), true,
+                        wanted.service.secret});
   }
   for (const auto& [key, service] : *services_) {
     const std::string id(key);
-    if (wanted_.contains(id) || id.ends_with(sidecar_suffix) || !service.is_object()) continue;
-    if (is_marked(id, service.get_object()) || dropped_.contains(id))
+    if (service.is_object() && is_to_go(id, service.get_object()))
       changes_.push_back({id, "/v1/agent/service/deregister/" + escaped(id), "", false});
   }
   std::erase_if(dropped_, [&](const std::string& id) { return !services_->contains(id); });
@@ -141,7 +160,9 @@ Registry::Answer Registry::compare(Connection& connection, world::Effects& effec
 void Registry::read_results(const json::object& checks) {
   results_.clear();
   for (const auto& [id, check] : checks) {
-    if (!check.is_object() || !wanted_.contains(text_in(check.get_object(), "ServiceID"))) continue;
+    if (!check.is_object()) continue;
+    const std::string service = text_in(check.get_object(), "ServiceID");
+    if (!wanted_.contains(service) && !wanted_.contains(parent_of(service))) continue;
     results_[std::string(id)] = {text_in(check.get_object(), "Status"), text_in(check.get_object(), "Output")};
   }
 }
@@ -150,7 +171,7 @@ Registry::Answer Registry::go_on(Connection& connection, world::Effects& effects
   while (!changes_.empty() && open_.size() < most_open) {
     Change change = std::move(changes_.back());
     changes_.pop_back();
-    const world::WorkToken token = connection.put(change.path, std::move(change.body), effects);
+    const world::WorkToken token = connection.put(change.path, std::move(change.body), effects, change.secret);
     open_.emplace(token, std::move(change));
   }
   if (!open_.empty()) return Answer::going_on;
@@ -160,12 +181,14 @@ Registry::Answer Registry::go_on(Connection& connection, world::Effects& effects
 
 void Registry::changed_one(const Change& change, const world::HttpAnswered& answer, world::Effects& effects) {
   const std::string why = failure_of(answer);
-  const bool was_gone = !change.registers && answer.status == no_such_service;
+  const bool was_gone =
+      !change.registers && (answer.status == no_such_service || answer.body.starts_with("Unknown service"));
   if (why.empty() || was_gone) {
     refused_.erase(change.id);
     if (change.registers) {
       registered_.insert(change.id);
-      if (const auto found = wanted_.find(change.id); found != wanted_.end() && !changed_) found->second.edited = false;
+      if (const auto found = wanted_.find(change.id); found != wanted_.end() && !changed_)
+        found->second.edited = found->second.has_new_token = false;
     } else {
       dropped_.erase(change.id);
     }

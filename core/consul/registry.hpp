@@ -65,15 +65,18 @@ class Registry {
   struct Wanted {
     std::string owner;
     Registration service;
-    bool edited = false;  // since Consul was told
+    bool edited = false;         // since Consul was told
+    bool has_new_token = false;  // Consul does not tell which one it has
   };
   struct Change {
     std::string id;
     std::string path;
     std::string body;
     bool registers = false;
+    std::string secret{};
   };
   bool is_marked(const std::string& id, const boost::json::object& service) const;
+  bool is_to_go(const std::string& id, const boost::json::object& service) const;
   Answer compare(Connection& connection, world::Effects& effects);
   void read_results(const boost::json::object& checks);
   Answer go_on(Connection& connection, world::Effects& effects);

@@ -30,7 +30,7 @@ std::string dns_address(const json::object& settings, const std::string& adverti
 
 }  // namespace
 
-std::map<std::string, std::string> attributes_of(std::string_view self) {
+std::map<std::string, std::string> attributes_of(std::string_view self, bool by_tls) {
   json::error_code error;
   const json::value parsed = json::parse({self.data(), self.size()}, error);
   if (error || !parsed.is_object()) return {};
@@ -41,6 +41,7 @@ std::map<std::string, std::string> attributes_of(std::string_view self) {
   if (version.empty()) return {};
   const bool enterprise = version.find("+ent") != std::string::npos;
   const std::string license = text_in(object_in(object_in(root, "Stats"), "license"), "features");
+  const bool has_tls_port = by_tls && settings.contains("GRPCTLSPort");  // since Consul 1.14
   std::map<std::string, std::string> out{
       {"consul.server", truth_in(config, "Server")},
       {"consul.version", version},
@@ -50,13 +51,24 @@ std::map<std::string, std::string> attributes_of(std::string_view self) {
       {"consul.datacenter", text_in(config, "Datacenter")},
       {"consul.segment", text_in(object_in(object_in(root, "Member"), "Tags"), "segment")},
       {"consul.connect", truth_in(settings, "ConnectEnabled")},
-      {"consul.grpc", std::to_string(number_in(settings, "GRPCPort"))},
+      {"consul.grpc", std::to_string(number_in(settings, has_tls_port ? "GRPCTLSPort" : "GRPCPort"))},
       {"consul.ft.namespaces", license.find("Namespaces") == std::string::npos ? "false" : "true"},
       {"consul.partition", enterprise ? text_in(config, "Partition") : ""},
       {"consul.dns.port", std::to_string(number_in(settings, "DNSPort"))},
       {"unique.consul.dns.addr", dns_address(settings, text_in(object_in(root, "Member"), "Addr"))}};
   std::erase_if(out, [](const auto& attribute) { return attribute.second.empty(); });
   return out;
+}
+
+std::string envoy_version_of(std::string_view self) {
+  json::error_code error;
+  const json::value parsed = json::parse({self.data(), self.size()}, error);
+  if (error || !parsed.is_object()) return {};
+  const auto versions = texts_in(object_in(object_in(parsed.get_object(), "xDS"), "SupportedProxies"), "envoy");
+  // It becomes part of an image's name.
+  const bool is_version = !versions.empty() && versions.front().find_first_not_of(
+                                                   "0123456789.-abcdefghijklmnopqrstuvwxyz") == std::string::npos;
+  return is_version ? versions.front() : "";
 }
 
 }  // namespace core::consul

@@ -8,3 +8,5 @@ target_sources(core_jobspec
     init.hpp job_diff.hpp jobspec.hpp node_pool.hpp policies.hpp reader.hpp support.hpp validate.hpp variables.hpp vault.hpp)
 target_sources(core_jobspec PRIVATE nomad_form.cpp secrets.cpp PUBLIC FILE_SET HEADERS FILES nomad_form.hpp secrets.hpp)
 target_link_libraries(core_jobspec PUBLIC core_hcl core_model PRIVATE core_cron core_template fmt::fmt PkgConfig::re2)
+target_sources(core_jobspec PRIVATE connect_tasks.cpp consul.cpp validate_connect.cpp PUBLIC FILE_SET HEADERS FILES consul.hpp)
+target_link_libraries(core_jobspec PRIVATE core_crypto)

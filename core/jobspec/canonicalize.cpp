@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/jobspec/connect.hpp"
+#include "core/jobspec/consul.hpp"
 #include "core/jobspec/policies.hpp"
 #include "core/jobspec/secrets.hpp"
 #include "core/model/consul_wish.hpp"
@@ -224,6 +225,7 @@ void add_implied_constraints(model::Job& job) {
     for (const model::Service& service : group.services) imply_of_service(service, group);
     for (const model::Task& task : group.tasks) imply_of_task(task, group);
     imply_of_network(group);
+    add_consul_constraints(group, written);
     drop_repeated(group.constraints, written);
     add_secret_constraints(group, written, providers);
   }

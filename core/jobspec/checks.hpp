@@ -29,6 +29,7 @@ void periodic(const model::PeriodicConfig& periodic, const cron::TimeZones* zone
 void networks(const model::TaskGroup& group, Errors& out);
 void volumes(const model::TaskGroup& group, const model::Job& job, Errors& out);
 void services(const model::TaskGroup& group, Errors& out);
+void connect(const model::TaskGroup& group, Errors& out);
 void service_warnings(const model::TaskGroup& group, Errors& out);
 void identity(const model::WorkloadIdentity& identity, Errors& out);
 void workload(const model::Task& task, Errors& out);

@@ -19,13 +19,15 @@ constexpr KeyRule connect_rules[] = {
     {"ConnectTerminating", "services", "service", {}},
 };
 
-void add_defaults(Connect& connect) {
+void add_defaults(model::Connect& connect) {
   if (connect.sidecar_task) {
-    ConnectSidecarTask& task = *connect.sidecar_task;
+    model::ConnectSidecarTask& task = *connect.sidecar_task;
     if (!task.resources) task.resources.emplace();
     if (!task.log_config) task.log_config.emplace();
     if (!task.kill_timeout) task.kill_timeout = Duration(5s);
     if (!task.shutdown_delay) task.shutdown_delay = Duration{};
+    for (model::VolumeMount& mount : task.volume_mounts)
+      if (mount.propagation_mode.empty()) mount.propagation_mode = "private";
   }
   if (!connect.gateway) return;
   if (connect.gateway->proxy && !connect.gateway->proxy->connect_timeout)
@@ -33,7 +35,7 @@ void add_defaults(Connect& connect) {
   if (connect.gateway->proxy)
     for (auto& [name, address] : connect.gateway->proxy->envoy_gateway_bind_addresses) address.name = name;
   if (connect.gateway->ingress)
-    for (ConnectListener& listener : connect.gateway->ingress->listeners)
+    for (model::ConnectListener& listener : connect.gateway->ingress->listeners)
       if (listener.protocol.empty()) listener.protocol = "tcp";
 }
 
@@ -46,7 +48,7 @@ std::expected<void, std::string> complete_connect(model::Job& job) {
                            const std::string& place) -> std::expected<void, std::string> {
     for (std::size_t i = 0; i < services.size(); ++i) {
       if (services[i].connect.is_null()) continue;
-      auto connect = describe::from_json<Connect>(services[i].connect);
+      auto connect = describe::from_json<model::Connect>(services[i].connect);
       if (!connect) return std::unexpected(fmt::format("{}.Services[{}].{}", place, i, connect.error().text()));
       add_defaults(*connect);
       services[i].connect = describe::to_json(*connect);

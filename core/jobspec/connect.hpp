@@ -1,212 +1,18 @@
-// Consul Connect in a service: its blocks as types, so that job files, the API's JSON and diffs agree on their names.
-//
-// A Service keeps them as JSON, in the form that these types write.
+// Consul Connect in job files (core/model/connect.hpp), and the tasks and ports that servers add for it.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <expected>
-#include <map>
-#include <optional>
+#include <span>
 #include <string>
-#include <vector>
-
-#include <boost/describe/class.hpp>
 
 #include "core/jobspec/reader.hpp"
-#include "core/model/job.hpp"
+#include "core/model/connect.hpp"
 
 namespace core::jobspec {
 
-struct ConnectMeshGateway {
-  std::string mode;
-};
-BOOST_DESCRIBE_STRUCT(ConnectMeshGateway, (), (mode))
-
-struct ConnectUpstream {
-  std::string destination_name;
-  std::string destination_namespace;
-  std::string destination_peer;
-  std::string destination_partition;
-  std::string destination_type;
-  std::int32_t local_bind_port = 0;
-  std::string datacenter;
-  std::string local_bind_address;
-  std::string local_bind_socket_path;
-  std::string local_bind_socket_mode;
-  std::optional<ConnectMeshGateway> mesh_gateway;
-  boost::json::value config;
-};
-BOOST_DESCRIBE_STRUCT(ConnectUpstream, (),
-                      (destination_name, destination_namespace, destination_peer, destination_partition,
-                       destination_type, local_bind_port, datacenter, local_bind_address, local_bind_socket_path,
-                       local_bind_socket_mode, mesh_gateway, config))
-
-struct ConnectTransparentProxy {
-  std::string uid;
-  std::uint16_t outbound_port = 0;
-  std::vector<std::string> exclude_inbound_ports;
-  std::vector<std::uint16_t> exclude_outbound_ports;
-  std::vector<std::string> exclude_outbound_cidrs;
-  std::vector<std::string> exclude_uids;
-  bool no_dns = false;
-};
-BOOST_DESCRIBE_STRUCT(ConnectTransparentProxy, (),
-                      (uid, outbound_port, exclude_inbound_ports, exclude_outbound_ports, exclude_outbound_cidrs,
-                       exclude_uids, no_dns))
-
-struct ConnectExposePath {
-  std::string path;
-  std::string protocol;
-  std::int32_t local_path_port = 0;
-  std::string listener_port;
-};
-BOOST_DESCRIBE_STRUCT(ConnectExposePath, (), (path, protocol, local_path_port, listener_port))
-
-struct ConnectExpose {
-  std::vector<ConnectExposePath> paths;
-};
-BOOST_DESCRIBE_STRUCT(ConnectExpose, (), (paths))
-
-struct ConnectProxy {
-  std::string local_service_address;
-  std::int32_t local_service_port = 0;
-  std::optional<ConnectExpose> expose;
-  std::vector<ConnectUpstream> upstreams;
-  std::optional<ConnectTransparentProxy> transparent_proxy;
-  boost::json::value config;
-};
-BOOST_DESCRIBE_STRUCT(ConnectProxy, (),
-                      (local_service_address, local_service_port, expose, upstreams, transparent_proxy, config))
-
-struct ConnectSidecarService {
-  std::vector<std::string> tags;
-  std::string port;
-  std::optional<ConnectProxy> proxy;
-  bool disable_default_tcp_check = false;
-  std::map<std::string, std::string> meta;
-};
-BOOST_DESCRIBE_STRUCT(ConnectSidecarService, (), (tags, port, proxy, disable_default_tcp_check, meta))
-
-/// What differs from the proxy's task as the server makes it.
-struct ConnectSidecarTask {
-  std::string name;
-  std::string driver;
-  std::string user;
-  boost::json::value config;
-  std::map<std::string, std::string> env;
-  std::optional<model::Resources> resources;
-  std::map<std::string, std::string> meta;
-  std::optional<Duration> kill_timeout;
-  std::optional<model::LogConfig> log_config;
-  std::optional<Duration> shutdown_delay;
-  std::string kill_signal;
-  std::vector<model::VolumeMount> volume_mounts;
-  std::vector<model::WorkloadIdentity> identities;
-};
-BOOST_DESCRIBE_STRUCT(ConnectSidecarTask, (),
-                      (name, driver, user, config, env, resources, meta, kill_timeout, log_config, shutdown_delay,
-                       kill_signal, volume_mounts, identities))
-
-struct ConnectBindAddress {
-  std::string name;
-  std::string address;
-  std::int32_t port = 0;
-};
-BOOST_DESCRIBE_STRUCT(ConnectBindAddress, (), (name, address, port))
-
-struct ConnectGatewayProxy {
-  std::optional<Duration> connect_timeout;
-  bool envoy_gateway_bind_tagged_addresses = false;
-  std::map<std::string, ConnectBindAddress> envoy_gateway_bind_addresses;
-  bool envoy_gateway_no_default_bind = false;
-  std::string envoy_dns_discovery_type;
-  boost::json::value config;
-};
-BOOST_DESCRIBE_STRUCT(ConnectGatewayProxy, (),
-                      (connect_timeout, envoy_gateway_bind_tagged_addresses, envoy_gateway_bind_addresses,
-                       envoy_gateway_no_default_bind, envoy_dns_discovery_type, config))
-
-struct ConnectTlsSds {
-  std::string cluster_name;
-  std::string cert_resource;
-};
-BOOST_DESCRIBE_STRUCT(ConnectTlsSds, (), (cluster_name, cert_resource))
-
-struct ConnectGatewayTls {
-  bool enabled = false;
-  std::string tls_min_version;
-  std::string tls_max_version;
-  std::vector<std::string> cipher_suites;
-  std::optional<ConnectTlsSds> sds;
-};
-BOOST_DESCRIBE_STRUCT(ConnectGatewayTls, (), (enabled, tls_min_version, tls_max_version, cipher_suites, sds))
-
-struct ConnectHeaders {
-  std::map<std::string, std::string> add;
-  std::map<std::string, std::string> set;
-  std::vector<std::string> remove;
-};
-BOOST_DESCRIBE_STRUCT(ConnectHeaders, (), (add, set, remove))
-
-struct ConnectIngressService {
-  std::string name;
-  std::vector<std::string> hosts;
-  std::optional<ConnectGatewayTls> tls;
-  std::optional<ConnectHeaders> request_headers;
-  std::optional<ConnectHeaders> response_headers;
-  std::optional<std::uint32_t> max_connections;
-  std::optional<std::uint32_t> max_pending_requests;
-  std::optional<std::uint32_t> max_concurrent_requests;
-};
-BOOST_DESCRIBE_STRUCT(ConnectIngressService, (),
-                      (name, hosts, tls, request_headers, response_headers, max_connections, max_pending_requests,
-                       max_concurrent_requests))
-
-struct ConnectListener {
-  std::int32_t port = 0;
-  std::string protocol;
-  std::vector<ConnectIngressService> services;
-};
-BOOST_DESCRIBE_STRUCT(ConnectListener, (), (port, protocol, services))
-
-struct ConnectIngress {
-  std::optional<ConnectGatewayTls> tls;
-  std::vector<ConnectListener> listeners;
-};
-BOOST_DESCRIBE_STRUCT(ConnectIngress, (), (tls, listeners))
-
-struct ConnectLinkedService {
-  std::string name;
-  std::string ca_file;
-  std::string cert_file;
-  std::string key_file;
-  std::string sni;
-};
-BOOST_DESCRIBE_STRUCT(ConnectLinkedService, (), (name, ca_file, cert_file, key_file, sni))
-
-struct ConnectTerminating {
-  std::vector<ConnectLinkedService> services;
-};
-BOOST_DESCRIBE_STRUCT(ConnectTerminating, (), (services))
-
-struct ConnectMesh {};
-BOOST_DESCRIBE_STRUCT(ConnectMesh, (), ())
-
-struct ConnectGateway {
-  std::optional<ConnectGatewayProxy> proxy;
-  std::optional<ConnectIngress> ingress;
-  std::optional<ConnectTerminating> terminating;
-  std::optional<ConnectMesh> mesh;
-};
-BOOST_DESCRIBE_STRUCT(ConnectGateway, (), (proxy, ingress, terminating, mesh))
-
-struct Connect {
-  bool native = false;
-  std::optional<ConnectSidecarService> sidecar_service;
-  std::optional<ConnectSidecarTask> sidecar_task;
-  std::optional<ConnectGateway> gateway;
-};
-BOOST_DESCRIBE_STRUCT(Connect, (), (native, sidecar_service, sidecar_task, gateway))
+/// In one group. Each proxy has two ports of its own on loopback, from 19000 and from 19100 on.
+inline constexpr std::size_t max_connect_services = 100;
 
 /// How job files write these types.
 std::span<const KeyRule> connect_key_rules();
@@ -215,29 +21,18 @@ std::span<const KeyRule> connect_key_rules();
 /// the place and what was wanted there.
 std::expected<void, std::string> complete_connect(model::Job& job);
 
+/// Adds what Nomad's servers add to a canonical job: the tasks and ports of sidecars and gateways, the kinds of native
+/// tasks, and the paths of exposed checks. It does nothing the second time, and leaves out what validate() refuses.
+void add_proxies(model::Job& job);
+
+/// The port of the service within its group, for an exposed check; 0: it has no fixed one.
+std::int32_t fixed_port_of(const model::Service& service, const model::TaskGroup& group);
+/// It is an HTTP or gRPC check with a path, and is to be reached through the sidecar.
+bool is_exposed(const model::ServiceCheck& check);
+
 /// True for a service whose proxy is a gateway: the server makes its task.
 bool is_gateway(const model::Service& service);
 /// The service speaks Connect itself.
 bool is_native(const model::Service& service);
 
 }  // namespace core::jobspec
-
-namespace core::describe {
-template <>
-struct JsonRules<jobspec::ConnectTransparentProxy> {
-  static constexpr std::array rules{JsonRule{"uid", "UID"}, JsonRule{"exclude_outbound_cidrs", "ExcludeOutboundCIDRs"},
-                                    JsonRule{"exclude_uids", "ExcludeUIDs"}};
-};
-template <>
-struct JsonRules<jobspec::ConnectSidecarService> {
-  static constexpr std::array rules{JsonRule{"disable_default_tcp_check", "DisableDefaultTCPCheck"}};
-};
-template <>
-struct JsonRules<jobspec::ConnectGatewayTls> {
-  static constexpr std::array rules{JsonRule{"sds", "SDS"}};
-};
-template <>
-struct JsonRules<jobspec::ConnectLinkedService> {
-  static constexpr std::array rules{JsonRule{"ca_file", "CAFile"}, JsonRule{"sni", "SNI"}};
-};
-}  // namespace core::describe

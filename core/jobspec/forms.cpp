@@ -269,7 +269,7 @@ json::object read_logs(BodyReader& reader, const hcl::Body& body, const Context&
 }
 
 struct ServiceConnect {
-  std::optional<Connect> connect;
+  std::optional<model::Connect> connect;
 };
 BOOST_DESCRIBE_STRUCT(ServiceConnect, (), (connect))
 

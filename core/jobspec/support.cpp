@@ -9,7 +9,6 @@
 
 #include "core/describe/compare.hpp"
 #include "core/describe/scalar.hpp"
-#include "core/jobspec/connect.hpp"
 #include "core/jobspec/policies.hpp"
 
 namespace core::jobspec {
@@ -71,6 +70,12 @@ constexpr UsedFields used_rows[] = {
      "name type command args path protocol port_label address_mode interval timeout initial_status tls_server_name "
      "tls_skip_verify method header check_restart grpc_service grpc_use_tls task_name success_before_passing "
      "failures_before_critical body on_update notes failures_before_warning"},
+    {"TaskGroup", "consul"},
+    {"Task", "kind consul"},
+    {"Consul", "partition"},
+    {"Service", "connect identity kind"},
+    {"ServiceCheck", "expose"},
+    {"WorkloadIdentity", "service_name"},
     {"CheckRestart", "limit grace ignore_warnings"},
     {"ServiceWeights", "passing warning"},
     {"Artifact", "getter_source getter_options getter_headers getter_mode relative_dest getter_insecure chown"},
@@ -91,7 +96,8 @@ constexpr IgnoredField ignored_rows[] = {
     {"Job", "consul_namespace", "the Consul namespace has no effect"},
     {"Job", "vault_token", "vault_token has no effect"},
     {"Job", "vault_namespace", "the Vault namespace has no effect"},
-    {"TaskGroup", "consul", "consul blocks have no effect yet"},
+    {"Consul", "namespace_", "the Consul namespace has no effect"},
+    {"Consul", "cluster", "there is one Consul only, and no cluster to choose"},
     {"TaskGroup", "prevent_reschedule_on_lost", "prevent_reschedule_on_lost has no effect"},
     {"UpdateStrategy", "stagger", "stagger has no effect: min_healthy_time sets the pace of an update"},
     {"NetworkResource", "mbits",
@@ -99,19 +105,11 @@ constexpr IgnoredField ignored_rows[] = {
     {"NetworkResource", "device", "device in a network block has no effect: a port chooses with host_network"},
     {"NetworkResource", "cidr", "cidr in a network block has no effect: a port chooses with host_network"},
     {"NetworkResource", "ip", "ip in a network block has no effect: a port chooses with host_network"},
-    {"Service", "connect",
-     "the proxies of Consul Connect need Envoy, which is not started yet: services are registered without them"},
-    {"Service", "identity", "services get no identity yet"},
     {"Service", "cluster", "there is one Consul only, and no cluster to choose"},
-    {"ServiceCheck", "expose", "the paths of checks are not exposed through proxies yet"},
     {"ServiceCheck", "advertise", "the advertised address of a check has no effect"},
-    {"Service", "kind", "the kind of a service is Consul's, and has no effect yet"},
     {"Port", "ignore_collision", "ignore_collision has no effect yet: a static port is reserved"},
     {"Vault", "policies", "policies have no effect: a task's token has those of the role that it logs in with"},
     {"Task", "scaling_policies", "scaling policies of tasks have no effect"},
-    {"Task", "kind", "the kind of a task has no effect yet"},
-    {"WorkloadIdentity", "service_name", "service_name of an identity has no effect"},
-    {"Task", "consul", "consul blocks have no effect yet"},
     {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},
     {"Resources", "disk_mb", "disk in the resources of a task has no effect: the group's ephemeral_disk has a size"},
     {"Resources", "iops", "IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block."},
@@ -144,13 +142,6 @@ std::vector<IgnoredWithin> ignored_within(const Type& type) {
     if (one.row != nullptr || !one.below.empty()) out.push_back(std::move(one));
   }
   return out;
-}
-
-// A service that speaks Connect itself needs none.
-bool wants_proxy(const model::Service& service) {
-  const auto* const connect = service.connect.if_object();
-  const auto* const sidecar = connect == nullptr ? nullptr : connect->if_contains("SidecarService");
-  return sidecar != nullptr && !sidecar->is_null();
 }
 
 // Goes through a job and notes, for each row, who uses its field.
@@ -210,7 +201,7 @@ class IgnoredFinder {
     for (const IgnoredWithin& one : wanted) {
       if (one.row == nullptr)
         visit(one.field->type(), one.field->in(at), one.below);
-      else if (says_something(type, *one.field, at))
+      else if (says_something(*one.field, at))
         note(one.row->warning);
     }
     std::tie(group_, task_) = before;
@@ -225,15 +216,11 @@ class IgnoredFinder {
     if (found.places.empty() || found.places.back() != place) found.places.push_back(std::move(place));
   }
 
-  bool says_something(const Type& type, const Field& field, const void* at) const {
+  bool says_something(const Field& field, const void* at) const {
     if (describe::is_zero(field.type(), field.in(at))) return false;
     if (field.name == "stagger")
       return static_cast<const model::UpdateStrategy*>(at)->stagger != default_update().stagger;
-    if (type.name == "Service") {  // it has a value anyway
-      const auto& service = *static_cast<const model::Service*>(at);
-      if (field.name == "cluster") return service.cluster != "default";
-      if (field.name == "connect") return wants_proxy(service);
-    }
+    if (field.name == "cluster") return *static_cast<const std::string*>(field.in(at)) != "default";
     return true;
   }
 
@@ -254,11 +241,6 @@ std::span<const IgnoredField> ignored_fields() { return ignored_rows; }
 
 std::string refused_here(const model::Job& job) {
   if (job.multiregion) return "multiregion jobs are not supported by this agent";
-  for (const model::TaskGroup& group : job.task_groups)
-    for (const model::Service& service : group.services)
-      if (is_gateway(service))
-        return fmt::format("the gateway of service \"{}\" in group \"{}\" needs Envoy, which this agent does not start",
-                           service.name, group.name);
   return {};
 }
 

@@ -139,6 +139,7 @@ void group(const model::TaskGroup& group, const model::Job& job, Errors& out) {
   volumes(group, job, out);
   networks(group, out);
   services(group, out);
+  connect(group, out);
   check_tasks(group, job, out);
 }
 

@@ -149,6 +149,8 @@ void check_service(const model::Service& service, Errors& out) {
                     service.on_update));
   if (service.identity && service.identity->audience.empty())
     out.emplace_back("Service identity must provide at least one target aud value");
+  if (!is_one_of(service.kind, "", "api-gateway", "ingress-gateway", "mesh-gateway", "terminating-gateway"))
+    out.push_back(fmt::format("Service {} kind must be one of consul service kind or empty", service.name));
   check_connect(service, out);
   for (const model::ServiceCheck& check : service.checks) {
     Errors inner;

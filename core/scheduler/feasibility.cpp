@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/connect.hpp"
 #include "core/model/consul_wish.hpp"
 
 namespace core::scheduler {
@@ -51,6 +52,9 @@ GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) {
   escaped_ = compile(group.constraints, constraints_, has_consul);
   for (const model::Task& task : group.tasks) {
     escaped_ |= compile(task.constraints, constraints_);
+    // Clients of earlier releases would start Envoy without its configuration.
+    if (model::is_proxy(task))
+      constraints_.emplace_back(fmt::format("${{attr.{}}}", model::proxies_attribute), "=", "true");
     drivers_.insert(task.driver);
     // Clients find no devices yet, so no node has one.
     if (task.resources && !task.resources->devices.empty()) nowhere_ = "missing devices";

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/describe/compare.hpp"
+#include "core/model/connect.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -28,14 +29,31 @@ bool same_resources(const std::optional<model::Resources>& before, const std::op
          before->secrets_mb == after->secrets_mb;
 }
 
+// Upstreams, tags and the like reach a sidecar that runs by way of Consul, so they are left out.
+std::vector<std::pair<std::string, model::Connect>> proxy_settings(const std::vector<model::Service>& services) {
+  std::vector<std::pair<std::string, model::Connect>> all;
+  for (const model::Service& service : services) {
+    auto connect = model::connect_of(service);
+    if (!connect) continue;
+    if (auto& sidecar = connect->sidecar_service) {
+      const auto transparent = sidecar->proxy ? sidecar->proxy->transparent_proxy : std::nullopt;
+      sidecar = model::ConnectSidecarService{.port = sidecar->port};
+      sidecar->proxy.emplace().transparent_proxy = transparent;  // it is part of the network
+    }
+    all.emplace_back(service.name + ' ' + service.port_label, std::move(*connect));
+  }
+  return all;
+}
+
 bool same_connect(const std::vector<model::Service>& before, const std::vector<model::Service>& after) {
-  const auto connects = [](const std::vector<model::Service>& services) {
-    std::vector<boost::json::value> all;
-    for (const model::Service& service : services)
-      if (!service.connect.is_null()) all.push_back(service.connect);
-    return all;
-  };
-  return connects(before) == connects(after);
+  return std::ranges::equal(proxy_settings(before), proxy_settings(after), [](const auto& one, const auto& other) {
+    return one.first == other.first && equal(one.second, other.second);
+  });
+}
+
+// Nomad before 1.10 gave each group an empty block.
+bool same_consul(const std::optional<model::Consul>& before, const std::optional<model::Consul>& after) {
+  return equal(before.value_or(model::Consul{}), after.value_or(model::Consul{}));
 }
 
 bool logs_disabled(const model::Task& task) { return task.log_config && task.log_config->disabled; }
@@ -74,7 +92,7 @@ bool same_disk(std::optional<model::EphemeralDisk> before, std::optional<model::
 
 bool same_group(const model::TaskGroup& before, const model::TaskGroup& after) {
   return before.tasks.size() == after.tasks.size() && same_disk(before.ephemeral_disk, after.ephemeral_disk) &&
-         equal(before.networks, after.networks) && equal(before.consul, after.consul) &&
+         equal(before.networks, after.networks) && same_consul(before.consul, after.consul) &&
          equal(before.volumes, after.volumes) && same_connect(before.services, after.services) &&
          renders_templates(before.restart_policy) == renders_templates(after.restart_policy);
 }

@@ -201,6 +201,20 @@ struct CloseTaskSocket {
   std::string path;
 };
 
+/// Effect: listen at `path`, a Unix socket in a folder that the task can reach, and join each connection to a new one
+/// to `address`: "HOST:PORT" or "unix:///PATH". The bytes are passed on as they are, and core sees none of them. For a
+/// socket that is open already only the address changes. Answered only when it fails, by TaskSocketFailed.
+struct OpenRelaySocket {
+  TaskKey key;
+  std::string path;
+  std::string address;
+};
+/// Effect: remove that socket, and end its connections.
+struct CloseRelaySocket {
+  TaskKey key;
+  std::string path;
+};
+
 BOOST_DESCRIBE_STRUCT(FetchLimits, (), (time, bytes, files, retries))
 BOOST_DESCRIBE_STRUCT(FetchArtifact, (),
                       (token, key, source, options, headers, mode, destination, insecure, owner, limits, resumes))
@@ -222,5 +236,7 @@ BOOST_DESCRIBE_STRUCT(EndWork, (), (token))
 BOOST_DESCRIBE_STRUCT(OpenTaskSocket, (), (key, path))
 BOOST_DESCRIBE_STRUCT(TaskSocketFailed, (), (key, error))
 BOOST_DESCRIBE_STRUCT(CloseTaskSocket, (), (key, path))
+BOOST_DESCRIBE_STRUCT(OpenRelaySocket, (), (key, path, address))
+BOOST_DESCRIBE_STRUCT(CloseRelaySocket, (), (key, path))
 
 }  // namespace core::world

@@ -20,6 +20,7 @@
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/loop/log_line.hpp"
+#include "io-real/loop/relay_sockets.hpp"
 #include "io-real/loop/slow_events.hpp"
 #include "io-real/loop/workers.hpp"
 #include "io-real/net/datagrams.hpp"
@@ -89,6 +90,16 @@ struct Loop::Impl {
     http->close_for(effect.key);
     if (host) host->remove(effect);
   }
+  void on(world::OpenRelaySocket& effect) {
+    if (relays.redirect(effect)) return;
+    auto socket = host ? host->open({effect.key, effect.path}) : std::unexpected("no tasks run here");
+    if (!socket) return static_cast<void>(post(world::TaskSocketFailed{effect.key, std::move(socket.error())}));
+    relays.open(effect, *socket);
+  }
+  void on(world::CloseRelaySocket& effect) {
+    relays.close(effect);
+    if (host) host->remove({effect.key, effect.path});
+  }
   void on(world::Logged& effect) { log->write(now.wall, effect); }
   void on(world::Exited& effect) {
     exit_code = effect.code;
@@ -140,6 +151,7 @@ struct Loop::Impl {
   std::unique_ptr<net::Datagrams> datagrams;
   std::unique_ptr<net::http::HttpServer> http;
   std::unique_ptr<net::Resolver> resolver;
+  RelaySockets relays{context};
   std::array<std::unique_ptr<Workers>, 4> workers;  // by world::Pool
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
@@ -364,6 +376,7 @@ void Loop::Impl::begin_end() {
   if (datagrams) datagrams->stop();
   streams->stop();
   http->stop();
+  relays.close_all();
   intake->open();  // for streams that wait with their last bytes
 }
 

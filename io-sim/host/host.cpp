@@ -25,7 +25,7 @@ void Host::agent_ended() {
   artifacts_.agent_ended();
   sessions_.agent_ended();
   engine_.agent_ended();
-  sockets_.open.clear();
+  sockets_ = {};
 }
 
 void Host::lose_data() {

@@ -50,6 +50,7 @@ world::ProbeResult probe_result(const Machinery& machinery, const world::Probe& 
   std::string said = "has iptables\n";
   for (const char* const type : {"bridge", "firewall", "host-local", "loopback", "portmap"})
     said.append("plugin /opt/cni/bin/").append(type).append("\nCNI ").append(type).append(" plugin v1.4.0\n");
+  if (machinery.consul_cni) said += "plugin /opt/cni/bin/consul-cni\nCNI consul-cni plugin v1.8.0\n";
   return {.output = std::move(said)};
 }
 

@@ -21,6 +21,7 @@ struct Machinery {
   bool java = true;
   bool qemu = true;
   std::map<std::string, std::string> files{};  // of the host, by path
+  bool consul_cni = false;                     // among its CNI plugins
 };
 
 core::world::HostFingerprinted fingerprint_of(const Machinery& machinery, const std::string& name,

@@ -1,6 +1,7 @@
 #include "io-sim/host/programs.hpp"
 
 #include "io-sim/host/secret_providers.hpp"
+#include "io-sim/outside/web.hpp"
 
 namespace io_sim {
 
@@ -18,6 +19,7 @@ void Programs::on(const world::RunProgram& program) {
   if (program.env.contains("CNI_COMMAND")) return networks_.run_plugin(program);
   if (run_secret_provider(link_, machinery_, program)) return;
   if (Volumes::is_helper(program)) return volumes_.run_helper(program);
+  if (!program.inside && program.argv.front() == "consul") return run_consul(link_, program);
   const HostTask* const task = program.inside ? tasks_.running(*program.inside) : nullptr;
   if (program.inside && task == nullptr)
     return link_.tell(world::ProgramRan{.token = program.token, .error = "the task does not run"});

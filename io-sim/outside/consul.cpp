@@ -1,5 +1,6 @@
 #include "io-sim/consul.hpp"
 
+#include <algorithm>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view deregister_path = "/v1/agent/service/deregister/";
+constexpr std::string_view service_path = "/v1/agent/service/";
+constexpr const char* sidecar_suffix = "-sidecar-proxy";
 constexpr std::string_view report_path = "/v1/agent/check/update/";
 constexpr std::uint16_t not_found = 404;
 constexpr std::uint16_t no_such_check = 500;
@@ -33,6 +36,7 @@ json::value member(const json::object& object, std::string_view name, const json
 
 void Consul::start(bool has_forgotten) {
   up_ = true;
+  new_sidecars_.clear();
   if (has_forgotten) forget();
 }
 
@@ -49,10 +53,15 @@ world::HttpAnswered Consul::answer(const world::CallHttp& call) {
   const std::string path = whole.substr(0, whole.find('?'));
   json::error_code error;
   const json::value body = call.body.empty() ? json::value(json::object{}) : json::parse(call.body, error);
+  if (auto own = acl_ && body.is_object() ? acl_->answer(call, path, body.get_object()) : std::nullopt) {
+    own->token = call.token;
+    return std::move(*own);
+  }
   if (call.method != "GET") ++changes_;
   if (path == "/v1/agent/self") {
-    out.body = json::serialize(
-        json::value{{"Config", {{"Datacenter", "dc1"}, {"NodeName", name_}, {"Server", false}, {"Version", "1.7.3"}}}});
+    out.body = json::serialize(self());
+  } else if (path == "/v1/config") {
+    config_entries_.emplace(body.at("Name").as_string());
   } else if (path == "/v1/agent/services") {
     out.body = json::serialize(services_);
   } else if (path == "/v1/agent/checks") {
@@ -61,8 +70,10 @@ world::HttpAnswered Consul::answer(const world::CallHttp& call) {
     register_service(body.get_object());
   } else if (path.starts_with(deregister_path)) {
     const std::string id = path.substr(deregister_path.size());
-    services_.erase(id);
-    remove_checks(id);
+    remove_service(id);
+    if (new_sidecars_.erase(id + sidecar_suffix) != 0) remove_service(id + sidecar_suffix);
+  } else if (path.starts_with(service_path) && services_.contains(path.substr(service_path.size()))) {
+    out.body = json::serialize(services_.at(path.substr(service_path.size())));
   } else if (path.starts_with(report_path)) {
     const auto found = checks_.find(path.substr(report_path.size()));
     if (found == checks_.end())
@@ -73,6 +84,35 @@ world::HttpAnswered Consul::answer(const world::CallHttp& call) {
     out.status = not_found;
   }
   return out;
+}
+
+json::value Consul::self() const {
+  json::object out{
+      {"Config",
+       {{"Datacenter", "dc1"}, {"NodeName", name_}, {"Server", false}, {"Version", acl_ ? "1.21.0" : "1.7.3"}}}};
+  if (!acl_) return out;
+  out["DebugConfig"] = json::object{{"ConnectEnabled", true}, {"GRPCPort", 8502}};
+  out["xDS"].emplace_object()["SupportedProxies"].emplace_object()["envoy"] = json::array{"1.33.2", "1.32.5"};
+  return out;
+}
+
+world::ProgramRan Consul::bootstrap(const world::RunProgram& program) const {
+  const auto flag = [&](const char* name) {
+    const auto found = std::ranges::find(program.argv, name);
+    return found == program.argv.end() ? "" : *std::next(found);
+  };
+  const std::string secret = program.env.contains("CONSUL_HTTP_TOKEN") ? program.env.at("CONSUL_HTTP_TOKEN") : "";
+  const bool is_allowed = !acl_ || secret == ConsulAcl::agent_token || acl_->find(secret) != nullptr;
+  if (!up_ || !is_allowed || !services_.contains(flag("-proxy-id")))
+    return {.token = program.token, .exit_code = 1, .errors = "failed fetch proxy config from local agent\n"};
+  return {.token = program.token,
+          .output = json::serialize(
+              json::object{{"id", flag("-proxy-id")}, {"grpc", flag("-grpc-addr")}, {"token", secret}})};
+}
+
+void Consul::remove_service(const std::string& id) {
+  services_.erase(id);
+  remove_checks(id);
 }
 
 void Consul::register_service(const json::object& asked) {
@@ -86,6 +126,8 @@ void Consul::register_service(const json::object& asked) {
                                {"TaggedAddresses", member(asked, "TaggedAddresses", json::object{})},
                                {"Weights", member(asked, "Weights", {{"Passing", 1}, {"Warning", 1}})},
                                {"EnableTagOverride", member(asked, "EnableTagOverride", false)}};
+  for (const char* const key : {"Kind", "Proxy", "Connect"})
+    if (asked.contains(key)) services_[id].as_object()[key] = asked.at(key);
   remove_checks(id);
   const json::value checks = member(asked, "Checks", json::array{});
   for (const json::value& check : checks.as_array()) {
@@ -97,7 +139,17 @@ void Consul::register_service(const json::object& asked) {
                                                           {"Status", member(one, "Status", "critical")},
                                                           {"Output", ""},
                                                           {"Target", member(one, "HTTP", member(one, "TCP", ""))}};
+    if (one.contains("AliasService")) checks_[one.at("CheckID").as_string()].as_object()["Status"] = "passing";
   }
+  const json::value connect = member(asked, "Connect", json::object{});
+  if (!connect.as_object().contains("SidecarService")) return;
+  json::object sidecar = connect.at("SidecarService").as_object();
+  sidecar["ID"] = id + sidecar_suffix;
+  sidecar["Name"] = std::string(asked.at("Name").as_string()) + sidecar_suffix;
+  sidecar["Kind"] = "connect-proxy";
+  for (const char* const key : {"Tags", "Meta"}) sidecar.emplace(key, asked.at(key));
+  new_sidecars_.insert(id + sidecar_suffix);
+  register_service(sidecar);
 }
 
 void Consul::run_checks(core::Instant now, const std::function<bool(const std::string&)>& passes) {
@@ -143,8 +195,9 @@ void run_all_checks(World& all) {
 
 world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
   if (call.method == "GET") run_all_checks(all);
-  world::HttpAnswered answer = read_catalog(all, host_and_target(call.url).second).value_or(world::HttpAnswered{});
-  if (answer.status == 0) answer = consul.answer(call);
+  // It judges the token, and knows no path of the catalog.
+  world::HttpAnswered answer = consul.answer(call);
+  if (answer.status == not_found) answer = read_catalog(all, host_and_target(call.url).second).value_or(answer);
   answer.token = call.token;
   if (call.method != "GET") run_all_checks(all);
   return answer;
@@ -173,6 +226,22 @@ void ask_consul(AgentLink& link, const world::CallHttp& call, core::Duration may
 }
 
 }  // namespace
+
+void run_consul(AgentLink& link, const world::RunProgram& program) {
+  const Consul* const consul = link.world().consul(link.node());
+  if (consul == nullptr)
+    return link.tell(world::ProgramRan{
+        .token = program.token, .error = "executable file not found in $PATH", .code = world::ErrorCode::not_found});
+  link.call({.service = Service("consul"),
+             .token = program.token,
+             .takes = link.program_time(),
+             .timeout = program.timeout,
+             .serve = [consul, program] { return consul->bootstrap(program); },
+             .fail =
+                 [token = program.token](const CallFailure& failure) {
+                   return world::ProgramRan{.token = token, .exit_code = 1, .errors = failure.text()};
+                 }});
+}
 
 bool call_consul(AgentLink& link, const world::CallHttp& call) {
   constexpr core::Duration longest_block{50'000'000'000};

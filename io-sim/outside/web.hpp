@@ -19,6 +19,9 @@ void connect_tcp(AgentLink& link, const core::world::ConnectTcp& call);
 bool call_consul(AgentLink& link, const core::world::CallHttp& call);
 bool call_vault(AgentLink& link, const core::world::CallHttp& call);
 
+/// The program `consul`, which asks the Consul of its machine.
+void run_consul(AgentLink& link, const core::world::RunProgram& program);
+
 /// For them: the call takes the usual time and meets the service's troubles.
 OutsideCall http_call(const AgentLink& link, std::optional<Service> service, const core::world::CallHttp& call,
                       std::function<core::world::HttpAnswered()> serve);

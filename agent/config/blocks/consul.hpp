@@ -7,8 +7,8 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
-#include <boost/json/value.hpp>
 
+#include "agent/config/blocks/vault.hpp"
 #include "core/base/time.hpp"
 
 namespace agent::config {
@@ -48,10 +48,10 @@ struct ConsulConfig {
   std::int32_t client_failures_before_critical = 0;
   std::vector<std::string> tags;
   bool allow_unauthenticated = true;
-  std::string service_auth_method;
-  std::string task_auth_method;
-  boost::json::value service_identity;
-  boost::json::value task_identity;
+  std::string service_auth_method = "nomad-workloads";
+  std::string task_auth_method = "nomad-workloads";
+  VaultIdentity service_identity;  // Nomad has the same keys for all three
+  VaultIdentity task_identity;
 };
 BOOST_DESCRIBE_STRUCT(ConsulConfig, (),
                       (name, address, grpc_address, timeout, token, auth, ssl, verify_ssl, share_ssl, ca_file,

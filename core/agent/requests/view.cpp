@@ -238,6 +238,8 @@ class Views::View final : public api::View {
   }
 
   const jobspec::VaultClusters& vaults() const override { return config_.vaults; }
+  const consul::Config* consul() const override { return config_.consul ? &config_.consul->agent : nullptr; }
+  const jobspec::ConsulIdentities& consul_identities() const override { return config_.consul_identities; }
   const api::AclSettings& acl() const override { return config_.acl; }
   std::optional<std::expected<api::Identity, std::string>> identity(const std::string& secret) const override {
     return views_.identities_.find(secret, now_);

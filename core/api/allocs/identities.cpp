@@ -1,5 +1,5 @@
-// The workload identities of a task, signed for the client that runs it. This is between clients and servers: Nomad has
-// an RPC for it. The client shows its node's identity, or its secret.
+// The workload identities of a task or a service, signed for the client that runs it. This is between clients and
+// servers: Nomad has an RPC for it. The client shows its node's identity, or its secret.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -28,6 +28,39 @@ const model::Task* task_named(const model::Allocation& alloc, const std::string&
       for (const model::Task& task : group.tasks)
         if (task.name == name) return &task;
   return nullptr;
+}
+
+struct OwnedService {
+  const model::Service* service = nullptr;
+  const model::Task* task = nullptr;  // null: it is the group's
+};
+
+OwnedService service_with_identity(const model::Allocation& alloc, const std::string& name) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr || name.empty()) return {};
+  const auto has_it = [&](const model::Service& service) { return service.identity && service.identity->name == name; };
+  if (const auto found = std::ranges::find_if(group->services, has_it); found != group->services.end())
+    return {&*found};
+  for (const model::Task& task : group->tasks)
+    if (const auto found = std::ranges::find_if(task.services, has_it); found != task.services.end())
+      return {&*found, &task};
+  return {};
+}
+
+std::string header_or_empty(const Request& request, const char* name) {
+  const auto found = request.headers.find(name);
+  return found != request.headers.end() ? found->second : "";
+}
+
+// Binding rules of Consul's read these. Only the client knows what references in the name of a service stand for.
+void add_claims_for_consul(const Call& call, const model::Allocation& alloc, const model::Task* task,
+                           const model::Service* service, json::object& claims) {
+  const auto& block = task != nullptr && task->consul ? task->consul : alloc.job->find_group(alloc.task_group)->consul;
+  if (block && !block->namespace_.empty()) claims["consul_namespace"] = block->namespace_;
+  if (service == nullptr) return;
+  claims.erase("nomad_task");
+  claims["nomad_service"] =
+      service->name.contains("${") ? header_or_empty(call.request, "x-nomad-service") : service->name;
 }
 
 // Tokens without an end are not renewed with others, which have one: the same comes again, as long as the root key is
@@ -78,10 +111,12 @@ Outcome task_identities(Call& call) {
   const bool is_its_client = node != nullptr && secret != call.request.headers.end() &&
                              keyring::is_shown_by(call.state(), *node, secret->second, call.now.wall);
   if (!is_its_client) return failure(403, "Permission denied");
-  const auto named = call.request.headers.find("x-nomad-task");
-  const std::string name = named != call.request.headers.end() ? named->second : "";
-  const model::Task* const task = task_named(*alloc, name);
-  if (task == nullptr) return failure(404, "task not found");
+  const OwnedService owned = service_with_identity(*alloc, header_or_empty(call.request, "x-nomad-service-identity"));
+  const model::Service* const service = owned.service;
+  const model::Task* const task =
+      service != nullptr ? owned.task : task_named(*alloc, header_or_empty(call.request, "x-nomad-task"));
+  if (task == nullptr && service == nullptr) return failure(404, "task not found");
+  const std::string name = task != nullptr ? task->name : "";
   const auto root = keyring::active_key(call.state());
   if (root == nullptr) return first_root_key(call);
   const Instant patience = call.first_asked + until_rsa_is_there;
@@ -97,12 +132,17 @@ Outcome task_identities(Call& call) {
     const WallTime begins = ends ? call.now.wall : WallTime{alloc->create_time};
     json::object extra =
         keyring::extra_claims(call.state(), *alloc, *alloc->job, name, identity, claims_for_vault(call.view, identity));
-    const json::object claims =
-        keyring::claims_of(*alloc, *alloc->job, name, identity, issuer, token_id, begins, std::move(extra));
+    json::object claims = keyring::claims_of(*alloc, *alloc->job, service != nullptr ? service->name : name, identity,
+                                             issuer, token_id, begins, std::move(extra));
+    if (identity.name.starts_with("consul")) add_claims_for_consul(call, *alloc, task, service, claims);
     tokens[identity.name.empty() ? "default" : identity.name] = keyring::sign_claims(call.state(), claims);
   };
-  add(task->identity.value_or(model::WorkloadIdentity{}));
-  for (const model::WorkloadIdentity& identity : task->identities) add(identity);
+  if (service != nullptr) {
+    add(*service->identity);
+  } else {
+    add(task->identity.value_or(model::WorkloadIdentity{}));
+    for (const model::WorkloadIdentity& identity : task->identities) add(identity);
+  }
   return json_answer(call, json::object{{"Tokens", std::move(tokens)}, {"RenewAfter", (shortest / 2).count()}});
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/api/jobs/gateway_entries.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
 #include "core/api/routes.hpp"
@@ -133,6 +134,7 @@ Outcome job_revert(Call& call) {
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
   if (!volumes::may_use_volumes(call, **wanted)) return permission_denied();
+  if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);
   model::Job job = **wanted;
   job.version_tag.reset();
   job.stable = false;  // until a deployment of it has gone well

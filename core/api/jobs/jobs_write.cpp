@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/monotonic_resource.hpp>
 
+#include "core/api/jobs/gateway_entries.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
@@ -18,6 +19,8 @@
 #include "core/api/shapes.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/describe/json.hpp"
+#include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/connect.hpp"
 #include "core/model/consul_wish.hpp"
 #include "core/server/dry_run.hpp"
 #include "core/server/launches.hpp"
@@ -106,8 +109,11 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   const auto in = call.view.state() != nullptr ? call.state().find_namespace(job->namespace_) : nullptr;
   if (in != nullptr) take_default_pool(*in, *job);
   if (job->priority == 0) job->priority = call.view.job_limits().default_priority;
-  complete_job(*job);
+  jobspec::canonicalize(*job, job->region, job->namespace_);
+  jobspec::add_proxies(*job);
+  jobspec::add_consul_identities(*job, call.view.consul_identities());
   jobspec::add_vault_identities(*job, call.view.vaults());
+  jobspec::add_implied_constraints(*job);
   return std::move(*job);
 }
 
@@ -280,6 +286,9 @@ Outcome job_register(Call& call) {
   const auto stored = call.state().job(job.namespace_, job.id);
   if (stored != nullptr && stored->type != job.type)
     return failure(500, fmt::format("cannot update job from type \"{}\" to \"{}\"", stored->type, job.type));
+  // A registration that the state is going to refuse must not change Consul.
+  if (!enforced->has_value() || **enforced == (stored != nullptr ? stored->job_modify_index : 0))
+    if (auto writing = write_gateway_entries(call, job)) return std::move(*writing);
   // What is preserved is the stored job's only for as long as nobody registers another. And a job that is new may be
   // registered meanwhile with another type, which this one must then not replace.
   const bool rests_on_stored = preserved->counts || preserved->resources;

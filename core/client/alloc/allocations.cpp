@@ -283,7 +283,7 @@ void Allocations::on(Turn& turn, const drivers::NotStarted& refused) {
 }
 
 void Allocations::on(Turn& turn, const world::TaskSocketFailed& failed) {
-  turn.log(world::LogLevel::warn, "a task has no socket to the API",
+  turn.log(world::LogLevel::warn, "cannot open a socket for a task",
            {{"alloc_id", failed.key.alloc_id}, {"task", failed.key.task}, {"error", failed.error}});
 }
 

@@ -187,6 +187,8 @@ void AllocNetwork::added(Turn& turn, const world::ProgramRan& ran) {
   if (!result) return failed(turn, std::move(result.error()));
   attachment_.result = std::move(*result);
   ++plugin_;
+  if (plugin_ == network_.plugins.size() && !plan_.name_server.empty())
+    attachment_.result = with_name_server(attachment_.result, plan_.name_server);
   if (plugin_ == network_.plugins.size())
     if (const auto status = cni_status(attachment_.result); !status) return failed(turn, status.error());
   add_next(turn);

@@ -36,7 +36,8 @@ class AllocNetwork {
     std::string subnet_ipv6;
     boost::json::array port_mappings;
     std::map<std::string, std::string> args;
-    bool is_held = false;  // the namespace is that of a driver's process (Driver::hold_network)
+    bool is_held = false;     // the namespace is that of a driver's process (Driver::hold_network)
+    std::string name_server;  // in place of those that the plugins name; empty: theirs
   };
   /// It is wanted. Does nothing when it is there, or on its way.
   void make(Turn& turn, const Plan& plan);

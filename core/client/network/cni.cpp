@@ -10,6 +10,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/client/network/transparent_proxy.hpp"
+
 namespace core::client {
 namespace {
 
@@ -60,7 +62,12 @@ std::vector<std::string> texts_of(const json::object& object, std::string_view k
 }
 
 // "IgnoreUnknown=true;IP=10.0.0.7"
-std::string joined(std::map<std::string, std::string> args) {
+std::string joined(std::map<std::string, std::string> args, const std::string& network_namespace) {
+  if (const auto own = args.find(consul_cni_argument); own != args.end())
+    if (auto settings = parse_object(own->second)) {
+      (*settings)["NetNS"] = network_namespace;
+      own->second = json::serialize(*settings);
+    }
   args.try_emplace("IgnoreUnknown", "true");  // each plugin gets those that are meant for others, too
   std::string out;
   for (const auto& [name, value] : args) out += fmt::format("{}{}={}", out.empty() ? "" : ";", name, value);
@@ -196,7 +203,7 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
                   {"CNI_CONTAINERID", attachment.alloc_id},
                   {"CNI_NETNS", attachment.network_namespace},
                   {"CNI_IFNAME", interface_name},
-                  {"CNI_ARGS", joined(attachment.args)},
+                  {"CNI_ARGS", joined(attachment.args, attachment.network_namespace)},
                   {"CNI_PATH", search_path}},
           .input = input(command, network, plugin, attachment),
           .inside = {},
@@ -220,6 +227,13 @@ std::expected<std::string, std::string> cni_answer(CniCommand command, const std
   if (!said) return failed(ran.errors.empty() ? fmt::format("exit status {}", ran.exit_code) : ran.errors);
   const std::string details = text_of(*said, "details");
   return failed(text_of(*said, "msg") + (details.empty() ? "" : "; " + details));
+}
+
+std::string with_name_server(std::string_view result, const std::string& address) {
+  json::object out = parse_object(result).value_or(json::object{});
+  json::value& dns = out["dns"];
+  (dns.is_object() ? dns.get_object() : dns.emplace_object())["nameservers"].emplace_array().emplace_back(address);
+  return json::serialize(out);
 }
 
 // The first interface within the namespace that has an address, by name; where there is none, the first of all.

@@ -54,6 +54,8 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
 std::expected<std::string, std::string> cni_answer(CniCommand command, const std::string& type,
                                                    const world::ProgramRan& ran);
 
+/// The result of a plugin, with this name server in place of those that it names.
+std::string with_name_server(std::string_view result, const std::string& address);
 /// Where an allocation is reached, by the result of the last plugin.
 std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_view result);
 

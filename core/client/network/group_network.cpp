@@ -4,6 +4,7 @@
 
 #include "core/client/network/cni_host.hpp"
 #include "core/client/network/names.hpp"
+#include "core/client/network/transparent_proxy.hpp"
 #include "core/client/node/drivers.hpp"
 
 namespace core::client {
@@ -59,10 +60,14 @@ void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
 
 const model::NetworkResource* GroupNetwork::wanted() const { return own_network(*placement_.group); }
 
-bool GroupNetwork::waits_for_plugins() const { return wanted() != nullptr && !facilities_.cni.judged(); }
+bool GroupNetwork::waits_for_plugins() const {
+  if (wanted() == nullptr) return false;
+  const bool is_up = network_ && network_->is_up();
+  return !facilities_.cni.judged() || (!is_up && waits_for_consul_dns(*placement_.group, facilities_.node.get()));
+}
 
 std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
-  const bool makes = demand == Demand::make && wanted() != nullptr && facilities_.cni.judged();
+  const bool makes = demand == Demand::make && wanted() != nullptr && !waits_for_plugins();
   if (!network_ && makes && facilities_.cni.offers(wanted()->mode)) create(std::nullopt);
   if (!network_) return std::nullopt;
   advance_check(turn);
@@ -113,7 +118,9 @@ AllocNetwork::Plan GroupNetwork::plan_for(std::string config) const {
 std::optional<std::string> GroupNetwork::make(Turn& turn) {
   const auto config = facilities_.cni.network(wanted()->mode);
   if (!config) return "no CNI network config found for \"" + wanted()->mode + '"';
-  network_->make(turn, plan_for(*config));
+  AllocNetwork::Plan plan = plan_for(*config);
+  add_transparent_proxy(place_of(facilities_, placement_, placement_.group->tasks.front()), plan);
+  network_->make(turn, plan);
   return std::nullopt;
 }
 

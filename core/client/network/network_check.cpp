@@ -3,6 +3,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/client/network/cni_host.hpp"
+#include "core/client/network/transparent_proxy.hpp"
 
 namespace core::client {
 namespace {
@@ -28,6 +29,8 @@ NetworkCheck::NetworkCheck(Turn& turn, Calls& calls, const CniHost& cni, CniNetw
 
 void NetworkCheck::ask(Turn& turn, std::size_t plugin) {
   if (plugin == network_.plugins.size()) return;
+  // Some releases of it answer each CHECK with an error.
+  if (network_.type(plugin) == consul_cni_plugin) return ask(turn, plugin + 1);
   const std::string file = cni_.plugin(network_.type(plugin));
   if (file.empty()) return;
   world::RunProgram program = cni_call(CniCommand::check, network_, plugin, attachment_, file, cni_.search_path());

@@ -14,10 +14,12 @@ namespace {
 
 const std::map<std::string, std::string>& default_meta() {
   static const std::map<std::string, std::string> meta{
-      {"connect.sidecar_image", "envoyproxy/envoy:v${NOMAD_envoy_version}"},
-      {"connect.gateway_image", "envoyproxy/envoy:v${NOMAD_envoy_version}"},
+      {"connect.sidecar_image", "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}"},
+      {"connect.gateway_image", "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}"},
       {"connect.log_level", "info"},
-      {"connect.proxy_concurrency", "1"}};
+      {"connect.proxy_concurrency", "1"},
+      {"connect.transparent_proxy.default_uid", "101"},
+      {"connect.transparent_proxy.default_outbound_port", "15001"}};
   return meta;
 }
 

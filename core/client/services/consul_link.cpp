@@ -53,6 +53,7 @@ void ConsulLink::answered(Turn& turn, const world::HttpAnswered& answer) {
   consul::Consul::News news;
   const bool was_there = consul_->is_there();
   request(turn, [&](world::Effects& effects) { news = consul_->handle(turn.now, answer, effects); });
+  if (news.attributes) news.attributes->emplace(model::proxies_attribute, "true");
   if (news.attributes) node_.change(turn, [&](model::Node& node) { set_consul(node, *news.attributes); });
   for (world::TaskKey& task : news.heard) turn.tell(TaskDataChanged{std::move(task)});
   has_answered_ = has_answered_ || consul_->is_there();

@@ -10,6 +10,7 @@
 #include "core/base/function_ref.hpp"
 #include "core/client/calls.hpp"
 #include "core/client/node/local_node.hpp"
+#include "core/client/services/consul_tokens.hpp"
 #include "core/consul/consul.hpp"
 
 namespace core::client {
@@ -29,7 +30,9 @@ class ConsulLink {
   /// Sends the requests that `make` appends to its argument. Only where get() is not null.
   void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);
   /// Consul is there, and has yet to be told of a change.
-  bool is_behind() const { return consul_ && consul_->is_behind(); }
+  bool is_behind() const { return consul_ && (consul_->is_behind() || (consul_->is_there() && tokens_.has_logouts)); }
+  ConsulTokens& tokens() { return tokens_; }
+  const ConsulTokens& tokens() const { return tokens_; }
 
  private:
   void answered(Turn& turn, const world::HttpAnswered& answer);
@@ -39,6 +42,7 @@ class ConsulLink {
   Calls::Owner calls_;
   std::map<world::WorkToken, parts::Ticket> tickets_;  // of open requests, by their own numbers
   std::unique_ptr<consul::Consul> consul_;
+  ConsulTokens tokens_;
   bool has_answered_ = false;
 };
 

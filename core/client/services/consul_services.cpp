@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/client/services/check_address.hpp"
+#include "core/client/services/consul_proxies.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/consul/registry.hpp"
 
@@ -63,14 +64,18 @@ void add_script(const Offering& at, const model::ServiceCheck& check, const cons
   at.out.scripts.push_back(std::move(script));
 }
 
+// Earlier releases stored jobs with exposed checks, and gave them no sidecar.
+bool asks_missing_proxy(const Offering& at, const model::ServiceCheck& check) {
+  return check.expose && std::ranges::none_of(at.place.group.tasks, model::is_proxy);
+}
+
 WatchedCheck watched_of(const Offering& at, const model::ServiceCheck& check, std::string id) {
   return {.id = std::move(id),
           .name = check.name,
           .service = at.registration.name,
           .owner = at.task,
           .subject = at.task.empty() ? task_of(at, check) : at.task,
-          // An exposed check asks Connect's proxy, which is never started.
-          .on_update = check.expose ? "ignore" : check.on_update,
+          .on_update = asks_missing_proxy(at, check) ? "ignore" : check.on_update,
           .interval = check.interval,
           .restart = check.check_restart,
           .is_in_consul = true,
@@ -78,7 +83,7 @@ WatchedCheck watched_of(const Offering& at, const model::ServiceCheck& check, st
 }
 
 void leave_out(const Offering& at, const model::ServiceCheck& check) {
-  if (check.expose) return;
+  if (asks_missing_proxy(at, check)) return;
   at.out.checks.push_back({watched_of(at, check, fmt::format("{} {}", at.registration.id, check.name))});
 }
 
@@ -134,6 +139,17 @@ void add_check(const Offering& at, const model::ServiceCheck& check) {
   at.registration.checks.push_back(std::move(made));
 }
 
+// The sidecar's other check repeats those of the service, which count by their own `on_update`.
+void watch_sidecar(const Offering& at, const consul::Check& listens) {
+  model::ServiceCheck check;
+  check.name = listens.name;
+  check.interval = listens.interval;
+  check.on_update = "require_healthy";
+  WatchedCheck watched = watched_of(at, check, listens.id);
+  watched.service += consul::sidecar_suffix;
+  at.out.checks.push_back({std::move(watched), direct_check(listens)});
+}
+
 std::map<std::string, std::string> meta_of(const model::Service& service, bool canary, const std::string& mark) {
   std::map<std::string, std::string> out = canary && !service.canary_meta.empty() ? service.canary_meta : service.meta;
   out["external-source"] = "nomad";
@@ -156,6 +172,10 @@ consul::Address tagged_address(const std::string& text, std::int32_t port) {
 
 }  // namespace
 
+std::string consul_service_id(const std::string& alloc_id, std::string_view workload, const model::Service& service) {
+  return fmt::format("_nomad-task-{}-{}-{}-{}", alloc_id, workload, service.name, service.port_label);
+}
+
 void add_consul_services(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
                          const std::string& mark, ConsulOffer& out) {
   const auto is_ours = [](const model::Service& service) { return service.provider != "nomad"; };
@@ -165,15 +185,17 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
   for (const model::Service& written : services) {
     if (!is_ours(written)) continue;
     const model::Service service = interpolated(env, written);
-    const std::string& port = service.port_label;
     consul::Registration made;
     made.name = service.name;
-    made.id = fmt::format("_nomad-task-{}-{}-{}-{}", place.alloc.id, workload, made.name, port);
+    made.id = consul_service_id(place.alloc.id, workload, service);
     const Offering offering{place, place.task.name, service, made, out};
-    const auto where = service_address(place, service.address, service.address_mode, port);
-    if (!where) {
-      out.errors.push_back(fmt::format("service \"{}\": {}", made.name, where.error()));
+    const auto give_up = [&](const std::string& why) {
+      out.errors.push_back(fmt::format("service \"{}\": {}", made.name, why));
       for (const model::ServiceCheck& check : service.checks) leave_out(offering, check);
+    };
+    const auto where = service_address(place, service.address, service.address_mode, service.port_label);
+    if (!where) {
+      give_up(where.error());
       continue;
     }
     made.address = where->host;
@@ -187,9 +209,14 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
       made.weight_warning = service.weights->warning;
     }
     made.enable_tag_override = service.enable_tag_override;
-    const auto* const connect = service.connect.if_object();
-    const auto* const native = connect == nullptr ? nullptr : connect->if_contains("Native");
-    made.speaks_connect = native != nullptr && *native == boost::json::value(true);
+    made.kind = service.kind;
+    const auto listens = add_connect(place, env, written, made);
+    if (!listens) {
+      give_up(listens.error());
+      continue;
+    }
+    if (*listens) watch_sidecar(offering, **listens);
+    if (model::logs_in(written)) out.logins.emplace(made.id, login_key(place.alloc.id, written));
     for (const model::ServiceCheck& check : service.checks) add_check(offering, check);
     out.services.push_back(std::move(made));
   }

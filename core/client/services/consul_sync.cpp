@@ -57,6 +57,7 @@ void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
       return task != runner->tasks().all().end() && !is_up(task->second);
     });
   }
+  add_tokens(offered);
   if (agent != nullptr) agent->want(turn.now, alloc_id, std::move(offered.services));
   scripts_.set(turn.now, alloc_id, std::move(offered.scripts));
   if (offered.checks.empty())
@@ -69,6 +70,17 @@ void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
   else if (std::exchange(errors_[alloc_id], why) != why)
     turn.log(world::LogLevel::error, "services cannot be registered with Consul",
              {{"alloc_id", alloc_id}, {"error", why}});
+}
+
+void ConsulSync::add_tokens(ConsulOffer& offered) const {
+  const auto secret_of = [&](const std::string& id) {
+    return offered.logins.contains(id) ? link_.tokens().get(offered.logins.at(id)).secret : "";
+  };
+  for (consul::Registration& service : offered.services) {
+    service.secret = secret_of(service.id);
+    service.waits_for_token = service.secret.empty() && offered.logins.contains(service.id);
+  }
+  for (ScriptChecks::Script& script : offered.scripts) script.secret = secret_of(script.service_id);
 }
 
 void ConsulSync::run_script(Turn& turn, world::RunProgram program) {

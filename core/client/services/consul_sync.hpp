@@ -36,6 +36,7 @@ class ConsulSync {
 
  private:
   void offer(Turn& turn, const std::string& alloc_id);
+  void add_tokens(ConsulOffer& offered) const;
   void run_script(Turn& turn, world::RunProgram program);
   void script_ran(Turn& turn, const world::ProgramRan& ran);
 

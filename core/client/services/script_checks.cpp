@@ -69,7 +69,8 @@ void ScriptChecks::report(const std::string& check_id, consul::Connection& conne
                              : one.status == CheckStatus::warning ? "warning"
                                                                   : "critical";
   connection.put("/v1/agent/check/update/" + consul::escaped(check_id),
-                 boost::json::serialize(boost::json::object{{"Status", status}, {"Output", one.output}}), effects);
+                 boost::json::serialize(boost::json::object{{"Status", status}, {"Output", one.output}}), effects,
+                 one.script.secret);
 }
 
 CheckStatus ScriptChecks::status_of(const std::string& check_id) const {

@@ -22,6 +22,7 @@ class ScriptChecks {
     std::string service_id;
     world::RunProgram program;  // without its number
     Duration interval{};
+    std::string secret{};  // the ACL token of its service; empty: the agent's
   };
   /// These are the scripts of an allocation from now on; what is known of them stays known.
   void set(Now now, const std::string& alloc_id, std::vector<Script> scripts);

@@ -203,6 +203,7 @@ void Task::with_steps(Turn& turn, Work work) {
                  .news = news,
                  .catalogue = facilities_.catalogue,
                  .consul = consul_agent == nullptr ? nullptr : &consul_agent->questions(),
+                 .consul_tokens = facilities_.consul.tokens(),
                  .volumes = facilities_.volumes,
                  .counts = facilities_.step_counts,
                  .is_running = is_running()};

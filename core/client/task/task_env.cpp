@@ -10,6 +10,8 @@
 
 #include <fmt/format.h>
 
+#include "core/client/task/connect_env.hpp"
+
 namespace core::client {
 namespace {
 
@@ -96,6 +98,8 @@ TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? Added
                   {"node.class", node.node_class},      {"node.pool", node.node_pool}};
   for (const auto& [key, value] : node.attributes) node_values_.emplace("attr." + key, value);
   for (const auto& [key, value] : node.meta) node_values_.emplace("meta." + key, value);
+  add_envoy_version(added_.provided, node_values_);
+  add_upstream_variables(place.group, variables_);
   add_place(place);
   add_folders(place);
   add_limits(place);

@@ -1,4 +1,4 @@
-// Takes connections at the Unix socket of a task. HttpServer's own.
+// Takes connections at the Unix socket of a task.
 #pragma once
 
 #include <functional>

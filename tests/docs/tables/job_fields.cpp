@@ -50,9 +50,9 @@ std::string written(const Type& type, const Field& field) {
 }
 
 bool is_used(const Type& type, const Field& field) {
-  const auto rows = core::jobspec::used_fields();
-  const auto row = std::ranges::find(rows, type.name, &core::jobspec::UsedFields::type);
-  return row != rows.end() && fmt::format(" {} ", row->fields).contains(fmt::format(" {} ", field.name));
+  return std::ranges::any_of(core::jobspec::used_fields(), [&](const core::jobspec::UsedFields& row) {
+    return row.type == type.name && fmt::format(" {} ", row.fields).contains(fmt::format(" {} ", field.name));
+  });
 }
 
 // The struct that a field holds, one or many.

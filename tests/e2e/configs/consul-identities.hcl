@@ -1,5 +1,4 @@
 # shows Consul/Address = "10.7.0.2:8500"
-# warns consul.grpc_address consul.service_identity consul.task_identity
 data_dir = "/srv/nomad"
 
 server {

@@ -30,6 +30,8 @@
 
 namespace core::client {
 
+class ConsulTokens;
+
 struct StepDone {};
 struct StepFailed {
   model::TaskEvent event;
@@ -105,6 +107,7 @@ struct StepTurn {
   std::vector<StepNews>& news;
   Catalogue& catalogue;
   consul::Questions* consul;  // null: there is no Consul
+  const ConsulTokens& consul_tokens;
   Volumes& volumes;
   StepCounts& counts;
   /// The task has started, and has not been seen to end since.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "core/client/task/steps/consul_token.hpp"
 #include "core/template/consul_records.hpp"
 #include "core/template/text.hpp"
 
@@ -141,12 +142,15 @@ class ConsulSource final : public TemplateSource {
     return wanted.kind == templates::Dependency::Kind::consul && turn.consul != nullptr;
   }
 
-  std::expected<Query, std::string> open(StepTurn&, const templates::Dependency& wanted) override {
+  std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) override {
     const auto* const function = std::ranges::find(consul_functions, wanted.function, &ConsulFunction::name);
     check(function != std::end(consul_functions), "each of Consul's template functions has a row");
     const auto argument = argument_of(*function, wanted);
     if (!argument) return std::unexpected(argument.error());
-    Query out{consul_question(*function, *argument),
+    // The agent's token reads for a task that has none. Consul tells its own name only to that one.
+    const auto own = turn.prepared.credentials.find(consul_credential);
+    const bool has_own = own != turn.prepared.credentials.end() && function->name != "nodeName";
+    Query out{consul::Questions::with_token(consul_question(*function, *argument), has_own ? own->second.token : ""),
               [function, asked = *argument](const json::value& got) { return function->value_of(got, asked); },
               function->name == "key"};
     if (function->name.starts_with("key")) out.is_same = has_same_value;

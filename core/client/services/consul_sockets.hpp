@@ -1,0 +1,40 @@
+// The sockets in `alloc/tmp` by which Connect's tasks in a network of their own reach the host's Consul: its gRPC port
+// for proxies, its HTTP API for native services. They are there from when the allocation has its folder until it ends.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "core/client/alloc/allocations.hpp"
+
+namespace core::client {
+
+/// Within the allocation's folder.
+inline constexpr const char* consul_grpc_socket = "alloc/tmp/consul_grpc.sock";
+inline constexpr const char* consul_http_socket = "alloc/tmp/consul_http.sock";
+
+/// As seen from the host. Empty: it is not configured, and Consul has not reported its port yet.
+std::string consul_grpc_address(const consul::Config& config, const model::Node& node);
+
+class ConsulSockets {
+ public:
+  ConsulSockets(const Config& config, const LocalNode& node, const Allocations& allocs)
+      : config_(config), node_(node), allocs_(allocs) {}
+
+  void on(Turn& turn, const AllocChanged& changed) { follow(turn, changed.alloc_id); }
+  void on(Turn& turn, const AllocRemoved& removed) { follow(turn, removed.alloc_id); }
+  void on(Turn& turn, const NodeChanged&);
+
+ private:
+  using Sockets = std::map<std::string, world::OpenRelaySocket>;  // by path
+
+  Sockets wanted_by(const std::string& alloc_id) const;
+  void follow(Turn& turn, const std::string& alloc_id);
+
+  const Config& config_;
+  const LocalNode& node_;
+  const Allocations& allocs_;
+  std::map<std::string, Sockets> open_;  // by allocation
+};
+
+}  // namespace core::client

@@ -1,0 +1,101 @@
+#include "core/client/task/steps/envoy_command.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/client/network/names.hpp"
+#include "core/client/services/consul_services.hpp"
+#include "core/client/services/consul_sockets.hpp"
+#include "core/client/task/connect_env.hpp"
+#include "core/client/task/interpolation.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration bootstrap_program_timeout = 30s;
+constexpr std::uint64_t largest_bootstrap = 512 * 1024;  // `secrets` holds 1 MiB
+
+// Proxies of one group share its namespace. On the host's network the service's port keeps them apart.
+std::string envoy_address(const TaskPlace& place, const model::Service& service, const char* ip,
+                          std::int64_t first_port) {
+  std::int64_t port = first_port + (&place.task - place.group.tasks.data());
+  const auto& ports = place.alloc.allocated_resources.shared.ports;
+  const auto own = std::ranges::find(ports, service.port_label, &model::AllocatedPort::label);
+  if (own_network(place.group) == nullptr && own != ports.end()) port = own->value;
+  return fmt::format("{}:{}", ip, port);
+}
+std::string envoy_admin_address(const TaskPlace& place, const model::Service& service) {
+  return envoy_address(place, service, "127.0.0.2", 19000);
+}
+std::string envoy_ready_address(const TaskPlace& place, const model::Service& service) {
+  return envoy_address(place, service, "127.0.0.1", 19100);
+}
+
+// The socket's path is relative to the task's working folder, which is `/` in a container.
+std::string grpc_address_for(const TaskPlace& place, const TaskEnv& env, const consul::Config& consul) {
+  // A task that sees the host has the agent's own variable, too, which means the host's network.
+  const auto own = env.variables().find("CONSUL_GRPC_ADDR");
+  const bool is_of_job =
+      place.task.env.contains("CONSUL_GRPC_ADDR") || env.added().overriding.contains("CONSUL_GRPC_ADDR");
+  if (is_of_job && own != env.variables().end() && !own->second.empty()) return own->second;
+  if (own_network(place.group) != nullptr) return std::string("unix://") + consul_grpc_socket;
+  return consul_grpc_address(consul, place.node);
+}
+
+}  // namespace
+
+std::string proxy_service_id(const TaskPlace& place, const model::Service& service) {
+  const std::string id = consul_service_id(place.alloc.id, "group-" + place.group.name,
+                                           interpolated(TaskEnv(group_place(place)), service));
+  return model::role_of(place.task) == model::sidecar_role ? id + std::string(consul::sidecar_suffix) : id;
+}
+
+Variables envoy_variables(const TaskPlace& place, const model::Service& service) {
+  const std::string name = name_for_shells(service.name);
+  return {{"NOMAD_ENVOY_ADMIN_ADDR_" + name, envoy_admin_address(place, service)},
+          {"NOMAD_ENVOY_READY_ADDR_" + name, envoy_ready_address(place, service)}};
+}
+
+world::RunProgram envoy_command(const TaskPlace& place, const TaskEnv& env, const model::Service& service,
+                                const consul::Config& consul) {
+  world::RunProgram out{.timeout = bootstrap_program_timeout, .output_limit = largest_bootstrap};
+  out.argv = {"consul",
+              "connect",
+              "envoy",
+              "-grpc-addr",
+              grpc_address_for(place, env, consul),
+              "-http-addr",
+              consul::http_address(consul),
+              "-admin-bind",
+              envoy_admin_address(place, service),
+              "-address",
+              envoy_ready_address(place, service),
+              "-proxy-id",
+              proxy_service_id(place, service),
+              "-bootstrap"};
+  const auto add_flag = [&](const char* flag, std::string_view value) {
+    if (!value.empty()) out.argv.insert(out.argv.end(), {flag, std::string(value)});
+  };
+  const std::string_view role = model::role_of(place.task);
+  add_flag("-gateway", role == model::sidecar_role ? "" : role.substr(role.find('-') + 1));
+  add_flag("-grpc-ca-file", consul.grpc_ca_file);
+  add_flag("-ca-file", consul.tls.ca_file);
+  add_flag("-ca-path", consul.tls.ca_path);
+  add_flag("-client-cert", consul.tls.cert_file);
+  add_flag("-client-key", consul.tls.key_file);
+  add_flag("-tls-server-name", consul.tls.server_name);
+  add_flag("-namespace", consul.name_space);
+  // Templates of Consul's own bootstrap settings may name these. They are the group's: the task's `env` block does not
+  // reach a program of the host.
+  const TaskEnv of_group(group_place(place));
+  for (const char* const name : {"NOMAD_ALLOC_ID", "NOMAD_SHORT_ALLOC_ID", "NOMAD_ALLOC_NAME", "NOMAD_GROUP_NAME",
+                                 "NOMAD_JOB_NAME", "NOMAD_JOB_ID", "NOMAD_NAMESPACE", "NOMAD_REGION"})
+    out.env[name] = of_group.variables().at(name);
+  if (place.host_env != nullptr && place.host_env->contains("PATH")) out.env["PATH"] = place.host_env->at("PATH");
+  if (consul::speaks_tls(consul)) out.env["CONSUL_HTTP_SSL"] = "true";
+  if (consul.tls.skip_verify) out.env["CONSUL_HTTP_SSL_VERIFY"] = "false";
+  return out;
+}
+
+}  // namespace core::client

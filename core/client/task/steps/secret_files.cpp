@@ -1,0 +1,24 @@
+#include "core/client/task/steps/secret_files.hpp"
+
+namespace core::client {
+
+void write_secret_files(StepTurn& turn, StepCalls& calls, std::vector<SecretFile> files,
+                        const std::function<void(StepTurn&, const std::string& error)>& then) {
+  if (files.empty()) return then(turn, "");
+  SecretFile file = std::move(files.back());
+  files.pop_back();
+  // Nobody here knows which user an image runs as.
+  const std::uint32_t mode = turn.abilities.files == drivers::Files::image ? 0644 : 0600;
+  calls.send<world::TaskFileWritten>(
+      turn,
+      world::WriteTaskFile{.key = turn.key(),
+                           .path = turn.place.task.name + "/secrets/" + file.name,
+                           .bytes = std::move(file.bytes),
+                           .mode = mode},
+      "the disk to write secrets/" + file.name,
+      [&calls, rest = std::move(files), then](StepTurn& next, const world::TaskFileWritten& written) {
+        written.error.empty() ? write_secret_files(next, calls, rest, then) : then(next, written.error);
+      });
+}
+
+}  // namespace core::client
