@@ -1,6 +1,8 @@
 #include "simulator/checkers/check_verdicts.hpp"
 
 #include <algorithm>
+#include <deque>
+#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,13 +12,31 @@ namespace {
 
 struct HealthTerms {
   core::Duration min_healthy_time{};
-  std::vector<JobCheck> checks{};  // that count
+  std::vector<JobCheck> checks{};                                        // that count
+  std::shared_ptr<std::deque<core::model::ServiceCheck>> of_sidecars{};  // among them, and in no job file
 };
+
+void add_sidecar_checks(const core::model::TaskGroup& group, HealthTerms& terms) {
+  for (const core::model::Service& service : group.services) {
+    const auto port = sidecar_port(group, service);
+    if (!port || service.connect.at("SidecarService").at("DisableDefaultTCPCheck") == true) continue;
+    if (!terms.of_sidecars) terms.of_sidecars = std::make_shared<std::deque<core::model::ServiceCheck>>();
+    core::model::ServiceCheck& check = terms.of_sidecars->emplace_back();
+    check.name = "of the sidecar";
+    check.type = "tcp";
+    check.port_label = *port;
+    check.interval = std::chrono::seconds(10);
+    terms.checks.push_back({service, check, ""});
+  }
+}
 
 std::optional<HealthTerms> health_terms_of(const AllocSight& sight) {
   const auto terms = [&](const auto& block) {
-    return HealthTerms{block.min_healthy_time,
-                       block.health_check == "checks" ? checks_in(sight.group) : std::vector<JobCheck>{}};
+    HealthTerms out{block.min_healthy_time};
+    if (block.health_check != "checks") return out;
+    out.checks = checks_in(sight.group);
+    add_sidecar_checks(sight.group, out);
+    return out;
   };
   if (sight.alloc.job->type != "service" && sight.alloc.job->type != "system") return std::nullopt;
   if (sight.alloc.deployment_id.empty())

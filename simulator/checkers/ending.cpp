@@ -9,6 +9,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/checkers/leftovers.hpp"
 #include "simulator/checkers/room.hpp"
+#include "simulator/checkers/service_facts.hpp"
 #include "simulator/workload/own_jobs.hpp"
 
 namespace simulator::checkers {
@@ -221,6 +222,9 @@ class Ending {
         for (const model::Service& service : services)
           if ((service.provider == "nomad") == of_nomad)
             (must ? offers.must : offers.may).emplace(alloc->id, service.name);
+        for (const model::Service& service : services)
+          if (!of_nomad && sidecar_port(*group, service))
+            (must ? offers.must : offers.may).emplace(alloc->id, service.name + "-sidecar-proxy");
       };
       for (const model::Task& task : group->tasks)
         if (const auto found = processes.find({alloc->id, task.name}); found != processes.end() && !found->second.ended)

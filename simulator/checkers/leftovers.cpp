@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/checkers/mesh.hpp"
+
 namespace simulator::checkers {
 namespace {
 
@@ -39,6 +41,8 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
       if (has_ended(container.launch.key.alloc_id) &&
           (container.runs() || !keeps_ended_containers(*cluster.plan(node).config, container.launch.driver)))
         say(fmt::format("the container {}, and its allocation has ended", container.name));
+
+  for (const std::string& what : mesh_leftovers(cluster, node, state)) say(what);
 
   bool is_any_published = false;
   for (const std::string& path : host.volume_mounts()) {

@@ -77,11 +77,15 @@ std::optional<std::string> fault_of(const AllocSight& sight, const core::model::
   const bool has_plain_address = service.address_mode == "auto" || service.address_mode == "host";
   if (service.provider == "nomad" || service.name.contains("${") || service.port_label.contains("${"))
     return std::nullopt;
-  const boost::json::value* const entry = sight.consul->services().if_contains(
-      fmt::format("_nomad-task-{}-{}-{}-{}", sight.alloc.id, workload, service.name, service.port_label));
+  const std::string id =
+      fmt::format("_nomad-task-{}-{}-{}-{}", sight.alloc.id, workload, service.name, service.port_label);
+  const boost::json::value* const entry = sight.consul->services().if_contains(id);
+  const bool lists_sidecar = sight.consul->services().contains(id + "-sidecar-proxy");
   if (listing == Listing::unwanted && entry != nullptr) return "is still listed";
+  if (listing == Listing::unwanted && lists_sidecar) return "still has a sidecar";
   if (listing != Listing::wanted || !has_plain_address || may_be_ending(sight)) return std::nullopt;
   if (entry == nullptr) return "is not listed";
+  if (!lists_sidecar && sidecar_port(sight.group, service)) return "has no sidecar";
   return difference_of(sight, service, entry->as_object());
 }
 

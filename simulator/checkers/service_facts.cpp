@@ -63,6 +63,14 @@ std::vector<JobCheck> checks_in(const core::model::TaskGroup& group) {
   return out;
 }
 
+std::optional<std::string> sidecar_port(const core::model::TaskGroup& group, const core::model::Service& service) {
+  if (service.connect.is_null() ||
+      std::ranges::count(group.tasks, "connect-proxy:" + service.name, &core::model::Task::kind) == 0)
+    return std::nullopt;
+  const std::string named(service.connect.at("SidecarService").at("Port").as_string());
+  return named.empty() ? "connect-proxy-" + service.name : named;
+}
+
 std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one) {
   if (one.check.type != "http" && one.check.type != "tcp") return std::nullopt;
   if (!one.service.address.empty() || !asks_the_host(one.service.address_mode) ||

@@ -46,6 +46,9 @@ struct JobCheck {
 };
 std::vector<JobCheck> checks_in(const core::model::TaskGroup& group);
 
+/// The label of the port of the service's sidecar; nothing: it has none.
+std::optional<std::string> sidecar_port(const core::model::TaskGroup& group, const core::model::Service& service);
+
 /// What the processes would answer to a check now.
 struct CheckTruth {
   bool passes = false;

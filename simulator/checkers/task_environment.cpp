@@ -24,6 +24,7 @@ class StartedTask {
     expect_names();
     expect_resources();
     expect_tokens();
+    expect_connect();
     expect_meta();
     of_group_ = wanted_;
     for (const auto& [name, value] : task.env) wanted_[name] = filled(value, of_group_);
@@ -43,6 +44,7 @@ class StartedTask {
   void expect_names();
   void expect_resources();
   void expect_tokens();
+  void expect_connect();
   void expect_meta();
   void expect_templates();
   Value filled(const std::string& text, const Values& known) const;
@@ -142,6 +144,27 @@ void StartedTask::expect_tokens() {
     wanted_["NOMAD_UNIX_ADDR"] = "unix://" + wanted_["NOMAD_SECRETS_DIR"].value_or("") + "/api.sock";
   }
   if (task_.vault && task_.vault->env) expect("VAULT_TOKEN");
+}
+
+void StartedTask::expect_connect() {
+  for (const model::Service& service : group_.services) {
+    boost::system::error_code missing;
+    const auto* const upstreams = service.connect.find_pointer("/SidecarService/Proxy/Upstreams", missing);
+    if (upstreams == nullptr || !upstreams->is_array()) continue;
+    for (const boost::json::value& upstream : upstreams->get_array()) {
+      const std::string written(upstream.at("DestinationName").as_string());
+      const auto port = upstream.at("LocalBindPort").to_number<std::int32_t>();
+      for (const std::string& name : {written, for_shells(written)}) {
+        wanted_["NOMAD_UPSTREAM_IP_" + name] = "127.0.0.1";
+        wanted_["NOMAD_UPSTREAM_PORT_" + name] = std::to_string(port);
+        wanted_["NOMAD_UPSTREAM_ADDR_" + name] = endpoint("127.0.0.1", port);
+      }
+    }
+  }
+  if (!task_.kind.starts_with("connect-") || task_.kind.starts_with("connect-native:")) return;
+  const std::string service = for_shells(task_.kind.substr(task_.kind.find(':') + 1));
+  wanted_["NOMAD_ENVOY_ADMIN_ADDR_" + service] = wanted_["NOMAD_ENVOY_READY_ADDR_" + service] = std::nullopt;
+  if (launch_.env.contains("NOMAD_envoy_version")) wanted_["NOMAD_envoy_version"] = "1.33.2";
 }
 
 void StartedTask::expect_meta() {

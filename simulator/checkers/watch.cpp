@@ -15,6 +15,7 @@
 #include "simulator/checkers/launched_once.hpp"
 #include "simulator/checkers/level.hpp"
 #include "simulator/checkers/log_match.hpp"
+#include "simulator/checkers/mesh.hpp"
 #include "simulator/checkers/mono.hpp"
 #include "simulator/checkers/no_false.hpp"
 #include "simulator/checkers/node_facts.hpp"
@@ -70,7 +71,8 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       task_secrets_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
       single_writer_(cluster, coverage_),
-      task_checks_(cluster, coverage_, may_turn_unhealthy(scenario) || scenario.cluster.consul),
+      task_checks_(cluster, coverage_,
+                   may_turn_unhealthy(scenario) || scenario.cluster.consul || scenario.cluster.mesh),
       hand_overs_(cluster.servers()),
       disks_(cluster.servers()),
       briefs_(cluster.servers()),
@@ -126,6 +128,7 @@ Watch::Checkers Watch::of_region(std::size_t region, const Scenario& scenario) {
   out.push_back(std::make_unique<Overdue>(region));
   out.push_back(std::make_unique<NodeIdentities>(cluster_, region, coverage_));
   out.push_back(std::make_unique<TaskSockets>(cluster_, region));
+  out.push_back(std::make_unique<Mesh>(region, coverage_));
   out.push_back(std::make_unique<NodeFacts>(cluster_, scenario));
   out.push_back(std::make_unique<RootKeys>(region, scenario));
   out.push_back(std::make_unique<NodeState>(cluster_, region, heartbeats_of(scenario)));
@@ -204,6 +207,7 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
   if (!wrong && alloc != nullptr) wrong = single_writer_.launching(node, at, launch);
   if (wrong && !violation_) violation_ = std::move(wrong);
   if (alloc == nullptr) return;
+  if (auto what = wrong_mesh_start(cluster_, node, *alloc, launch, coverage_)) fell("MESH", at, std::move(*what), node);
   if (auto what = wrong_environment(cluster_.world().host(node), agent->client()->node(), *alloc, launch))
     fell("ENV", at, std::move(*what), node);
 }

@@ -26,6 +26,7 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
   io_sim::Stream hosts = choices.stream("world", "hosts");
   const double slow = draw(hosts, scenario_.hosts.slow);
   for (NodeId node = 0; node < plans_.size(); ++node) {
+    plans_[node].machinery.consul_cni = scenario_.cluster.mesh;
     const NodePlan& plan = plans_[node];
     ++(plan.server ? servers_ : clients_);
     const auto known = std::find(regions_.begin(), regions_.end(), plan.region);
@@ -40,7 +41,10 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
       return std::make_unique<core::agent::Agent>(config_of(node), seed);
     });
     if (plan.engine) world_.give_engine(node, *plan.engine);
-    if (scenario_.cluster.consul && !plan.server) world_.give_consul(node);
+    if (scenario_.cluster.mesh)
+      world_.give_consul(node).enable_mesh();
+    else if (scenario_.cluster.consul && !plan.server)
+      world_.give_consul(node);
     world_.certify(node, {fmt::format("{}.{}.nomad", plan.server ? "server" : "client", region_name(plan.region))},
                    plan.config->tls.rpc);
     set_clock(node, choices.stream("clock", plan.name));
@@ -106,6 +110,11 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   addresses.advertise_serf = *core::Address::parse(plan.ip, io_sim::World::serf_port);
   core::agent::Config out = agent::config::core_config(config, addresses, "/var/lib/nomad/alloc");
   if (scenario_.cluster.consul && out.client) out.client->consul.emplace();
+  if (scenario_.cluster.mesh) {
+    (out.client ? out.client->consul.emplace() : out.consul.emplace().agent).token = io_sim::ConsulAcl::agent_token;
+    out.consul_identities.service = out.consul_identities.task =
+        core::model::WorkloadIdentity{.audience = {"consul.io"}, .ttl = std::chrono::hours(1)};
+  }
   if (scenario_.cluster.vault) {
     if (out.client) out.client->vaults["default"].url = io_sim::Vault::url;
     out.vaults["default"].default_identity.emplace().audience = {"vault.io"};

@@ -117,6 +117,8 @@ inline constexpr std::string_view points[] = {
     "a CSI volume went to another writer",
     "a task started in a network of its own",
     "an allocation took over the data of the one before it",
+    "a proxy started with its bootstrap file",
+    "a Consul token was logged out",
     "a task started after its prestart tasks",
     "a poststart task started",
     "a task was started again because of its checks",

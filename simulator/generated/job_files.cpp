@@ -25,6 +25,19 @@ constexpr std::array job_kinds{
     JobKind{"parameterized", "batch", 5}, JobKind{"parameterized", "sysbatch", 2},
 };
 
+// The sidecar has the driver of the main task, which the nodes are known to have.
+void join_mesh(json::object& group) {
+  const json::value& main = group.at("Tasks").at(0);
+  json::object task{{"Driver", main.at("Driver")}, {"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
+  if (main.at("Driver").as_string() != "docker") task["Config"] = json::object{{"command", "/usr/bin/envoy"}};
+  json::object connect{{"SidecarTask", std::move(task)}};
+  connect["SidecarService"].emplace_object()["Proxy"].emplace_object()["Upstreams"].emplace_array().emplace_back(
+      json::object{{"DestinationName", "gen-1"}, {"LocalBindPort", 9191}});
+  json::object& service = group.at("Services").as_array().front().as_object();
+  service["Provider"] = "consul";
+  service["Connect"] = std::move(connect);
+}
+
 // Settings that go together.
 void make_consistent(json::object& job) {
   const json::value* promotes_itself = nullptr;
@@ -36,6 +49,7 @@ void make_consistent(json::object& job) {
           {"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
       group["Services"] = json::array{json::object{
           {"Name", job.at("ID")}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}}};
+      if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
     }
     // The groups of a job agree on auto_promote.
     json::value* const update = group.if_contains("Update");

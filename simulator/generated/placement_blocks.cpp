@@ -123,6 +123,9 @@ json::value draw_networks(const Drawing& drawing) {
     dynamic.push_back(std::move(port));
   }
   json::object network;
+  // A group in a bridge joins the service mesh (job_files.cpp).
+  if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") && dice.chance(40))
+    network["Mode"] = "bridge";
   if (!fixed.empty()) network["ReservedPorts"] = std::move(fixed);
   if (!dynamic.empty()) network["DynamicPorts"] = std::move(dynamic);
   return json::array{std::move(network)};

@@ -5,6 +5,19 @@
 #include "simulator/generated/placement_blocks.hpp"
 
 namespace simulator::quick {
+namespace {
+
+void add_mesh(core::model::Node& node) {
+  node.attributes["consul.version"] = "1.21.0";
+  node.attributes["consul.grpc"] = "8502";
+  node.attributes["consul.connect.proxies"] = "true";
+  for (const char* const plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
+    node.attributes[fmt::format("plugins.cni.version.{}", plugin)] = "v1.4.0";
+  node.node_resources.networks.emplace_back().mode = "bridge";
+  node.node_resources.node_networks.push_back({"bridge", "nomad", "", 0, {}});
+}
+
+}  // namespace
 
 core::model::Node plain_node(std::size_t number) {
   core::model::Node node;
@@ -50,6 +63,7 @@ std::string vary(core::model::Node& node, core::Rng& rng) {
     const std::string address = "192.168" + resources.networks.front().ip.substr(4);
     resources.node_networks.push_back({"host", "eth1", "", 1000, {{"ipv4", "private", address, "20002", ""}}});
   }
+  if (has(60, "Consul and a bridge")) add_mesh(node);
   if (has(60, "volume data")) node.host_volumes["data"] = {"data", "/srv/data", has(40, "read-only")};
   for (const generated::Label& label : generated::node_labels())
     if (dice.chance(75))
@@ -60,7 +74,7 @@ std::string vary(core::model::Node& node, core::Rng& rng) {
 std::string class_of(const core::model::Node& node) {
   std::string text = fmt::format("{} {} {}", node.datacenter, node.node_class, node.node_pool);
   for (const auto& [key, value] : node.meta) text += fmt::format(" {}={}", key, value);
-  return text;
+  return node.attributes.contains("consul.version") ? text + " mesh" : text;
 }
 
 }  // namespace simulator::quick

@@ -80,6 +80,8 @@ void describe(Keys<ClusterPlan>& keys) {
       .key("level", &ClusterPlan::level,
            "the servers are of an older release, which knows no more than this level; 0: of today's")
       .key("consul", &ClusterPlan::consul, "each client has a Consul beside it")
+      .key("mesh", &ClusterPlan::mesh,
+           "each agent has a Consul with Connect and ACLs beside it, at which services and tasks log in")
       .key("vault", &ClusterPlan::vault, "there is a Vault, at which tasks log in")
       .key("dns", &ClusterPlan::dns,
            "agents know the servers of a region by one name in retry_join, which lists those that are up; without it: "

@@ -101,6 +101,7 @@ struct ClusterPlan {
   Size append_bytes{1 << 20};
   std::uint64_t level = 0;  // of the release that the servers are; 0: today's
   bool consul = false;      // each client has a Consul beside it
+  bool mesh = false;        // each agent has one with Connect and ACLs
   bool vault = false;       // there is a Vault, which all clients reach
   std::optional<DnsPlan> dns;
   bool rsa = false;  // identities are signed as by real agents, and not with Ed25519

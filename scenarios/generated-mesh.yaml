@@ -1,0 +1,11 @@
+# Generated jobs, some of them with sidecars, where services log in at a Consul that comes and goes.
+name: generated-mesh
+about: >
+  A sidecar meets each job type, driver and operator's command: it is added and removed by updates, drained, and stopped
+  with its main task.
+include: parts/generated.yaml
+cluster: {mesh: true}
+nemeses:
+  - {rate: 1/m, consul_away: 1 random client, for: 100ms..8s, from: 25s}
+  - {rate: 2/m, crash: 1 random client, for: 100ms..12s, from: 25s}
+require: [a proxy started with its bootstrap file, a Consul token was logged out]
