@@ -89,11 +89,11 @@ class RealConsul(Consul):
                           else ["-dev"])]
         self.process: subprocess.Popen[bytes] | None = None
 
-    def start(self) -> RealConsul:
+    def start(self, query: str = "") -> RealConsul:
+        """`query` has the token, where it has ACLs."""
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL)
-        wait_until(lambda: ask(self.address, "GET", "/v1/catalog/nodes")[0] == 200 and self.read("/v1/catalog/nodes"),
-                   "Consul answers")
+        wait_until(lambda: self.read("/v1/catalog/nodes" + query), "Consul answers")
         return self
 
     def stop(self, number: int = signal.SIGKILL) -> None:
