@@ -15,12 +15,12 @@ target_sources(agent_cli
     jobs/format_files.cpp jobs/job_change_commands.cpp jobs/job_commands.cpp jobs/job_file.cpp jobs/job_format.cpp jobs/job_functions.cpp
     jobs/job_history.cpp jobs/job_init.cpp jobs/job_launch_commands.cpp jobs/job_restart.cpp jobs/job_run_commands.cpp jobs/job_start.cpp
     jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
-    jobs/service_commands.cpp
+    jobs/job_hold.cpp jobs/service_commands.cpp
     namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
     nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
     operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/rehearse.cpp operator/root_keyring_commands.cpp
-    operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
+    operator/nomad_archive.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
     output/columns.cpp output/go_data.cpp output/times.cpp
     setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
     variables/var_commands.cpp variables/var_format.cpp variables/var_lock.cpp variables/var_put.cpp variables/var_spec.cpp
@@ -34,13 +34,11 @@ target_sources(agent_cli
     jobs/placement.hpp jobs/plan_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
     nodes/node_format.hpp
-    operator/debug_bundle.hpp operator/debug_services.hpp operator/rehearse.hpp operator/state_json.hpp
+    operator/debug_bundle.hpp operator/debug_services.hpp operator/nomad_archive.hpp operator/rehearse.hpp operator/state_json.hpp
     output/columns.hpp output/go_data.hpp output/style.hpp output/times.hpp
     setup/completion.hpp setup/completion_install.hpp
     variables/var_format.hpp variables/var_spec.hpp)
-target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
-target_link_libraries(agent_cli PRIVATE core_migration)
-target_sources(agent_cli PRIVATE jobs/job_hold.cpp operator/nomad_archive.cpp PUBLIC FILE_SET HEADERS FILES operator/nomad_archive.hpp
+target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_migration core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
 add_subdirectory(migrate)
 add_subdirectory(volumes)
 

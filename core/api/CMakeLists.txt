@@ -7,28 +7,25 @@ target_sources(core_api
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
+    jobs/gateway_entries.cpp jobs/job_holds.cpp
     jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
     overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
-    search/filter.cpp search/filter_parse.cpp search/fuzzy_search.cpp search/search.cpp
+    search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
+    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/content_type.hpp allocs/purged.hpp
-    jobs/job_intake.hpp jobs/job_source.hpp jobs/parsed_job.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
+    jobs/gateway_entries.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/parsed_job.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/usage.hpp
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
-    search/filter.hpp search/filter_expression.hpp
+    search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
-target_link_libraries(core_api PUBLIC core_acl core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
-target_sources(core_api PRIVATE search/filter_value.cpp PUBLIC FILE_SET HEADERS FILES read_ahead.hpp search/filter_value.hpp search/row_filter.hpp)
-target_sources(core_api PRIVATE jobs/job_holds.cpp PUBLIC FILE_SET HEADERS FILES jobs/job_holds.hpp)
+target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
 add_subdirectory(volumes)
-target_sources(core_api PRIVATE jobs/gateway_entries.cpp PUBLIC FILE_SET HEADERS FILES jobs/gateway_entries.hpp)
-target_link_libraries(core_api PUBLIC core_consul)
