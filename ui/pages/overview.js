@@ -29,7 +29,7 @@ function tiles({ Jobs, Allocations, Nodes }) {
   return h('div.tiles',
     can('read-job') && [
       tile('Jobs', url('/jobs', { namespace }), Jobs,
-        ['healthy', 'deploying', 'starting', 'degraded', 'failing', 'scheduled', 'complete', 'stopped']),
+        ['healthy', 'deploying', 'starting', 'degraded', 'failing', 'scheduled', 'held', 'complete', 'stopped']),
       tile('Allocations', url('/allocations', { namespace }), Allocations, ['running', 'starting', 'unplaced', 'failing']),
     ],
     Nodes && tile('Clients', url('/clients'), Nodes, ['ready', 'initializing', 'draining', 'ineligible', 'down']),

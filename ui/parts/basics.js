@@ -8,7 +8,7 @@ import { icon } from './icons.js';
 const TONES = {
   good: ['healthy', 'running', 'ready', 'successful', 'success', 'alive', 'stable', 'schedulable'],
   bad: ['failing', 'failed', 'failure', 'down', 'lost', 'unhealthy', 'unavailable', 'expired', 'error'],
-  warn: ['degraded', 'blocked', 'paused', 'draining', 'ineligible', 'disconnected', 'unknown', 'unplaced'],
+  warn: ['degraded', 'blocked', 'paused', 'draining', 'ineligible', 'disconnected', 'unknown', 'unplaced', 'held'],
   busy: ['deploying', 'starting', 'pending', 'initializing', 'canary', 'leader', 'current'],
 };
 

@@ -8,6 +8,7 @@
 
 #include "core/api/overview/causes.hpp"
 #include "core/describe/text.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::api {
 namespace {
@@ -277,8 +278,17 @@ boost::json::value problem_json(const Problem& problem) {
 
 JobHealth job_health(const Call& call, const model::Job& job) {
   if (job.stop) return {.health = "stopped"};
-  if (job.is_periodic() || job.is_parameterized()) return parent_health(call, job);
-  return Diagnosis(call, job).run();
+  JobHealth out = job.is_periodic() || job.is_parameterized() ? parent_health(call, job) : Diagnosis(call, job).run();
+  if (!state::is_held(call.state(), job)) return out;
+  out.health = "held";
+  out.problems.push_back({.kind = "held",
+                          .title = "Job is held",
+                          .is_critical = false,
+                          .cause = "Nothing of it is placed or launched until it is released.",
+                          .time = job.submit_time,
+                          .namespace_ = job.namespace_,
+                          .job_id = job.id});
+  return out;
 }
 
 }  // namespace core::api

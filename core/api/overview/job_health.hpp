@@ -31,7 +31,7 @@ struct Problem {
 boost::json::value problem_json(const Problem& problem);
 
 struct JobHealth {
-  /// "failing", "degraded", "deploying", "starting", "healthy", "scheduled", "complete" or "stopped".
+  /// "failing", "degraded", "deploying", "starting", "healthy", "scheduled", "held", "complete" or "stopped".
   std::string_view health;
   std::int64_t desired = 0;
   // Allocations that have not been stopped or replaced. Each is counted once.

@@ -93,6 +93,18 @@ class Overview : public Api {
   std::string eval_id;
 };
 
+TEST_F(Overview, ShowsAHeldJobUntilItIsReleased) {
+  register_app();
+  ASSERT_EQ(write("PUT", "/v1/job/app/hold").status, 200);
+  EXPECT_EQ(health().at("Health"), "held");
+  const boost::json::value problem = read("/v1/overview").at("Problems").at(0);
+  EXPECT_EQ(problem.at("Kind"), "held");
+  EXPECT_EQ(problem.at("JobID"), "app");
+  ASSERT_EQ(write("PUT", "/v1/job/app/release").status, 200);
+  EXPECT_EQ(health().at("Health"), "starting");
+  EXPECT_EQ(read("/v1/overview").at("ProblemCount"), 0);
+}
+
 TEST_F(Overview, NamesTheCauseInATasksEvents) {
   using enum model::TaskRunState;
   EXPECT_EQ(cause_of(crashed()), R"(Task "t" exited with code 3 and was restarted 2 times.)");

@@ -57,6 +57,15 @@ function askPurge(job) {
   });
 }
 
+/** @param {Job} job */
+function askRelease(job) {
+  ask({
+    title: `Release ${job.Name}?`, text: 'If the job was imported, stop it in the old cluster first, or it runs in both.',
+    submit: 'Release job', done: `${job.Name} was released.`,
+    run: async () => { await put(path`/v1/job/${job.ID}/release`, { namespace: job.Namespace }); },
+  });
+}
+
 /** @param {Job} job @param {JobHealth} health */
 export function jobButtons(job, health) {
   const namespace = job.Namespace;
@@ -76,8 +85,10 @@ export function jobButtons(job, health) {
       edit,
       can('purge-job', namespace) && button('Purge', () => askPurge(job), 'danger'),
     ];
+  const isHeld = health.Health === 'held';
   return [
-    health.Periodic && can('force-periodic-job', namespace) && button('Launch now', launch, 'primary'),
+    isHeld && can('register-job', namespace) && button('Release', () => askRelease(job), 'primary'),
+    health.Periodic && !isHeld && can('force-periodic-job', namespace) && button('Launch now', launch, 'primary'),
     health.Parameterized && can('dispatch-job', namespace) &&
       linkButton('Dispatch', jobUrl(job.ID, namespace, 'dispatch'), 'primary'),
     hasFailures && can('evaluate-job', namespace) && button('Retry now', retry),

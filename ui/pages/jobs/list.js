@@ -57,8 +57,8 @@ export function jobsPage() {
     }),
     filters(searchFilter('Filter by name'), namespaceFilter(), can('read-job') && [
       selectFilter('Health', 'health',
-        [['', 'Any health'], ['problems', 'With problems'], 'healthy', 'deploying', 'starting', 'scheduled', 'complete',
-          'stopped']),
+        [['', 'Any health'], ['problems', 'With problems'], 'healthy', 'deploying', 'starting', 'scheduled', 'held',
+          'complete', 'stopped']),
       selectFilter('Type', 'type', [['', 'Any type'], 'service', 'batch', 'system', 'sysbatch', 'periodic', 'parameterized']),
     ]),
     card('', can('read-job') ? paged('/v1/jobs/health', parameters, jobs => jobTable(jobs, noJobs())) : namesOnly()),
