@@ -6,9 +6,7 @@
 
 #include "core/api/jobs/server_fields.hpp"
 #include "core/describe/text.hpp"
-#include "core/jobspec/nomad_form.hpp"
 #include "core/state/holds.hpp"
-#include "core/state/spec.hpp"
 
 namespace core::api {
 namespace {
@@ -20,16 +18,6 @@ Outcome write_hold(const Call& call, state::HoldJob command) {
     return written({{"EvalID", state.eval(eval_id) != nullptr ? eval_id : ""}}, index, pretty);
   };
   return Write{std::move(command), std::move(answer)};
-}
-
-model::Job in_effect(const model::Job& job) {
-  model::Job out = jobspec::in_own_form(job);
-  for (model::TaskGroup& group : out.task_groups) {
-    group.ephemeral_disk->sticky |= group.ephemeral_disk->migrate;
-    for (model::Task& task : group.tasks)
-      if (task.vault) task.vault->policies.clear();
-  }
-  return out;
 }
 
 }  // namespace
@@ -55,13 +43,6 @@ Outcome job_release(Call& call) {
 std::optional<std::string> held_warning(const state::State& state, const model::Job& job) {
   if (!state::is_held(state, job)) return std::nullopt;
   return fmt::format("job \"{}\" is held: nothing of it starts until \"nomad job release\"", job.id);
-}
-
-void keep_if_equivalent(model::Job& job, const model::Job* stored) {
-  if (stored == nullptr || !state::spec_changed(*stored, job)) return;
-  if (state::spec_changed(in_effect(*stored), in_effect(job))) return;
-  job = *stored;
-  reset_server_fields(job, stored);
 }
 
 }  // namespace core::api

@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/monotonic_resource.hpp>
 
+#include "core/api/jobs/equivalent_job.hpp"
 #include "core/api/jobs/gateway_entries.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"

@@ -25,6 +25,7 @@ const std::string exec_task = R"("Driver": "exec", "Config": {"command": "/bin/t
 // The first that fits.
 constexpr std::pair<std::string_view, std::string_view> ids_in_paths[] = {
     {"/v1/job/:id/dispatch", "batch"},
+    {"/v1/job/:id/hold", "nightly"},
     {"/v1/job/:id/periodic", "nightly"},
     {"/v1/job/:id/scale", "wide"},
     {"/v1/job/", "web"},
