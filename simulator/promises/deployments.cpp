@@ -103,7 +103,8 @@ class Deployments final : public Promise {
     return std::ranges::any_of(deployment.task_groups, [&](const auto& entry) {
       WallTime progress{deployment.create_time};
       for (const Alloc& alloc : allocs_in(state, deployment, entry.first)) {
-        if (health_of(*alloc) == false) return true;
+        const bool has_failed = alloc->client_status == model::ClientStatus::failed;
+        if (!health_of(*alloc).value_or(!has_failed)) return true;
         if (health_of(*alloc) == true) progress = std::max(progress, alloc->deployment_status->timestamp);
       }
       const Duration deadline = entry.second.progress_deadline;
