@@ -9,6 +9,7 @@ import subprocess
 import unittest
 
 import docker_engine
+import podman_engine
 import skips
 import support
 import vault_double
@@ -26,7 +27,8 @@ case $2 in
   fails) echo '{"result": {"a": "hidden-output"}}'; echo hidden-errors >&2; exit 3 ;;
   refuses) echo '{"error": "no such thing"}' ;;
   garbles) echo hidden-output ;;
-  *) echo "{\"result\": {\"password\": \"hidden-own\", \"label\": \"$2\", \"env\": \"$CPI_OPERATION $NOMAD_JOB_ID $TOKEN $HOME\"}}" ;;
+  *) seen="$CPI_OPERATION $NOMAD_JOB_ID $TOKEN $HOME"
+     echo "{\"result\": {\"password\": \"hidden-own\", \"label\": \"$2\", \"env\": \"$seen\"}}" ;;
 esac
 """
 SHOW = 'echo pid $$; echo "[$A]"; exec sleep 3600'
@@ -200,6 +202,29 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         for driver in ("exec", "docker"):
             alloc, = agent.in_state(driver, "complete")
             wait_until(lambda: agent.logs(alloc) == "hidden-own blue\n", f"the task of {driver} has its values")
+        self.assert_nothing_leaked()
+
+    def test_podman_pulls_with_a_secret_login(self):
+        if podman_engine.missing() or docker_engine.missing():  # the second gives this file its namespaces
+            raise unittest.SkipTest(podman_engine.missing() or docker_engine.missing())
+        registry = podman_engine.Registry()
+        registry.publish("private/billing:hidden-tag")
+        podman_engine.prepare_host(registry)
+        self.addCleanup(podman_engine.remove_control_groups)
+        service = podman_engine.Service(rootless=False)
+        service.start()
+        self.addCleanup(service.close)
+        agent = self.start('plugin "nomad-driver-podman" {}')
+        self.put("nomad/jobs", user="ci", password="swordfish", tag="hidden-tag")
+        config = (f'image = "{registry.address}/private/billing:${{secret.s.tag}}"\n'
+                  'auth {\n username = "${secret.s.user}"\n password = "${secret.s.password}"\n tls_verify = false\n}\n')
+        text = support.job("pull", kind="batch", script="echo $A",
+                           task=secret("s", "nomad", "nomad/jobs") + variable("${secret.s.user}"))
+        self.run_job(agent, "pull", text=text.replace('"raw_exec"', '"podman"').replace(
+            "command =", config + "command =").replace("memory = 10", "memory = 32"))
+        alloc, = agent.in_state("pull", "complete")
+        wait_until(lambda: agent.logs(alloc) == "ci\n", "the task has its value")
+        self.assertIn("Downloading image", self.events("pull"))
         self.assert_nothing_leaked()
 
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
@@ -94,6 +95,13 @@ std::string without_secret_values(const TaskEnv& env, std::string message) {
     for (auto at = message.find(value); at != std::string::npos; at = message.find(value, at + hidden.size()))
       message.replace(at, value.size(), hidden);
   return message;
+}
+
+model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event) {
+  for (std::string* const text : {&event.message, &event.display_message, &event.driver_message})
+    *text = without_secret_values(env, std::move(*text));
+  for (auto& [name, text] : event.details) text = without_secret_values(env, std::move(text));
+  return event;
 }
 
 }  // namespace core::client

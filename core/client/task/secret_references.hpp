@@ -6,6 +6,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/client/task/task_env.hpp"
+#include "core/model/allocation.hpp"
 
 namespace core::client {
 
@@ -19,5 +20,7 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env);
 
 /// `message` with the values of the task's secrets replaced. Values of a few bytes stay: they occur by chance.
 std::string without_secret_values(const TaskEnv& env, std::string message);
+/// The same for what a driver says, which may name an image.
+model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event);
 
 }  // namespace core::client

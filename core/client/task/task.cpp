@@ -108,6 +108,8 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
     TaskRunner::StartFailed told = *failed;
     told.error = without_secret_values(prepared_->env, std::move(told.error));
     runner_.handle(turn.now, std::move(told), effects);
+  } else if (const auto* const noted = std::get_if<TaskRunner::Noted>(&event); noted != nullptr && prepared_) {
+    runner_.handle(turn.now, TaskRunner::Noted{without_secret_values(prepared_->env, noted->event)}, effects);
   } else {
     runner_.handle(turn.now, event, effects);
   }
