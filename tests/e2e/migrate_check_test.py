@@ -46,6 +46,9 @@ class NomadDouble(http.server.ThreadingHTTPServer):
             "/v1/agent/self": {"config": {"Region": "global", "Server": {"Enabled": True}, "KEKProviders": []}},
             "/v1/namespaces": [{"Name": "default", "Hash": "AAAA", "Quota": ""}],
             "/v1/node/pools": [{"Name": "default", "NodeIdentityTTL": 86400 * 10**9}],
+            "/v1/deployments": [{"ID": "d", "Namespace": "default", "JobID": "web", "Status": "successful"}],
+            "/v1/vars": [{"Namespace": "team", "Path": "plain", "Lock": None}],
+            "/v1/acl/policies": [],
             "/v1/nodes": [{"Name": "oak", "Attributes": {"os.name": "debian"},
                            "Drivers": {"exec": {"Detected": True}, "lxc": {"Detected": False}}}],
         }
@@ -139,6 +142,40 @@ class AddressTest(support.TestCase):
         self.nomad.jobs = self.nomad.jobs[-2:]
         self.assertEqual(self.report(3)["Verdict"], "differs")
 
+    def test_what_clients_would_refuse(self):
+        def podman(**config):
+            return {"Driver": "podman", "Config": {"image": "redis", **config}}
+
+        def artifact(source, **options):
+            return {"Artifacts": [{"GetterSource": source, "GetterOptions": options}]}
+
+        refused = [podman(image="oci-archive:https://example.com/${NOMAD_DC}.tar"), podman(shm_size="much"),
+                   podman(network_mode="host", static_mac="02:00:00:00:00:01"), artifact("s3::https://example.com/a"),
+                   artifact("gcs::https://example.com/${meta.a}"), artifact("hg::http://example.com/a", rev="${meta.a}"),
+                   artifact("shop.s3.amazonaws.com/${meta.a}")]
+        taken = [podman(image="${meta.registry}/a@${meta.digest}", ports=["http"], shm_size="${meta.size}"),
+                 podman(image="oci-archive:${NOMAD_TASK_DIR}/a.tar"), artifact("${meta.source}"),
+                 artifact("https://${meta.host}/a//${meta.folder}"), artifact("github.com/${meta.repository}"),
+                 artifact("git@github.com:shop/${meta.a}"), artifact("git::https://example.com/a", depth="${meta.depth}")]
+        self.nomad.jobs = [stored(f"job-{index}", task=task) for index, task in enumerate(refused + taken)]
+        self.serve()
+        for job, verdict in zip(self.report(2)["Jobs"], ["blocked"] * len(refused) + ["runs"] * len(taken), strict=True):
+            self.assertEqual(job["Verdict"], verdict, job)
+
+    def test_what_an_import_would_hold_or_leave_behind(self):
+        answers = self.nomad.answers
+        self.nomad.jobs = [stored("nightly", Type="batch", Update=None, Periodic={"Enabled": True, "Specs": ["@daily"]})]
+        answers["/v1/deployments"].append({"ID": "e", "Namespace": "team", "JobID": "shop", "Status": "paused"})
+        answers["/v1/vars"].append({"Namespace": "team", "Path": "leader", "Lock": {"ID": "holder"}})
+        self.serve()
+        report = self.report(3)
+        self.assertEqual(findings(report["Jobs"][0]["Findings"]), [("note", "held")])
+        self.assertEqual([one["Message"].split(": ")[1] for one in report["Cluster"]],
+                         ["Deployment of team/shop", "Lock on team/leader"])
+        answers["/v1/acl/policies"] = [{"Name": "odd"}]
+        answers["/v1/acl/policy/odd"] = {"Name": "odd", "Rules": 'namespace "a" { policy = "some" }'}
+        self.assertIn("ACLPolicy odd", self.report(2)["Cluster"][0]["Message"])
+
     def test_what_concerns_the_cluster(self):
         answers = self.nomad.answers
         answers["/v1/agent/members"]["Members"] += [
@@ -189,7 +226,10 @@ class ArchiveTest(support.TestCase):
     def test_an_archive_of_nomad_is_judged_and_stays_as_it_is(self):
         before = ARCHIVE.read_bytes()
         code, output, errors = check("-json", str(ARCHIVE))
-        self.assertIn(code, (0, 2, 3), errors)
+        self.assertEqual(code, 3, output + errors)
+        left = json.loads(support.run(["operator", "snapshot", "inspect", "-json", str(ARCHIVE)])[1])["LeftBehind"]
+        self.assertEqual([one["Message"] for one in json.loads(output)["Cluster"] if one["Kind"] == "import"],
+                         [f"An import leaves this behind: {one}" for one in sorted(left)])
         verdicts = {job["ID"]: job["Verdict"] for job in json.loads(output)["Jobs"]}
         self.assertLessEqual({one.name.split(".")[0] for one in (ARCHIVE.parent / "jobs").iterdir()}, set(verdicts))
         self.assertEqual([verdicts[name] for name in ("web", "report", "collector")], ["runs"] * 3)

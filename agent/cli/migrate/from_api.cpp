@@ -1,5 +1,6 @@
 #include "agent/cli/migrate/from_api.hpp"
 
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -7,8 +8,14 @@
 #include <fmt/format.h>
 
 #include "agent/cli/migrate/cluster_check.hpp"
+#include "agent/cli/migrate/import_check.hpp"
 #include "agent/cli/migrate/job_check.hpp"
+#include "core/acl/policy.hpp"
+#include "core/base/check.hpp"
 #include "core/base/function_ref.hpp"
+#include "core/describe/json.hpp"
+#include "core/server/row_limits.hpp"
+#include "core/state/restore.hpp"
 
 namespace agent::cli::migrate {
 namespace {
@@ -20,7 +27,12 @@ constexpr std::uint16_t not_found_status = 404;
 
 class ClusterReader {
  public:
-  ClusterReader(Api& api, const core::cron::TimeZones& zones) : api_(api), zones_(zones) {}
+  ClusterReader(Api& api, const core::cron::TimeZones& zones) : api_(api), zones_(zones) {
+    core::state::SnapshotHead head;
+    head.index = 1;
+    head.table_indexes.assign(core::state::table_count, head.index);
+    keep(head);
+  }
 
   std::expected<Findings, std::string> read() && {
     if (auto known = read_token(); !known) return std::unexpected(std::move(known.error()));
@@ -35,6 +47,12 @@ class ClusterReader {
         cluster_.add(Severity::differs, "enterprise", "Sentinel policies are not enforced here", text(one, "Name"));
       });
     each_in("/v1/jobs", {{"namespace", "*"}}, "Jobs", [&](const Json& stub) { read_job(stub); });
+    each_in("/v1/deployments", {{"namespace", "*"}}, "Deployments", [&](const Json& one) { read_deployment(one); });
+    each_in("/v1/vars", {{"namespace", "*"}}, "Locks", [&](const Json& stub) { read_lock(stub); });
+    if (reads_policies_) each_in("/v1/acl/policies", {}, "ACL policies", [&](const Json& stub) { read_policy(stub); });
+    const auto state = std::move(rows_).finish();
+    if (!state) return std::unexpected(state.error());
+    check_import(*state, left_behind_, found_, cluster_);
     found_.cluster = cluster_.findings();
     return std::move(found_);
   }
@@ -50,7 +68,9 @@ class ClusterReader {
       // A workload identity is no token of this kind, and older servers say the same of no token at all.
       if (token.error().status != not_found_status) return std::unexpected(token.error().text);
     }
-    if (!token || (text(*token, "Type") != "management" && text(*token, "AccessorID") != "acls-disabled"))
+    if (token && text(*token, "AccessorID") == "acls-disabled") return {};
+    reads_policies_ = token && text(*token, "Type") == "management";
+    if (!reads_policies_)
       found_.unread.emplace_back(
           "Namespaces and jobs that the token may not see: Nomad leaves them out of its lists. Use a management "
           "token.");
@@ -104,9 +124,46 @@ class ClusterReader {
                                           whole ? "the answer is not this job" : whole.error().text));
       return;
     }
-    job.findings = check_job_json(*whole, zones_);
+    CheckedJob checked = check_job_json(*whole, zones_);
+    job.findings = std::move(checked.findings);
+    if (checked.job != nullptr) {
+      const core::state::JobRecord record{checked.job};
+      const std::string why_not = core::server::refusal_of_rows(core::state::PutRows{{{record}}, {}});
+      if (why_not.empty())
+        keep(record);
+      else
+        job.findings.push_back({Severity::blocked, "import", "An import leaves the job behind: " + why_not});
+    }
     found_.jobs.push_back(std::move(job));
   }
+
+  void read_deployment(const Json& given) {
+    auto read = core::describe::from_json<core::model::Deployment>(given);
+    if (!read)
+      return found_.unread.push_back(fmt::format("Deployment \"{}\": {}", text(given, "ID"), read.error().text()));
+    if (read->active())
+      keep(core::state::DeploymentRecord{std::make_shared<const core::model::Deployment>(std::move(*read))});
+  }
+
+  // The list has no items of variables.
+  void read_lock(const Json& stub) {
+    core::model::Variable variable;
+    variable.namespace_ = text(stub, "Namespace");
+    variable.path = text(stub, "Path");
+    variable.lock.id = text(at(stub, "Lock"), "ID");
+    if (!variable.lock.id.empty())
+      keep(core::state::VariableRecord{std::make_shared<const core::model::Variable>(std::move(variable))});
+  }
+
+  void read_policy(const Json& stub) {
+    const std::string name = text(stub, "Name");
+    const auto policy = get("/v1/acl/policy/" + url_escaped(name), {}, fmt::format("ACL policy \"{}\"", name));
+    if (!policy) return;
+    if (const auto rules = core::acl::parse(text(*policy, "Rules")); !rules)
+      left_behind_.push_back(fmt::format("ACLPolicy {}: {}", name, rules.error()));
+  }
+
+  void keep(const core::state::Record& record) { core::check(rows_.add(record).has_value(), "a row follows the head"); }
 
   std::optional<Json> get(std::string_view path, const Query& query, std::string_view what) {
     auto answer = api_.get(path, query);
@@ -134,6 +191,9 @@ class ClusterReader {
   const core::cron::TimeZones& zones_;
   Findings found_;
   ClusterCheck cluster_;
+  core::state::Restore rows_;  // those that check_import() looks at
+  std::vector<std::string> left_behind_;
+  bool reads_policies_ = false;
   std::string region_;  // that is checked; empty: not known
   std::set<std::string> other_regions_;
 };

@@ -1,41 +1,12 @@
 #include "agent/cli/migrate/from_archive.hpp"
 
-#include <algorithm>
-#include <map>
-#include <utility>
-
-#include <fmt/format.h>
-
 #include "agent/cli/migrate/cluster_check.hpp"
+#include "agent/cli/migrate/import_check.hpp"
 #include "agent/cli/migrate/job_check.hpp"
 #include "core/describe/json.hpp"
 #include "core/migration/read.hpp"
 
 namespace agent::cli::migrate {
-namespace {
-
-// `entry` is "what: why". A record that only loses a field is still imported.
-Finding left_behind_finding(const std::string& entry) {
-  if (entry.contains(": its field ")) return {Severity::differs, "dropped", entry};
-  return {Severity::blocked, entry.starts_with("WrappedRootKeys ") ? "keyring" : "import",
-          "An import leaves this behind: " + entry};
-}
-
-// An entry goes to its job if it names one, and to the cluster otherwise.
-void add_left_behind(const std::vector<std::string>& entries, Findings& found, ClusterCheck& cluster) {
-  std::map<std::string, JobFindings*> by_title;
-  for (JobFindings& job : found.jobs) by_title[fmt::format("Job {}/{}", job.name_space, job.id)] = &job;
-  for (const std::string& entry : entries) {
-    Finding finding = left_behind_finding(entry);
-    const auto job = by_title.find(entry.substr(0, entry.rfind(": its field ")));
-    if (job == by_title.end())
-      cluster.add(finding.severity, finding.kind, finding.message);
-    else
-      job->second->findings.push_back(std::move(finding));
-  }
-}
-
-}  // namespace
 
 std::expected<Findings, std::string> check_archive(std::string_view bytes, const core::cron::TimeZones& zones) {
   const auto files = core::server::unpack_files(bytes);
@@ -59,7 +30,7 @@ std::expected<Findings, std::string> check_archive(std::string_view bytes, const
   });
   for (const auto& [name, name_space] : read->state.namespaces())
     cluster.add_namespace(core::describe::to_json(*name_space));
-  add_left_behind(read->left_behind, found, cluster);
+  check_import(read->state, read->left_behind, found, cluster);
   cluster.add(Severity::note, "archive", "The devices of nodes and the servers' settings are checked only by address");
   found.cluster = cluster.findings();
   return found;

@@ -10,8 +10,8 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "agent/cli/migrate/task_check.hpp"
 #include "core/describe/json.hpp"
-#include "core/drivers/config.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/nomad_form.hpp"
@@ -89,18 +89,6 @@ std::vector<std::string> warnings_about(const Obstacle& obstacle, core::model::J
   return warnings;
 }
 
-void add_driver_findings(const core::model::Job& job, std::vector<Finding>& out) {
-  for (const core::model::TaskGroup& group : job.task_groups)
-    for (const core::model::Task& task : group.tasks) {
-      const core::drivers::Row* const driver = core::drivers::find_row(task.driver);
-      if (driver == nullptr) continue;
-      if (const auto read = core::drivers::check_config(driver->task_config(), task.config); !read)
-        out.push_back({Severity::blocked, "config",
-                       fmt::format("Task \"{}\" of group \"{}\", driver \"{}\": {}", task.name, group.name, task.driver,
-                                   read.error())});
-    }
-}
-
 }  // namespace
 
 std::vector<std::string> dropped_fields(const Json& given, const Json& kept) {
@@ -113,7 +101,7 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   const core::jobspec::Validation validation = validation_of(job, zones);
   std::vector<Finding> out;
   std::set<std::string> told;
-  const auto add = [&](Severity severity, const char* kind, const std::string& message) {
+  const auto add = [&](Severity severity, const std::string& kind, const std::string& message) {
     if (!message.empty() && told.insert(message).second) out.push_back({severity, kind, message});
   };
   add(Severity::blocked, "refused", core::jobspec::refused_here(job));
@@ -121,22 +109,27 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   for (const Obstacle& obstacle : obstacles)
     for (const std::string& warning : warnings_about(obstacle, job, validation.warnings, zones))
       add(Severity::blocked, obstacle.kind, warning);
-  add_driver_findings(job, out);
+  for (const core::model::TaskGroup& group : job.task_groups)
+    for (const core::model::Task& task : group.tasks)
+      for (const Finding& finding : check_task(group, task)) add(finding.severity, finding.kind, finding.message);
   for (const std::string& warning : core::jobspec::ignored_warnings(job)) add(Severity::differs, "ignored", warning);
   for (const std::string& warning : validation.warnings) add(Severity::note, "warning", warning);
   return out;
 }
 
-std::vector<Finding> check_job_json(const Json& job, const core::cron::TimeZones& zones) {
-  if (!job.is_object()) return {{Severity::blocked, "unreadable", "The job is not a JSON object"}};
+CheckedJob check_job_json(const Json& job, const core::cron::TimeZones& zones) {
+  const auto unreadable = [](std::string why) {
+    return CheckedJob{nullptr, {Finding{Severity::blocked, "unreadable", std::move(why)}}};
+  };
+  if (!job.is_object()) return unreadable("The job is not a JSON object");
   auto read = core::jobspec::job_from_json(job.get_object());
-  if (!read) return {{Severity::blocked, "unreadable", "This agent cannot read the job: " + read.error()}};
+  if (!read) return unreadable("This agent cannot read the job: " + read.error());
   const std::vector<std::string> dropped = dropped_fields(job, core::describe::to_json(*read));
-  std::vector<Finding> out = check_job(core::jobspec::in_own_form(std::move(*read)), zones);
+  CheckedJob out{std::make_shared<const core::model::Job>(core::jobspec::in_own_form(std::move(*read))), {}};
+  out.findings = check_job(*out.job, zones);
   for (const std::string& path : dropped)
     if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies it from the job
-      out.push_back({Severity::differs, "dropped", path + " is not known to this agent, and is not kept"});
-  std::ranges::stable_sort(out, std::ranges::greater{}, &Finding::severity);
+      out.findings.push_back({Severity::differs, "dropped", path + " is not known to this agent, and is not kept"});
   return out;
 }
 

@@ -1,0 +1,118 @@
+#include "agent/cli/migrate/task_check.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/artifact/source.hpp"
+#include "core/drivers/config.hpp"
+#include "core/drivers/driver.hpp"
+#include "core/drivers/podman/image.hpp"
+#include "core/drivers/podman/spec.hpp"
+
+namespace agent::cli::migrate {
+namespace {
+
+bool has_reference(std::string_view written) { return written.contains("${"); }
+
+// Of a source with references only the beginning is known, which names the protocol.
+std::string refusal_of_artifact(const core::model::Artifact& artifact) {
+  const std::string& source = artifact.getter_source;
+  const auto is_open = [](const auto& option) { return has_reference(option.second); };
+  if (!has_reference(source) && std::ranges::none_of(artifact.getter_options, is_open)) {
+    const auto read = core::artifact::parse_source(source, artifact.getter_options, artifact.getter_mode);
+    return read ? "" : read.error();
+  }
+  const std::size_t slash = source.find('/');
+  if (slash == std::string::npos || slash > source.find("${")) return "";
+  const std::size_t known = slash + (std::string_view(source).substr(slash).starts_with("//") ? 2 : 1);
+  const auto read = core::artifact::parse_source(source.substr(0, known) + "some/path/file.zip", {}, "any");
+  return read ? "" : read.error();
+}
+
+// Without the keys whose values are not known yet, and without ports, which only an allocation has.
+Json known_part_of(const Json& config) {
+  boost::json::object out;
+  for (const auto& [key, value] : members(config)) {
+    const bool is_archive = key == "image" && text(*value).contains("-archive:");
+    if (key != "ports" && key != "port_map" && (is_archive || !has_reference(boost::json::serialize(*value))))
+      out[key] = *value;
+  }
+  return out;
+}
+
+// The driver refuses some things that HashiCorp's plugin takes. This is a start on a rootful Podman with the default
+// settings, up to the first request.
+std::string refusal_of_podman(const core::model::TaskGroup& group, const core::model::Task& task) {
+  namespace podman = core::drivers::podman;
+  const auto config = core::drivers::read_config<podman::TaskConfig>(known_part_of(task.config));
+  if (!config) return config.error();
+  core::model::Allocation alloc;
+  alloc.allocated_resources.shared.networks = group.networks;
+  const core::drivers::TaskOrder order{.key = {"allocation", task.name},
+                                       .alloc = alloc,
+                                       .group = group,
+                                       .task = task,
+                                       .config = {},
+                                       .env = {},
+                                       .alloc_dir = "/allocation",
+                                       .mounts = {},
+                                       .limits = {},
+                                       .logs = {},
+                                       .network_namespace = "/network",
+                                       .hostname = {}};
+  const podman::PluginConfig plugin{};
+  auto creation = podman::make_spec(order, *config, plugin, {}, {});
+  if (!creation) return creation.error();
+  if (!config->image) return "";
+  const auto image = podman::image_wish(*config, plugin, {order, plugin.volumes.enabled, creation->paths});
+  return image ? "" : image.error();
+}
+
+std::string refusal_of_config(const core::model::TaskGroup& group, const core::model::Task& task) {
+  const core::drivers::Row* const driver = core::drivers::find_row(task.driver);
+  if (driver == nullptr) return "";
+  if (const auto read = core::drivers::check_config(driver->task_config(), task.config); !read) return read.error();
+  return task.driver == "podman" ? refusal_of_podman(group, task) : "";
+}
+
+// They name no task, so that a job has each once.
+void add_task_notes(const core::model::Task& task, std::vector<Finding>& out) {
+  if (task.driver == "podman")
+    out.push_back({Severity::note, "podman",
+                   "Clients need a plugin \"nomad-driver-podman\" block. The built-in driver checks a registry's "
+                   "certificate, sends kill_signal, and writes logs without a prefix; the plugin does not"});
+  if (task.kind.starts_with("connect-") && !task.kind.starts_with("connect-native:"))
+    out.push_back(
+        {Severity::note, "connect",
+         "This agent's proxies for Consul Connect were not tested with Envoy: try the job on one client first"});
+  for (const core::model::Secret& secret : task.secrets)
+    if (secret.provider != "nomad" && secret.provider != "vault")
+      out.push_back(
+          {Severity::note, "secret",
+           fmt::format("Clients need the secret provider \"{}\" in client.common_plugin_dir, which by default "
+                       "is inside the old data_dir",
+                       secret.provider)});
+}
+
+}  // namespace
+
+std::vector<Finding> check_task(const core::model::TaskGroup& group, const core::model::Task& task) {
+  std::vector<Finding> out;
+  const auto block = [&](const char* kind, const std::string& what, const std::string& why) {
+    if (why.empty()) return;
+    out.push_back({Severity::blocked, kind,
+                   fmt::format("Task \"{}\" of group \"{}\", {}: {}", task.name, group.name, what, why)});
+  };
+  block("config", fmt::format("driver \"{}\"", task.driver), refusal_of_config(group, task));
+  for (std::size_t index = 0; index < task.artifacts.size(); ++index)
+    block("artifact", fmt::format("artifact {}", index + 1), refusal_of_artifact(task.artifacts[index]));
+  add_task_notes(task, out);
+  return out;
+}
+
+}  // namespace agent::cli::migrate
