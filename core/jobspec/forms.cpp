@@ -221,7 +221,7 @@ json::object read_network(BodyReader& reader, const hcl::Body& body, const Conte
     json::object port = written.as_object();
     const auto* number = port.if_contains("Static");
     const bool is_static = number && number->is_int64() && number->get_int64() != 0;
-    if (is_static) port["Value"] = *number;
+    if (is_static) port["Value"] = number->get_int64();  // a copy: [] may move the members
     port.erase("Static");
     (is_static ? reserved : dynamic).push_back(std::move(port));
   }

@@ -115,7 +115,7 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   json::object job = reader.read_as<model::Job, JobInherited>(*block->body, root);
   if (hcl::has_errors(out)) return std::unexpected(std::move(out));
   if (!job.contains("ID")) job["ID"] = block->label();
-  if (!job.contains("Name")) job["Name"] = job["ID"];
+  if (!job.contains("Name")) job["Name"] = json::value(job.at("ID"));  // a copy: [] may move the members
   spread_out(job, *root->budget);
   if (root->budget->spent()) {
     report_error(out, block->header, "Job too large",

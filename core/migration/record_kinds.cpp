@@ -17,8 +17,10 @@ namespace {
 
 namespace json = boost::json;
 
+// Not by [], which may move the members of `row` even if it has the key.
 std::span<json::value> items_at(json::object& row, std::string_view key) {
-  json::array* const items = row[key].if_array();
+  json::value* const member = row.if_contains(key);
+  json::array* const items = member != nullptr ? member->if_array() : nullptr;
   return items != nullptr ? std::span(items->data(), items->size()) : std::span<json::value>();
 }
 
