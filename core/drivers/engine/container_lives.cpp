@@ -46,7 +46,6 @@ void Containers::run(Turn& turn, Life& life) {
   }
   collect(turn, life);
   wait(turn, life);
-  if (!life.signals.empty()) life.signal_delay = turn.now.instant - life.signalled_at;
   for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
   if (life.killed) kill_now(turn, life);
   // Tasks may have come while the engine did not say whether their network runs.
@@ -144,7 +143,7 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
 // A task whose stop signal came late still has its whole kill_timeout.
 void Containers::kill_now(Turn& turn, Life& life) {
   life.kill_due = Instant::never();
-  if (life.stage != Stage::runs) return;
+  if (life.stage != Stage::runs || life.unanswered_signals > 0) return;
   if (const Instant due = life.killed_at + life.signal_delay; turn.now.instant < due) {
     life.kill_due = due;
     return;
@@ -159,8 +158,16 @@ void Containers::on_killed(Turn& turn, Life& life, const Answer& answer) {
 
 void Containers::send_signal(Turn& turn, Life& life, const std::string& signal) {
   const std::string usual = life.image.stop_signal.empty() ? "SIGTERM" : life.image.stop_signal;
+  ++life.unanswered_signals;
   ask_aside(turn, life, api_.request("POST", target(life, "/kill?signal=" + escaped(signal.empty() ? usual : signal))),
-            &Containers::ignore);
+            &Containers::on_signalled);
+}
+
+// An engine that hangs delivers the signal when it goes on, which only its answer tells.
+void Containers::on_signalled(Turn& turn, Life& life, const Answer&) {
+  --life.unanswered_signals;
+  life.signal_delay = turn.now.instant - life.signalled_at;
+  if (life.killed) kill_now(turn, life);
 }
 
 void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {

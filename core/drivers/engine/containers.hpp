@@ -80,8 +80,9 @@ class Containers {
     bool killed = false;
     Instant killed_at;
     Instant kill_due = Instant::never();
-    Instant signalled_at;     // the last of `signals`
-    Duration signal_delay{};  // how long that one was held back; a kill is held back as long
+    Instant signalled_at;     // when the last signal was asked for
+    Duration signal_delay{};  // how long it took to reach the engine; a kill is held back as long
+    std::size_t unanswered_signals = 0;
     bool image_again = false;
     unsigned attempts = 0;
     Instant joins_until = Instant::never();  // how long it waits for the tasks whose namespaces it joins
@@ -149,7 +150,7 @@ class Containers {
   void kill_now(Turn& turn, Life& life);
   void on_killed(Turn& turn, Life& life, const Answer& answer);
   void send_signal(Turn& turn, Life& life, const std::string& signal);
-  void ignore(Turn&, Life&, const Answer&) {}
+  void on_signalled(Turn& turn, Life& life, const Answer& answer);
 
   // after it
   void end(Turn& turn, Life& life, world::TaskExited exit);

@@ -38,5 +38,25 @@ TEST(LateStopSignal, IsFollowedByTheWholeKillTimeout) {
   EXPECT_EQ(rig.engine.running(), 0U);
 }
 
+TEST(LateStopSignal, OfAnEngineThatHangsIsFollowedByTheWholeKillTimeout) {
+  DockerRig rig;
+  const DockerJob job("web", boost::json::parse(R"({"image":"redis:7"})"));
+  rig.lives["web"].survives = io_sim::signal_bit(15);
+  rig.start(job);
+  rig.pass(10s);
+  core::world::Effects unread;
+  core::drivers::Out held{unread, rig.news};
+  rig.driver().signal(rig.now(), job.key, "SIGTERM", held);
+  rig.pass(30s);
+  rig.driver().kill(rig.now(), job.key, held);
+  rig.pass(60s);
+
+  rig.with_driver([&](auto&, auto, auto& out) { out.world = std::move(unread); });
+  rig.pass(28s);
+  EXPECT_EQ(rig.engine.running(), 1U);
+  rig.pass(3s);
+  EXPECT_EQ(rig.engine.running(), 0U);
+}
+
 }  // namespace
 }  // namespace tests
