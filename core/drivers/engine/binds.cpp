@@ -46,9 +46,9 @@ void Bind::add_selinux_label(const std::string& label) {
   if (!label.empty() && !all.contains(",z,") && !all.contains(",Z,")) options += (options.empty() ? "" : ",") + label;
 }
 
-Bind bind_of(const TaskOrder& order, const world::TaskMount& mount) {
+Bind bind_of(const TaskOrder& order, const world::TaskMount& mount, bool with_label) {
   Bind out{mount.source, mount.target, (mount.read_only ? "ro," : "") + propagation_of(mount)};
-  if (const auto label = order.selinux_labels.find(mount.target); label != order.selinux_labels.end())
+  if (const auto label = order.selinux_labels.find(mount.target); with_label && label != order.selinux_labels.end())
     out.add_selinux_label(label->second);
   return out;
 }

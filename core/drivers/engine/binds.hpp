@@ -26,7 +26,7 @@ struct Bind {
 };
 
 /// What the client has mounted for the task, with the label of its `volume_mount`.
-Bind bind_of(const TaskOrder& order, const world::TaskMount& mount);
+Bind bind_of(const TaskOrder& order, const world::TaskMount& mount, bool with_label = true);
 /// "rprivate", "rslave" or "rshared"
 std::string propagation_of(const world::TaskMount& mount);
 /// The client's own /etc/hosts or /etc/resolv.conf. A job may mount its own there, and engines refuse two mounts.

@@ -59,7 +59,8 @@ std::string auth_header(const RegistryLogin& login) {
   return encoded(auth);
 }
 
-std::expected<FileEntry, std::string> read_login_file(const std::string& text, const std::string& registry) {
+std::expected<FileEntry, std::string> read_login_file(const std::string& text, const std::string& registry,
+                                                      bool hub_by_host) {
   boost::system::error_code error;
   const json::value file = json::parse(text, error);
   if (error || !file.is_object()) return std::unexpected("Failed to parse auth config file: it is no JSON object");
@@ -68,8 +69,8 @@ std::expected<FileEntry, std::string> read_login_file(const std::string& text, c
   if (const auto* auths = file.get_object().if_contains("auths"); auths != nullptr && auths->is_object())
     for (const auto& [name, entry] : auths->get_object()) {
       const bool exact = std::string_view(name) == key;
-      // Older files have URLs, and `podman login` calls Docker Hub "docker.io".
-      const bool by_host = host_of(name) == registry;
+      // Older files have URLs.
+      const bool by_host = (hub_by_host || registry != "docker.io") && host_of(name) == registry;
       if (!entry.is_object() || !(exact || (by_host && found.header.empty()))) continue;
       if (std::string header = header_of(entry.get_object(), key); !header.empty()) found.header = std::move(header);
     }
@@ -91,7 +92,7 @@ void Credentials::find(Turn& turn, const ImageName& image, const RegistryLogin& 
                   if (const std::string why = failure(ran); !why.empty())
                     return then(now, std::unexpected(fmt::format("Failed to open auth config file: {}, error: {}",
                                                                  config_.config, why)));
-                  auto entry = read_login_file(ran.output, registry);
+                  auto entry = read_login_file(ran.output, registry, hub_by_host_);
                   if (!entry) return then(now, std::unexpected(entry.error()));
                   if (!entry->header.empty()) return then(now, entry->header);
                   entry->helpers.insert(entry->helpers.end(), helpers.begin(), helpers.end());

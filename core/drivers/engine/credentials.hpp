@@ -20,7 +20,8 @@ class Credentials {
   /// The value of X-Registry-Auth ("": nobody in particular), or why what is configured cannot tell.
   using Then = std::function<void(Turn&, std::expected<std::string, std::string>)>;
 
-  Credentials(AuthConfig config, Programs& programs) : config_(std::move(config)), programs_(programs) {}
+  Credentials(const Settings& settings, Programs& programs)
+      : config_(settings.auth), hub_by_host_(settings.hub_login_by_host), programs_(programs) {}
 
   /// `then` is called at once where no program has to be asked.
   void find(Turn& turn, const ImageName& image, const RegistryLogin& own, Then then);
@@ -29,6 +30,7 @@ class Credentials {
   void ask_helpers(Turn& turn, const std::string& registry, std::vector<std::string> helpers, Then then);
 
   AuthConfig config_;
+  bool hub_by_host_;
   Programs& programs_;
 };
 
@@ -39,6 +41,7 @@ struct FileEntry {
   std::string header;
   std::vector<std::string> helpers;
 };
-std::expected<FileEntry, std::string> read_login_file(const std::string& text, const std::string& registry);
+std::expected<FileEntry, std::string> read_login_file(const std::string& text, const std::string& registry,
+                                                      bool hub_by_host);
 
 }  // namespace core::drivers::engine

@@ -27,7 +27,7 @@ class Images {
   };
 
   Images(Api& api, const Dialect& dialect, const Settings& settings, Programs& programs)
-      : api_(api), dialect_(dialect), settings_(settings), credentials_(settings.auth, programs) {}
+      : api_(api), dialect_(dialect), settings_(settings), credentials_(settings, programs) {}
 
   /// Ends in one Result. The image is then held for the task.
   void want(Turn& turn, const world::TaskKey& key, ImageWish wish);

@@ -55,6 +55,7 @@ struct Settings {
   std::string alloc_dir;  // of all allocations: containers that have a folder below it are this agent's
   AuthConfig auth;
   GcConfig gc;
+  bool hub_login_by_host = false;  // `auth.config` may call Docker Hub "docker.io", as `podman login` does
   bool collects_logs = true;
   bool advertises_all_addresses = false;  // not only those in networks that an operator has made
   Duration call_timeout = 5min;           // Nomad's limit for all but waiting

@@ -59,6 +59,7 @@ engine::Settings settings_of(const PluginConfig& plugin, std::string alloc_dir) 
           .alloc_dir = std::move(alloc_dir),
           .auth = plugin.auth,
           .gc = {.image = false, .container = plugin.gc.container, .dangling_containers = {}},
+          .hub_login_by_host = true,
           .collects_logs = !plugin.disable_log_collection,
           .advertises_all_addresses = true,
           .call_timeout = plugin.client_http_timeout};

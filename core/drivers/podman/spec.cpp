@@ -44,6 +44,7 @@ std::string add_program(Spec& spec) {
 
 // The task's log files are written from what Podman keeps, as they are for Docker.
 std::string add_logging(Spec& spec) {
+  constexpr std::uint64_t least_log_bytes = std::uint64_t{100} << 20;
   const Logging& own = spec.config.logging;
   const Logging& logging = own.driver.empty() && own.options.empty() ? spec.plugin.logging : own;
   const LogLimits& limits = spec.order.logs;
@@ -54,8 +55,9 @@ std::string add_logging(Spec& spec) {
     return fmt::format("invalid logging driver \"{}\": use \"nomad\" or \"journald\"", logging.driver);
   } else if (!spec.plugin.disable_log_collection) {
     log["driver"] = limits.disabled ? "none" : "k8s-file";
-    // Podman does not rotate. At this size it begins the file anew.
-    log["size"] = limits.max_files * limits.max_file_bytes;
+    // Podman does not rotate. At this size it begins the file anew, and what was not read yet is lost.
+    log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, least_log_bytes);
+    log["options"].get_object().erase("tag");  // conmon takes it only for the journal, and would fail without a reason
   }
   spec.body["log_configuration"] = std::move(log);
   return "";
@@ -88,7 +90,7 @@ std::string add_mounts(Spec& spec) {
     paths.guard_own(mount.source);
     // The tasks of a group share the client's name files, and Podman labels its own whatever the settings are.
     const bool is_shared = engine::is_name_file(mount) && paths.in_allocation(mount.source);
-    add("bind", engine::bind_of(spec.order, mount), is_shared ? "z" : label);
+    add("bind", engine::bind_of(spec.order, mount, !config.privileged), is_shared ? "z" : label);
   }
   for (const std::string& written : config.tmpfs) {
     const std::size_t colon = std::min(written.find(':'), written.size());

@@ -68,6 +68,7 @@ TEST(Podman, CreatesWhatTheJobSays) {
       {"", "/log_configuration", R"({"options":{},"driver":"k8s-file","size":104857600})"},
       {R"("logging":{"driver":"journald","options":[{"tag":"a"}]})", "/log_configuration",
        R"({"options":{"tag":"a"},"driver":"journald"})"},
+      {R"("logging":{"options":[{"tag":"a"}]})", "/log_configuration/options", "{}"},
       {"", "/log_configuration/driver", R"("journald")", R"({"logging":[{"driver":"journald"}]})"},
       {"", "/log_configuration/driver", "nothing", R"({"disable_log_collection":true})"},
       {R"("memory_swap":"1G")", "/resource_limits/memory", R"({"limit":67108864,"swap":1073741824})"},
@@ -167,6 +168,14 @@ TEST(Podman, AsksForTheImageByItsTransport) {
   }
 }
 
+TEST(Podman, KeepsMoreOutputThanSmallLogFilesHold) {
+  DockerJob job = job_of("");
+  job.logs.max_files = 1;
+  Rig rig;
+  rig.run(job.order());
+  EXPECT_EQ(rig.created("/log_configuration/size"), "104857600");
+}
+
 TEST(Podman, RootlessContainerCannotJoinTheNetworkOfItsGroup) {
   DockerJob job = job_of("");
   job.alloc.allocated_resources.shared.networks.emplace_back().mode = "bridge";
@@ -239,6 +248,20 @@ TEST(ContainerDrivers, LabelVolumeMountsForSelinux) {
   of_podman.run(order);
   EXPECT_EQ(of_podman.created("/mounts/4/options"), R"(["ro","rprivate","Z"])");
   EXPECT_EQ(of_podman.created("/mounts/5/options"), R"(["rprivate","z"])");
+  order.config.as_object()["privileged"] = true;
+  Rig privileged(plugin);
+  privileged.run(order);
+  EXPECT_EQ(privileged.created("/mounts/4/options"), R"(["ro","rprivate"])");
+}
+
+TEST(ContainerDrivers, OnlyPodmanReadsTheLoginOfDockerHubByItsHost) {
+  for (const auto& [name, logins] : {std::pair{"podman", 1U}, std::pair{"docker", 0U}}) {
+    Rig rig(R"({"auth":{"config":"/etc/auth.json"}})", name);
+    rig.programs["cat -- /etc/auth.json"] = R"({"auths":{"docker.io":{"username":"ci","password":"swordfish"}}})";
+    rig.run(job_of("").order());
+    EXPECT_EQ(rig.engine.running(), 1U) << rig.told();
+    EXPECT_EQ(rig.headers_of_pulls.size(), logins) << name;
+  }
 }
 
 TEST(ContainerDrivers, WaitWithPodmansOwnApi) {
