@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <optional>
 #include <utility>
@@ -11,6 +12,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include "io-real/engine/collect.hpp"
 #include "io-real/engine/journal.hpp"
@@ -27,6 +29,8 @@ namespace fs = std::filesystem;
 
 // How often one that was killed is started again.
 constexpr int max_starts = 5;
+// One that is to stop is killed when it has written nothing for this long.
+constexpr std::chrono::seconds longest_silence{3};
 
 CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectContainerLogs& what) {
   return {.alloc_id = what.key.alloc_id,
@@ -52,7 +56,7 @@ int spawn(const CollectSpec& spec, pid_t& pid) {
 class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
  public:
   Impl(asio::io_context& loop, CollectSpec spec, Done done)
-      : loop_(loop), spec_(std::move(spec)), done_(std::move(done)) {}
+      : loop_(loop), spec_(std::move(spec)), done_(std::move(done)), silence_(loop) {}
 
   void begin() {
     asio::post(loop_, [self = shared_from_this()] { self->look(); });
@@ -60,10 +64,22 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   // The process is still waited for: it is our child.
   void end() { ended_ = true; }
   void stop() {
-    if (process_) ::syscall(SYS_pidfd_send_signal, process_->get(), SIGKILL, nullptr, 0);
+    if (!process_) return;
+    silence_.expires_after(longest_silence);
+    silence_.async_wait([self = shared_from_this(), before = written_at()](const boost::system::error_code& error) {
+      if (error || !self->process_) return;
+      if (self->written_at() != before) return self->stop();
+      ::syscall(SYS_pidfd_send_signal, self->process_->get(), SIGKILL, nullptr, 0);
+    });
   }
 
  private:
+  // The journal is written after each piece of output.
+  fs::file_time_type written_at() const {
+    std::error_code ignored;
+    return fs::last_write_time(spec_.journal, ignored);
+  }
+
   // What the journal says: it is done, somebody is at it, or nobody.
   void look() {
     if (ended_) return;
@@ -94,6 +110,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
     process_->when_readable([self = shared_from_this()] {
       host::reap(self->process_->release());
       self->process_.reset();
+      self->silence_.cancel();
       self->look();
     });
   }
@@ -106,6 +123,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   asio::io_context& loop_;
   CollectSpec spec_;
   Done done_;
+  asio::steady_timer silence_;
   std::optional<host::Watched> process_;
   int starts_ = 0;
   bool ended_ = false;

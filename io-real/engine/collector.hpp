@@ -32,7 +32,7 @@ class Collector {
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  /// Ends the process, too. What it has written stays, and a later Collector would go on from there.
+  /// Ends the process, too, once the engine has fallen silent: the last lines may still be on their way.
   void stop();
 
  private:

@@ -1,14 +1,21 @@
 // Without an engine: frames, lines of terminals, and where an interrupted output goes on.
 #include "io-real/engine/output.hpp"
 
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
 #include <gtest/gtest.h>
+#include <boost/asio/io_context.hpp>
 
 #include "io-real/engine/collect.hpp"
+#include "io-real/engine/collector.hpp"
 #include "io-real/engine/endpoint.hpp"
+#include "io-real/host/files.hpp"
 
 namespace io_real::engine {
 namespace {
@@ -93,6 +100,34 @@ TEST_F(Outputs, GoOnWhereTheFilesEnd) {
       EXPECT_EQ(file("web.stdout.0"), "a\nbb\nccc\ndddd\n") << "noted " << noted << ", written " << written;
       EXPECT_FALSE(output.catches_up());
     }
+}
+
+// The engine is this test, which never ends its answer.
+TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
+  const std::string path = folder + "/socket";
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const host::Fd listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  ASSERT_EQ(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+  ASSERT_EQ(::listen(listener.get(), 1), 0);
+  std::filesystem::create_directories(folder + "/a/alloc/logs");
+  boost::asio::io_context loop;
+  host::Fd connection;
+  {
+    Collector collector(loop, {folder, folder + "/state"},
+                        {.call = {1}, .key = {"a", "web"}, .endpoint = "unix://" + path, .container = "c"},
+                        [](const std::string&) {});
+    loop.poll();
+    connection.reset(::accept(listener.get(), nullptr, nullptr));
+    collector.stop();
+  }
+  EXPECT_TRUE(host::write_all(connection.get(), "HTTP/1.1 200 OK\r\n\r\n"));
+  for (const std::string digit : {"1", "2", "3"}) {
+    loop.run_for(std::chrono::milliseconds(100));
+    EXPECT_TRUE(host::write_all(connection.get(), frame(1, "2026-01-01T00:00:0" + digit + "Z " + digit + '\n')));
+  }
+  loop.run();  // until the process has ended
+  EXPECT_EQ(file("a/alloc/logs/web.stdout.0"), "1\n2\n3\n");
 }
 
 TEST(Journals, AreReadAsTheyWereWritten) {
