@@ -1,4 +1,6 @@
 // The docker driver with a real dockerd: its requests are what the engine takes, its answers what the driver reads.
+#include <sys/mount.h>
+
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -31,7 +33,11 @@ class Docker : public testing::Test {
   }
   void TearDown() override {
     agent.reset();
+    if (folder.empty()) return;  // skipped
     std::error_code ignored;
+    for (const auto& alloc : fs::directory_iterator(folder / "allocs", ignored))
+      for (const auto& task : fs::directory_iterator(alloc, ignored))
+        ::umount2((task.path() / "secrets").c_str(), MNT_DETACH);
     fs::remove_all(folder, ignored);
   }
 
