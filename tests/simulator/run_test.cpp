@@ -197,6 +197,7 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"M91", "servers-by-name"},
                                                                   {"M92", "servers-by-name"},
                                                                   {"M93", "expensive-requests"},
+                                                                  {"M170", "podman"},
                                                                   {"M94", "lost-network"},
                                                                   {"M95", "lost-network"},
                                                                   {"M96", "lost-network"}};
@@ -221,7 +222,7 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug,
                                          "M51", "M52", "M53", "M57", "M59", "M60", "M61", "M62", "M63", "M64", "M65",
                                          "M66", "M67", "M68", "M69", "M70", "M71", "M76", "M77", "M80", "M85", "M86",
                                          "M90", "M91", "M92", "M93", "M94", "M95", "M96", "M110", "M111", "M112",
-                                         "M113", "M114", "M115"),
+                                         "M113", "M114", "M115", "M170"),
                          [](const testing::TestParamInfo<const char*>& one) { return std::string(one.param); });
 
 // Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.
