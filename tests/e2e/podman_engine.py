@@ -30,6 +30,7 @@ import support
 PROGRAMS = ("podman", "runc", "catatonit", "slirp4netns", "newuidmap", "busybox", "iptables", "unshare", "ip")
 USER = "shop"
 USER_ID = 20500
+HOME = "/run/home"  # the user's; /home may hold the program under test
 
 _MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
@@ -148,14 +149,16 @@ def prepare_host(registry: Registry) -> None:
     """In the test's own mount namespace: Podman's folders and settings, a user for it, and a device for slirp4netns.
     All names of images lead to `registry`."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
-    for folder in ("/var/lib", "/dev/shm", "/home"):
+    for folder in ("/etc", "/var/lib"):
+        upper, work = f"/run/upper{folder}", f"/run/work{folder}"
+        os.makedirs(upper)
+        os.makedirs(work)
+        _mount("-t", "overlay", "own", "-o", f"lowerdir={folder},upperdir={upper},workdir={work}", folder)
+    for folder in ("/var/lib/containers", "/var/lib/cni", "/etc/cni", "/etc/containers/registries.conf.d",
+                   "/etc/containers/containers.conf.d", "/dev/shm", "/dev/net"):
+        os.makedirs(folder, exist_ok=True)
         _mount("-t", "tmpfs", "own", folder)
-    os.makedirs("/run/etc/upper")
-    os.makedirs("/run/etc/work")
-    _mount("-t", "overlay", "own", "-o", "lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work", "/etc")
-    for folder in ("/etc/containers/registries.conf.d", "/etc/containers/containers.conf.d"):
-        shutil.rmtree(folder, ignore_errors=True)
-    for file, line in (("passwd", f"{USER}:x:{USER_ID}:{USER_ID}::/home/{USER}:/bin/sh"), ("group", f"{USER}:x:{USER_ID}:"),
+    for file, line in (("passwd", f"{USER}:x:{USER_ID}:{USER_ID}::{HOME}:/bin/sh"), ("group", f"{USER}:x:{USER_ID}:"),
                        ("subuid", f"{USER}:300000:65536\ncontainers:400000:200000"),
                        ("subgid", f"{USER}:300000:65536\ncontainers:400000:200000")):
         with open(f"/etc/{file}", "a", encoding="utf-8") as table:
@@ -167,16 +170,18 @@ default_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]
 cgroup_manager = "cgroupfs"
 events_logger = "file"
 runtime = "runc"
+[network]
+network_backend = "cni"
 """)
     _write("/etc/containers/storage.conf", '[storage]\ndriver = "vfs"\ngraphroot = "/var/lib/containers/storage"\n'
            'runroot = "/run/containers/storage"\n')
     _write("/etc/containers/registries.conf", 'unqualified-search-registries = ["registry.shop.test"]\n' + "".join(
         f'[[registry]]\nprefix = "{host}"\nlocation = "{registry.address}{path}"\ninsecure = true\n'
         for host, path in (("docker.io", ""), ("quay.io", ""), ("registry.shop.test", "/inhouse"))))
-    _mount("-t", "tmpfs", "own", "/dev/net")
     subprocess.run(["mknod", "-m", "666", "/dev/net/tun", "c", "10", "200"], check=True)
     _mount("--make-rshared", "/")
-    for folder in (f"/home/{USER}", f"/run/user/{USER_ID}"):
+    os.mkdir("/run/root")
+    for folder in (HOME, f"/run/user/{USER_ID}"):
         os.makedirs(folder)
         os.chown(folder, USER_ID, USER_ID)
 
@@ -186,7 +191,7 @@ class Service:
 
     def __init__(self, rootless: bool) -> None:
         self._user = USER_ID if rootless else 0
-        self._environment = {"PATH": os.environ["PATH"], "HOME": f"/home/{USER}" if rootless else "/home"}
+        self._environment = {"PATH": os.environ["PATH"], "HOME": HOME if rootless else "/run/root"}
         if rootless:
             self._environment |= {"XDG_RUNTIME_DIR": f"/run/user/{USER_ID}", "STORAGE_DRIVER": "vfs"}
         self.socket = self._environment.get("XDG_RUNTIME_DIR", "/run") + "/podman/podman.sock"
@@ -247,7 +252,7 @@ def remove_control_groups() -> None:
     """They are the machine's, and stay if another Podman uses them. After a command in a container, its conmon stays for
     minutes; this process namespace shows only those of this test."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
-    for group in glob.glob("/sys/fs/cgroup/*/libpod_parent/conmon"):
+    for group in glob.glob("/sys/fs/cgroup/*/libpod_parent/conmon") + glob.glob("/sys/fs/cgroup/libpod_parent/conmon"):
         with open(f"{group}/cgroup.procs", encoding="utf-8") as file:
             members = [int(pid) for pid in file if int(pid) > 1]
         for pid in members:

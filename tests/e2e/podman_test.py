@@ -6,10 +6,14 @@ import functools
 import http.server
 import os
 import pathlib
+import shutil
+import signal
+import subprocess
 import threading
 import unittest
 from typing import Any
 
+import consul_double
 import namespaces
 import podman_engine
 import skips
@@ -23,8 +27,9 @@ JOBS = pathlib.Path(__file__).resolve().with_name("podman_jobs")
 CONFIG = """
 plugin_dir = "/opt/nomad/plugins"
 server {
-  enabled          = true
-  bootstrap_expect = 1
+  enabled           = true
+  bootstrap_expect  = 1
+  min_heartbeat_ttl = "1s" # a client is ready with its first heartbeat
 }
 client {
   enabled           = true
@@ -83,6 +88,9 @@ class PodmanTest(support.TestCase):
             service.start()
             cls.addClassCleanup(service.close)
 
+    def config(self, sockets: str = "") -> str:
+        return CONFIG.replace("SOCKETS", sockets).replace("DATA", str(self.data))
+
     def begin(self, sockets: str = "") -> Any:
         os.chmod(self.folder, 0o711)  # as /var/lib is: rootless containers mount what lies below
         self.data = pathlib.Path(self.folder, "volume")
@@ -90,8 +98,7 @@ class PodmanTest(support.TestCase):
         self.data.chmod(0o777)
         self.addCleanup(self.rootful.podman, "rm", "--all", "--force", "--time=0")
         self.addCleanup(lambda: self.node.runs() and self.node.crash())
-        self.node = self.agent("node", CONFIG.replace("SOCKETS", sockets).replace("DATA", str(self.data)),
-                               flags=["-log-level=INFO"])
+        self.node = self.agent("node", self.config(sockets), flags=["-log-level=INFO"])
         self.node.start().answers().node_is("node", "ready")
         wait_until(lambda: self.driver()["Healthy"], "the driver is healthy")
         return self.node
@@ -106,8 +113,8 @@ class PodmanTest(support.TestCase):
             text = text.replace(old, new)
         return str(self.run_job(self.node, name, text))
 
-    def started(self, name: str) -> Any:
-        self.submit(name)
+    def started(self, name: str, **changes: str) -> Any:
+        self.submit(name, **changes)
         alloc = self.node.running(name)[0]
         wait_until(lambda: all(task["State"] == "running" for task in self.alloc(self.node, alloc)["TaskStates"].values()),
                    f"all tasks of {name} run")
@@ -250,10 +257,10 @@ class PodmanTest(support.TestCase):
 
     def test_rootless_wiki_and_cache_outlive_the_agent_and_the_services(self) -> None:
         node = self.begin(BOTH_SOCKETS)
-        pages = pathlib.Path(f"/home/{podman_engine.USER}/pages")
+        pages = pathlib.Path(podman_engine.HOME, "pages")
         pages.mkdir()
         os.chown(pages, podman_engine.USER_ID, podman_engine.USER_ID)
-        wiki, cache = self.started("wiki"), self.started("cache")
+        wiki, cache = self.started("wiki", **{"/home/shop": podman_engine.HOME}), self.started("cache")
         self.expect_page(wiki, "Main page\n")
         self.expect_page(cache, "PONG\n")
         self.assertEqual((pages / "index.html").stat().st_uid, podman_engine.USER_ID)
@@ -290,6 +297,33 @@ class PodmanTest(support.TestCase):
         self.nomad("alloc", "restart", alloc["ID"])
         self.expect_log(alloc, "redis", "ready\nsaving\nready\n")
         self.assertIn(pathlib.Path(self.rootful.log).read_text().count("/libpod/info "), range(1, 5))
+
+    def test_worker_of_an_agent_without_root_runs_scripts_after_a_restart(self) -> None:
+        consul = consul_double.ConsulDouble().start()
+        self.addCleanup(consul.stop)
+        program = str(shutil.copy(support.NOMAD, self.folder))  # the build's folder may be closed to the user
+        self.data = pathlib.Path(self.folder)
+        node = self.node = self.agent("node", self.config() + f'consul {{ address = "{consul.address}" }}')
+        subprocess.run(["chown", "-R", str(podman_engine.USER_ID), self.folder], check=True)
+        start = functools.partial(node.start, program=program, user=podman_engine.USER_ID, group=podman_engine.USER_ID,
+                                  extra_groups=[])
+        start().answers().node_is("node", "ready")
+        self.nomad("var", "put", "nomad/jobs/worker", "queue=mail")
+        alloc = self.started("worker")
+        self.assertEqual(self.rootless.containers(alloc), ["worker"])
+        wait_until(lambda: consul.checks("worker") == {"has a queue": "passing"}, "the script check passes")
+
+        node.signal(signal.SIGTERM)
+        node.ended()
+        start().answers()
+        wait_until(lambda: self.inside(alloc, "worker", "cat /tmp/queue") == "mail", "the worker is found again")
+        self.nomad("var", "put", "-force", "nomad/jobs/worker", "queue=none")
+        wait_until(lambda: consul.checks("worker") == {"has a queue": "critical"}, "the check sees the script's work")
+        self.stop("worker")
+        state = self.task_state(node, alloc, "worker")
+        ends = [event["Details"]["exit_code"] for event in state["Events"] if event["Type"] == "Terminated"]
+        self.assertEqual((ends, state["Restarts"]), (["137"], 0))
+        wait_until(lambda: not self.rootless.containers(alloc), "the container is removed")
 
     def test_external_drivers_and_devices_are_warned_of(self) -> None:
         self.begin()
