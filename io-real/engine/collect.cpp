@@ -10,6 +10,7 @@
 #include <chrono>
 #include <csignal>
 #include <ctime>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -59,6 +60,35 @@ std::string message_of(const http::HttpAnswer& answer) {
   if (message == nullptr || !message->is_string()) return "the engine answered " + std::to_string(answer.status);
   return std::string(message->as_string());
 }
+
+std::optional<bool> is_running(const std::expected<http::HttpAnswer, std::string>& inspected) {
+  if (!inspected) return std::nullopt;
+  boost::system::error_code error;
+  const auto body = boost::json::parse(inspected->body, error);
+  const boost::json::value* const running = error ? nullptr : body.find_pointer("/State/Running", error);
+  return running != nullptr && running->is_bool() ? std::optional(running->get_bool()) : std::nullopt;
+}
+
+/// Podman skips lines of a followed log that still wait 250 ms after the container's end. So while much output comes,
+/// and before the first, the container is looked at. What is left when it has ended is read without following.
+class Backlog {
+ public:
+  bool is_time_to_look(std::size_t received) {
+    const auto now = std::chrono::steady_clock::now();
+    bytes_ += received;
+    if (looked_ && (bytes_ < much_output || now - *looked_ < look_interval)) return false;
+    bytes_ = 0;
+    looked_ = now;
+    return true;
+  }
+
+ private:
+  static constexpr std::size_t much_output = std::size_t{16} << 10;
+  static constexpr auto look_interval = 150ms;
+
+  std::size_t bytes_ = 0;
+  std::optional<std::chrono::steady_clock::time_point> looked_;
+};
 
 class Collecting {
  public:
@@ -114,6 +144,8 @@ class Collecting {
     return http::request(call);
   }
 
+  std::expected<http::HttpAnswer, std::string> inspect() const { return ask("/json", answer_patience, {}); }
+
   // Whether the engine answered. `journal_.done` is set when there will be no more.
   bool follow(bool wait) {
     std::string since = "0";
@@ -122,9 +154,11 @@ class Collecting {
       since = std::to_string(std::min(out.at.empty() ? unix_seconds(err.at) : unix_seconds(out.at),
                                       err.at.empty() ? unix_seconds(out.at) : unix_seconds(err.at)));
     Splitter splitter(spec_.tty, outputs_);
+    Backlog backlog;
     const auto answer =
         ask(std::string("/logs?stdout=1&stderr=1&timestamps=1&follow=") + (wait ? "1" : "0") + "&since=" + since,
             wait ? core::Duration{} : answer_patience, [&](std::string_view bytes) {
+              if (wait && backlog.is_time_to_look(bytes.size()) && is_running(inspect()) == false) return false;
               splitter.take(bytes);
               note_progress();
               return true;
@@ -140,15 +174,11 @@ class Collecting {
 
   // The answer ended, which may mean that the container did, or the engine.
   bool look() {
-    const auto answer = ask("/json", answer_patience, {});
-    if (!answer) return false;
-    if (answer->status == 404) return finish("");
-    boost::system::error_code error;
-    const auto body = boost::json::parse(answer->body, error);
-    const boost::json::value* const running = error ? nullptr : body.find_pointer("/State/Running", error);
-    if (running == nullptr || !running->is_bool()) return false;
+    const auto answer = inspect();
+    if (answer && answer->status == 404) return finish("");
+    const std::optional<bool> running = is_running(answer);
     // Once more without waiting: an engine may end the answer before the last lines are in it.
-    return running->as_bool() || follow(false);
+    return running && (*running || follow(false));
   }
 
   bool refused(const http::HttpAnswer& answer) {

@@ -247,6 +247,14 @@ class PodmanTest(support.TestCase):
         self.assertEqual(self.task_state(node, alloc, "send")["Events"][-2]["Details"]["exit_code"], "3")
         self.assertEqual(self.registry.pulled.count("inhouse/tools:latest"), 1, "`latest` is pulled only if it is missing")
 
+    def test_output_of_a_task_that_ends_after_a_burst_is_whole(self) -> None:
+        node = self.begin()
+        self.submit("report", **{"cat /alloc/data/numbers": "busybox seq 1 150000"})
+        alloc = node.in_state("report", "failed")[0]
+        whole = "".join(f"{number}\n" for number in range(1, 150001))
+        wait_until(lambda: node.logs(alloc, "-task", "send").endswith("150000\n"), "the last line has come")
+        self.assertTrue(node.logs(alloc, "-task", "send") == whole, "lines are missing or doubled")
+
     def test_private_image_needs_its_login_each_time(self) -> None:
         node = self.begin()
         self.submit("private-image", REGISTRY=self.registry.address)
