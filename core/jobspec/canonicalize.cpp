@@ -221,11 +221,11 @@ void canonicalize(model::Job& job, std::string_view region, std::string_view nam
 void add_implied_constraints(model::Job& job) {
   const std::vector<std::string> providers = secret_providers(job);
   for (model::TaskGroup& group : job.task_groups) {
-    const std::size_t written = group.constraints.size();
+    std::size_t written = group.constraints.size();
     for (const model::Service& service : group.services) imply_of_service(service, group);
     for (const model::Task& task : group.tasks) imply_of_task(task, group);
     imply_of_network(group);
-    add_consul_constraints(group, written);
+    written = add_consul_constraints(group, written);
     drop_repeated(group.constraints, written);
     add_secret_constraints(group, written, providers);
   }

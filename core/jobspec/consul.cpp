@@ -60,13 +60,16 @@ void ask_for_version(Constraints& all, std::string_view target, std::string_view
     all.push_back({std::string(target), std::string(versions), "semver"});
 }
 
-void ask_for_partition(const std::optional<model::Consul>& block, Constraints& all, Constraints::iterator at) {
+// True: it has added one.
+bool ask_for_partition(const std::optional<model::Consul>& block, Constraints& all, Constraints::iterator at) {
   constexpr const char* target = "${attr.consul.partition}";
-  if (!block || block->partition.empty()) return;
+  if (!block || block->partition.empty()) return false;
   const auto is_it = [&](const model::Constraint& one) {
     return one.l_target == target && one.r_target == block->partition;
   };
-  if (std::ranges::none_of(all, is_it)) all.insert(at, {target, block->partition, "="});
+  if (std::ranges::any_of(all, is_it)) return false;
+  all.insert(at, {target, block->partition, "="});
+  return true;
 }
 
 // Takes out those of the implied constraints that Nomad words or orders otherwise, and adds the one for signals.
@@ -96,12 +99,15 @@ void add_consul_identities(model::Job& job, const ConsulIdentities& identities) 
   }
 }
 
-void add_consul_constraints(model::TaskGroup& group, std::size_t written) {
+std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written) {
   constexpr std::string_view consul_versions = ">= 1.8.0";
   Constraints& all = group.constraints;
-  ask_for_partition(group.consul, all, all.begin() + static_cast<std::ptrdiff_t>(written));
+  const auto end_of_written = [&] { return all.begin() + static_cast<std::ptrdiff_t>(written); };
+  if (ask_for_partition(group.consul, all, end_of_written())) ++written;
   for (model::Task& task : group.tasks) ask_for_partition(task.consul, task.constraints, task.constraints.end());
-  if (!needs_consul(group)) return;
+  if (!needs_consul(group)) return written;
+  // A job that was stored before has the wish among its author's.
+  const auto wishes = static_cast<std::size_t>(std::count_if(all.begin(), end_of_written(), model::is_wish_for_consul));
   reword_implied(all, written);
   if (has_consul_service(group.services)) ask_for_version(all, model::consul_target, consul_versions);
   for (model::Task& task : group.tasks)
@@ -114,6 +120,7 @@ void add_consul_constraints(model::TaskGroup& group, std::size_t written) {
     ask_for_version(all, nomad_target, ">= 1.8.0-dev");
   }
   if (has_any_identity(group)) all.push_back({std::string(nomad_target), ">= 1.7.0-a", "semver"});
+  return written - wishes;
 }
 
 }  // namespace core::jobspec

@@ -20,9 +20,9 @@ BOOST_DESCRIBE_STRUCT(ConsulIdentities, (), (service, task))
 /// Also names the identities that services have already. It does nothing the second time.
 void add_consul_identities(model::Job& job, const ConsulIdentities& identities);
 
-/// The last step of add_implied_constraints(); the first `written` constraints of the group are its author's. A group
+/// A step of add_implied_constraints(); the first `written` constraints of the group are its author's. A group
 /// that uses Connect or logs in at Consul cannot run without one, and gets exactly Nomad's constraints in place of the
-/// wish for a Consul (core/model/consul_wish.hpp).
-void add_consul_constraints(model::TaskGroup& group, std::size_t written);
+/// wish for a Consul (core/model/consul_wish.hpp). Returns how many constraints now come before those for Vault.
+std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written);
 
 }  // namespace core::jobspec
