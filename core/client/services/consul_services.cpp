@@ -150,6 +150,13 @@ void watch_sidecar(const Offering& at, const consul::Check& listens) {
   at.out.checks.push_back({std::move(watched), direct_check(listens)});
 }
 
+// A task's service without a port has no address in its group's network. Consul lists it with its node's.
+bool has_address_of_node(const TaskPlace& place, const model::Service& service, const ReachedAt& where) {
+  const auto& networks = place.alloc.allocated_resources.shared.networks;
+  return !place.task.name.empty() && service.port_label.empty() && service.address.empty() && networks.size() == 1 &&
+         networks.front().ip == where.host;
+}
+
 std::map<std::string, std::string> meta_of(const model::Service& service, bool canary, const std::string& mark) {
   std::map<std::string, std::string> out = canary && !service.canary_meta.empty() ? service.canary_meta : service.meta;
   out["external-source"] = "nomad";
@@ -198,7 +205,7 @@ void add_consul_services(const TaskPlace& place, const std::vector<model::Servic
       give_up(where.error());
       continue;
     }
-    made.address = where->host;
+    if (!has_address_of_node(place, service, *where)) made.address = where->host;
     made.port = where->port;
     made.tags = canary && !service.canary_tags.empty() ? service.canary_tags : service.tags;
     made.meta = meta_of(service, canary, mark);
