@@ -270,8 +270,7 @@ constexpr Setting rows[] = {
     {"consul.namespace", "The namespace in Consul's enterprise edition. Default: `CONSUL_NAMESPACE`."},
     {"consul.grpc_address",
      "Where [proxies](connect.md) reach Consul: `HOST:PORT` or `unix:///PATH`. Default: `CONSUL_GRPC_ADDR`, or else "
-     "the "
-     "host of `address` with the gRPC port that Consul reports."},
+     "the host of `address` with the gRPC port that Consul reports."},
     {"consul.grpc_ca_file", "The authority that signs the certificate of that port. Default: `CONSUL_GRPC_CACERT`."},
     {"consul.share_ssl", "Tasks of native Connect services get `ca_file`, `cert_file` and `key_file`. Default: true."},
     {"consul.service_auth_method", "The auth method of Consul's with which a client logs services in."},

@@ -7,6 +7,7 @@
 #include "agent/cli/files.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/connect.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/rehearse/answer.hpp"
 #include "simulator/rehearse/rehearsal.hpp"
@@ -72,6 +73,7 @@ std::expected<JobRef, std::string> job_in_file(Call& call, const Request& reques
         fmt::format("{}: the job is for region {}, and the cluster is {}", file, job->region, region));
   if (agent::cli::text(*json, "Namespace").empty()) job->namespace_ = call.asked_namespace();
   core::jobspec::canonicalize(*job);
+  core::jobspec::add_proxies(*job);
   core::jobspec::add_implied_constraints(*job);
   return std::make_shared<const model::Job>(std::move(*job));
 }

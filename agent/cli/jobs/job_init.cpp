@@ -97,7 +97,6 @@ int job_init(Call& call) {
   const std::string path = call.args.empty() ? "example.nomad.hcl" : call.args[0];
   if (file_exists(call.io(), path)) return call.fail(fmt::format("Job '{}' already exists", path));
   std::string job(connect ? connect_example : core::jobspec::example_job(brief));
-  if (connect) call.warn("Warning: agents of this program do not start the proxies of Consul Connect yet");
   if (!name.empty()) {
     const auto variable = call.api().get(var_path(std::string(templates_path) + name));
     if (!variable && variable.error().status == 404) return call.fail("Variable not found");

@@ -124,8 +124,8 @@ int change_consul(Call& call, const io_real::net::http::HttpCall& consul, const 
   }
   if (!destroy)
     call.warn(
-        "Consul accepts workload identities now. Agents of this program do not log in with them yet: they use "
-        "consul.token.");
+        "Consul accepts workload identities now. For jobs to get them, set service_identity and task_identity in "
+        "the servers' consul block.");
   return 0;
 }
 
