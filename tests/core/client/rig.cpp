@@ -367,6 +367,7 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
       }
     return rpc::Done{index_};
   }
+  if (std::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty()) return rpc::ApiReply{.body = {api_body_}};
   if (const auto* leave = std::get_if<rpc::NodeLeave>(&body)) {
     for (auto& [id, alloc] : server_allocs_)
       if (!alloc.server_terminal() && !(leave->ignore_system_jobs && alloc.job->type == "system")) stop(id);

@@ -73,6 +73,7 @@ class Rig {
   bool left_ = false;
   std::string broken_;          // why this life could not begin
   std::string server_failure_;  // what every call is answered with
+  std::string api_body_;        // of the servers' answers to API requests; empty: they have no API
   bool server_silent_ = false;
   bool engine_silent_ = false;
   bool probes_silent_ = false;  // programs have not said their versions yet

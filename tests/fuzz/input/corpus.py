@@ -102,9 +102,18 @@ def templates() -> list[bytes]:
     return [b'A=1\nB="two"\n# comment\n', *re.findall(rb"^== template\n(.*?)\n== ", vectors, re.MULTILINE | re.DOTALL)]
 
 
+def connect_inputs() -> list[bytes]:
+    """Each group that Nomad has stored for the tests of Connect, without the tasks that it has added; and Consul's own page."""
+    jobs = json.loads((TESTS / "e2e/connect/nomad_answers.json").read_bytes())["jobs"]
+    groups = [{**group, "Tasks": [task for task in group["Tasks"] if not task["Name"].startswith("connect-")]}
+              for groups in jobs.values() for group in groups]
+    return [b'{"Config": {"Version": "1.21.0"}, "xDS": {"SupportedProxies": {"envoy": ["1.33.2"]}}}',
+            *(json.dumps({"ID": "a", "TaskGroups": [group]}).encode() for group in groups)]
+
+
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
-              "migration": nomad_records(), "secret": SECRETS,
+              "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(),
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind
