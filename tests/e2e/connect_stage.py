@@ -25,6 +25,7 @@ ALL_JOBS = [*RUNNING, "report", "forms"]
 EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # say something by being there
 HOST = "10.77.0.1"
 SETTINGS = """
+disable_update_check = true
 server {{
   enabled          = true
   bootstrap_expect = 1
@@ -37,7 +38,7 @@ client {{
   memory_total_mb   = 8000
   options           = {{
     "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"
-    "driver.allowlist"     = "raw_exec"
+    "driver.allowlist"     = "{driver}"
   }}
 }}
 consul {{
@@ -84,14 +85,14 @@ def without_defaults(service: dict[str, Any]) -> dict[str, Any]:
 class Stage(support.TestCase):
     maxDiff = None
 
-    def set_up(self, has_client: bool) -> None:
+    def set_up(self, has_client: bool, driver: str = "raw_exec", more: str = "") -> None:
         self.consul = MeshConsul()
         self.addCleanup(self.consul.stop)
         if has_client:
             self.consul.start_real(self.folder)
             install_programs(self.folder)
-        settings = SETTINGS.format(has_client=str(has_client).lower(), folder=self.folder, consul=self.consul)
-        self.nomad = self.agent("box", settings)
+        settings = SETTINGS.format(has_client=str(has_client).lower(), folder=self.folder, consul=self.consul, driver=driver)
+        self.nomad = self.agent("box", settings + more)
         self.consul.nomad = self.nomad.address
         self.start_agent()
         wait_until(self.nomad.leader, "there is a leader")

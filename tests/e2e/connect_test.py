@@ -4,6 +4,8 @@ No Envoy runs here. Consul's built-in proxy carries the traffic (connect/envoy.p
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import json
 import os
 import socket
@@ -22,6 +24,17 @@ NOMADS = json.loads(ANSWERS.read_text())
 PATIENCE = 90  # Consul first asks a sidecar after up to 10 s, and the built-in proxy waits for that
 
 
+def stored_by_nomad(name: str) -> Any:
+    """Without two defaults that Nomad writes into all jobs, with or without Connect (docs/compatibility.md)."""
+    groups = copy.deepcopy(NOMADS["jobs"][name])
+    for task in (task for group in groups for task in group["Tasks"]):
+        assert task.pop("Identity") == {"Audience": ["nomadproject.io"], "Name": "default"}
+        for service in task.get("Services", []):
+            for owned in (service, *service.get("Checks", [])):
+                assert owned.pop("TaskName") == task["Name"]
+    return groups
+
+
 class StoredJobsTest(Stage):
     def setUp(self) -> None:
         super().setUp()
@@ -31,11 +44,11 @@ class StoredJobsTest(Stage):
         for name in ALL_JOBS:
             with self.subTest(name):
                 self.assertNotIn("no effect", self.submit(name))
-                self.assertEqual(self.stored_groups(name), NOMADS["jobs"][name])
+                self.assertEqual(self.stored_groups(name), stored_by_nomad(name))
                 self.submit(name)
                 answer = self.nomad.request("PUT", "/v1/jobs", self.inspect(name))
                 self.assertEqual(answer.status, 200, answer.text())
-                self.assertEqual(self.stored_groups(name), NOMADS["jobs"][name])
+                self.assertEqual(self.stored_groups(name), stored_by_nomad(name))
                 self.assertEqual(self.inspect(name)["Job"]["Version"], 0)
         self.assertEqual(what_is_set(self.consul.entries), NOMADS["entries"])
 
@@ -76,7 +89,8 @@ class MeshTest(Stage):
                 return answer.read().decode().partition("\r\n\r\n")[2]
 
     def ledger_knows_the_api(self) -> None:
-        wait_until(lambda: self.ask_ledger(True) == f"shop-api-sidecar-proxy {HOST}:{self.listed('shop-api-sidecar-proxy')['Port']}",
+        proxy = "shop-api-sidecar-proxy"
+        wait_until(lambda: self.ask_ledger(True) == f"{proxy} {HOST}:{self.listed(proxy)['Port']}",
                    "the ledger names the API's proxy", PATIENCE)
 
     def deployed(self, version: int) -> None:
@@ -107,6 +121,19 @@ class MeshTest(Stage):
         self.assertEqual(self.nomad.logs(report, "-task", "write"), "2026: catalog of spring\n")
         wait_until(lambda: not any("report" in one or one == "nomad_task_write"
                                    for one in self.consul.live_tokens() + self.consul.services()), "the report is logged out")
+
+    def a_socket_takes_no_more_than_its_share(self) -> None:
+        folder = os.open(self.file_of("edge", "between", "alloc/tmp"), os.O_PATH)  # the whole path is too long for a socket
+        self.addCleanup(os.close, folder)
+        with contextlib.ExitStack() as stack:
+            connections = [stack.enter_context(socket.socket(socket.AF_UNIX)) for _ in range(260)]
+            for connection in connections:
+                connection.connect(f"/proc/self/fd/{folder}/consul_grpc.sock")
+                connection.settimeout(support.PATIENCE)
+            self.assertEqual(connections[-1].recv(1), b"")
+            connections[250].sendall(b"GET /v1/status/leader HTTP/1.0\r\n\r\n")
+            connections[250].shutdown(socket.SHUT_WR)
+            self.assertEqual(connections[250].recv(12), b"HTTP/1.1 200")
 
     def the_agent_restarts(self) -> None:
         before = (self.alloc_ids(), set(self.consul.tokens), self.consul.live_tokens(), self.consul.services())
@@ -154,6 +181,7 @@ class MeshTest(Stage):
     def test_five_jobs_in_a_mesh(self) -> None:
         self.start_all()
         self.the_report_ends_and_leaves_nothing()
+        self.a_socket_takes_no_more_than_its_share()
         self.the_agent_restarts()
         self.the_shop_is_updated()
         self.a_refused_login_fails_the_allocation()

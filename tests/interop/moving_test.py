@@ -16,7 +16,7 @@ from commands_test import OTHER, main, support
 from moving import shop
 
 wait_until = support.wait_until
-FILES = ("web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "report", "catalog")
+FILES = ("web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "report", "catalog", "mesh")
 
 
 class LoadBalancer(threading.Thread):
@@ -188,7 +188,7 @@ class MovingTest(support.TestCase):
         old.running("ledger", 1)
         entries = len(self.entries())
         wait_until(lambda: len(self.entries()) > entries, "the periodic job runs in Nomad again")
-        self.expect_files_change_nothing(old, tuple(name for name in (*FILES, "mesh") if name != "backfill"))
+        self.expect_files_change_nothing(old, tuple(name for name in FILES if name != "backfill"))
         for alloc in old.server.read("/v1/allocations")[:5]:
             old.type("alloc", "status", "-stats=false", alloc["ID"])
 

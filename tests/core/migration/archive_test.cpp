@@ -8,6 +8,7 @@
 
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
+#include "core/jobspec/connect.hpp"
 #include "core/jobspec/jobspec.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/vault.hpp"
@@ -118,10 +119,11 @@ TEST(NomadArchive, HasTheJobsThatTheirFilesGiveHere) {
   const jobspec::VaultClusters vaults{
       {"default", {.default_identity = model::WorkloadIdentity{.audience = {"vault.io"}, .ttl = 1h}}}};
   for (const std::string name :
-       {"backfill", "catalog", "collector", "convert", "ledger", "report", "setup", "sweep", "web"}) {
+       {"backfill", "catalog", "collector", "convert", "ledger", "mesh", "report", "setup", "sweep", "web"}) {
     SCOPED_TRACE(name);
     model::Job job = jobspec::parse_job(data_file("jobs/" + name + ".nomad.hcl"), name).value();
     jobspec::canonicalize(job);
+    jobspec::add_proxies(job);
     jobspec::add_implied_constraints(job);
     jobspec::add_vault_identities(job, vaults);
     const auto stored = state.job(job.namespace_, job.id);

@@ -52,7 +52,7 @@ job "report" {
         destination = "local/write.sh"
         change_mode = "noop"
         data        = <<-EOF
-          until busybox wget -q -T 2 -O local/page "http://$NOMAD_UPSTREAM_ADDR_shop_api/"; do sleep 0.5; done
+          until busybox wget -q -O local/page "http://$NOMAD_UPSTREAM_ADDR_shop_api/"; do sleep 0.5; done
           echo "{{ key "reports/title" }}: $(cat local/page)"
           test "$CONSUL_TOKEN" = "$(cat secrets/consul_token)"
         EOF
