@@ -4,8 +4,11 @@ about: >
   A sidecar meets each job type, driver and operator's command: it is added and removed by updates, drained, and stopped
   with its main task.
 include: parts/generated.yaml
-cluster: {mesh: true}
+cluster: {mesh: true, config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
+workload: {drivers: [raw_exec, exec, docker, podman]}
 nemeses:
   - {rate: 1/m, consul_away: 1 random client, for: 100ms..8s, from: 25s}
   - {rate: 2/m, crash: 1 random client, for: 100ms..12s, from: 25s}
+  - {rate: 1/m, reboot: 1 random client, for: 1s..20s, from: 25s}
+  - {rate: 1/m, crash: leader, for: 100ms..10s, from: 25s}
 require: [a proxy started with its bootstrap file, a Consul token was logged out]

@@ -1,4 +1,4 @@
-# Each form of Consul Connect: sidecars in containers, a native service, a gateway and a transparent proxy.
+# Each form of Consul Connect: sidecars in containers of Docker and Podman, a native service, a gateway and a transparent proxy.
 variable "build" {
   default = "1"
 }
@@ -129,7 +129,7 @@ job "mesh" {
     }
 
     task "search" {
-      driver = "docker"
+      driver = "podman"
 
       config {
         image = "shop/search:${var.build}"

@@ -65,7 +65,7 @@ std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
       "EXPECT",    "HEAL",    "IMMUTABLE", "LEFT",      "LIN",       "LOGMATCH", "MONO",    "NETWORK", "NOFALSE",
       "ORPHAN",    "ORDER",   "PORTS",     "PREFIX",    "QUORUM",    "RATE",     "SMSAFE",  "STEADY",  "STEPS",
       "CHECKS",    "VIEW",    "LEVEL",     "NODESTATE", "STATEHASH", "COLLECT",  "DRAINED", "ROLLOUT", "READABLE",
-      "TEMPLATES", "TRUST",   "HEALTHY",   "LISTED",    "ENV",       "SECRETS"};
+      "TEMPLATES", "TRUST",   "HEALTHY",   "LISTED",    "ENV",       "SECRETS",  "MESH"};
   const std::string& what = breakpoint.what;
   if (breakpoint.kind == Kind::invariant) {
     if (what.empty() || std::ranges::find(invariants, what) != invariants.end()) return std::nullopt;

@@ -25,11 +25,14 @@ constexpr std::array job_kinds{
     JobKind{"parameterized", "batch", 5}, JobKind{"parameterized", "sysbatch", 2},
 };
 
-// The sidecar has the driver of the main task, which the nodes are known to have.
+// The sidecar has a driver of the group's, which the nodes are known to have. For containers the servers choose it.
 void join_mesh(json::object& group) {
-  const json::value& main = group.at("Tasks").at(0);
-  json::object task{{"Driver", main.at("Driver")}, {"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
-  if (main.at("Driver").as_string() != "docker") task["Config"] = json::object{{"command", "/usr/bin/envoy"}};
+  const json::string& driver = group.at("Tasks").at(0).at("Driver").as_string();
+  json::object task{{"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
+  if (driver != "docker" && driver != "podman") {
+    task["Driver"] = driver;
+    task["Config"] = json::object{{"command", "/usr/bin/envoy"}};
+  }
   json::object connect{{"SidecarTask", std::move(task)}};
   connect["SidecarService"].emplace_object()["Proxy"].emplace_object()["Upstreams"].emplace_array().emplace_back(
       json::object{{"DestinationName", "gen-1"}, {"LocalBindPort", 9191}});
