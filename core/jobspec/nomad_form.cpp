@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -207,7 +208,7 @@ model::Job in_own_form(model::Job job) {
   }
   canonicalize(job);
   // What cannot be read as Connect's blocks stays as it is.
-  static_cast<void>(complete_connect(job));
+  std::ignore = complete_connect(job);
   drop_implied_constraints(job);
   add_implied_constraints(job);
   return job;

@@ -175,7 +175,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoSuchDial", "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {cluster.server: [1, 3]}\n",
               "a.yaml:4:10: found \"server\" in \"cluster.server\", wanted a key of the cluster that a seed may draw: "
               "servers, clients, spares, region, datacenter, racks, machine, config, nodes, log_segment, "
-              "append_entries, append_bytes, level, consul, vault, dns or rsa (did you mean servers?)"},
+              "append_entries, append_bytes, level, consul, mesh, vault, dns or rsa (did you mean servers?)"},
         Wrong{"BadDialValue",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {network.loss: [1%, 200%]}\n",
               "a.yaml:4:29: found \"200%\", wanted a share such as 5% or 0.05, or a range of them, the lower first, up "
