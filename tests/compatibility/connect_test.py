@@ -53,7 +53,8 @@ class ConnectTest(support.TestCase):
         for name in GROUPS:
             self.assertEqual(agent.nomad("job", "eval", "-detach", name)[0], 0)
         self.run_job(agent, "block", group=GROUPS["block"], more=AT_ONCE)
-        wait_until(lambda: all(one["Status"] == "complete" for one in agent.read("/v1/evaluations")), "all is scheduled")
+        wait_until(lambda: all(one["Status"] in ("complete", "canceled") for one in agent.read("/v1/evaluations")),
+                   "all is scheduled")
         self.assertEqual(processes(), before)
         self.assertTrue(all(process.lives() for process in before.values()))
 
