@@ -27,6 +27,10 @@ OWN_FOLDERS = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /srv && mou
                'exec env -i PATH="$PATH" AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:9 "$@"', "sh"]
 
 
+def member(value, key):
+    return value[int(key)] if isinstance(value, list) else value.get(key)
+
+
 def expected(path, kind):
     text = (path.with_suffix(".expect") if path.suffix == ".json" else path).read_text(encoding="utf-8-sig")
     return re.findall(rf"^# {kind} (.*)$", text, re.MULTILINE)
@@ -52,7 +56,7 @@ class ConfigFilesTest(HostsTest):
         shown = host.answers().get("/v1/agent/self")
         for line in expected(path, "shows"):
             keys, value = line.split(" = ", 1)
-            self.assertEqual(functools.reduce(dict.get, keys.split("/"), shown.json()["config"]), json.loads(value), keys)
+            self.assertEqual(functools.reduce(member, keys.split("/"), shown.json()["config"]), json.loads(value), keys)
         warned = re.findall(rf"WARNING: {re.escape(str(path))}:(\d+):\d+: (\S+)", host.output())
         self.assertEqual(sorted(key for _, key in warned), sorted(" ".join(expected(path, "warns")).split()))
         for line, key in warned:
