@@ -97,7 +97,7 @@ class SecondReleaseTest(KeptTest):
         agent = self.opened()
         self.assertEqual(agent.read("/v1/job/yearly")["Periodic"]["Specs"], ["0 0 29 2 *"])
         dispatched, = agent.read("/v1/jobs?prefix=asked/")
-        self.assertIn(b"payload\n", base64.b64decode(agent.read(f"/v1/job/{dispatched['ID']}")["Payload"]))
+        self.assertEqual(b"payload\n", base64.b64decode(agent.read(f"/v1/job/{dispatched['ID']}")["Payload"]))
         for parent, route in (("yearly", "periodic/force"), ("asked", "dispatch")):
             answer = agent.request("PUT", f"/v1/job/{parent}/{route}", {})
             self.assertEqual(answer.status, 200, answer.text())

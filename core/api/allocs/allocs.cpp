@@ -1,6 +1,7 @@
 // Allocations: read and stopped.
 #include <fmt/format.h>
 
+#include "core/api/jobs/payload.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
@@ -40,8 +41,14 @@ Outcome allocation_read(Call& call) {
   if (alloc == nullptr)
     if (auto bad = bad_uuid("alloc", call.id)) return *bad;
   const std::uint64_t index = alloc != nullptr ? alloc->modify_index : call.state().table_index(Table::allocs);
-  return read(call, index, {watch::alloc(call.id)},
-              [&] { return alloc != nullptr ? row_answer(call, {&alloc_shape(), alloc.get()}) : alloc_not_found(); });
+  return read(call, index, {watch::alloc(call.id)}, [&]() -> Answer {
+    if (alloc == nullptr) return alloc_not_found();
+    auto job = with_plain_payload(alloc->job);
+    if (job == alloc->job) return row_answer(call, {&alloc_shape(), alloc.get()});
+    model::Allocation plain = *alloc;
+    plain.job = std::move(job);
+    return row_answer(call, {&alloc_shape(), &plain});
+  });
 }
 
 Outcome allocation_stop(Call& call) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/jobs/payload.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
@@ -68,8 +69,9 @@ Outcome node_pool_jobs(Call& call) {
 Outcome job_read(Call& call) {
   const auto job = call.state().job(call.namespace_(), call.id);
   const std::uint64_t index = job != nullptr ? job->modify_index : call.state().table_index(Table::jobs);
-  return read(call, index, {watch::job(call.namespace_(), call.id)},
-              [&] { return job != nullptr ? row_answer(call, {&job_shape(), job.get()}) : job_not_found(); });
+  return read(call, index, {watch::job(call.namespace_(), call.id)}, [&] {
+    return job != nullptr ? row_answer(call, {&job_shape(), with_plain_payload(job).get()}) : job_not_found();
+  });
 }
 
 Outcome job_allocations(Call& call) {

@@ -20,6 +20,7 @@ inline void reset_server_fields(model::Job& job, const model::Job* stored) {
   // stays what the servers made it.
   job.parent_id = stored != nullptr ? stored->parent_id : "";
   job.dispatched = stored != nullptr && stored->dispatched;
+  if (stored != nullptr && stored->dispatched) job.payload = stored->payload;
   job.dispatch_idempotency_token = stored != nullptr ? stored->dispatch_idempotency_token : "";
 }
 

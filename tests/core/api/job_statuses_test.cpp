@@ -50,6 +50,25 @@ TEST_F(JobStatuses, ShowAJobDispatchedWithARawPayloadUnderItsParent) {
   EXPECT_EQ(write("POST", "/v1/jobs/statuses", R"({"Jobs":[1]})").status, 400);
 }
 
+TEST_F(JobStatuses, ADispatchedJobIsReadWithItsPlainPayload) {
+  add("carry", [](model::Job& job) { job.parameterized_job.emplace(); });
+  const Answer made = write("PUT", "/v1/job/carry/dispatch/payload", "abc");
+  const std::string child(boost::json::parse(made.body).at("DispatchedJobID").as_string());
+  EXPECT_EQ(boost::json::parse(get("/v1/job/" + child).body).at("Payload"), "YWJj");
+
+  model::Allocation alloc;
+  alloc.id = rng.uuid();
+  alloc.namespace_ = "default";
+  alloc.node_id = rng.uuid();
+  alloc.job_id = child;
+  alloc.task_group = view.held.job("default", child)->task_groups.at(0).name;
+  alloc.eval_id = boost::json::parse(made.body).at("EvalID").as_string();
+  ASSERT_EQ(
+      apply(state::ApplyPlanResult{alloc.eval_id, view.held.job("default", child), {}, {alloc}, {}, now.wall}).error,
+      "");
+  EXPECT_EQ(boost::json::parse(get("/v1/allocation/" + alloc.id).body).at("Job").at("Payload"), "YWJj");
+}
+
 TEST_F(JobStatuses, UpgradeCheckFindsJobsWithoutAVaultIdentity) {
   add("old", [](model::Job& job) { job.task_groups.at(0).tasks.at(0).vault.emplace(); });
   add("new", [](model::Job& job) {

@@ -1,0 +1,20 @@
+#include "core/api/jobs/payload.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "core/base/snappy.hpp"
+
+namespace core::api {
+
+state::Ref<model::Job> with_plain_payload(const state::Ref<model::Job>& job) {
+  constexpr std::size_t most_plain_bytes = std::size_t{1} << 20;  // far above what a dispatch takes
+  if (job == nullptr || job->payload.data.empty()) return job;
+  auto bytes = base::from_snappy_block(job->payload.data, most_plain_bytes);
+  if (!bytes) return job;
+  auto plain = std::make_shared<model::Job>(*job);
+  plain->payload.data = std::move(*bytes);
+  return plain;
+}
+
+}  // namespace core::api
