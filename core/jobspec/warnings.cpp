@@ -45,6 +45,19 @@ void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   }
 }
 
+// Any other engine is read as version 1, and the task gets the references as they are written.
+void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
+  for (const model::Task& task : group.tasks)
+    for (const model::Secret& secret : task.secrets) {
+      const auto* const engine = secret.config.is_object() ? secret.config.get_object().if_contains("engine") : nullptr;
+      if (secret.provider != "vault" || engine == nullptr || !engine->is_string()) continue;
+      if (*engine == "kv" || *engine == "kv_v2") continue;
+      out.push_back(fmt::format(
+          "Secret \"{}\" of task \"{}\" has the engine \"{}\", which is read as \"kv\". Version 2 is \"kv_v2\"",
+          secret.name, task.name, std::string_view(engine->get_string())));
+    }
+}
+
 // Otherwise the task fails only when it is about to start.
 void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
@@ -90,6 +103,7 @@ void warnings(const model::Job& job, Errors& out) {
     warn_of_update(group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);
+    warn_of_secret_engines(group, out);
     warn_of_template_functions(group, out);
     warn_of_identities(group, out);
     service_warnings(group, out);

@@ -8,6 +8,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
@@ -85,11 +86,19 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env) {
 }
 
 std::string without_secret_values(const TaskEnv& env, std::string message) {
-  std::vector<std::string_view> values;
-  for (const auto& [name, value] : env.added().secrets)
-    if (value.size() >= shortest_hidden_value && message.contains(value)) values.emplace_back(value);
+  std::vector<std::string> values;
+  for (const auto& [name, value] : env.added().secrets) {
+    if (value.size() < shortest_hidden_value) continue;
+    // Engines quote what they repeat, and some quote that message again.
+    std::string form = value;
+    for (int quotings = 0; quotings < 3 && form.size() <= message.size(); ++quotings) {
+      if (message.contains(form)) values.push_back(form);
+      const std::string quoted = boost::json::serialize(boost::json::string_view(form));
+      form = quoted.substr(1, quoted.size() - 2);
+    }
+  }
   // The longest first, because one value may contain another.
-  std::ranges::stable_sort(values, std::ranges::greater{}, &std::string_view::size);
+  std::ranges::stable_sort(values, std::ranges::greater{}, &std::string::size);
   constexpr std::string_view hidden = "*****";  // shorter than any value, so the message cannot grow
   for (const std::string_view value : values)
     for (auto at = message.find(value); at != std::string::npos; at = message.find(value, at + hidden.size()))

@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/client/node/node.hpp"
+#include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_env.hpp"
 
 namespace tests {
@@ -117,6 +118,14 @@ TEST(TaskEnv, HasEveryVariableOfNomad) {
       {"NOMAD_META_NOT_GIVEN", ""},
   };
   EXPECT_EQ(TaskEnv(place.at()).variables(), expected);
+}
+
+TEST(TaskEnv, HidesASecretThatAMessageQuotes) {
+  Place place;
+  TaskEnv env(place.at());
+  env.set_secrets(place.at(), {{"secret.s.k", R"(pass"word\1)"}});
+  EXPECT_EQ(core::client::without_secret_values(env, R"(exec: "pass\"word\\1": no pass"word\1)"),
+            R"(exec: "*****": no *****)");
 }
 
 TEST(TaskEnv, InterpolatesWhatItKnowsAndLeavesTheRestAsWritten) {

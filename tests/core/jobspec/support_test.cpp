@@ -98,4 +98,21 @@ TEST(Support, WarnsOfWhatHasNoEffectAndSaysWhere) {
   EXPECT_EQ(warnings_of(tests::small_job("update { canary = 1 }")), "");
 }
 
+TEST(SecretWarnings, NameAnEngineThatVaultDoesNotHave) {
+  const auto with_engine = [](const std::string& engine) {
+    return warnings_of(R"(job "j" {
+      group "g" {
+        task "t" {
+          driver = "exec"
+          vault {}
+          secret "s" {
+            provider = "vault"
+            path = "p"
+            config { engine = ")" +
+                       engine + "\" }\n}\n}\n}\n}");
+  };
+  EXPECT_TRUE(with_engine("kv2").contains(R"(Secret "s" of task "t" has the engine "kv2")"));
+  EXPECT_FALSE(with_engine("kv_v2").contains("engine"));
+}
+
 }  // namespace
