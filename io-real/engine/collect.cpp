@@ -65,7 +65,11 @@ std::optional<bool> is_running(const std::expected<http::HttpAnswer, std::string
   if (!inspected) return std::nullopt;
   boost::system::error_code error;
   const auto body = boost::json::parse(inspected->body, error);
-  const boost::json::value* const running = error ? nullptr : body.find_pointer("/State/Running", error);
+  if (error) return std::nullopt;
+  // Podman does not call these running.
+  const boost::json::value* const status = body.find_pointer("/State/Status", error);
+  if (status != nullptr && (*status == "stopping" || *status == "paused")) return true;
+  const boost::json::value* const running = body.find_pointer("/State/Running", error);
   return running != nullptr && running->is_bool() ? std::optional(running->get_bool()) : std::nullopt;
 }
 

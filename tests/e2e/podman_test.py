@@ -275,6 +275,13 @@ class PodmanTest(support.TestCase):
         self.assertEqual(self.listed("wiki")[0], "127.0.0.1")
         self.assertEqual((self.rootless.containers(wiki), self.rootful.containers(wiki)), (["wiki"], []))
 
+        node.crash()
+        node.start().answers()
+        wait_until(lambda: self.inside(cache, "redis", "echo here") == "here\n", "the cache is found again")
+        self.nomad("alloc", "signal", "-s", "SIGCONT", cache["ID"])
+        wait_until(lambda: self.task_state(node, cache, "redis")["Events"][-1]["Type"] == "Signaling", "its events are told")
+        self.assertNotIn("Waiting for the container engine", str(self.task_state(node, cache, "redis")))
+
         self.rootless.stop()
         wait_until(lambda: self.driver()["HealthDescription"] == "Cannot fingerprint certain podman sockets: shop",
                    "the node tells which service is down")

@@ -111,7 +111,9 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
 // It is asked after until somebody knows, and given up at last.
 void Containers::drift(Turn& turn, Life& life, const std::string& why) {
   life.stage = Stage::adrift;
-  if (!is_network(life) && !std::exchange(life.said_waiting, true))
+  // When the agent starts, Podman's driver asks for a container before it has found the engine.
+  const bool is_first_look = api_.is_podman() && !life.told && life.lost_at == Instant::never();
+  if (!is_network(life) && !is_first_look && !std::exchange(life.said_waiting, true))
     turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to answer", {{"error", why}}});
   if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_patience;
   again(turn, life, look_pause, &Containers::look);
