@@ -22,6 +22,8 @@ using model::JobStatus;
 // The `status_description` by which an import knows a job that an export has disabled or stopped.
 constexpr std::string_view paused_by_export = "Paused by the export: run the job again to resume it";
 
+constexpr std::string_view cancelled_by_move = "Cancelled because the cluster has moved";
+
 bool runs_to_an_end(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
 // A system job has the host volumes of its own node, which is in one cluster at a time.
@@ -139,14 +141,52 @@ class HandOver {
   }
 
   void take(const state::DeploymentRecord& record) {
+    if (record.deployment->status == model::DeploymentStatus::failed) note_failed(*record.deployment);
     if (!record.deployment->active()) return add(record);
     const auto deployment = copy_of(record.deployment);
     deployment->status = model::DeploymentStatus::cancelled;
-    deployment->status_description = "Cancelled because the cluster has moved";
+    deployment->status_description = cancelled_by_move;
     out_.left_behind.push_back(
         fmt::format("Deployment of {}/{}: it has not ended, and version {} would be placed whole, without canaries",
                     deployment->namespace_, deployment->job_id, deployment->job_version));
     add(state::DeploymentRecord{deployment});
+  }
+
+  // The allocations that serve may be of an older version. Only our scheduler places that one, and only after canaries.
+  void note_failed(const model::Deployment& deployment) {
+    const auto job = running_.job(deployment.namespace_, deployment.job_id);
+    if (job == nullptr || job->stop || job->version == 0 || job->version != deployment.job_version ||
+        running_.latest_deployment(job->namespace_, job->id)->id != deployment.id)
+      return;
+    const auto has_canaries = [](const auto& group) {
+      return group.second.desired_canaries > 0 && !group.second.promoted;
+    };
+    if (destination_ == Destination::here && std::ranges::all_of(deployment.task_groups, has_canaries)) return;
+    out_.left_behind.push_back(fmt::format(
+        "Older versions of {}/{}: the deployment of version {} has failed, and only that version would be placed",
+        job->namespace_, job->id, job->version));
+  }
+
+  // Nomad would open a deployment for a service without allocations. That fails if the machines take long to come back,
+  // and after a failed one Nomad places nothing. It opens none beside one that is cancelled before its work is done.
+  void add_cancelled_deployment(const model::Job& job) {
+    model::Deployment deployment;
+    for (const model::TaskGroup& group : job.task_groups)
+      if (group.update && group.update->max_parallel > 0 && group.count.value_or(0) > 0)
+        deployment.task_groups[group.name].desired_total = *group.count;
+    if (deployment.task_groups.empty()) return;
+    deployment.id = rng_.uuid();
+    deployment.namespace_ = job.namespace_;
+    deployment.job_id = job.id;
+    deployment.job_version = job.version;
+    deployment.job_modify_index = job.modify_index;
+    deployment.job_spec_modify_index = job.job_modify_index;
+    deployment.job_create_index = job.create_index;
+    deployment.status = model::DeploymentStatus::cancelled;
+    deployment.status_description = cancelled_by_move;
+    deployment.create_index = deployment.modify_index = running_.index();
+    deployment.create_time = deployment.modify_time = now_.unix_ns;
+    add(state::DeploymentRecord{std::make_shared<const model::Deployment>(std::move(deployment))});
   }
 
   void take(const state::AllocRecord& record) {
@@ -230,6 +270,7 @@ class HandOver {
       add(state::PeriodicLaunchRecord{std::make_shared<const model::PeriodicLaunch>(
           model::PeriodicLaunch{job.namespace_, job.id, now_, job.create_index, running_.index()})});
     if (job.status != JobStatus::pending || moved.waits) return;
+    if (job.type == "service" && destination_ == Destination::nomad) add_cancelled_deployment(job);
     model::Evaluation eval = server::evaluation_of(job, model::EvalTrigger::job_register, {{}, now_}, rng_);
     eval.create_index = eval.modify_index = running_.index();
     add(state::EvalRecord{std::make_shared<const model::Evaluation>(std::move(eval))});

@@ -141,8 +141,7 @@ class ClusterReader {
     auto read = core::describe::from_json<core::model::Deployment>(given);
     if (!read)
       return found_.unread.push_back(fmt::format("Deployment \"{}\": {}", text(given, "ID"), read.error().text()));
-    if (read->active())
-      keep(core::state::DeploymentRecord{std::make_shared<const core::model::Deployment>(std::move(*read))});
+    keep(core::state::DeploymentRecord{std::make_shared<const core::model::Deployment>(std::move(*read))});
   }
 
   // The list has no items of variables.

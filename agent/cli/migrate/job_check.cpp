@@ -112,6 +112,10 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   for (const core::model::TaskGroup& group : job.task_groups)
     for (const core::model::Task& task : group.tasks)
       for (const Finding& finding : check_task(group, task)) add(finding.severity, finding.kind, finding.message);
+  for (const core::model::TaskGroup& group : job.task_groups)
+    if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
+      add(Severity::note, "data",
+          fmt::format("The ephemeral disk of group \"{}\" is empty after the move", group.name));
   for (const std::string& warning : core::jobspec::ignored_warnings(job)) add(Severity::differs, "ignored", warning);
   for (const std::string& warning : validation.warnings) add(Severity::note, "warning", warning);
   return out;

@@ -212,6 +212,36 @@ TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   EXPECT_TRUE(error_of(shop_with(1, bomb)).contains("too much memory"));
 }
 
+state::State shop_after_failed_update(bool with_canaries) {
+  const auto fail = [&](json::object& deployment) {
+    if (deployment["Status"] == "successful") return;
+    deployment["Status"] = "failed";
+    for (auto& group : deployment["TaskGroups"].as_object())
+      group.value().as_object()["DesiredCanaries"] = with_canaries ? 1 : 0;
+  };
+  return read_nomad_state(shop_with(10, fail)).value().state;
+}
+
+TEST(HandOver, ListsAJobWhoseFailedVersionWouldBePlacedAlone) {
+  const auto is_listed = [](bool with_canaries, Destination destination) {
+    return hand_over(shop_after_failed_update(with_canaries), destination, saved_at())
+        .left_behind.at(0)
+        .starts_with("Older versions of default/catalog");
+  };
+  EXPECT_TRUE(is_listed(false, Destination::here));
+  EXPECT_TRUE(is_listed(false, Destination::nomad));
+  EXPECT_FALSE(is_listed(true, Destination::here));
+  EXPECT_TRUE(is_listed(true, Destination::nomad));
+}
+
+TEST(HandOver, KeepsNomadFromOpeningADeploymentThatWouldFail) {
+  const state::State exported = hand_over(imported_shop(), Destination::nomad, saved_at()).state;
+  const auto deployment = exported.latest_deployment("default", "web");
+  EXPECT_EQ(deployment->status, model::DeploymentStatus::cancelled);
+  EXPECT_EQ(deployment->job_version, exported.job("default", "web")->version);
+  EXPECT_FALSE(deployment->task_groups.begin()->second.is_done());
+}
+
 TEST(HandOver, HoldsWhatMustNotRunTwice) {
   const HandedOver moved = hand_over(shop(), Destination::here, saved_at());
   std::map<std::string, std::string> held;
