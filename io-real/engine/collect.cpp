@@ -35,6 +35,7 @@ constexpr auto longest_pause = 10s;
 // How long the engine may be away. The agent has it begin again when the engine is back later than that.
 constexpr auto patience = 10min;
 constexpr auto answer_patience = 60s;
+constexpr auto look_patience = 2s;  // while output waits; a collector that is silent for longer may be killed
 
 template <class Number>
 bool read_number(const std::string& text, Number& number) {
@@ -148,7 +149,9 @@ class Collecting {
     return http::request(call);
   }
 
-  std::expected<http::HttpAnswer, std::string> inspect() const { return ask("/json", answer_patience, {}); }
+  std::expected<http::HttpAnswer, std::string> inspect(core::Duration timeout) const {
+    return ask("/json", timeout, {});
+  }
 
   // Whether the engine answered. `journal_.done` is set when there will be no more.
   bool follow(bool wait) {
@@ -162,7 +165,8 @@ class Collecting {
     const auto answer =
         ask(std::string("/logs?stdout=1&stderr=1&timestamps=1&follow=") + (wait ? "1" : "0") + "&since=" + since,
             wait ? core::Duration{} : answer_patience, [&](std::string_view bytes) {
-              if (wait && backlog.is_time_to_look(bytes.size()) && is_running(inspect()) == false) return false;
+              if (wait && backlog.is_time_to_look(bytes.size()) && is_running(inspect(look_patience)) == false)
+                return false;
               splitter.take(bytes);
               note_progress();
               return true;
@@ -178,7 +182,7 @@ class Collecting {
 
   // The answer ended, which may mean that the container did, or the engine.
   bool look() {
-    const auto answer = inspect();
+    const auto answer = inspect(answer_patience);
     if (answer && answer->status == 404) return finish("");
     const std::optional<bool> running = is_running(answer);
     // Once more without waiting: an engine may end the answer before the last lines are in it.

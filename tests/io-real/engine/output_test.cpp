@@ -107,7 +107,7 @@ TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
   const std::string path = folder + "/socket";
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
-  const host::Fd listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  host::Fd listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   ASSERT_EQ(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
   ASSERT_EQ(::listen(listener.get(), 1), 0);
   std::filesystem::create_directories(folder + "/a/alloc/logs");
@@ -119,6 +119,7 @@ TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
                         [](const std::string&) {});
     loop.poll();
     connection.reset(::accept(listener.get(), nullptr, nullptr));
+    listener.reset();  // the engine takes no further call
     collector.stop();
   }
   EXPECT_TRUE(host::write_all(connection.get(), "HTTP/1.1 200 OK\r\n\r\n"));
