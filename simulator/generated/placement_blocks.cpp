@@ -124,7 +124,7 @@ json::value draw_networks(const Drawing& drawing) {
   }
   json::object network;
   // A group in a bridge joins the service mesh (job_files.cpp).
-  if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") && dice.chance(40))
+  if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") && dice.chance(85))
     network["Mode"] = "bridge";
   if (!fixed.empty()) network["ReservedPorts"] = std::move(fixed);
   if (!dynamic.empty()) network["DynamicPorts"] = std::move(dynamic);
