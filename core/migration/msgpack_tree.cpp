@@ -38,6 +38,9 @@ class TreeReader {
     json::object out;
     for (std::size_t left = in_.read_map(max_tree_values); left > 0 && in_.ok(); --left) {
       const json::value key = read(depth + 1);
+      // The text of a key within a key would double at each level.
+      if (key.is_structured()) in_.fail(Reason::wrong_type);
+      if (!in_.ok()) break;
       out[key.is_string() ? std::string(key.get_string()) : json::serialize(key)] = read(depth + 1);
     }
     return out;

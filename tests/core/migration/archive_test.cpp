@@ -206,6 +206,8 @@ TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   EXPECT_TRUE(error_of(shop_with(0, same, "\x28\x80")).ends_with("have no records of type 40"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01\x81")).contains("truncated"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01" + std::string(100, '\x91'))).contains("nested too deep"));
+  const std::string keys_in_keys = std::string(20, '\x81') + "\xa1k" + std::string(20, '\xc0');
+  EXPECT_FALSE(read_nomad_state(shop_with(0, same, "\x42" + keys_in_keys)).has_value());
   const auto bomb = [](json::object& job) {
     job["TaskGroups"].at(0).at("Tasks") = json::array(20'000, json::object());
   };
