@@ -1,5 +1,6 @@
 """`nomad-sim run --on`: campaigns as batch jobs on real agents."""
 
+import contextlib
 import functools
 import http.server
 import json
@@ -107,7 +108,8 @@ class OnACluster(Case):
         worker = cluster.client_of(alloc)
         worker.crash()
         for process in support.processes_in(worker.folder):
-            process.kill()
+            with contextlib.suppress(ProcessLookupError):  # a `sleep` may have ended meanwhile
+                process.kill()
         server.crash()
         os.remove(hold)
 
