@@ -55,7 +55,7 @@ std::string add_logging(Spec& spec) {
     return fmt::format("invalid logging driver \"{}\": use \"nomad\" or \"journald\"", logging.driver);
   } else if (!spec.plugin.disable_log_collection) {
     log["driver"] = limits.disabled ? "none" : "k8s-file";
-    // Podman does not rotate. At this size it begins the file anew, and what was not read yet is lost.
+    // Podman does not rotate. At this size it truncates the file, and what was not read yet is lost.
     log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, least_log_bytes);
     log["options"].get_object().erase("tag");  // conmon takes it only for the journal, and would fail without a reason
   }
