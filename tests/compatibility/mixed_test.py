@@ -15,6 +15,8 @@ RELEASE = os.environ.get("RELEASE_NOMAD_BIN", "")
 OF_THE_RELEASE = {"server0", "server2", "client0"}
 UPDATE = 'update {\n max_parallel = 1\n min_healthy_time = "200ms"\n %s\n}'
 MIGRATE = 'migrate {\n min_healthy_time = "200ms"\n}'
+# Empty, these are `null` in the release's answers and `{}` in ours, as in Nomad's.
+NODE_MAPS = (".CSIControllerPlugins", ".CSINodePlugins", ".HostVolumes", ".Links")
 
 
 def program_of(name: str) -> str:
@@ -23,6 +25,10 @@ def program_of(name: str) -> str:
 
 def differences(old: Any, new: Any, path: str) -> list[str]:
     """Where two answers differ. Fields that only one release shows do not count."""
+    if old is None and new == {} and path.startswith(".nodes[") and path.endswith(NODE_MAPS):
+        return []
+    if (old, new) == ("AA==", None) and path.endswith(".Payload"):  # the release shows an empty payload compressed
+        return []
     if isinstance(old, dict) and isinstance(new, dict) and any(key in old for key in ("ID", "CreateIndex", "Name")):
         return [one for key in old.keys() & new.keys() for one in differences(old[key], new[key], f"{path}.{key}")]
     if isinstance(old, dict) and isinstance(new, dict) and old.keys() <= new.keys():
