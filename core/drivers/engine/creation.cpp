@@ -124,7 +124,7 @@ std::expected<std::vector<PublishedPort>, std::string> published_ports(const Tas
   return out;
 }
 
-// All of the node's MHz fit into the kernel's range, if need be by dividing it anew.
+// All of the node's MHz fit into the kernel's range, scaled down if need be.
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host) {
   constexpr std::int64_t least = 2;
   constexpr std::int64_t most = 262'144;
