@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
-#include "core/world/work.hpp"
+#include "core/world/process.hpp"
 
 namespace simulator::load {
 
