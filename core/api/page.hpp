@@ -71,12 +71,13 @@ class Page {
   std::string first_key(char separator = '.') const;
 
   /// Offers a row of the state; all come in the order of their keys. One that the caller has no right to see is left
-  /// out here, whatever the route has checked. The row and the shapes have to last until answer(). False: no further
-  /// row can change the answer.
+  /// out here, whatever the route has checked. The shapes have to last until answer(), and so has a row without an
+  /// `owner`. False: no further row can change the answer.
   template <class Row>
-  bool add(const Row& row, Key key, std::uint64_t index, Shapes shapes) {
+  bool add(const Row& row, Key key, std::uint64_t index, Shapes shapes, std::shared_ptr<const void> owner = {}) {
     static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
-    if (has_place_for({key, index}) && is_visible(row)) take({{key, index}, {&shapes.shown, &row}}, &shapes.filtered);
+    if (has_place_for({key, index}) && is_visible(row))
+      take({{key, index}, {&shapes.shown, &row}, nullptr, std::move(owner)}, &shapes.filtered);
     return !is_complete_;
   }
   /// The same for a row that has no shape: `make` builds its JSON, if that is needed. The key may be a temporary.
@@ -86,6 +87,8 @@ class Page {
     if (has_place_for({key, index}) && is_visible(row)) take_built({key, index}, std::move(make));
     return !is_complete_;
   }
+  /// False: a row with this key and index need not be offered, now or later.
+  bool wants(Key key, std::uint64_t index) { return has_place_for({key, index}); }
   /// The list as JSON, with the header that says where the next page begins.
   Answer answer(const Call& call);
 
@@ -104,6 +107,7 @@ class Page {
     Place place;
     describe::JsonView shown;
     std::unique_ptr<Built> built{};
+    std::shared_ptr<const void> owner{};  // of the row
   };
 
   explicit Page(const Call& call) : call_(&call), list_(call) {}

@@ -4,30 +4,34 @@
 
 #include <array>
 #include <cstddef>
+#include <utility>
 
 #include "core/base/function_ref.hpp"
 #include "core/state/state.hpp"
 
 namespace core::api {
 
-/// `walk(offer)` offers rows of a state, as `state.allocs("", offer)` does. `visit` gets them in that order, until it
-/// returns false.
+/// `scan(offer)` offers rows of a state, as `state.scan_jobs("*", "", offer)` does. `visit` gets them in that order,
+/// until it returns false.
 template <class Row>
-void read_ahead(base::FunctionRef<void(const state::State::Visit<Row>&)> walk,
-                base::FunctionRef<bool(const Row&)> visit) {
-  std::array<const Row*, 16> ahead{};
+void read_ahead(base::FunctionRef<void(const state::State::Scan<Row>&)> scan, const state::State::Scan<Row>& visit) {
+  std::array<std::pair<const Row*, state::Ref<Row>>, 16> ahead{};
   std::size_t offered = 0;
   std::size_t visited = 0;
+  const auto visit_next = [&] {
+    auto& [row, owner] = ahead[visited++ % ahead.size()];
+    return visit(*row, std::move(owner));
+  };
   bool goes_on = true;
-  walk([&](const state::Ref<Row>& row) {
-    if (offered - visited == ahead.size()) goes_on = visit(*ahead[visited++ % ahead.size()]);
-    ahead[offered++ % ahead.size()] = row.get();
-    __builtin_prefetch(&row->id);
-    __builtin_prefetch(&row->namespace_);
-    __builtin_prefetch(&row->create_index);
+  scan([&](const Row& row, state::Ref<Row> owner) {
+    if (offered - visited == ahead.size()) goes_on = visit_next();
+    ahead[offered++ % ahead.size()] = {&row, std::move(owner)};
+    __builtin_prefetch(&row.id);
+    __builtin_prefetch(&row.namespace_);
+    __builtin_prefetch(&row.create_index);
     return goes_on;
   });
-  while (goes_on && visited < offered) goes_on = visit(*ahead[visited++ % ahead.size()]);
+  while (goes_on && visited < offered) goes_on = visit_next();
 }
 
 }  // namespace core::api

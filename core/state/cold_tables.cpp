@@ -90,9 +90,9 @@ void ColdTables::add(const JobRows& rows) {
   const auto packed = std::make_shared<const PackedJob>(rows);
   jobs_.insert_or_assign(key, packed);
   std::size_t row = packed->evals().begin;
-  for (const auto& eval : rows.evals) evals_.insert_or_assign(eval->id, {packed, row++});
+  for (const auto& eval : rows.evals) evals_.insert_or_assign(eval->id, {packed, row++, eval->create_index});
   for (const auto& alloc : rows.allocs) {
-    allocs_.insert_or_assign(alloc->id, {packed, row++});
+    allocs_.insert_or_assign(alloc->id, {packed, row++, alloc->create_index});
     allocs_by_node_.insert_or_assign(pair_key(alloc->node_id, alloc->id), alloc->alloc_modify_index);
   }
   for (const std::string& age : age_keys(rows, key)) by_age_.insert_or_assign(age, packed);

@@ -19,6 +19,7 @@ namespace core::state {
 struct PackedRow {
   Ref<PackedJob> job;
   std::size_t row = 0;
+  std::uint64_t create_index = 0;
 };
 
 /// What garbage collection has a threshold for.

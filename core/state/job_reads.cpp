@@ -66,10 +66,46 @@ void State::hot_jobs(std::string_view namespace_, std::string_view id_prefix, co
                     [&](const auto& row) { return !row.value->id.starts_with(id_prefix) || visit(row.value); });
 }
 
-void State::scan_jobs(const Visit<model::Job>& visit) const {
+void State::scan_jobs(std::string_view namespace_, std::string_view id_prefix, const Scan<model::Job>& visit,
+                      std::string_view from) const {
   for_each_of_both(
-      tables_.rows<Jobs>(), tables_.cold().jobs(), "", [&](const auto& hot) { return visit(hot.value.value); },
-      [&](const auto& cold) { return visit(cold.value->job()); });
+      tables_.rows<Jobs>(), tables_.cold().jobs(), namespace_ == "*" ? "" : job_key(namespace_, id_prefix),
+      [&](const auto& hot) { return !second_of(hot.key).starts_with(id_prefix) || visit(*hot.value.value, nullptr); },
+      [&](const auto& cold) {
+        if (!second_of(cold.key).starts_with(id_prefix)) return true;
+        if (const model::Job* const kept = cold.value->kept_job()) return visit(*kept, nullptr);
+        const Ref<model::Job> job = cold.value->job();
+        return visit(*job, job);
+      },
+      from);
+}
+
+void State::scan_evals(std::string_view id_prefix, const WantsCold& wants, const Scan<model::Evaluation>& visit) const {
+  for_each_of_both(
+      tables_.rows<Evals>(), tables_.cold().evals(), id_prefix,
+      [&](const auto& hot) { return visit(*hot.value.value, nullptr); },
+      [&](const auto& cold) {
+        if (!wants(cold.key, cold.value.create_index)) return true;
+        const Ref<model::Evaluation> eval = cold.value.job->eval_at(cold.value.row);
+        return visit(*eval, eval);
+      });
+}
+
+void State::scan_allocs(std::string_view id_prefix, const WantsCold& wants,
+                        const Scan<model::Allocation>& visit) const {
+  for_each_of_both(
+      tables_.allocs(), tables_.cold().allocs(), id_prefix,
+      [&](const auto& hot) { return visit(*hot.value.value, nullptr); },
+      [&](const auto& cold) {
+        if (!wants(cold.key, cold.value.create_index)) return true;
+        const PackedJob& packed = *cold.value.job;
+        const auto alloc = packed.alloc_at(cold.value.row);
+        // A job that several allocations share is held, or it would be unpacked for each of them.
+        const bool is_only_one = packed.allocs().end - packed.allocs().begin == 1;
+        if (const auto row = packed.job_of_alloc(cold.value.row))
+          alloc->job = is_only_one ? packed.job_at(*row) : unpacked_.job_at(packed, *row);
+        return visit(*alloc, alloc);
+      });
 }
 
 void State::cold_jobs_unchanged_since(Aging kind, WallTime until, const Visit<model::Job>& visit) const {

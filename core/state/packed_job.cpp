@@ -77,7 +77,7 @@ std::string_view PackedJob::bytes_of(std::size_t row) const {
 }
 
 Ref<model::Job> PackedJob::job() const {
-  if (keeps_job()) return kept_job_;
+  if (kept_job_ != nullptr) return kept_job_;
   const auto job = unpack_row<model::Job>(bytes_of(job_row_));
   job->status = model::JobStatus::dead;
   job->modify_index = job_modify_index_;

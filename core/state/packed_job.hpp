@@ -42,8 +42,8 @@ class PackedJob {
   Range allocs() const { return {first_alloc_, ends_.size()}; }
 
   Ref<model::Job> job() const;
-  /// Whether job() costs nothing: the row of a job that has not ended, or has never run, is kept as it is, for lists.
-  bool keeps_job() const { return kept_job_ != nullptr; }
+  /// The row of a job that has not ended, or has never run, is kept as it is, for lists. Null: job() has to unpack it.
+  const model::Job* kept_job() const { return kept_job_.get(); }
   /// A version, or the job of an allocation.
   Ref<model::Job> job_at(std::size_t row) const;
   Ref<model::Evaluation> eval_at(std::size_t row) const;

@@ -41,6 +41,9 @@ struct Applied {
   ErrorCode code{};
 };
 
+/// For a scan that leaves nothing out.
+inline constexpr auto every_cold_row = [](const std::string& /*id*/, std::uint64_t /*create_index*/) { return true; };
+
 class State {
  public:
   /// Carries a committed command out. `log_index` is its place in the Raft log and grows with each call; applying
@@ -135,8 +138,16 @@ class State {
   void hot_allocs(const Visit<model::Allocation>& visit) const;
   /// The cold jobs of which garbage collection may take something of that kind, if its threshold ends at `until`.
   void cold_jobs_unchanged_since(Aging kind, WallTime until, const Visit<model::Job>& visit) const;
-  /// All jobs. The State does not hold the cold ones: a visitor that keeps one keeps its Ref.
-  void scan_jobs(const Visit<model::Job>& visit) const;
+  /// A scan is a walk whose cold rows the State does not hold, so its memory does not grow with what has ended. A cold
+  /// row lasts as long as its `owner`. For all other rows that is null.
+  template <class T>
+  using Scan = base::FunctionRef<bool(const T& row, Ref<T> owner)>;
+  /// Is asked before a cold row is unpacked, with its ID and its create_index. False: the scan leaves it out.
+  using WantsCold = base::FunctionRef<bool(const std::string&, std::uint64_t)>;
+  void scan_jobs(std::string_view namespace_, std::string_view id_prefix, const Scan<model::Job>& visit,
+                 std::string_view from = {}) const;
+  void scan_evals(std::string_view id_prefix, const WantsCold& wants, const Scan<model::Evaluation>& visit) const;
+  void scan_allocs(std::string_view id_prefix, const WantsCold& wants, const Scan<model::Allocation>& visit) const;
   /// The child of that job with this idempotency token. Null: there is none, or it has been collected.
   Ref<model::Job> dispatched_with(std::string_view namespace_, std::string_view parent_id,
                                   std::string_view token) const;
@@ -169,6 +180,9 @@ class State {
   Ref<model::PeriodicLaunch> periodic_launch(std::string_view namespace_, std::string_view job_id) const;
   /// How a job was scaled; null when it never was.
   Ref<model::JobScalingEvents> scaling_events(std::string_view namespace_, std::string_view job_id) const;
+
+  /// For those who keep a copy, to find what has changed since (PersistentMap::diff).
+  const Tables::Rows<model::Node>& node_table() const { return tables_.rows<Nodes>(); }
 
   std::size_t node_count() const { return tables_.rows<Nodes>().size(); }
   std::size_t alloc_count() const { return tables_.allocs().size() + tables_.cold().allocs().size(); }

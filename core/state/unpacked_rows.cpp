@@ -48,7 +48,7 @@ Ref<void> UnpackedRows::held(const PackedJob& packed, std::size_t row, base::Fun
 }
 
 Ref<model::Job> UnpackedRows::job(const PackedJob& packed) {
-  if (packed.keeps_job()) return packed.job();
+  if (packed.kept_job() != nullptr) return packed.job();
   return std::static_pointer_cast<const model::Job>(
       held(packed, row_of_the_job, [&]() -> Ref<void> { return packed.job(); }));
 }

@@ -36,12 +36,12 @@ void add_info_gauges(const View& view, std::vector<Metric>& out) {
 
 void add_job_gauges(const state::State& state, const telemetry::Config& config, std::vector<Metric>& out) {
   std::map<std::string, double> by_status{{"pending", 0}, {"running", 0}, {"dead", 0}};
-  state.scan_jobs([&](const auto& job) {
-    ++by_status[describe::text_of(job->status)];
-    const auto summary = state.job_summary(job->namespace_, job->id);
-    if (summary == nullptr || (job->dispatched && !config.dispatched_job_summaries)) return true;
+  state.scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
+    ++by_status[describe::text_of(job.status)];
+    const auto summary = state.job_summary(job.namespace_, job.id);
+    if (summary == nullptr || (job.dispatched && !config.dispatched_job_summaries)) return true;
     for (const auto& [group, count] : summary->summary) {
-      const Metric::Labels labels = group_labels(*job, group);
+      const Metric::Labels labels = group_labels(job, group);
       const auto add = [&](const std::string& name, std::int32_t value) {
         out.push_back(Metric::gauge_of("nomad.job_summary." + name, value, labels));
       };
@@ -62,8 +62,8 @@ bool spend_on_job_gauges(Call& call) {
   constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // seven gauges with their labels
   bool goes_on = true;
   if (call.view.state() != nullptr && call.view.is_leader())
-    call.state().scan_jobs([&](const auto& job) {
-      const std::size_t groups = job->task_groups.size();
+    call.state().scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
+      const std::size_t groups = job.task_groups.size();
       return goes_on = call.budget.spend(groups * of_a_group.steps, groups * of_a_group.bytes);
     });
   return goes_on;

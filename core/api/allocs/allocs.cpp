@@ -28,9 +28,11 @@ Outcome allocations_list(Call& call) {
   const std::string wanted = id_prefix(call);
   return read(call, call.state().table_index(Table::allocs), {prefix(watch::alloc(wanted))}, [&] {
     const Page::Shapes shapes{alloc_stub_shape(resources, *task_states), alloc_shape()};
-    const auto walk = [&](const auto& offer) { call.state().allocs(wanted, offer); };
-    read_ahead<model::Allocation>(
-        walk, [&](const model::Allocation& alloc) { return page->add(alloc, alloc.id, alloc.create_index, shapes); });
+    const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
+    const auto scan = [&](const auto& offer) { call.state().scan_allocs(wanted, wants, offer); };
+    read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, state::Ref<model::Allocation> owner) {
+      return page->add(alloc, alloc.id, alloc.create_index, shapes, std::move(owner));
+    });
     return page->answer(call);
   });
 }

@@ -36,20 +36,23 @@ json::array related_evals(const state::State& state, const model::Evaluation& of
 }
 
 // The evaluations that a list's `prefix`, `job` and `status` ask for, until `visit` returns false.
-void for_each_eval(const Call& call, base::FunctionRef<bool(const model::Evaluation&)> visit) {
+void for_each_eval(const Call& call, const state::State::WantsCold& wants,
+                   const state::State::Scan<model::Evaluation>& visit) {
   const std::string job = call.query.get("job");
   const std::string status = call.query.get("status");
   const std::string id = id_prefix(call);
   const auto& status_type = describe::type_of<model::EvalStatus>();
-  const auto walk = [&](const auto& offer) {
-    if (job.empty() || call.namespace_() == "*") return call.state().evals(id, offer);
-    call.state().evals_of_job(call.namespace_(), job, offer);
+  const auto scan = [&](const auto& offer) {
+    const auto offer_held = [&](const state::Ref<model::Evaluation>& eval) { return offer(*eval, nullptr); };
+    if (!job.empty() && call.namespace_() != "*") return call.state().evals_of_job(call.namespace_(), job, offer_held);
+    if (status == "pending" || status == "blocked") return call.state().hot_evals(offer_held);
+    call.state().scan_evals(id, wants, offer);
   };
-  read_ahead<model::Evaluation>(walk, [&](const model::Evaluation& eval) {
+  read_ahead<model::Evaluation>(scan, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {
     const std::string* const name = status.empty() ? &status : describe::enumerator_name(status_type, &eval.status);
     const bool is_wanted = (job.empty() || eval.job_id == job) && name != nullptr && *name == status &&
                            (id.empty() || eval.id.starts_with(id));
-    return is_wanted ? visit(eval) : spend_on_row(call.budget);
+    return is_wanted ? visit(eval, std::move(owner)) : spend_on_row(call.budget);
   });
 }
 
@@ -60,8 +63,10 @@ Outcome evaluations_list(Call& call) {
   if (!page) return page.error();
   return read(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
     const Page::Shapes shapes{eval_shape(), eval_shape()};
-    for_each_eval(call,
-                  [&](const model::Evaluation& eval) { return page->add(eval, eval.id, eval.create_index, shapes); });
+    const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
+    for_each_eval(call, wants, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {
+      return page->add(eval, eval.id, eval.create_index, shapes, std::move(owner));
+    });
     return page->answer(call);
   });
 }
@@ -72,7 +77,7 @@ Outcome evaluations_count(Call& call) {
   return read(call, call.state().table_index(Table::evals), {everything(Table::evals)}, [&] {
     std::uint64_t count = 0;
     std::optional<Answer> wrong;
-    for_each_eval(call, [&](const model::Evaluation& eval) {
+    for_each_eval(call, state::every_cold_row, [&](const model::Evaluation& eval, const auto& /*owner*/) {
       if (!call.is_listed(eval.namespace_)) return true;
       const auto said = *filter ? (*filter)->matches({&eval_shape(), &eval}, nullptr, call.budget) : true;
       if (!said) wrong = failure(400, "failed to read result page: " + said.error());

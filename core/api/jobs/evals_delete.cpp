@@ -59,10 +59,10 @@ std::expected<std::vector<std::string>, Answer> ids_by(RowFilter& filter, const 
   const state::State& state = call.state();
   std::vector<std::string> out;
   std::string error;
-  state.evals("", [&](const auto& eval) {
-    const auto said = filter.matches({&eval_shape(), eval.get()}, nullptr, call.budget);
+  state.scan_evals("", state::every_cold_row, [&](const model::Evaluation& eval, const auto& /*owner*/) {
+    const auto said = filter.matches({&eval_shape(), &eval}, nullptr, call.budget);
     if (!said) error = said.error();
-    if (said && *said && may_go(state, *eval)) out.push_back(eval->id);
+    if (said && *said && may_go(state, eval)) out.push_back(eval.id);
     return error.empty() && out.size() < most_by_filter;
   });
   if (!error.empty()) return std::unexpected(failure(500, error));

@@ -158,13 +158,16 @@ Outcome job_statuses(Call& call) {
   }
   return read(call, index, std::move(watched), [&] {
     const Page::Shapes shapes{made_once<make_job_status_shape>(), job_shape()};
-    std::string_view seen;  // jobs come by namespace
+    std::string seen;  // jobs come by namespace
     bool may_read = false;
-    const auto walk = [&](const auto& offer) { state.jobs(wanted->namespace_, "", offer); };
-    read_ahead<model::Job>(walk, [&](const model::Job& job) {
-      if (std::exchange(seen, job.namespace_) != job.namespace_) may_read = call.may("read-job", seen);
+    const auto scan = [&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); };
+    read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
+      if (seen != job.namespace_) {
+        seen = job.namespace_;
+        may_read = call.may("read-job", seen);
+      }
       if (!may_read || !wanted->contains(job)) return true;
-      return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes);
+      return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes, std::move(owner));
     });
     return page->answer(call);
   });

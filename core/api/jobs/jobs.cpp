@@ -40,17 +40,19 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
   return read(call, index, {std::move(jobs), everything(Table::job_summaries)}, [&] {
     const bool is_filtered = call.query.has("filter");
     const bool of_all = namespace_ == "*";
-    std::string_view seen;  // jobs come by namespace
+    std::string seen;  // jobs come by namespace
     const describe::JsonShape* filtered = &shown;
     const std::string from = of_all ? page->first_key() : state::job_key(namespace_, page->first_id());
-    const auto walk = [&](const auto& offer) { state.jobs_from(namespace_, call.query.get("prefix"), offer, from); };
-    read_ahead<model::Job>(walk, [&](const model::Job& job) {
+    const auto scan = [&](const auto& offer) { state.scan_jobs(namespace_, call.query.get("prefix"), offer, from); };
+    read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
       if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
       // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.
-      if (is_filtered && std::exchange(seen, job.namespace_) != job.namespace_)
+      if (is_filtered && seen != job.namespace_) {
+        seen = job.namespace_;
         filtered = call.may("read-job", seen) ? &job_shape() : &job_stub_shape(true);
+      }
       return page->add(job, {of_all ? job.namespace_ : std::string_view{}, job.id}, job.create_index,
-                       {shown, *filtered});
+                       {shown, *filtered}, std::move(owner));
     });
     return page->answer(call);
   });

@@ -68,10 +68,10 @@ std::string uses_of(const Call& call, const std::string& name) {
     errors.push_back(fmt::format("namespace \"{}\" has {} in regions: [{}]", name, what, call.view.region()));
   };
   bool found = false;
-  call.state().jobs(name, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
+  call.state().hot_jobs(name, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
   if (found) add("non-terminal jobs");
   found = false;
-  call.state().allocs("", [&](const auto& alloc) {
+  call.state().hot_allocs([&](const auto& alloc) {
     found = alloc->namespace_ == name && !alloc->client_terminal() && !is_of_purged_job(call.state(), *alloc);
     return !found;
   });

@@ -54,7 +54,7 @@ Outcome delete_pool_here(Call& call) {
     why += fmt::format("node pool \"{}\" has {} in regions: [{}]", call.id, by, call.view.region());
   };
   bool found = false;
-  call.state().jobs("*", "", [&](const auto& job) {
+  call.state().hot_jobs("*", "", [&](const auto& job) {
     found = job->node_pool == call.id && job->status != model::JobStatus::dead;
     return !found;
   });

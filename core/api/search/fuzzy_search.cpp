@@ -134,14 +134,14 @@ std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
 }
 
 void look_at_jobs(Call& call, const std::string&, FuzzySearch& search) {
-  call.state().jobs(call.namespace_(), "", [&](const auto& job) {
-    if (call.is_listed(job->namespace_)) search.consider_job(*job);
+  call.state().scan_jobs(call.namespace_(), "", [&](const model::Job& job, const auto& /*owner*/) {
+    if (call.is_listed(job.namespace_)) search.consider_job(job);
     return true;
   });
 }
 void look_at_allocs(Call& call, const std::string&, FuzzySearch& search) {
-  call.state().allocs("", [&](const auto& alloc) {
-    if (call.is_listed(alloc->namespace_)) search.consider("allocs", alloc->name, {alloc->namespace_, alloc->id});
+  call.state().scan_allocs("", state::every_cold_row, [&](const model::Allocation& alloc, const auto& /*owner*/) {
+    if (call.is_listed(alloc.namespace_)) search.consider("allocs", alloc.name, {alloc.namespace_, alloc.id});
     return true;
   });
 }

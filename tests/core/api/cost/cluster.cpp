@@ -144,6 +144,32 @@ void Cluster::add_allocations(std::size_t rows) {
   ids_["$DEPLOYMENT"] = deployment.id;
 }
 
+void Cluster::add_ended_jobs(std::size_t count) {
+  model::Job job = *state().job("default", "web");
+  model::Evaluation eval = *state().eval(ids_.at("$EVAL"));
+  model::Allocation alloc = *state().alloc(ids_.at("$ALLOC"));
+  job.type = eval.type = "batch";
+  eval.status = model::EvalStatus::complete;
+  alloc.job = nullptr;
+  alloc.deployment_id.clear();
+  alloc.services.clear();
+  for (std::size_t number = 0; number < count; ++number) {
+    job.id = job.name = eval.job_id = alloc.job_id = fmt::format("ended-{}", number);
+    eval.id = alloc.eval_id = rng_.uuid();
+    alloc.id = rng_.uuid();
+    alloc.name = job.id + ".g[0]";
+    alloc.client_status = model::ClientStatus::running;
+    apply(state::RegisterJob{job, {}, {}, now_.wall});
+    apply(state::UpdateEvals{{eval}, now_.wall});
+    state::ApplyPlanResult plan{.eval_id = eval.id, .job = state().job("default", job.id), .time = now_.wall};
+    plan.placements = {alloc};
+    apply(plan);
+    alloc.client_status = model::ClientStatus::complete;
+    apply(state::UpdateAllocsFromClient{{alloc}, {}, now_.wall});
+    ASSERT_EQ(state().job("default", job.id)->status, model::JobStatus::dead);
+  }
+}
+
 void Cluster::apply(const state::Command& command) {
   EXPECT_EQ(view_.held.apply(state().log_index() + 1, command).error, "");
 }

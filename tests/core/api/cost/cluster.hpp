@@ -36,6 +36,9 @@ class Cluster {
   Served serve(Request request, base::Cost limit = request_budget);
   Served serve(const Input& input, std::size_t size) { return serve(request_of(input, size)); }
   const state::State& state() const { return view_.held; }
+  /// Batch jobs that have run to their end, each with an evaluation and an allocation.
+  void add_ended_jobs(std::size_t count);
+  void set_dead_jobs_cold(bool are_cold) { view_.held = view_.held.with_dead_jobs_cold(are_cold); }
   void seed(std::uint64_t seed) { rng_ = Rng(seed); }
 
   /// The job `wide` has the groups g1000000, g1000001 and so on.
