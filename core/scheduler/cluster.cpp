@@ -17,34 +17,10 @@ bool wants_pool(const model::Job& job, std::string_view pool) {
   return wanted == model::pool_of_all || wanted == model::pool_named(pool);
 }
 
-namespace {
-
-constexpr std::size_t prefetched_nodes = 8;
-
-// What add_node() reads. Nodes lie far apart in memory, so it mostly waits for them.
-void prefetch(const model::Node& node) {
-  for (const void* const member : std::initializer_list<const void*>{
-           &node.node_pool, &node.status, &node.drain_strategy, &node.scheduling_eligibility, &node.datacenter,
-           &node.node_resources, &node.reserved_resources, &node.computed_class})
-    __builtin_prefetch(member);
-}
-
-}  // namespace
-
-Cluster::Cluster(const state::State& snapshot, std::string_view namespace_, std::string_view job_id,
-                 const model::Job& job)
+Cluster::Cluster(const state::State& snapshot, const NodeView& nodes, std::string_view namespace_,
+                 std::string_view job_id, const model::Job& job)
     : snapshot_(&snapshot), class_ids_{{"", 0}}, volumes_(snapshot, namespace_, job_id) {
-  slots_.reserve(snapshot.node_count());
-  std::vector<const model::Node*> nodes;
-  nodes.reserve(snapshot.node_count());
-  snapshot.nodes("", [&](const state::Ref<model::Node>& node) {
-    nodes.push_back(node.get());
-    return true;
-  });
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (i + prefetched_nodes < nodes.size()) prefetch(*nodes[i + prefetched_nodes]);
-    add_node(*nodes[i], job);
-  }
+  add_nodes(nodes, job);
   snapshot.allocs_of_job(namespace_, job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->terminal()) add_live(*alloc);
     if (is_stopping(*alloc) && alloc->next_allocation.empty() && alloc->job != nullptr &&
@@ -54,40 +30,25 @@ Cluster::Cluster(const state::State& snapshot, std::string_view namespace_, std:
   });
 }
 
-void Cluster::add_node(const model::Node& node, const model::Job& job) {
-  if (!wants_pool(job, node.node_pool)) return;
-  ++nodes_in_pool_;
-  if (!node.ready()) return;
-  const Datacenter& datacenter = datacenter_of(node, job);
-  if (!datacenter.wanted) return;
-  ++*datacenter.ready;
-  Slot& slot = slots_.emplace_back();
-  slot.node = &node;
-  slot.total = capacity_of(node);
-  slot.class_id = class_id_of(node);
+void Cluster::add_nodes(const NodeView& nodes, const model::Job& job) {
+  std::vector<std::optional<Use>> uses(nodes.kinds());
+  slots_.reserve(nodes.rows().size());
+  for (const NodeView::Row& row : nodes.rows()) {
+    std::optional<Use>& use = uses[row.kind];
+    if (!use) use = use_of(*row.node, job);
+    if (use->is_in_pool) ++nodes_in_pool_;
+    if (use->ready_in_datacenter == nullptr) continue;
+    ++*use->ready_in_datacenter;
+    slots_.push_back({.node = row.node, .total = row.total, .class_id = use->class_id});
+  }
 }
 
-const Cluster::Datacenter& Cluster::datacenter_of(const model::Node& node, const model::Job& job) {
-  if (last_datacenter_ != nullptr && last_datacenter_->first == node.datacenter) return last_datacenter_->second;
-  auto found = datacenters_.find(node.datacenter);
-  if (found == datacenters_.end()) {
-    Datacenter made{wants_datacenter(job, node.datacenter), nullptr};
-    if (made.wanted) made.ready = &ready_by_datacenter_[node.datacenter];
-    found = datacenters_.emplace(node.datacenter, made).first;
-  }
-  last_datacenter_ = &*found;
-  return found->second;
-}
-
-std::uint32_t Cluster::class_id_of(const model::Node& node) {
-  if (last_class_ != nullptr && last_class_->first == node.computed_class) return last_class_->second;
-  auto found = class_ids_.find(node.computed_class);
-  if (found == class_ids_.end()) {
-    found = class_ids_.emplace(node.computed_class, static_cast<std::uint32_t>(classes_.size())).first;
-    classes_.push_back(node.computed_class);
-  }
-  last_class_ = &*found;
-  return found->second;
+Cluster::Use Cluster::use_of(const model::Node& node, const model::Job& job) {
+  if (!wants_pool(job, node.node_pool)) return {};
+  if (!node.ready() || !wants_datacenter(job, node.datacenter)) return {.is_in_pool = true};
+  const auto [known, is_new] = class_ids_.try_emplace(node.computed_class, static_cast<std::uint32_t>(classes_.size()));
+  if (is_new) classes_.push_back(node.computed_class);
+  return {true, &ready_by_datacenter_[node.datacenter], known->second};
 }
 
 Live Cluster::add_live(const model::Allocation& alloc) {

@@ -1,7 +1,7 @@
 // The nodes that a job may use, as numbered slots in arrays, with what they have and what is held of them.
 //
-// Made from a snapshot once an evaluation and kept up to date as the plan grows. A node's allocations are
-// read when the node is first looked at. Pointers reach into the snapshot, which must outlive this.
+// Made from a snapshot and its NodeView once an evaluation and kept up to date as the plan grows. A node's allocations
+// are read when the node is first looked at. Pointers reach into the snapshot, which must outlive this.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +18,7 @@
 #include "core/model/node.hpp"
 #include "core/scheduler/capacity.hpp"
 #include "core/scheduler/holdings.hpp"
+#include "core/scheduler/node_view.hpp"
 #include "core/scheduler/volumes.hpp"
 #include "core/state/state.hpp"
 
@@ -46,7 +47,8 @@ struct Live {
 
 class Cluster {
  public:
-  Cluster(const state::State& snapshot, std::string_view namespace_, std::string_view job_id, const model::Job& job);
+  Cluster(const state::State& snapshot, const NodeView& nodes, std::string_view namespace_, std::string_view job_id,
+          const model::Job& job);
 
   std::size_t size() const { return slots_.size(); }
   /// With its usage read.
@@ -94,13 +96,14 @@ class Cluster {
   std::string refuses_volumes(SlotIndex index) { return volumes_.refuses(node(index), stopped_); }
 
  private:
-  struct Datacenter {
-    bool wanted = false;  // by the job
-    std::int32_t* ready = nullptr;
+  // What the nodes of one kind are to the job.
+  struct Use {
+    bool is_in_pool = false;
+    std::int32_t* ready_in_datacenter = nullptr;  // null: the job may not use them
+    std::uint32_t class_id = 0;
   };
-  void add_node(const model::Node& node, const model::Job& job);
-  const Datacenter& datacenter_of(const model::Node& node, const model::Job& job);
-  std::uint32_t class_id_of(const model::Node& node);
+  void add_nodes(const NodeView& nodes, const model::Job& job);
+  Use use_of(const model::Node& node, const model::Job& job);
   Live add_live(const model::Allocation& alloc);
   bool holds_room(const model::Allocation& alloc) const {
     return !alloc.client_terminal() && !stopped_.contains(alloc.id);
@@ -113,10 +116,6 @@ class Cluster {
   std::vector<Slot> slots_;  // by node id
   std::vector<std::string_view> classes_{""};
   std::map<std::string_view, std::uint32_t> class_ids_;
-  std::map<std::string_view, Datacenter> datacenters_;
-  // What the last node was found to be of: the next one is mostly of the same.
-  const std::pair<const std::string_view, Datacenter>* last_datacenter_ = nullptr;
-  const std::pair<const std::string_view, std::uint32_t>* last_class_ = nullptr;
   std::map<std::string, std::int32_t> ready_by_datacenter_;
   std::int32_t nodes_in_pool_ = 0;
   std::map<std::string, Live, std::less<>> live_;

@@ -39,14 +39,15 @@ Scheduled nothing_yet(const state::State& snapshot, const model::Evaluation& eva
   return out;
 }
 
-Pass::Pass(const state::State& snapshot, const model::Evaluation& eval, const model::Job& job, Rng& rng, WallTime now,
-           const Config& config)
+Pass::Pass(const state::State& snapshot, const NodeView& nodes, const model::Evaluation& eval, const model::Job& job,
+           Rng& rng, WallTime now, const Config& config)
     : snapshot_(snapshot),
+      nodes_(nodes),
       eval_(eval),
       job_(job),
       rng_(rng),
       now_(now),
-      cluster_(std::in_place, snapshot, eval.namespace_, eval.job_id, job),
+      cluster_(std::in_place, snapshot, nodes, eval.namespace_, eval.job_id, job),
       selector_(std::in_place, *cluster_, job, config.algorithm, config.node_limit, rng),
       algorithm_(config.algorithm),
       node_limit_(config.node_limit),
@@ -84,7 +85,7 @@ void Pass::unstop(const model::Allocation& alloc) {
 void Pass::switch_to(const model::Job& older) {
   switched_ = true;
   selector_.reset();
-  cluster_.emplace(snapshot_, eval_.namespace_, eval_.job_id, older);
+  cluster_.emplace(snapshot_, nodes_, eval_.namespace_, eval_.job_id, older);
   for (const model::AllocStop& stop : out_.plan.stops) cluster_->stop(*snapshot_.alloc(stop.alloc_id));
   for (const model::Allocation& alloc : out_.plan.placements) {
     if (alloc.create_index != 0) continue;  // the snapshot has it

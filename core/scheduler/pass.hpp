@@ -15,8 +15,8 @@ namespace core::scheduler {
 /// One pass over a snapshot. Lives as long as one call of plan().
 class Pass {
  public:
-  Pass(const state::State& snapshot, const model::Evaluation& eval, const model::Job& job, Rng& rng, WallTime now,
-       const Config& config);
+  Pass(const state::State& snapshot, const NodeView& nodes, const model::Evaluation& eval, const model::Job& job,
+       Rng& rng, WallTime now, const Config& config);
 
   Cluster& cluster() { return *cluster_; }
   Selector& selector() { return *selector_; }
@@ -54,6 +54,7 @@ class Pass {
   std::string deployment_id_of(const model::TaskGroup& group) const;
 
   const state::State& snapshot_;
+  const NodeView& nodes_;
   const model::Evaluation& eval_;
   const model::Job& job_;
   Rng& rng_;

@@ -39,6 +39,12 @@ model::Evaluation blocked_eval(const model::Evaluation& eval, std::string id, bo
 
 Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng rng, WallTime now,
                const Config& config) {
+  NodeView nodes;
+  return plan(snapshot, eval, rng, now, config, nodes);
+}
+
+Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng rng, WallTime now, const Config& config,
+               NodeView& nodes) {
   Scheduled out = nothing_yet(snapshot, eval);
   out.eval.modify_time = now.unix_ns;
   if (!is_known_type(eval.type)) {
@@ -62,7 +68,8 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
     return out;
   }
   if (state::is_held(snapshot, *job)) return out;
-  Pass pass(snapshot, eval, *job, rng, now, config);
+  nodes.update(snapshot);
+  Pass pass(snapshot, nodes, eval, *job, rng, now, config);
   pass.out().plan.job = job;
   pass.out().eval.modify_time = now.unix_ns;
   if (job->type == "system" || job->type == "sysbatch")

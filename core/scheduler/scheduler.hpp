@@ -15,6 +15,7 @@
 #include "core/model/evaluation.hpp"
 #include "core/model/plan.hpp"
 #include "core/model/scheduler_config.hpp"
+#include "core/scheduler/node_view.hpp"
 #include "core/scheduler/selector.hpp"
 #include "core/state/state.hpp"
 
@@ -51,6 +52,9 @@ struct Scheduled {
 /// `now` decides what is rescheduled now and what later. Times are not measured: allocation_time stays 0.
 Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng rng, WallTime now,
                const Config& config);
+/// The same plan, sooner if `nodes` has been used for a similar snapshot before.
+Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng rng, WallTime now, const Config& config,
+               NodeView& nodes);
 
 /// A new evaluation in the name of `eval`, blocked until capacity that may help appears. `placement_conflicts`:
 /// not for want of nodes, but because its plans were refused too often.

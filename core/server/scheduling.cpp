@@ -39,9 +39,16 @@ bool may_free_volumes(const state::State& state, const state::Command& command) 
 // One pass of the scheduler, to be run on any thread.
 class Planning final : public world::Work {
  public:
-  Planning(state::State snapshot, model::Evaluation eval, Rng rng, WallTime now, scheduler::Config config)
-      : snapshot_(std::move(snapshot)), eval_(std::move(eval)), rng_(rng), now_(now), config_(config) {}
-  void run() override { scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_); }
+  Planning(state::State snapshot, model::Evaluation eval, Rng rng, WallTime now, scheduler::Config config,
+           scheduler::NodeView nodes)
+      : snapshot_(std::move(snapshot)),
+        eval_(std::move(eval)),
+        rng_(rng),
+        now_(now),
+        config_(config),
+        nodes_(std::move(nodes)) {}
+  void run() override { scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_, nodes_); }
+  scheduler::NodeView take_nodes() { return std::move(nodes_); }
   scheduler::Scheduled take() { return std::move(scheduled_); }
 
  private:
@@ -50,6 +57,7 @@ class Planning final : public world::Work {
   Rng rng_;
   WallTime now_;
   scheduler::Config config_;
+  scheduler::NodeView nodes_;
   scheduler::Scheduled scheduled_;
 };
 
@@ -214,7 +222,13 @@ void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
   const world::ComputeToken token = leader_.next_computation();
   const scheduler::Config config =
       scheduler_config_for(leader_.state(), attempt.eval(), leader_.knows(level_of_deployments));
-  auto work = std::make_shared<Planning>(leader_.state(), attempt.eval(), leader_.rng().fork(), now.wall, config);
+  scheduler::NodeView nodes;
+  if (!idle_views_.empty()) {
+    nodes = std::move(idle_views_.back());
+    idle_views_.pop_back();
+  }
+  auto work = std::make_shared<Planning>(leader_.state(), attempt.eval(), leader_.rng().fork(), now.wall, config,
+                                         std::move(nodes));
   effects.world.push_back(world::Compute{token, "schedule " + attempt.eval().type, work});
   computing_.emplace(token, std::pair{run, std::move(work)});
 }
@@ -223,7 +237,10 @@ bool Scheduling::computed(Now now, world::ComputeToken token, Effects& effects) 
   const auto found = computing_.find(token);
   if (found == computing_.end()) return false;
   const std::uint64_t run = found->second.first;
-  scheduler::Scheduled scheduled = std::static_pointer_cast<Planning>(found->second.second)->take();
+  auto& planning = static_cast<Planning&>(*found->second.second);
+  scheduler::Scheduled scheduled = planning.take();
+  if (idle_views_.size() == max_idle_views) idle_views_.erase(idle_views_.begin());
+  idle_views_.push_back(planning.take_nodes());
   computing_.erase(found);
   if (const auto at = runs_.find(run); at != runs_.end())
     take_step(now, run, at->second.attempt->planned(std::move(scheduled)), effects);

@@ -84,6 +84,9 @@ class Scheduling {
   std::map<std::uint64_t, Run> runs_;
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
+  // Of computations that have ended, the newest last. Each keeps alive the nodes that it has seen.
+  static constexpr std::size_t max_idle_views = 4;
+  std::vector<scheduler::NodeView> idle_views_;
 
   std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;  // falling priority, order, run
   std::uint64_t plan_order_ = 0;
