@@ -353,7 +353,7 @@ std::vector<std::string> Disk::kept_names(const std::string& directory) const {
   return out;
 }
 
-std::string Disk::platter(const std::string& path) const { return files_.at(names_.at(path)).platter.whole(); }
+const FileContent& Disk::platter(const std::string& path) const { return files_.at(names_.at(path)).platter; }
 
 void Disk::watch(PlatterWatcher* watcher) {
   watcher_ = watcher;

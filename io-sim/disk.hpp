@@ -100,7 +100,7 @@ class Disk {
   /// The files directly in a folder that are there after a loss of power, by name.
   std::vector<std::string> kept_names(const std::string& directory) const;
   /// What has been synced of a file that there is.
-  std::string platter(const std::string& path) const;
+  const FileContent& platter(const std::string& path) const;
   /// Tells of what there is already, and then of each change. Null: nobody.
   void watch(PlatterWatcher* watcher);
   /// How many lies it has told since it was new, those put right again included.

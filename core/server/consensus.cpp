@@ -430,7 +430,8 @@ void Consensus::run(Now now, const raft::Event& event, std::vector<Output>& out,
 void Consensus::tend(Now now, world::Effects& effects) {
   if (broken_ || !raft_) return;
   if (snapshots_.wants_build(now.instant))
-    effects.push_back(snapshots_.build(now.instant, state_, raft_->snapshot_meta(), next_compute_token()));
+    effects.push_back(snapshots_.build(now.instant, state_, raft_->snapshot_meta(), next_compute_token(),
+                                       config_.pure_results, origin_));
   if (snapshots_.wants_open()) effects.push_back(snapshots_.open(now.instant, next_compute_token()));
   if (snapshots_.wants_batch()) effects.push_back(snapshots_.take_batch(next_disk_token()));
 }

@@ -10,6 +10,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/keyring/signer.hpp"
+#include "core/raft/snapshot.hpp"
 #include "core/raft/types.hpp"
 #include "core/server/entries.hpp"
 #include "core/state/state.hpp"
@@ -31,6 +32,9 @@ class PureResults : public keyring::KnownSignatures {
   /// State::apply(), of the command that decode() has just returned or of any other. Moves `origin` on with the state.
   virtual state::Applied apply(state::State& state, Origin& origin, std::uint64_t log_index,
                                const std::shared_ptr<const state::Command>& command) = 0;
+  /// The verified snapshot of a state of that origin, if another server has built it. Null: none has.
+  virtual raft::SnapshotRef find_snapshot(Origin origin, const raft::SnapshotMeta& meta, std::size_t chunk_bytes) = 0;
+  virtual void add_snapshot(Origin origin, std::size_t chunk_bytes, const raft::SnapshotRef& verified) = 0;
 };
 
 }  // namespace core::server

@@ -81,13 +81,18 @@ raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta
 }
 
 void BuildSnapshot::run() {
-  built_ = snapshot_of(state_, std::move(meta_), chunk_bytes_);
-  const std::uint64_t hash = std::exchange(state_, {}).hash();
+  state::State state = std::exchange(state_, {});
+  if (shared_ != nullptr) built_ = shared_->find_snapshot(origin_, meta_, chunk_bytes_);
+  if (built_ != nullptr) return;
+  built_ = snapshot_of(state, std::move(meta_), chunk_bytes_);
+  const std::uint64_t hash = std::exchange(state, {}).hash();
   const auto opened = restored_from(*built_, state::Restore::Keeps::only_the_hash);
   if (!opened)
     error_ = "the snapshot cannot be read back: " + opened.error();
   else if (opened->hash() != hash)
     error_ = "the snapshot does not give the state that it was made of";
+  else if (shared_ != nullptr)
+    shared_->add_snapshot(origin_, chunk_bytes_, built_);
 }
 
 std::expected<void, std::string> for_each_record(

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/raft/snapshot.hpp"
+#include "core/server/pure_results.hpp"
 #include "core/state/state.hpp"
 #include "core/world/process.hpp"
 
@@ -17,11 +18,12 @@ namespace core::server {
 raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes);
 
 /// Builds the snapshot of a copy of the state, while the state itself moves on, and verifies it: it is read as at a
-/// start, and must give the same hash.
+/// start, and must give the same hash. With `shared`, which only the simulator has, it runs on the caller's thread.
 class BuildSnapshot final : public world::Work {
  public:
-  BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes)
-      : state_(std::move(state)), meta_(std::move(meta)), chunk_bytes_(chunk_bytes) {}
+  BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, PureResults* shared = nullptr,
+                Origin origin = unknown_origin)
+      : state_(std::move(state)), meta_(std::move(meta)), chunk_bytes_(chunk_bytes), shared_(shared), origin_(origin) {}
   void run() override;
   raft::SnapshotRef take() { return std::move(built_); }
   /// Why the snapshot must not be used. Empty: it was verified.
@@ -31,6 +33,8 @@ class BuildSnapshot final : public world::Work {
   state::State state_;
   raft::SnapshotMeta meta_;
   std::size_t chunk_bytes_;
+  PureResults* shared_;
+  Origin origin_;
   raft::SnapshotRef built_;
   std::string error_;
 };

@@ -63,14 +63,14 @@ Instant Snapshotting::deadline() const {
   return not_before_;
 }
 
-world::Compute Snapshotting::build(Instant now, state::State state, raft::SnapshotMeta meta,
-                                   world::ComputeToken token) {
+world::Compute Snapshotting::build(Instant now, state::State state, raft::SnapshotMeta meta, world::ComputeToken token,
+                                   PureResults* shared, Origin origin) {
   check(meta.index == applied_, "a snapshot is of the state with every committed entry applied");
   begun_at_ = meta.index;
   bytes_since_ = 0;
   wait_again(now);
   building_for_follower_ = std::exchange(wanted_, false);
-  auto work = std::make_shared<BuildSnapshot>(std::move(state), std::move(meta), config_.chunk_bytes);
+  auto work = std::make_shared<BuildSnapshot>(std::move(state), std::move(meta), config_.chunk_bytes, shared, origin);
   stats_.copied.add(Duration{});
   building_ = {token, work, now};
   return {token, "build a snapshot", std::move(work)};

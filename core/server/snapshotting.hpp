@@ -83,7 +83,8 @@ class Snapshotting {
 
   /// What there is to do now, given the state with everything up to `meta.index` applied.
   bool wants_build(Instant now) const;
-  world::Compute build(Instant now, state::State state, raft::SnapshotMeta meta, world::ComputeToken token);
+  world::Compute build(Instant now, state::State state, raft::SnapshotMeta meta, world::ComputeToken token,
+                       PureResults* shared = nullptr, Origin origin = unknown_origin);
   bool wants_open() const { return to_open_ && !opening_ && !opened_; }
   world::Compute open(Instant now, world::ComputeToken token);
   bool wants_batch() const { return store_.wants_batch(); }

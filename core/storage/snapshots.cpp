@@ -39,6 +39,44 @@ std::string file_name(const raft::SnapshotMeta& meta) {
   return fmt::format("{:020}-{:020}{}", meta.index.value, meta.term.value, snapshot_suffix);
 }
 
+enum class Chunks { keep, drop };
+
+std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, ReadAt read, Chunks then) {
+  std::string header = read(0, std::min<std::uint64_t>(size, fixed_header));
+  if (size < fixed_header || !header.starts_with(magic)) return std::unexpected("this is no snapshot");
+  const std::size_t end = fixed_header + get<std::uint32_t>(header, fixed_header - 4);
+  if (end > size || size - end < 4) return std::unexpected("its header is damaged");
+  header = read(0, end + 4);
+  const std::string_view checked = std::string_view(header).substr(0, end);
+  if (get<std::uint32_t>(header, end) != crc32c(checked)) return std::unexpected("its header is damaged");
+  // Every format keeps these places: who finds a newer one must know that it was not damage that made it so.
+  if (const auto version = get<std::uint32_t>(header, 8); version > snapshot_version)
+    return std::unexpected(
+        fmt::format("it has format {}, this program knows {}: start the version that wrote it, or a newer one", version,
+                    snapshot_version));
+  auto configuration = raft::decode_configuration(checked.substr(fixed_header));
+  if (!configuration) return std::unexpected("its configuration is refused: " + configuration.error());
+  raft::Snapshot out;
+  out.meta = {{get<std::uint64_t>(header, 16)},
+              {get<std::uint64_t>(header, 24)},
+              {get<std::uint64_t>(header, 32)},
+              std::move(*configuration)};
+  if (get<std::uint32_t>(header, 8) > 1) out.level = get<std::uint32_t>(header, 48);
+  const auto chunks = get<std::uint32_t>(header, 12);
+  std::uint64_t at = header.size();
+  for (std::uint32_t number = 0; number < chunks; ++number) {
+    const std::uint64_t rest = size - at;
+    const std::size_t length = rest < seal_size ? 0 : seal_size + get<std::uint32_t>(read(at, seal_size), 0);
+    std::string sealed = length > rest ? "" : read(at, length);
+    if (!open_chunk(sealed, out.meta.index, number))
+      return std::unexpected(fmt::format("its chunk {} of {}, at offset {}, is damaged", number + 1, chunks, at));
+    if (then == Chunks::keep) out.chunks.push_back(std::make_shared<const std::string>(std::move(sealed)));
+    at += length;
+  }
+  if (at != size || chunks == 0) return std::unexpected("its length is not what its header says");
+  return out;
+}
+
 }  // namespace
 
 raft::Payload seal_chunk(std::string_view bytes, raft::Index snapshot, std::uint64_t number) {
@@ -75,35 +113,12 @@ std::string encode_header(const raft::Snapshot& snapshot) {
 }
 
 std::expected<raft::Snapshot, std::string> decode_snapshot(std::string_view file) {
-  if (file.size() < fixed_header || !file.starts_with(magic)) return std::unexpected("this is no snapshot");
-  const std::size_t end = fixed_header + get<std::uint32_t>(file, fixed_header - 4);
-  if (end > file.size() || file.size() - end < 4 || get<std::uint32_t>(file, end) != crc32c(file.substr(0, end)))
-    return std::unexpected("its header is damaged");
-  // Every format keeps these places: who finds a newer one must know that it was not damage that made it so.
-  if (const auto version = get<std::uint32_t>(file, 8); version > snapshot_version)
-    return std::unexpected(
-        fmt::format("it has format {}, this program knows {}: start the version that wrote it, or a newer one", version,
-                    snapshot_version));
-  auto configuration = raft::decode_configuration(file.substr(fixed_header, end - fixed_header));
-  if (!configuration) return std::unexpected("its configuration is refused: " + configuration.error());
-  raft::Snapshot out;
-  out.meta = {{get<std::uint64_t>(file, 16)},
-              {get<std::uint64_t>(file, 24)},
-              {get<std::uint64_t>(file, 32)},
-              std::move(*configuration)};
-  if (get<std::uint32_t>(file, 8) > 1) out.level = get<std::uint32_t>(file, 48);
-  const auto chunks = get<std::uint32_t>(file, 12);
-  std::size_t at = end + 4;
-  for (std::uint32_t number = 0; number < chunks; ++number) {
-    const std::string_view rest = file.substr(std::min(at, file.size()));
-    const std::size_t size = rest.size() < seal_size ? 0 : seal_size + get<std::uint32_t>(rest, 0);
-    if (size == 0 || size > rest.size() || !open_chunk(rest.substr(0, size), out.meta.index, number))
-      return std::unexpected(fmt::format("its chunk {} of {}, at offset {}, is damaged", number + 1, chunks, at));
-    out.chunks.push_back(std::make_shared<const std::string>(rest.substr(0, size)));
-    at += size;
-  }
-  if (at != file.size() || chunks == 0) return std::unexpected("its length is not what its header says");
-  return out;
+  const auto read = [&](std::uint64_t offset, std::size_t length) { return std::string(file.substr(offset, length)); };
+  return read_snapshot(file.size(), read, Chunks::keep);
+}
+
+bool is_whole_snapshot(std::uint64_t file_size, ReadAt read) {
+  return read_snapshot(file_size, read, Chunks::drop).has_value();
 }
 
 bool SnapshotStore::holds_a_snapshot(const world::DirectoryRead& read) {

@@ -19,6 +19,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/function_ref.hpp"
 #include "core/raft/snapshot.hpp"
 #include "core/world/disk.hpp"
 
@@ -38,6 +39,10 @@ std::optional<std::string_view> open_chunk(std::string_view sealed, raft::Index 
 std::string encode_header(const raft::Snapshot& snapshot);
 /// A snapshot's whole file read back; the error says what is wrong with it, and where.
 std::expected<raft::Snapshot, std::string> decode_snapshot(std::string_view file);
+/// Gives so many bytes of a file from an offset on. Only bytes that the file has are asked for.
+using ReadAt = base::FunctionRef<std::string(std::uint64_t offset, std::size_t length)>;
+/// Whether decode_snapshot() takes the file. It holds one chunk at a time.
+bool is_whole_snapshot(std::uint64_t file_size, ReadAt read);
 
 class SnapshotStore {
  public:

@@ -126,8 +126,10 @@ void DurableLog::look_for_snapshot() {
   newest_snapshot_ = newest;
   now_.snapshot = {};
   if (newest.empty()) return;
+  const io_sim::FileContent& file = disk_.platter(snapshot_folder() + "/" + newest);
+  const auto read = [&](std::uint64_t offset, std::size_t length) { return file.read(offset, length); };
   // A disk that lies is taken at its word, as a server must take it.
-  if (storage::decode_snapshot(disk_.platter(snapshot_folder() + "/" + newest)) || disk_.lies_told() > 0)
+  if (storage::is_whole_snapshot(file.size(), read) || disk_.lies_told() > 0)
     std::from_chars(newest.data(), newest.data() + newest.find('-'), now_.snapshot.value);
 }
 

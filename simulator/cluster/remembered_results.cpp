@@ -92,6 +92,22 @@ void RememberedResults::forget_old() {
   }
 }
 
+core::raft::SnapshotRef RememberedResults::find_snapshot(core::server::Origin origin,
+                                                         const core::raft::SnapshotMeta& meta,
+                                                         std::size_t chunk_bytes) {
+  for (const Snapshot& one : snapshots_) {
+    core::raft::SnapshotRef built = one.built.lock();
+    if (built != nullptr && one.origin == origin && one.chunk_bytes == chunk_bytes && built->meta == meta) return built;
+  }
+  return nullptr;
+}
+
+void RememberedResults::add_snapshot(core::server::Origin origin, std::size_t chunk_bytes,
+                                     const core::raft::SnapshotRef& verified) {
+  std::erase_if(snapshots_, [](const Snapshot& one) { return one.built.expired(); });
+  if (origin != core::server::unknown_origin) snapshots_.push_back({origin, chunk_bytes, verified});
+}
+
 bool RememberedResults::is_valid(const core::crypto::PublicKey& key, std::string_view token) const {
   return valid_tokens_.contains(hash_of_both(key.der, token));
 }

@@ -28,6 +28,10 @@ class RememberedResults final : public core::server::PureResults {
                                                                                std::uint32_t known) override;
   core::state::Applied apply(core::state::State& state, core::server::Origin& origin, std::uint64_t log_index,
                              const std::shared_ptr<const core::state::Command>& command) override;
+  core::raft::SnapshotRef find_snapshot(core::server::Origin origin, const core::raft::SnapshotMeta& meta,
+                                        std::size_t chunk_bytes) override;
+  void add_snapshot(core::server::Origin origin, std::size_t chunk_bytes,
+                    const core::raft::SnapshotRef& verified) override;
   bool is_valid(const core::crypto::PublicKey& key, std::string_view token) const override;
   void add_valid(const core::crypto::PublicKey& key, std::string_view token) override;
 
@@ -57,6 +61,13 @@ class RememberedResults final : public core::server::PureResults {
     std::vector<std::unique_ptr<Reading>> readings{};
   };
 
+  // Only while a server holds it: servers that take a snapshot at one index do so at about one time.
+  struct Snapshot {
+    core::server::Origin origin = core::server::unknown_origin;
+    std::size_t chunk_bytes = 0;
+    std::weak_ptr<const core::raft::Snapshot> built{};
+  };
+
   Bytes& find(const core::raft::Payload& payload);
   void forget_old();
 
@@ -69,6 +80,7 @@ class RememberedResults final : public core::server::PureResults {
   Reading* last_reading_ = nullptr;
   std::shared_ptr<const core::state::Command> last_command_;
   core::server::Origin last_origin_ = core::server::empty_origin;
+  std::vector<Snapshot> snapshots_;
   std::unordered_set<std::uint64_t> valid_tokens_;  // hashes of key and token
 };
 

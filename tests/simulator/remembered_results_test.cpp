@@ -9,6 +9,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/server/snapshots.hpp"
+
 namespace simulator {
 namespace {
 
@@ -75,6 +77,27 @@ TEST(RememberedResults, ACommandThatWasChangedAfterDecodingIsApplied) {
   results.apply(other.state, other.origin, 1, changed);
   for (Replica* const replica : {&one, &other}) replica->apply(results, 2, registration_of("b"));
   EXPECT_EQ(other.state.node("a")->name, "changed");
+}
+
+TEST(RememberedResults, ServersShareASnapshotOnlyOfTheSamePastAndInTheSameChunks) {
+  RememberedResults results(3);
+  const auto snapshot_of = [&](const std::string& node_id, core::server::Origin origin, std::uint64_t index,
+                               std::size_t chunk_bytes) {
+    Replica replica{.origin = origin};
+    replica.apply(results, 1, registration_of(node_id));
+    core::server::BuildSnapshot build(replica.state, {{index}, {1}, {}, {}}, chunk_bytes, &results, replica.origin);
+    build.run();
+    EXPECT_EQ(build.error(), "");
+    return build.take();
+  };
+  using core::server::empty_origin, core::server::unknown_origin;
+  const core::raft::SnapshotRef first = snapshot_of("a", empty_origin, 1, 64);
+  EXPECT_EQ(snapshot_of("a", empty_origin, 1, 64), first);
+  EXPECT_NE(snapshot_of("b", empty_origin, 1, 64), first);
+  EXPECT_NE(snapshot_of("a", empty_origin, 2, 64), first);
+  EXPECT_NE(snapshot_of("a", empty_origin, 1, 32), first);
+  const core::raft::SnapshotRef restored = snapshot_of("a", unknown_origin, 1, 64);
+  EXPECT_NE(snapshot_of("b", unknown_origin, 1, 64), restored);
 }
 
 TEST(RememberedResults, WhatIsForgottenIsComputedAgain) {

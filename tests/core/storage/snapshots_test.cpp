@@ -142,6 +142,11 @@ RC_GTEST_PROP(SnapshotProperty, BelievesNoDamage, ()) {
   std::string file = storage::encode_header(*snapshot);
   for (const Payload& chunk : snapshot->chunks) file += *chunk;
   RC_ASSERT(same(*storage::decode_snapshot(file), *snapshot));
+  const auto read_at = [&](std::uint64_t offset, std::size_t length) {
+    RC_ASSERT(offset + length <= file.size());
+    return file.substr(offset, length);
+  };
+  RC_ASSERT(storage::is_whole_snapshot(file.size(), read_at));
   if (*rc::gen::arbitrary<bool>()) {
     const auto place = *rc::gen::inRange<std::size_t>(0, file.size());
     file[place] = static_cast<char>(file[place] ^ *rc::gen::inRange(1, 256));
@@ -149,6 +154,7 @@ RC_GTEST_PROP(SnapshotProperty, BelievesNoDamage, ()) {
     file.resize(*rc::gen::inRange<std::size_t>(0, file.size()));
   }
   RC_ASSERT(!storage::decode_snapshot(file));
+  RC_ASSERT(!storage::is_whole_snapshot(file.size(), read_at));
 }
 
 TEST(Chunk, IsKnownByItsPlace) {
