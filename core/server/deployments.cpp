@@ -7,6 +7,7 @@
 #include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/server/rollback.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::server {
 namespace {
@@ -58,7 +59,10 @@ void Deployments::begin(Now now, Effects&) {
   });
 }
 
-void Deployments::applied(Now now, const state::Command&, const state::Applied& result, Effects&) {
+void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
+  // The release of a job that is not held touches nothing.
+  const auto* const hold = std::get_if<state::HoldJob>(&command);
+  if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
     if (row.table != state::Table::allocs || setbacks_.empty()) continue;
@@ -68,6 +72,13 @@ void Deployments::applied(Now now, const state::Command&, const state::Applied& 
     if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && health_of(*alloc).has_value())
       look_at(alloc->deployment_id, now.instant + gathering_window);
   }
+}
+
+void Deployments::note_release(Now now, const state::HoldJob& release) {
+  const auto deployment = leader_.state().latest_deployment(release.namespace_, release.job_id);
+  if (deployment == nullptr || !deployment->active()) return;
+  released_at_[deployment->id] = now.wall;
+  look_at(deployment->id, now.instant + gathering_window);
 }
 
 void Deployments::look_at(const std::string& id, Instant when) {
@@ -89,10 +100,12 @@ void Deployments::wake(Now now, Effects& effects) {
   for (const std::string& id : due) {
     due_.erase(id);
     const auto deployment = leader_.state().deployment(id);
-    if (deployment != nullptr && deployment->active())
+    if (deployment != nullptr && deployment->active()) {
       look(now, *deployment, effects);
-    else
+    } else {
       setbacks_.erase(id);
+      released_at_.erase(id);
+    }
   }
 }
 
@@ -102,6 +115,8 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
   if (job == nullptr || job->stop || job->version != deployment.job_version ||
       job->create_index != deployment.job_create_index)
     return;
+  // Nothing of a held job is placed, so it cannot make progress. The release starts the deadline again.
+  if (state::is_held(leader_.state(), *job)) return;
   const Sight sight = sight_of(now, deployment, *job);
   if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
 
@@ -112,8 +127,10 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
     WallTime patience;
     bool rolls_back = false;
     for (const auto& [name, group] : deployment.task_groups) {
-      const WallTime due = progress_due(now, deployment, name, done.contains(name));
+      WallTime due = progress_due(now, deployment, name, done.contains(name));
       if (!due.is_set()) continue;
+      if (const auto released = released_at_.find(deployment.id); released != released_at_.end())
+        due = std::max(due, released->second + group.progress_deadline);
       if (!patience.is_set() || due < patience) patience = due;
       rolls_back |= group.auto_revert;
     }

@@ -22,6 +22,7 @@ class Deployments {
 
  private:
   struct Sight;
+  void note_release(Now now, const state::HoldJob& release);
   void look_at(const std::string& id, Instant when);
   void look(Now now, const model::Deployment& deployment, Effects& effects);
   Sight sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const;
@@ -36,6 +37,7 @@ class Deployments {
   std::set<std::string> proposing_;     // for those something is under way: they are looked at when it has come
   /// By active deployment and group: the deadline of a group that had enough healthy allocations and has lost some.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
+  std::map<std::string, WallTime> released_at_;  // by active deployment: when its job was last released from a hold
 };
 
 }  // namespace core::server

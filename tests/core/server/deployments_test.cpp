@@ -32,6 +32,13 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
     world.run(job);
     touch(state::Table::deployments, deployment().id);
   }
+  void set_held(const model::Job& job, bool held) {
+    const state::Command command =
+        state::HoldJob{.namespace_ = job.namespace_, .job_id = job.id, .held = held, .time = world.now};
+    const state::Applied applied = world.state.apply(++world.index, command);
+    EXPECT_EQ(applied.error, "");
+    watcher_.applied(now(), command, applied, effects_);
+  }
   /// Lets the watcher and the scheduler work for so long.
   void watch(Duration time) {
     for (; time > Duration{}; time -= 1s) {
@@ -80,6 +87,20 @@ TEST_F(DeploymentWatcher, FailsADeploymentThatPlacesNothingAtItsDeadline) {
   watch(9min + 58s);
   EXPECT_EQ(deployment().status, DeploymentStatus::running);
   watch(3s);
+  EXPECT_EQ(deployment().status_description, model::deployment_text::no_progress);
+}
+
+TEST_F(DeploymentWatcher, GivesAHeldJobItsWholeDeadlineAfterTheRelease) {
+  model::Job job = with_deadline(service(1, "a"));
+  job.datacenters = {"nowhere"};
+  submit(job);
+  set_held(job, true);
+  watch(15min);
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+  set_held(job, false);
+  watch(9min + 58s);
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+  watch(4s);
   EXPECT_EQ(deployment().status_description, model::deployment_text::no_progress);
 }
 
