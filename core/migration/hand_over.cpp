@@ -115,7 +115,11 @@ class HandOver {
     if (was_paused) set_paused(*job, false);
     const std::string_view why = reason_to_wait(*job, was_paused || state::is_held(running_, *job));
     if (!why.empty()) out_.waiting.push_back({job->namespace_, job->id, std::string(why)});
-    if (!why.empty() && destination_ == Destination::nomad) set_paused(*job, true);
+    if (!why.empty() && destination_ == Destination::nomad) {
+      set_paused(*job, true);
+      // Nomad counts the age of a stopped job from this time when it collects garbage.
+      if (job->stop) job->submit_time = now_.unix_ns;
+    }
     job->status = status_without_allocs(*job, !why.empty());
     jobs_[state::Jobs::key(*job)] = {job, !why.empty()};
     // A parent's ID is the beginning of its children's, so it has come before them.

@@ -108,7 +108,9 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   const state::State second = hand_over(read.state, Destination::here, saved_at()).state;
   expect_the_shop(second);
   first.jobs("*", "", [&](const state::Ref<model::Job>& job) {
-    EXPECT_EQ(describe::to_json(*second.job(job->namespace_, job->id)), describe::to_json(*job));
+    model::Job again = *second.job(job->namespace_, job->id);
+    if (state::is_held(first, *job)) again.submit_time = job->submit_time;  // an export that stops a job renews it
+    EXPECT_EQ(describe::to_json(again), describe::to_json(*job));
     EXPECT_EQ(state::is_held(second, *job), state::is_held(first, *job)) << job->id;
     return true;
   });
@@ -242,6 +244,15 @@ TEST(HandOver, KeepsNomadFromOpeningADeploymentThatWouldFail) {
   EXPECT_EQ(deployment->status, model::DeploymentStatus::cancelled);
   EXPECT_EQ(deployment->job_version, exported.job("default", "web")->version);
   EXPECT_FALSE(deployment->task_groups.begin()->second.is_done());
+}
+
+TEST(HandOver, KeepsNomadFromCollectingAStoppedJobAtOnce) {
+  const WallTime now = saved_at() + 48h;
+  const state::State imported = imported_shop();
+  const state::State exported = hand_over(imported, Destination::nomad, now).state;
+  EXPECT_TRUE(exported.job("billing", "ledger")->stop);
+  EXPECT_EQ(exported.job("billing", "ledger")->submit_time, now.unix_ns);
+  EXPECT_EQ(exported.job("default", "web")->submit_time, imported.job("default", "web")->submit_time);
 }
 
 TEST(HandOver, HoldsWhatMustNotRunTwice) {
