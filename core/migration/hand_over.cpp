@@ -66,6 +66,8 @@ class HandOver {
     // A server that does not know holds must refuse the whole state.
     add(state::SnapshotLevel{server::known_level(0), NOMAD_VERSION});
     running_.dump([this](const state::Record& record) {
+      // The parts of an unfinished restore come last. Their rows are of another state.
+      if (std::holds_alternative<state::RestorePartRecord>(record)) return false;
       std::visit([this](const auto& one) { take(one); }, record);
       return true;
     });

@@ -255,6 +255,20 @@ TEST(HandOver, KeepsNomadFromCollectingAStoppedJobAtOnce) {
   EXPECT_EQ(exported.job("default", "web")->submit_time, imported.job("default", "web")->submit_time);
 }
 
+TEST(HandOver, LeavesOutAnUnfinishedRestore) {
+  state::State state = imported_shop();
+  model::Job other = *state.job("default", "web");
+  other.id = "other";
+  state::RestoreSnapshot part{.restore_id = "unfinished", .time = saved_at()};
+  part.entries.push_back({state::JobRecord{std::make_shared<const model::Job>(std::move(other))}});
+  ASSERT_EQ(applied(state, part), "");
+  const state::State exported = hand_over(state, Destination::nomad, saved_at()).state;
+  EXPECT_FALSE(exported.restoring());
+  const NomadArchive written = write_nomad_archive(exported, 2, saved_at()).value();
+  const NomadState read = read_nomad_state(server::unpack_files(written.bytes).value()).value();
+  EXPECT_TRUE(read.state.job("default", "other") == nullptr);
+}
+
 TEST(HandOver, HoldsWhatMustNotRunTwice) {
   const HandedOver moved = hand_over(shop(), Destination::here, saved_at());
   std::map<std::string, std::string> held;
