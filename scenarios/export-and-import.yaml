@@ -11,9 +11,9 @@ workload: {from: 15s, steps: 6..12, pause: 1s..8s, without: [power_loss, cut, le
 timeline:
   - {at: 10s, run: jobs/hourly.nomad}
   - {at: 50s, operator: operator snapshot save -format=nomad nomad.snap, exit: 0, says: "it is periodic"}
-  - {at: 55s, operator: operator snapshot restore -leave-behind nomad.snap}
+  - {at: 55s, operator: operator snapshot restore -leave-behind -replace nomad.snap}
   - {at: 55s..55080ms, chance: 70%, crash: leader, for: 1s..4s}
-  - {at: 75s, operator: operator snapshot restore -leave-behind nomad.snap, exit: 0, says: "Held until"}
+  - {at: 75s, operator: operator snapshot restore -leave-behind -replace nomad.snap, exit: 0, says: "Held until"}
   - {at: 85s, power_loss: leader, for: 1s..4s}
   - {at: 105s, operator: job periodic force hourly, exit: 1, says: "is held"}
   - {at: 106s, operator: job status -short hourly, exit: 0, says: "running (held)"}

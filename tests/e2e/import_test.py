@@ -67,6 +67,17 @@ class ImportTest(support.TestCase):
         self.assertIn("operator snapshot restore", answer.text())
         self.assertEqual(self.server.read("/v1/jobs?namespace=*"), [])
 
+    def test_an_import_replaces_jobs_and_variables_only_if_asked(self) -> None:
+        self.begin()
+        restore = "operator", "snapshot", "restore", "-leave-behind"
+        self.typed("var", "put", "added/before", "a=b")
+        self.assertIn("already has variables", self.typed(*restore, ARCHIVE, code=1))
+        self.typed("var", "get", "added/before")
+        self.typed(*restore, "-replace", ARCHIVE)
+        self.server.token = self.tokens["Management"]
+        self.typed("var", "get", "added/before", code=1)
+        self.assertIn("already has jobs", self.typed(*restore, ARCHIVE, code=1))
+
     def test_inspect_and_state_read_it(self) -> None:
         code, output, _ = support.run(["operator", "snapshot", "inspect", "-json", ARCHIVE])
         shown = json.loads(output)

@@ -40,13 +40,27 @@ std::string refusal_of_region(Call& call, const core::state::State& state) {
                                       agent::cli::quoted(region), agent::cli::quoted(here));
 }
 
+// A second import would undo all that has happened since the first. Empty: the cluster has no jobs and no variables.
+std::string refusal_of_used_cluster(Call& call) {
+  for (const auto& [path, what] : {std::pair{"/v1/jobs", "jobs"}, std::pair{"/v1/vars", "variables"}}) {
+    const auto list = call.api().get(path, {{"namespace", "*"}, {"per_page", "1"}});
+    if (!list) return list.error().text;
+    if (!items(*list).empty())
+      return fmt::format(
+          "this cluster already has {}, and an import replaces its whole state\n\n"
+          "Nothing was changed. Save the present state, then use -replace to import.",
+          what);
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string format_left_behind(const std::vector<std::string>& entries) {
   return entries.empty() ? "" : fmt::format("\nLeft behind\n  * {}", fmt::join(entries, "\n  * "));
 }
 
-int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, bool leave_behind) {
+int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options) {
   const auto fail = [&](const std::string& why) { return call.fail("Error importing the snapshot: " + why); };
   auto read = migration::read_nomad_state(files);
   if (!read) return fail(read.error());
@@ -54,11 +68,13 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, bo
   migration::HandedOver moved = migration::hand_over(read->state, migration::Destination::here, now);
   std::vector<std::string>& left = read->left_behind;
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());
-  if (!left.empty() && !leave_behind)
+  if (!left.empty() && !options.leave_behind)
     return fail(
         fmt::format("not all of it can be imported\n{}\n\nNothing was changed. Use -leave-behind to import the rest.",
                     format_left_behind(left)));
   if (const std::string why = refusal_of_region(call, moved.state); !why.empty()) return fail(why);
+  if (!options.replace)
+    if (const std::string why = refusal_of_used_cluster(call); !why.empty()) return fail(why);
 
   core::raft::SnapshotMeta meta;
   meta.index = {moved.state.index()};

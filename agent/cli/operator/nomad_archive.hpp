@@ -11,8 +11,12 @@
 
 namespace agent::cli {
 
+struct ImportOptions {
+  bool leave_behind = false;  // import although parts of the archive cannot be imported
+  bool replace = false;       // import although the cluster has jobs or variables
+};
 /// Imports the archive into the region. The exit code.
-int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, bool leave_behind);
+int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options);
 
 struct ExportedArchive {
   std::string bytes;

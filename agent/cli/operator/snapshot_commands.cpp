@@ -188,14 +188,16 @@ int snapshot_save(Call& call) {
 }
 
 int snapshot_restore(Call& call) {
-  bool leave_behind = false;
-  call.flags.add("leave-behind", leave_behind,
+  ImportOptions options;
+  call.flags.add("leave-behind", options.leave_behind,
                  "Import a snapshot of HashiCorp's Nomad although parts of it cannot be imported.");
+  call.flags.add("replace", options.replace,
+                 "Import a snapshot of HashiCorp's Nomad although this cluster has jobs or variables. They are lost.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
-  if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, leave_behind);
+  if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, options);
   auto done = call.api().put_bytes(snapshot_path, std::move(opened->bytes));
   if (!done) return call.fail("Error restoring the snapshot: " + done.error().text);
   call.output("Snapshot Restored");
