@@ -4,4 +4,4 @@ target_sources(core_migration
   PRIVATE go_struct.cpp hand_over.cpp msgpack_tree.cpp read.cpp record_kinds.cpp wrapped_keys.cpp write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     go_struct.hpp hand_over.hpp msgpack_tree.hpp read.hpp record_kinds.hpp wrapped_keys.hpp write.hpp)
-target_link_libraries(core_migration PUBLIC core_server core_wire_serf PRIVATE core_acl core_jobspec fmt::fmt)
+target_link_libraries(core_migration PUBLIC core_server core_wire_serf PRIVATE core_acl core_hcl core_jobspec fmt::fmt)

@@ -10,6 +10,7 @@
 
 #include "core/crypto/seal.hpp"
 #include "core/describe/hash.hpp"
+#include "core/hcl/parse.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/migration/go_struct.hpp"
@@ -46,6 +47,19 @@ model::Job exported(const model::Job& stored) {
   for (model::TaskGroup& group : job.task_groups)
     if (group.scaling) group.scaling->id = Rng(describe::hash_of(group.scaling->target)).uuid();
   return job;
+}
+
+// Nomad tells `meta_optional = []` from no such line when it compares jobs. Here only the job's source does.
+json::value parameterized_block_of(const model::Job& job, const model::JobSource& source) {
+  json::value out = write_go(job).at("ParameterizedJob");
+  const hcl::ParseResult parsed = hcl::parse_any("job", source.source);
+  hcl::Diagnostics ignored;
+  for (const hcl::Block& written : hcl::find_blocks(*parsed.file.body, "job", 1, ignored))
+    for (const hcl::Block& block : hcl::find_blocks(*written.body, "parameterized", 0, ignored))
+      for (const auto& [name, key] :
+           {std::pair{"meta_required", "MetaRequired"}, std::pair{"meta_optional", "MetaOptional"}})
+        if (block.body->find(name) != nullptr && out.at(key).is_null()) out.at(key).emplace_array();
+  return out;
 }
 
 class StateWriter {
@@ -118,7 +132,10 @@ class StateWriter {
 
   void write_job(const model::Job& stored) {
     const auto job = std::make_shared<const model::Job>(exported(stored));
-    write_row(state::JobRecord{job});
+    json::object more;
+    const auto source = state_.row<state::JobSources>(state::version_key(state::Jobs::key(*job), job->version));
+    if (job->parameterized_job && source != nullptr) more["ParameterizedJob"] = parameterized_block_of(*job, *source);
+    write_row(state::JobRecord{job}, more);
     for (const model::TaskGroup& group : job->task_groups) {
       if (!group.scaling) continue;
       model::ScalingPolicy policy = *group.scaling;

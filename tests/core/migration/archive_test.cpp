@@ -116,6 +116,26 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   });
 }
 
+TEST(NomadArchive, IsWrittenWithTheEmptyMetaListsOfTheJobFile) {
+  const auto with_empty_list = [](json::object& source) {
+    if (source["JobID"] == "convert")
+      source["Source"] = "job \"convert\" {\n  parameterized {\n    meta_optional = []\n  }\n}\n";
+  };
+  const state::State state = read_nomad_state(shop_with(29, with_empty_list)).value().state;
+  const server::ArchiveFiles files =
+      server::unpack_files(write_nomad_archive(state, 2, saved_at()).value().bytes).value();
+  wire::serf::Reader in(files.state);
+  read_tree(in);
+  json::value block;
+  while (in.ok() && !in.rest().empty()) {
+    const std::uint64_t type = in.read_uint();
+    const json::value tree = read_tree(in);
+    if (type == 1 && string_of(tree, "ID") == "convert") block = tree.at("ParameterizedJob");
+  }
+  EXPECT_TRUE(block.at("MetaOptional").is_array());
+  EXPECT_TRUE(block.at("MetaRequired").is_null());
+}
+
 TEST(NomadArchive, HasTheJobsThatTheirFilesGiveHere) {
   const state::State state = shop();
   const jobspec::VaultClusters vaults{
