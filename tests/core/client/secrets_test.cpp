@@ -55,5 +55,23 @@ TEST(SecretProvider, ThatHangsDoesNotHoldATaskThatIsToStop) {
   for (const core::parts::Waiting& wait : rig.client_->waits()) EXPECT_FALSE(wait.what.contains("secret provider"));
 }
 
+TEST(SecretProvider, IsNotRunWithAVariableWhoseNameSetsAnother) {
+  core::client::Config config = Rig::default_config();
+  config.templates.secret_provider_dir = "/providers";
+  Rig rig(config);
+  core::model::Task task = Rig::task("t");
+  task.secrets = {{.name = "s", .provider = "p", .path = "a"}};
+  task.secrets[0].env[std::string("NOMAD_NAMESPACE=prod") + '\0'] = "";
+  rig.run(std::chrono::seconds(2));
+  rig.program_output_ = "{}";
+  rig.place("a1", Rig::job_of({task}));
+  rig.run(std::chrono::seconds(10));
+  EXPECT_EQ(rig.told("a1").client_status, core::model::ClientStatus::failed);
+  for (const core::world::Effect& effect : rig.effects_seen_) {
+    const auto* const program = std::get_if<core::world::RunProgram>(&effect);
+    EXPECT_FALSE(program != nullptr && program->argv.at(0) == "/providers/p");
+  }
+}
+
 }  // namespace
 }  // namespace tests

@@ -172,7 +172,12 @@ class SecretsStep final : public Step {
     const TaskEnv of_task =
         turn.prepared.env;  // a copy, so that these references do not count against the task's limit
     Variables env;
-    for (const auto& [name, value] : secret.env) env[name] = of_task.interpolate(std::string_view(value));
+    for (const auto& [name, value] : secret.env) {
+      // The program would read "NOMAD_NAMESPACE=prod" as a second value of a variable that the client sets.
+      if (name.contains('=') || name.contains('\0'))
+        return fail_in(turn, secret, "a name in env cannot contain \"=\" or a NUL byte");
+      env[name] = of_task.interpolate(std::string_view(value));
+    }
     env["NOMAD_JOB_ID"] = turn.place.alloc.job->id;
     env["NOMAD_NAMESPACE"] = turn.place.alloc.namespace_;
     programs_.send<world::ProgramRan>(
