@@ -107,7 +107,7 @@ std::string without_secret_values(const TaskEnv& env, std::string message) {
 }
 
 model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event) {
-  for (std::string* const text : {&event.message, &event.display_message, &event.driver_message})
+  for (std::string* const text : {&event.message, &event.display_message, &event.driver_message, &event.setup_error})
     *text = without_secret_values(env, std::move(*text));
   for (auto& [name, text] : event.details) text = without_secret_values(env, std::move(text));
   return event;

@@ -110,6 +110,10 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
     runner_.handle(turn.now, std::move(told), effects);
   } else if (const auto* const noted = std::get_if<TaskRunner::Noted>(&event); noted != nullptr && prepared_) {
     runner_.handle(turn.now, TaskRunner::Noted{without_secret_values(prepared_->env, noted->event)}, effects);
+  } else if (const auto* const step = std::get_if<TaskRunner::PrepareFailed>(&event); step != nullptr && prepared_) {
+    runner_.handle(turn.now,
+                   TaskRunner::PrepareFailed{without_secret_values(prepared_->env, step->event), step->recoverable},
+                   effects);
   } else {
     runner_.handle(turn.now, event, effects);
   }

@@ -1,7 +1,9 @@
 // The answers of external secret providers, and a task whose provider does not answer.
 #include <gtest/gtest.h>
+#include <boost/json/serialize.hpp>
 
 #include "core/client/task/secret_program.hpp"
+#include "core/describe/json.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -71,6 +73,29 @@ TEST(SecretProvider, IsNotRunWithAVariableWhoseNameSetsAnother) {
     const auto* const program = std::get_if<core::world::RunProgram>(&effect);
     EXPECT_FALSE(program != nullptr && program->argv.at(0) == "/providers/p");
   }
+}
+
+TEST(SecretValues, AreHiddenInTheEventOfAFailedStep) {
+  core::client::Config config = Rig::default_config();
+  config.templates.secret_provider_dir = "/providers";
+  Rig rig(config);
+  rig.crash();
+  rig.has_plugins_ = true;
+  rig.boot();
+  rig.run(std::chrono::seconds(5));
+  core::model::Task task = Rig::task("t");
+  task.driver = "podman";
+  task.config = boost::json::object{{"image", "app"}, {"extra_hosts", boost::json::array{"db:${secret.s.address}"}}};
+  task.secrets = {{.name = "s", .provider = "p", .path = "a"}};
+  core::model::Job job = Rig::job_of({task});
+  job.task_groups[0].networks.emplace_back().mode = "bridge";
+  rig.program_output_ = R"({"result": {"address": "hunter2"}})";
+  rig.place("a1", job);
+  rig.run(std::chrono::seconds(10));
+  const std::string told = boost::json::serialize(core::describe::to_json(rig.told("a1").task_states.at("t")));
+  EXPECT_TRUE(told.contains("db:*****")) << told;
+  EXPECT_FALSE(told.contains("hunter2")) << told;
+  for (const std::string& line : rig.log_lines("Task event")) EXPECT_FALSE(line.contains("hunter2")) << line;
 }
 
 }  // namespace
