@@ -108,11 +108,13 @@ void ConsulLogins::follow(const std::string& alloc_id) {
 }
 
 // An open call is waited for: its answer may be a token that has to be given back.
-void ConsulLogins::retire_unwanted() {
+void ConsulLogins::retire_unwanted(Turn& turn) {
   std::erase_if(logins_, [&](const auto& entry) {
     const Login& login = entry.second;
     if (login.is_wanted || login.is_open) return false;
     if (!login.secret.empty()) logouts_[login.secret] = {.version = ++version_};
+    // An update of the job may have removed the service whose token the tasks wait for.
+    if (link_.tokens().get(entry.first).secret.empty()) tell_tasks(turn, entry.first.first);
     link_.tokens().erase(entry.first);
     return true;
   });
@@ -142,7 +144,7 @@ void ConsulLogins::wake(Turn& turn) {
   const Instant now = turn.now.instant;
   if (deadline() > now) return;
   for (const std::string& id : std::exchange(changed_, {})) follow(id);
-  retire_unwanted();
+  retire_unwanted(turn);
   if (version_ > saved_version_ && save_at_ <= now) save(turn);
   for (const auto& [key, login] : logins_) {
     if (due_of(login) > now || allocs_.find(key.first) == nullptr) continue;  // AllocRemoved is about to be told
@@ -278,10 +280,14 @@ void ConsulLogins::failed(Turn& turn, const ConsulLoginKey& key, std::string why
 
 void ConsulLogins::publish(Turn& turn, const ConsulLoginKey& key, ConsulToken token) {
   link_.tokens().set(key, std::move(token));
-  if (const AllocRunner* const runner = allocs_.find(key.first))
-    for (const auto& [name, task] : runner->tasks().all())
-      if (!task.is_dead()) turn.tell(TaskDataChanged{{key.first, name}});
+  tell_tasks(turn, key.first);
   turn.tell(AllocChanged{key.first});
+}
+
+void ConsulLogins::tell_tasks(Turn& turn, const std::string& alloc_id) const {
+  if (const AllocRunner* const runner = allocs_.find(alloc_id))
+    for (const auto& [name, task] : runner->tasks().all())
+      if (!task.is_dead()) turn.tell(TaskDataChanged{{alloc_id, name}});
 }
 
 }  // namespace core::client

@@ -49,7 +49,7 @@ class ConsulLogins {
   };
 
   void follow(const std::string& alloc_id);
-  void retire_unwanted();
+  void retire_unwanted(Turn& turn);
   Instant due_of(const Attempt& attempt) const;
   bool may_log_out() const;
   void sign(Turn& turn, const ConsulLoginKey& key);
@@ -62,6 +62,7 @@ class ConsulLogins {
   Login& end_call(const ConsulLoginKey& key);
   void failed(Turn& turn, const ConsulLoginKey& key, std::string why, bool is_refused);
   void publish(Turn& turn, const ConsulLoginKey& key, ConsulToken token);
+  void tell_tasks(Turn& turn, const std::string& alloc_id) const;
 
   const Config& config_;
   const Store& store_;

@@ -128,6 +128,25 @@ TEST(ConsulLogins, ATaskWaitsUntilConsulKnowsItsNewToken) {
   EXPECT_EQ(rig.running(mesh_alloc), 1);
 }
 
+TEST(ConsulLogins, ATaskStartsWhenAnUpdateRemovesTheServiceWhoseTokenItWaitsFor) {
+  MeshRig rig;
+  rig.api_body_ = "{}";  // the servers sign nothing
+  model::Job job = Rig::job_of({Rig::task("t")});
+  model::Service& service = job.task_groups[0].services.emplace_back();
+  service.name = "api";
+  service.provider = "consul";
+  service.port_label = "80";
+  service.identity = {.name = "consul-service_api-80", .audience = {"consul.io"}};
+  rig.deploy(job);
+  ASSERT_EQ(rig.running(mesh_alloc), 0);
+  job.task_groups[0].services.clear();
+  ++job.version;
+  ++job.modify_index;
+  ++job.job_modify_index;
+  rig.deploy(job);
+  EXPECT_EQ(rig.running(mesh_alloc), 1);
+}
+
 TEST(ConsulLogins, ALogoutThatFailsOutlivesTheAllocationAndTheAgent) {
   MeshRig rig;
   rig.deploy(job_that_logs_in());
