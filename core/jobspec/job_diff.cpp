@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/scalar.hpp"
+#include "core/model/connect.hpp"
 
 namespace core::jobspec {
 namespace {
@@ -131,7 +133,7 @@ Flat dns_texts(const void* at) {
   return out;
 }
 
-Flat header_texts(const Type& type, const void* at) {
+Flat map_texts(const Type& type, const void* at) {
   Flat out;
   if (at != nullptr) flatten(describe::to_json(type, at), "", out);
   return out;
@@ -171,10 +173,15 @@ std::string item_name(const Field& field) {
       {"artifacts", "Artifact"},
       {"identities", "Identity"},
       {"regions", "Region"},
+      {"upstreams", "ConsulUpstreams"},
+      {"listeners", "Listener"},
   };
   for (const auto& [name, item] : names)
     if (name == field.name) return std::string(item);
-  return bare(bare(field.type()).element()).name;
+  const std::string& type = bare(bare(field.type()).element()).name;
+  if (type == "ConnectExposePath") return "Paths";
+  if (type == "ConnectIngressService") return "ConsulIngressService";
+  return type == "ConnectLinkedService" ? "Service" : type;
 }
 
 // Fields of an object that the servers fill in, or that its job has, too.
@@ -186,11 +193,20 @@ std::set<std::string> hidden_in(std::string_view object) {
   return {};
 }
 
-// The field by which an item of a list is recognised after a change; null: only an equal item is the same.
-const Field* identifying_field(const Type& item) {
+// The fields by which an item of a list is recognised after a change; none: only an equal item is the same.
+std::vector<const Field*> identifying_fields(const Type& item) {
+  if (item.name == "ConnectUpstream") return {item.field("datacenter"), item.field("destination_name")};
+  if (item.name == "ConnectListener") return {item.field("protocol"), item.field("port")};
   for (const char* name : {"name", "dest_path", "relative_dest", "volume"})
-    if (const Field* const field = item.field(name)) return field;
-  return nullptr;
+    if (const Field* const field = item.field(name)) return {field};
+  return {};
+}
+
+// `block` is the `connect` of a service, or null.
+std::optional<model::Connect> connect_in(const void* block) {
+  model::Service service;
+  if (block != nullptr) service.connect = *static_cast<const json::value*>(block);
+  return model::connect_of(service);
 }
 
 // Objects come in Nomad's order; of one name the edited, then the added, then the deleted.
@@ -228,9 +244,16 @@ class Objects {
     if (&type == &describe::type_of<model::DnsConfig>()) {
       add_flat("DNS", dns_texts(pair.before), dns_texts(pair.after));
     } else if (field.name == "header") {
-      add_flat("Header", header_texts(type, pair.before), header_texts(type, pair.after));
+      add_flat("Header", map_texts(type, pair.before), map_texts(type, pair.after));
+    } else if (field.name == "envoy_gateway_bind_addresses") {
+      add_flat(field.json_name, map_texts(type, pair.before), map_texts(type, pair.after));
+    } else if (field.name == "connect" && type.kind == Kind::json) {
+      const auto before = connect_in(pair.before);
+      const auto after = connect_in(pair.after);
+      add_structure("ConsulConnect", describe::type_of<model::Connect>(),
+                    {before ? &*before : nullptr, after ? &*after : nullptr});
     } else if (type.kind == Kind::structure) {
-      add_structure(field.json_name, type, pair);
+      add_structure(type.name == "ConnectProxy" ? "ConsulProxy" : field.json_name, type, pair);
     } else if (type.kind == Kind::json) {
       add_free_form(field.json_name, pair);
     } else if (type.kind == Kind::list) {
@@ -298,7 +321,7 @@ class Objects {
 
   void add_list(const std::string& name, const Type& type, const Pair& pair) {
     const Type& item = bare(type.element());
-    const Field* key = identifying_field(item);
+    const std::vector<const Field*> keys = identifying_fields(item);
     const auto items = [&](const void* list) {
       std::vector<const void*> out;
       for (std::size_t i = 0; list != nullptr && i < type.list_size(list); ++i) out.push_back(type.list_at(list, i));
@@ -307,7 +330,10 @@ class Objects {
     std::vector<const void*> before = items(pair.before);
     std::vector<const void*> after = items(pair.after);
     const auto less = [&](const void* a, const void* b) {
-      return std::is_lt(key ? compare(key->type(), key->in(a), key->in(b)) : compare(item, a, b));
+      for (const Field* const key : keys)
+        if (const auto order = compare(key->type(), key->in(a), key->in(b)); std::is_neq(order))
+          return std::is_lt(order);
+      return keys.empty() && std::is_lt(compare(item, a, b));
     };
     std::multimap<const void*, std::size_t, decltype(less)> unmatched(less);  // with their places in `after`
     for (std::size_t i = 0; i < after.size(); ++i) unmatched.emplace(after[i], i);

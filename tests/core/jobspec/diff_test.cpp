@@ -68,6 +68,51 @@ TEST(JobDiff, ShowsATemplateWithTheSameDestinationAsEdited) {
   EXPECT_EQ(objects[0].type, "Edited");
 }
 
+// "Added Name" for each object that has changed below the group's service, depth first.
+std::vector<std::string> connect_changes(const std::string& before, const std::string& after) {
+  const auto job_with = [](const std::string& connect) {
+    return canonical(tests::small_job("", "service {\nname = \"s\"\nport = \"1\"\nconnect {\n" + connect + "}\n}"));
+  };
+  const Job old_job = job_with(before);
+  const Job new_job = job_with(after);
+  const JobDiff ours = diff(&old_job, &new_job, false);
+  std::vector<std::string> out;
+  const auto add = [&](const auto& self, const core::jobspec::ObjectDiff& parent) -> void {
+    for (const core::jobspec::ObjectDiff& object : parent.objects) {
+      out.push_back(object.type + ' ' + object.name);
+      self(self, object);
+    }
+  };
+  add(add, ours.task_groups.at(0).objects.at(0));
+  return out;
+}
+
+TEST(JobDiff, MatchesUpstreamsAndExposedPathsWhereverTheyAreInTheList) {
+  const auto upstream = [](const std::string& name, const std::string& port) {
+    return "upstreams {\ndestination_name = \"" + name + "\"\nlocal_bind_port = " + port + "\n}\n";
+  };
+  const auto path = [](const std::string& name) { return "path {\npath = \"" + name + "\"\n}\n"; };
+  const auto sidecar = [](const std::string& upstreams, const std::string& paths) {
+    return "sidecar_service {\nproxy {\n" + upstreams + "expose {\n" + paths + "}\n}\n}\n";
+  };
+  const std::vector<std::string> wanted{
+      "Edited ConsulConnect",    "Edited SidecarService", "Edited ConsulProxy", "Edited ConsulUpstreams",
+      "Deleted ConsulUpstreams", "Deleted MeshGateway",   "Edited Expose",      "Added Paths"};
+  EXPECT_EQ(connect_changes(sidecar(upstream("a", "1") + upstream("b", "2") + upstream("c", "3"), path("/y")),
+                            sidecar(upstream("b", "2") + upstream("c", "4"), path("/x") + path("/y"))),
+            wanted);
+}
+
+TEST(JobDiff, MatchesListenersByProtocolAndPort) {
+  const auto listener = [](const std::string& port, const std::string& name) {
+    return "listener {\nport = " + port + "\nprotocol = \"tcp\"\nservice {\nname = \"" + name + "\"\n}\n}\n";
+  };
+  const auto gateway = [](const std::string& listeners) { return "gateway {\ningress {\n" + listeners + "}\n}\n"; };
+  const std::vector<std::string> wanted{"Edited ConsulConnect", "Edited Gateway", "Edited Ingress", "Added Listener",
+                                        "Added ConsulIngressService"};
+  EXPECT_EQ(connect_changes(gateway(listener("2", "b")), gateway(listener("1", "a") + listener("2", "b"))), wanted);
+}
+
 TEST(JobDiff, TellsObjectsApart) {
   Job before = canonical(
       tests::small_job("constraint { attribute = \"a\" value = \"1\" }", "service { name = \"s\" port = \"1\" }"));
