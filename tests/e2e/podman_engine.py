@@ -21,7 +21,9 @@ import signal
 import socket
 import subprocess
 import tarfile
+import tempfile
 import threading
+from collections.abc import Iterator
 from typing import Any
 
 import docker_engine
@@ -32,6 +34,7 @@ USER = "shop"
 USER_ID = 20500
 HOME = "/run/home"  # the user's; /home may hold the program under test
 
+_GROUPS = "/sys/fs/cgroup"
 _MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
 
@@ -186,6 +189,45 @@ network_backend = "cni"
         os.chown(folder, USER_ID, USER_ID)
 
 
+def _empty_control_group(group: str) -> None:
+    """Kills its processes. Those outside this process namespace are listed as 0, and stay."""
+    assert os.getpid() == 1, "only in namespaces of the test's own"
+    with open(f"{group}/cgroup.procs", encoding="utf-8") as file:
+        members = [int(pid) for pid in file if int(pid) > 1]
+    for pid in members:
+        with contextlib.suppress(OSError):
+            os.kill(pid, signal.SIGKILL)
+            os.waitpid(pid, 0)
+
+
+class _DelegatedGroup:
+    """A control group of cgroup v2 that belongs to the user, as systemd would give one. Every task has a memory limit,
+    and runc refuses to start a container with a limit unless it can create a group beside the one that it runs in."""
+
+    def __init__(self) -> None:
+        _write(f"{_GROUPS}/cgroup.subtree_control", "+memory")
+        self._path = tempfile.mkdtemp(prefix="podman-test-", dir=_GROUPS)
+        os.chmod(self._path, 0o755)
+        os.mkdir(f"{self._path}/service")
+        for name in ("", "cgroup.procs", "cgroup.subtree_control", "cgroup.threads"):
+            os.chown(f"{self._path}/{name}", USER_ID, USER_ID)
+
+    @contextlib.contextmanager
+    def entered(self) -> Iterator[None]:
+        """Processes that are started meanwhile stay in the group. The user could not move them there."""
+        with open("/proc/self/cgroup", encoding="utf-8") as file:
+            own = next(line[3:].strip() for line in file if line.startswith("0::"))
+        _write(f"{self._path}/service/cgroup.procs", "0")
+        try:
+            yield
+        finally:
+            _write(f"{_GROUPS}{own}/cgroup.procs", "0")
+
+    def remove(self) -> None:
+        for group, _, _ in os.walk(self._path, topdown=False):
+            support.wait_until(lambda path=group: _empty_control_group(path) or os.rmdir(path) or True, f"{group} is removed")
+
+
 class Service:
     """`podman system service` at its usual socket."""
 
@@ -197,6 +239,7 @@ class Service:
         self.socket = self._environment.get("XDG_RUNTIME_DIR", "/run") + "/podman/podman.sock"
         self.log = f"/run/podman-{self._user}.log"
         self._process: subprocess.Popen[bytes] | None = None
+        self._group = _DelegatedGroup() if rootless and os.path.exists(f"{_GROUPS}/cgroup.controllers") else None
 
     def _run(self, *arguments: str, **how: Any) -> subprocess.Popen[bytes]:
         return subprocess.Popen(["podman", *arguments], env=self._environment, user=self._user, group=self._user,
@@ -210,7 +253,7 @@ class Service:
         return output.decode()
 
     def start(self, *options: str) -> None:
-        with open(self.log, "ab") as log:
+        with open(self.log, "ab") as log, self._group.entered() if self._group else contextlib.nullcontext():
             self._process = self._run(*options, "system", "service", "--time=0", stdout=log, stderr=log)
         support.wait_until(lambda: self.get("/version"), f"podman answers; see {self.log}")
 
@@ -246,6 +289,8 @@ class Service:
     def close(self) -> None:
         self.podman("rm", "--all", "--force", "--time=0")
         self.stop()
+        if self._group:
+            self._group.remove()
 
 
 def remove_control_groups() -> None:
@@ -253,12 +298,7 @@ def remove_control_groups() -> None:
     minutes; this process namespace shows only those of this test."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
     for group in glob.glob("/sys/fs/cgroup/*/libpod_parent/conmon") + glob.glob("/sys/fs/cgroup/libpod_parent/conmon"):
-        with open(f"{group}/cgroup.procs", encoding="utf-8") as file:
-            members = [int(pid) for pid in file if int(pid) > 1]
-        for pid in members:
-            with contextlib.suppress(OSError):
-                os.kill(pid, signal.SIGKILL)
-                os.waitpid(pid, 0)
+        _empty_control_group(group)
         with contextlib.suppress(OSError):
             os.rmdir(group)
             os.rmdir(os.path.dirname(group))
