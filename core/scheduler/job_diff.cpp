@@ -51,6 +51,17 @@ bool same_connect(const std::vector<model::Service>& before, const std::vector<m
   });
 }
 
+// A proxy or a native task reads its service's token when it starts. The client logs that token out when the service's
+// identity is removed or renamed, and the name includes the service's `task`. A new login takes no token away.
+bool keeps_connect_logins(const std::vector<model::Service>& before, const std::vector<model::Service>& after) {
+  return std::ranges::all_of(before, [&](const model::Service& old) {
+    if (old.connect.is_null() || !model::logs_in(old)) return true;
+    return std::ranges::any_of(after, [&](const model::Service& service) {
+      return service.name == old.name && model::logs_in(service) && service.identity->name == old.identity->name;
+    });
+  });
+}
+
 // Nomad before 1.10 gave each group an empty block.
 bool same_consul(const std::optional<model::Consul>& before, const std::optional<model::Consul>& after) {
   return equal(before.value_or(model::Consul{}), after.value_or(model::Consul{}));
@@ -94,6 +105,7 @@ bool same_group(const model::TaskGroup& before, const model::TaskGroup& after) {
   return before.tasks.size() == after.tasks.size() && same_disk(before.ephemeral_disk, after.ephemeral_disk) &&
          equal(before.networks, after.networks) && same_consul(before.consul, after.consul) &&
          equal(before.volumes, after.volumes) && same_connect(before.services, after.services) &&
+         keeps_connect_logins(before.services, after.services) &&
          renders_templates(before.restart_policy) == renders_templates(after.restart_policy);
 }
 

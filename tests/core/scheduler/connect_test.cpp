@@ -42,4 +42,26 @@ TEST(Connect, ReplacesOnlyForWhatConsulCannotPassOn) {
                        R"({"Gateway": {"Ingress": {"Listeners": [{"Port": 81}]}}})"));
 }
 
+TEST(Connect, ReplacesAProxyWhoseTokenWouldBeLoggedOut) {
+  const auto replaces = [](const char* connect, const std::string& before, const std::string& after) {
+    const auto job_with = [&](const std::string& identity) {
+      model::Job job = make_job("web", 1);
+      model::Service& service = job.task_groups[0].services.emplace_back();
+      service.name = "api";
+      service.provider = "consul";
+      service.connect = boost::json::parse(connect);
+      if (!identity.empty()) service.identity = model::WorkloadIdentity{.name = identity};
+      return job;
+    };
+    const model::Job old_job = job_with(before);
+    return core::scheduler::needs_replacement(old_job, job_with(after), old_job.task_groups[0].name);
+  };
+  const char* const sidecar = R"({"SidecarService": {}})";
+  EXPECT_TRUE(replaces(sidecar, "consul-service_api-80", "consul-service_t-api-80"));
+  EXPECT_TRUE(replaces(sidecar, "consul-service_api-80", ""));
+  EXPECT_FALSE(replaces(sidecar, "consul-service_api-80", "consul-service_api-80"));
+  EXPECT_FALSE(replaces(sidecar, "", "consul-service_api-80"));
+  EXPECT_FALSE(replaces("null", "consul-service_api-80", "consul-service_t-api-80"));
+}
+
 }  // namespace
