@@ -13,23 +13,27 @@ bool is_step_failure(const StepNews& news) { return std::holds_alternative<StepF
 
 }  // namespace
 
-bool Preparation::make_steps(const StepTurn& turn) {
-  if (!steps_.empty()) return false;
+// An in-place update can add to what a task needs: a service may gain a login. Existing steps keep their state.
+void Preparation::add_missing_steps(const StepTurn& turn) {
+  auto next = steps_.begin();
   for (const StepRow& row : step_rows()) {
+    if (next != steps_.end() && next->row == &row) {
+      ++next;
+      continue;
+    }
     if (!row.wanted(turn.place.group, turn.place.task)) continue;
     const std::string prefix = fmt::format("{}:", row.name);
     StoredStep own;
     for (const std::string& one : stored_)
       if (one.starts_with(prefix)) own.insert(one.substr(prefix.size()));
-    steps_.push_back({&row, row.make(own)});
+    next = steps_.insert(next, Entry{&row, row.make(own)}) + 1;
   }
   check(!steps_.empty(), "every task has the step of its API socket");
   stored_.clear();
-  return true;
 }
 
 void Preparation::begin(StepTurn& turn) {
-  make_steps(turn);
+  add_missing_steps(turn);
   to_resume_.reset();
   at_ = 0;
   step_began_ = turn.now.instant;
@@ -72,7 +76,8 @@ void Preparation::wake(StepTurn& turn) {
 }
 
 void Preparation::started(StepTurn& turn) {
-  if (make_steps(turn)) {
+  if (steps_.empty()) {
+    add_missing_steps(turn);
     to_resume_ = 0;
     return resume(turn);
   }

@@ -40,8 +40,7 @@ class Preparation {
     std::unique_ptr<Step> step;
   };
 
-  /// False: they were there already.
-  bool make_steps(const StepTurn& turn);
+  void add_missing_steps(const StepTurn& turn);
   void resume(StepTurn& turn);
   void count_step(const StepTurn& turn, bool failed);
 

@@ -172,6 +172,30 @@ TEST(EnvoyBootstrap, HasItsTokenInNoArgument) {
   EXPECT_EQ(rig.seen<world::OpenRelaySocket>().at(0).address, "127.0.0.1:8502");
 }
 
+TEST(EnvoyBootstrap, UsesALoginThatItsServiceGainedInPlaceAtTheNextStart) {
+  MeshRig rig;
+  const auto bootstrap_token = [&] {
+    std::string token;
+    for (const world::RunProgram& program : rig.seen<world::RunProgram>())
+      if (program.argv.at(0) == "consul") token = program.env.at("CONSUL_HTTP_TOKEN");
+    return token;
+  };
+  model::Job job = job_of_a_sidecar();
+  const auto identity = std::exchange(job.task_groups[0].services[0].identity, std::nullopt);
+  rig.deploy(job);
+  ASSERT_EQ(rig.running(mesh_alloc), 1);
+  EXPECT_EQ(bootstrap_token(), "of-the-agent");
+  job.task_groups[0].services[0].identity = identity;
+  ++job.version;
+  ++job.modify_index;
+  ++job.job_modify_index;
+  rig.deploy(job);
+  rig.exit_task(mesh_alloc, "t", 1);
+  rig.run(30s);
+  ASSERT_EQ(rig.running(mesh_alloc), 1);
+  EXPECT_EQ(bootstrap_token(), "of-the-login");
+}
+
 TEST(EnvoyBootstrap, IsTriedForAMinuteAndThenLeftToTheRestartPolicy) {
   MeshRig rig;
   rig.intercept_ = [&](const world::Effect& effect) {
