@@ -42,7 +42,7 @@ model::Service interpolated(const TaskEnv& env, const model::Service& written) {
   for (auto* const pairs : {&out.meta, &out.canary_meta, &out.tagged_addresses})
     *pairs = interpolated_pairs(env, *pairs);
   // The output of a check that the client runs is open to all who may read the job, and it may quote the request.
-  const bool hides_secrets = out.provider == "nomad" && !out.checks.empty() && !env.added().secrets.empty();
+  const bool hides_secrets = out.provider == "nomad" && !out.checks.empty() && env.has_secrets();
   const std::optional<TaskEnv> plain = hides_secrets ? std::optional(env.without_secrets()) : std::nullopt;
   for (model::ServiceCheck& check : out.checks) interpolate_check(plain ? *plain : env, check);
   return out;

@@ -78,6 +78,16 @@ std::string name_in(std::string_view reference) {
 bool names_secret(std::string_view text) { return text.starts_with("${secret.") && text.ends_with('}'); }
 std::string secret_name_in(std::string_view reference) { return name_in(reference.substr(2, reference.size() - 3)); }
 
+// It reads the text as written: a restarted agent may remember a variable's value before it has any secret.
+bool refers_to_secret(std::string_view text) {
+  for (auto open = text.find("${"); open != std::string_view::npos; open = text.find("${", open + 2)) {
+    const std::string_view rest = text.substr(open + 2, max_reference_length + 1);
+    const auto close = rest.find('}');
+    if (close != std::string_view::npos && name_in(rest.substr(0, close)).starts_with("secret.")) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 TaskPlace group_place(const TaskPlace& of_task) {
@@ -135,6 +145,7 @@ const std::string* TaskEnv::secret(std::string_view reference) const {
 TaskEnv TaskEnv::without_secrets() const {
   TaskEnv out = *this;
   out.added_.secrets.clear();
+  for (const std::string& name : secret_variables_) out.variables_.erase(name);
   return out;
 }
 
@@ -158,6 +169,7 @@ void TaskEnv::add_env_block(const model::Task& task) {
   Variables own;
   for (const auto& [name, value] : task.env) {
     std::string full_name = fill(name, Secrets::left);
+    if (refers_to_secret(value)) secret_variables_.push_back(clean_name(full_name));
     own[std::move(full_name)] = interpolate(value);
   }
   for (auto& [name, value] : own) variables_[name] = std::move(value);

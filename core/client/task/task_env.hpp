@@ -78,8 +78,10 @@ class TaskEnv {
   void set_secrets(const TaskPlace& place, Variables secrets);
   /// The value of a reference such as "${secret.db.password}"; null: there is none.
   const std::string* secret(std::string_view reference) const;
-  /// A copy in which references to secrets stay as written. Variables that were made of secrets keep their values.
+  /// A copy in which references to secrets stay as written, and so do those to variables that `env` sets from secrets.
   TaskEnv without_secrets() const;
+  /// Whether without_secrets() has anything to leave out.
+  bool has_secrets() const { return !added_.secrets.empty() || !secret_variables_.empty(); }
   /// Adds to AddedVariables::overriding.
   void set(std::string name, std::string value);
   const AddedVariables& added() const { return added_; }
@@ -104,6 +106,7 @@ class TaskEnv {
 
   AddedVariables added_;
   std::map<std::string, std::string> variables_;
+  std::vector<std::string> secret_variables_;       // names in `env` whose values refer to a secret
   std::map<std::string, std::string> node_values_;  // "attr.cpu.arch", "node.unique.id", ...
   mutable std::size_t expanded_ = 0;                // by all calls together
 };

@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/client/node/node.hpp"
+#include "core/client/task/interpolation.hpp"
 #include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_env.hpp"
 
@@ -126,6 +127,27 @@ TEST(TaskEnv, HidesASecretThatAMessageQuotes) {
   env.set_secrets(place.at(), {{"secret.s.k", R"(pass"word\1)"}});
   EXPECT_EQ(core::client::without_secret_values(env, R"(exec: "pass\"word\\1": no pass"word\1)"),
             R"(exec: "*****": no *****)");
+}
+
+TEST(TaskEnv, KeepsVariablesMadeOfSecretsOutOfNomadChecks) {
+  Place place;
+  place.task().env = {{"KEY", "k=${secret.s.k}"}, {"INDEXED", R"(${secret["s.k"]})"}, {"COLOR", "blue"}};
+  const auto path_of = [](const TaskEnv& env, const char* provider) {
+    model::Service service;
+    service.provider = provider;
+    service.checks.emplace_back().path = "/${COLOR}/${KEY}/${INDEXED}";
+    return interpolated(env, service).checks.at(0).path;
+  };
+  TaskEnv env(place.at());
+  env.set_secrets(place.at(), {{"secret.s.k", "hunter2"}});
+  EXPECT_EQ(path_of(env, "nomad"), "/blue/${KEY}/${INDEXED}");
+  EXPECT_EQ(path_of(env, "consul"), "/blue/k=hunter2/hunter2");
+
+  // A restarted agent has the stored variables before it has fetched the secrets again.
+  const Variables remembered{{"KEY", "k=hunter2"}, {"INDEXED", "hunter2"}};
+  TaskPlace restarted = place.at();
+  restarted.remembered = &remembered;
+  EXPECT_EQ(path_of(TaskEnv(restarted), "nomad"), "/blue/${KEY}/${INDEXED}");
 }
 
 TEST(TaskEnv, InterpolatesWhatItKnowsAndLeavesTheRestAsWritten) {
