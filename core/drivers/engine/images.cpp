@@ -73,8 +73,13 @@ void Images::on_fetched(Turn&, const world::TaskKey& key, const Answer& answer) 
 void Images::fetch(Turn& turn, const world::TaskKey& key) {
   const ImageWish& wish = wishes_.at(key);
   const ImageName name = wish.name;
+  const std::uint64_t number = login_lookups_[key] = ++last_login_lookup_;
   credentials_.find(turn, name, wish.login,
-                    [this, key, name](Turn& now, std::expected<std::string, std::string> header) {
+                    [this, key, name, number](Turn& now, std::expected<std::string, std::string> header) {
+                      // A helper may answer after the task was killed and started again.
+                      const auto lookup = login_lookups_.find(key);
+                      if (lookup == login_lookups_.end() || lookup->second != number) return;
+                      login_lookups_.erase(lookup);
                       const auto found = wishes_.find(key);
                       if (found == wishes_.end()) return;
                       if (!header && !found->second.login_may_fail)
@@ -156,6 +161,7 @@ void Images::refuse(const world::TaskKey& key, std::string why, bool recoverable
 
 void Images::cancel(Turn& turn, const world::TaskKey& key) {
   wishes_.erase(key);
+  login_lookups_.erase(key);
   std::erase_if(asked_, [&](const auto& each) { return each.second.first == key; });
   std::erase_if(results_, [&](const Result& result) { return result.key == key; });
   for (auto each = pulls_.begin(); each != pulls_.end();) {

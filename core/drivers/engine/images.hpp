@@ -83,6 +83,8 @@ class Images {
   const Settings& settings_;
   Credentials credentials_;
   std::map<world::TaskKey, ImageWish> wishes_;
+  std::map<world::TaskKey, std::uint64_t> login_lookups_;  // the number of the one that each wish waits for
+  std::uint64_t last_login_lookup_ = 0;
   std::map<world::EngineCallId, std::pair<world::TaskKey, Step>> asked_;
   std::map<std::string, Pull> pulls_;  // by the image's name and the options of the pull
   std::map<std::string, Held> held_;   // by the image's id

@@ -1,7 +1,8 @@
-// An engine that hangs, and one that tells of a failed pull.
+// An engine that hangs, one that tells of a failed pull, and late answers about images.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 
+#include "core/drivers/engine/images.hpp"
 #include "core/drivers/engine/pull_progress.hpp"
 #include "tests/core/drivers/docker/rig.hpp"
 
@@ -42,6 +43,54 @@ TEST(PullProgress, ReadsAnErrorInEitherField) {
     progress.take(std::string(line) + '\n');
     EXPECT_EQ(progress.error(), "denied");
   }
+}
+
+namespace engine = core::drivers::engine;
+
+// Images alone, so that a test decides when each answer arrives.
+struct LateImageAnswers : testing::Test, engine::Dialect {
+  using Call = core::world::CallEngine;
+  std::vector<Question> questions(const engine::Api&) const override { return {}; }
+  Call inspect_image(const engine::Api&, std::string_view) const override { return {}; }
+  Call pull(const engine::Api&, const engine::ImageWish&) const override { return {}; }
+  Call load(const engine::Api&, const engine::ImageWish&) const override { return {}; }
+  Call create(const engine::Api&, const std::string&, boost::json::object, const engine::Image&) const override {
+    return {};
+  }
+  bool has_address(const boost::json::object&) const override { return false; }
+
+  void answer_last_call(std::uint16_t status, std::string body) {
+    const auto call = std::get<Call>(effects.back()).call;
+    EXPECT_TRUE(images.handle(turn, {.call = call, .status = status, .body = std::move(body)}));
+  }
+
+  const core::world::TaskKey web{"a1", "web"};
+  core::world::Effects effects;
+  std::vector<core::drivers::News> news;
+  core::drivers::Out out{effects, news};
+  engine::Turn turn{core::Now{}, out};
+  engine::Api api{0, 5min};
+  engine::Settings settings{.auth = {.helper = "slow"}};
+  engine::Programs programs{0};
+  engine::Images images{api, *this, settings, programs};
+};
+
+TEST_F(LateImageAnswers, OfACredentialHelperDoNotReachTheNextStartOfTheTask) {
+  const auto want = [&] {
+    images.want(turn, web, {.name = *engine::ImageName::parse("redis:7"), .fresh = true, .pull_timeout = 5min});
+    return std::get<core::world::RunProgram>(effects.back()).token;
+  };
+  const auto first = want();
+  images.cancel(turn, web);
+  const auto second = want();
+  programs.handle(turn, {.token = second, .output = R"({"Username":"me","Secret":"word"})"});
+  programs.handle(turn, {.token = first, .error = "timed out"});
+  ASSERT_TRUE(images.take_results().empty());
+  answer_last_call(200, "");
+  answer_last_call(200, R"({"Id":"sha256:1"})");
+  const auto results = images.take_results();
+  ASSERT_EQ(results.size(), 1U);
+  EXPECT_EQ(results[0].image.id, "sha256:1");
 }
 
 }  // namespace
