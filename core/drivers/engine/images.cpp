@@ -185,7 +185,8 @@ void Images::release(Turn& turn, const world::TaskKey& key) {
     auto& [id, held] = *each;
     const bool last = held.by.erase(key) > 0 && held.by.empty();
     if (last && held.fetched && settings_.gc.image) held.removed_at = turn.now.instant + settings_.gc.image_delay;
-    each = held.by.empty() && held.removed_at == Instant::never() ? held_.erase(each) : std::next(each);
+    // Another image without holders may be waiting for the answer to its removal.
+    each = last && held.removed_at == Instant::never() ? held_.erase(each) : std::next(each);
   }
 }
 

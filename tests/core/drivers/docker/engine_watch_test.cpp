@@ -93,5 +93,16 @@ TEST_F(LateImageAnswers, OfACredentialHelperDoNotReachTheNextStartOfTheTask) {
   EXPECT_EQ(results[0].image.id, "sha256:1");
 }
 
+TEST_F(LateImageAnswers, OfAFailedRemovalLeadToARetryAlsoIfAnotherTaskHasEnded) {
+  images.hold(web, "sha256:1", true);
+  images.release(turn, web);
+  turn.now.instant += settings.gc.image_delay;
+  images.wake(turn);
+  ASSERT_EQ(effects.size(), 1U);
+  images.release(turn, {"a2", "other"});
+  answer_last_call(500, "");
+  EXPECT_TRUE(images.deadline() == turn.now.instant + 3s);
+}
+
 }  // namespace
 }  // namespace tests
