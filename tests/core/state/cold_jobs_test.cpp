@@ -135,7 +135,10 @@ std::vector<std::uint64_t> all_that_is_read(const State& state) {
   state.jobs("*", "", note);
   state.jobs("*", "p/", note);
   state.jobs("default", "p/dispatch-2", note);
-  state.scan_jobs(note);
+  const auto note_scanned = [&](const auto& row, const auto& /*owner*/) { return note(&row); };
+  state.scan_jobs("*", "", note_scanned);
+  state.scan_evals("", state::every_cold_row, note_scanned);
+  state.scan_allocs("", state::every_cold_row, note_scanned);
   state.evals("", note);
   state.allocs("", note);
   for (int n = 0; n < pool; ++n) {
