@@ -127,7 +127,17 @@ void DurableLog::look_for_snapshot() {
   now_.snapshot = {};
   if (newest.empty()) return;
   const io_sim::FileContent& file = disk_.platter(snapshot_folder() + "/" + newest);
-  const auto read = [&](std::uint64_t offset, std::size_t length) { return file.read(offset, length); };
+  // Each read of the file unpacks whole blocks, and chunks may be much smaller.
+  constexpr std::size_t read_ahead_bytes = 1 << 20;
+  std::string buffer;
+  std::uint64_t buffer_at = 0;
+  const auto read = [&](std::uint64_t offset, std::size_t length) {
+    if (offset < buffer_at || offset + length > buffer_at + buffer.size()) {
+      buffer_at = offset;
+      buffer = file.read(offset, std::min<std::uint64_t>(std::max(length, read_ahead_bytes), file.size() - offset));
+    }
+    return buffer.substr(offset - buffer_at, length);
+  };
   // A disk that lies is taken at its word, as a server must take it.
   if (storage::is_whole_snapshot(file.size(), read) || disk_.lies_told() > 0)
     std::from_chars(newest.data(), newest.data() + newest.find('-'), now_.snapshot.value);
