@@ -97,6 +97,20 @@ void BM_AsNomadMeasures(benchmark::State& state) {
 }
 BENCHMARK(BM_AsNomadMeasures)->ArgName("spread")->Arg(0)->Arg(1)->Unit(benchmark::kMillisecond);
 
+/// One allocation, with a new view of the nodes or with the one that a leader keeps.
+void BM_SmallJob(benchmark::State& state) {
+  World world = cluster(0);
+  const model::Evaluation eval = world.submit(make_job("small", 1));
+  scheduler::NodeView nodes_seen;
+  for (auto _ : state) {
+    if (state.range(0) == 0) nodes_seen = {};
+    const auto scheduled = scheduler::plan(world.state, eval, core::Rng{1}, world.now, {}, nodes_seen);
+    if (scheduled.plan.placements.size() != 1) state.SkipWithError("it was not placed");
+    benchmark::DoNotOptimize(scheduled);
+  }
+}
+BENCHMARK(BM_SmallJob)->ArgName("kept")->Arg(0)->Arg(1)->Unit(benchmark::kMillisecond);
+
 void BM_EvaluatePlan(benchmark::State& state) {
   World world = cluster(10'000);
   const auto plan = world.plan(world.submit(wide_job())).plan;
