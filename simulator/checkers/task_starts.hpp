@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "simulator/checkers/checker.hpp"
+#include "simulator/cluster/cluster.hpp"
 #include "simulator/coverage/coverage.hpp"
 
 namespace simulator::checkers {
