@@ -1,6 +1,9 @@
 # Compilers, warnings, packages; then the folders in dependency order.
 cmake_minimum_required(VERSION 3.25)
-project(nomad VERSION 0.3.0 LANGUAGES CXX)
+file(STRINGS core/base/release.hpp release REGEX "^#define NOMAD_VERSION ")
+string(REGEX MATCH "[0-9.]+" release "${release}")
+project(nomad VERSION ${release} LANGUAGES CXX)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS core/base/release.hpp)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -74,7 +77,7 @@ endif()
 if(NOMAD_COVERAGE)
   add_link_options(-fprofile-instr-generate)
 endif()
-add_compile_definitions(NOMAD_VERSION="${PROJECT_VERSION}" NOMAD_OWN_BUILD)
+add_compile_definitions(NOMAD_OWN_BUILD)
 
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS json url container)
@@ -106,13 +109,10 @@ endif()
 add_compile_options(-pthread)
 add_compile_definitions(BOOST_CONTAINER_DYN_LINK BOOST_CONTAINER_NO_LIB BOOST_JSON_DYN_LINK BOOST_JSON_NO_LIB FMT_SHARED)
 
-# Folders that hold no CMakeLists.txt yet are left out, so that each can be built as it arrives.
 set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/jobspec core/wire core/storage core/raft core/gossip
   core/state core/keyring core/scheduler core/server core/migration core/drivers core/client core/api core/agent io-real io-sim agent simulator)
 foreach(folder IN LISTS folders)
-  if(EXISTS ${PROJECT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-    add_subdirectory(${folder})
-  endif()
+  add_subdirectory(${folder})
 endforeach()
 
 if(NOMAD_PROGRAMS)

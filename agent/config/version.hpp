@@ -1,6 +1,8 @@
 // What the program says that it is.
 #pragma once
 
+#include "core/base/release.hpp"
+
 namespace agent::config {
 
 /// The release of HashiCorp's Nomad whose commands and API this program has. Tools and constraints compare it.

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/base/release.hpp"
 #include "core/describe/hash.hpp"
 #include "core/server/entries.hpp"
 #include "core/server/evaluations.hpp"

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/release.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
 

@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "core/base/release.hpp"
 #include "io-real/outgoing/redirects.hpp"
 
 namespace io_real::outgoing {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/release.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/commands/interrupt.hpp"
 #include "simulator/commands/progress.hpp"

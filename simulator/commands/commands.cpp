@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/release.hpp"
 #include "simulator/scenario/problem.hpp"
 #include "simulator/search/build_id.hpp"
 

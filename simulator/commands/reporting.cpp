@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/release.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/report/github.hpp"
 #include "simulator/report/json.hpp"

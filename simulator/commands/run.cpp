@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/release.hpp"
 #include "simulator/commands/cluster_options.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/commands/mutant_option.hpp"

@@ -17,6 +17,7 @@
 
 #include "simulator/run/run.hpp"
 #include "tests/benchmarks/sim_scenarios.hpp"
+#include "tests/support/paths.hpp"
 
 namespace {
 
@@ -38,7 +39,7 @@ long peak_kib() {
 }
 
 bool run(const std::string& text, std::uint64_t seed, simulator::RunResult& result) {
-  const auto scenario = simulator::read_scenario(NOMAD_SOURCE_DIR "/scenarios/bench.yaml", text);
+  const auto scenario = simulator::read_scenario(tests::source_dir() + "/scenarios/bench.yaml", text);
   if (!scenario) {
     fmt::print(stderr, "{}\n", scenario.error());
     return false;

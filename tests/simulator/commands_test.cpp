@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/simulator/told.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -44,7 +45,7 @@ TEST(Commands, TheRunWaitsForTheLast) {
 }
 
 TEST(Commands, WhatMayFailIsNotToldWhatToExitWith) {
-  const auto read = read_scenario(NOMAD_SOURCE_DIR "/scenarios/test.yaml",
+  const auto read = read_scenario(tests::source_dir() + "/scenarios/test.yaml",
                                   healthy + "timeline: [{at: 5s, operator: node status, exit: 0, may_fail: true}]\n");
   ASSERT_FALSE(read);
   EXPECT_NE(read.error().find("found may_fail beside exit, wanted one of them"), std::string::npos) << read.error();

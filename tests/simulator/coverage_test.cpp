@@ -11,6 +11,7 @@
 
 #include "simulator/run/run.hpp"
 #include "tests/simulator/told.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator::coverage {
 namespace {
@@ -31,7 +32,7 @@ TEST(Coverage, EachPointIsThereOnceAndHasASentenceOfItsOwn) {
 TEST(Coverage, EachPointIsLookedForSomewhere) {
   namespace fs = std::filesystem;
   std::string sources;
-  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(NOMAD_SOURCE_DIR "/simulator")) {
+  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(tests::source_dir() + "/simulator")) {
     if (entry.path().extension() != ".cpp") continue;
     std::ifstream in(entry.path());
     sources.append(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());

@@ -6,6 +6,7 @@
 
 #include "simulator/run/run.hpp"
 #include "simulator/scenario/rules.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -16,7 +17,7 @@ constexpr std::uint64_t fewest_steps = 40;  // a start with fewer has left somet
 class EveryStep : public testing::TestWithParam<std::size_t> {};
 
 TEST_P(EveryStep, LeavesOneHealthyTaskAndNothingElse) {
-  auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/every-step.yaml");
+  auto scenario = load_scenario(tests::source_dir() + "/scenarios/every-step.yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();
   std::vector<Entry>& timeline = scenario->timeline;
   const auto is_fault = [](const Entry& entry) { return entry.after.has_value(); };
@@ -46,14 +47,14 @@ INSTANTIATE_TEST_SUITE_P(Faults, EveryStep, testing::Range(std::size_t{0}, fault
 
 // It takes several failed calls in a row for a task to wait for a network that the engine says nothing about.
 TEST(FailingEngine, LeavesNoTaskWaitingForItsNetwork) {
-  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/engine-bridge.yaml");
+  const auto scenario = load_scenario(tests::source_dir() + "/scenarios/engine-bridge.yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();
   for (std::uint64_t seed = 1; seed <= 100; ++seed)
     EXPECT_EQ(run_once(*scenario, {.seed = seed}).verdict, Verdict::held) << "seed " << seed;
 }
 
 TEST(SlowEngine, LeavesNoContainerThatWasStillBeingCreated) {
-  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/slow-engine.yaml");
+  const auto scenario = load_scenario(tests::source_dir() + "/scenarios/slow-engine.yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();
   for (std::uint64_t seed = 1; seed <= 30; ++seed)
     EXPECT_EQ(run_once(*scenario, {.seed = seed}).verdict, Verdict::held) << "seed " << seed;

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "simulator/run/run.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -15,7 +16,7 @@ namespace fs = std::filesystem;
 
 std::vector<std::string> names() {
   std::vector<std::string> out;
-  for (const auto& entry : fs::directory_iterator(NOMAD_SOURCE_DIR "/scenarios"))
+  for (const auto& entry : fs::directory_iterator(tests::source_dir() + "/scenarios"))
     if (entry.path().extension() == ".yaml") out.push_back(entry.path().stem().string());
   std::sort(out.begin(), out.end());
   return out;
@@ -24,7 +25,7 @@ std::vector<std::string> names() {
 class Library : public testing::TestWithParam<std::string> {};
 
 TEST_P(Library, HoldsAndProvesSomething) {
-  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/" + GetParam() + ".yaml");
+  const auto scenario = load_scenario(tests::source_dir() + "/scenarios/" + GetParam() + ".yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();
   EXPECT_GE(scenario->about.size(), 40U) << "which incident or paper does it tell of?";
   coverage::Coverage coverage;

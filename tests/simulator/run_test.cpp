@@ -14,16 +14,18 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "core/base/release.hpp"
 #include "simulator/mutants/known_bugs.hpp"
 #include "simulator/promises/promises.hpp"
 #include "simulator/run/difference.hpp"
 #include "simulator/search/hunt.hpp"
 #include "tests/simulator/program.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
 
-std::string scenario_path(const std::string& name) { return NOMAD_SOURCE_DIR "/scenarios/" + name + ".yaml"; }
+std::string scenario_path(const std::string& name) { return tests::source_dir() + "/scenarios/" + name + ".yaml"; }
 
 std::string why(const RunResult& result) {
   std::string out = result.error;
@@ -33,7 +35,7 @@ std::string why(const RunResult& result) {
 
 std::vector<std::string> all_scenarios() {
   std::vector<std::string> out;
-  for (const auto& entry : std::filesystem::directory_iterator(NOMAD_SOURCE_DIR "/scenarios"))
+  for (const auto& entry : std::filesystem::directory_iterator(tests::source_dir() + "/scenarios"))
     if (entry.path().extension() == ".yaml") out.push_back(entry.path().stem().string());
   std::sort(out.begin(), out.end());
   return out;
@@ -93,20 +95,20 @@ TEST(Program, SaysWhatIsWrongWithAScenario) {
   ASSERT_NE(out, nullptr);
   fputs("cluster: {servers: 3}\nuntill: 1m\n", out);
   fclose(out);
-  const Output wrong = run_program(std::string(NOMAD_SIM) + " " + file);
+  const Output wrong = run_program(tests::nomad_sim() + " " + file);
   EXPECT_EQ(wrong.code, 2);
   EXPECT_NE(wrong.text.find("wrong.yaml:2:1: found \"untill\""), std::string::npos) << wrong.text;
   EXPECT_NE(wrong.text.find("(did you mean until?)"), std::string::npos) << wrong.text;
 }
 
 TEST(Program, KnowsItsOptions) {
-  EXPECT_EQ(run_program(std::string(NOMAD_SIM) + " --help").code, 0);
-  EXPECT_TRUE(run_program(std::string(NOMAD_SIM) + " --version")
+  EXPECT_EQ(run_program(tests::nomad_sim() + " --help").code, 0);
+  EXPECT_TRUE(run_program(tests::nomad_sim() + " --version")
                   .text.starts_with("nomad-sim v" NOMAD_VERSION " (build " NOMAD_VERSION "-"));
-  const Output wrong = run_program(std::string(NOMAD_SIM) + " run x.yaml --sed 3");
+  const Output wrong = run_program(tests::nomad_sim() + " run x.yaml --sed 3");
   EXPECT_EQ(wrong.code, 2);
   EXPECT_NE(wrong.text.find("did you mean --seed?"), std::string::npos) << wrong.text;
-  EXPECT_EQ(run_program(std::string(NOMAD_SIM) + " replay /nowhere").code, 2);
+  EXPECT_EQ(run_program(tests::nomad_sim() + " replay /nowhere").code, 2);
 }
 
 std::string trace_of(const std::string& program, const std::string& scenario) {
@@ -116,11 +118,12 @@ std::string trace_of(const std::string& program, const std::string& scenario) {
 }
 
 TEST_P(EachScenario, GivesTheSameTraceInTheClangBuild) {
-  ASSERT_TRUE(std::filesystem::exists(NOMAD_SIM_CLANG)) << "wanted the Clang build of nomad-sim at " NOMAD_SIM_CLANG
-                                                           ": cmake --preset clang && ninja -C build/clang nomad-sim";
-  const std::string trace = trace_of(NOMAD_SIM, GetParam());
+  ASSERT_TRUE(std::filesystem::exists(tests::clang_nomad_sim()))
+      << "wanted the Clang build of nomad-sim at " + tests::clang_nomad_sim() +
+             ": cmake --preset clang && ninja -C build/clang nomad-sim";
+  const std::string trace = trace_of(tests::nomad_sim(), GetParam());
   EXPECT_TRUE(trace.starts_with("trace ")) << trace;
-  EXPECT_EQ(trace, trace_of(NOMAD_SIM_CLANG, GetParam()));
+  EXPECT_EQ(trace, trace_of(tests::clang_nomad_sim(), GetParam()));
 }
 
 INSTANTIATE_TEST_SUITE_P(Simulator, EachScenario, testing::ValuesIn(all_scenarios()),
@@ -133,9 +136,9 @@ INSTANTIATE_TEST_SUITE_P(Simulator, EachScenario, testing::ValuesIn(all_scenario
 class KnownBug : public testing::TestWithParam<const char*> {};
 
 TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
-  ASSERT_TRUE(std::filesystem::exists(NOMAD_SIM_MUTANTS))
-      << "wanted a build of nomad-sim with the known bugs at " NOMAD_SIM_MUTANTS
-         ": cmake --preset clang && ninja -C build/clang nomad-sim";
+  ASSERT_TRUE(std::filesystem::exists(tests::clang_nomad_sim()))
+      << "wanted a build of nomad-sim with the known bugs at " + tests::clang_nomad_sim() +
+             ": cmake --preset clang && ninja -C build/clang nomad-sim";
   // Only there is what they break: servers that wait for fewer than there are, folders that cannot be read, starts of
   // tasks that take several steps, servers of two releases.
   static const std::map<std::string_view, std::string_view> where{{"M25", "bootstrap-race"},
@@ -212,8 +215,8 @@ TEST_P(KnownBug, IsFoundWithinTwoHundredSeeds) {
                                                                   {"M96", "lost-network"}};
   const auto special = where.find(GetParam());
   const Output hunt =
-      run_program(std::string(NOMAD_SIM_MUTANTS) + " run --seeds 200 --jobs 2 --stop-at-first --mutant " + GetParam() +
-                  " " + scenario_path(special == where.end() ? "mutants" : std::string(special->second)));
+      run_program(tests::clang_nomad_sim() + " run --seeds 200 --jobs 2 --stop-at-first --mutant " + GetParam() + " " +
+                  scenario_path(special == where.end() ? "mutants" : std::string(special->second)));
   EXPECT_EQ(hunt.code, 1) << hunt.text;
   const mutants::KnownBug* const known = mutants::find_known_bug(GetParam());
   ASSERT_NE(known, nullptr);
@@ -241,7 +244,7 @@ class KnownBugOfGossip : public testing::TestWithParam<const char*> {};
 
 TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
   const Output hunt =
-      run_program(std::string(NOMAD_SIM_MUTANTS) + " gossip --seeds 1000 --mutant " + std::string(GetParam()));
+      run_program(tests::clang_nomad_sim() + " gossip --seeds 1000 --mutant " + std::string(GetParam()));
   EXPECT_EQ(hunt.code, 1) << hunt.text;
   const mutants::KnownBug* const known = mutants::find_known_bug(GetParam());
   ASSERT_NE(known, nullptr);
@@ -250,15 +253,15 @@ TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
   // What is printed can be run again, and is the same.
   const std::string file = testing::TempDir() + "gossip-" + GetParam() + ".history";
   std::ofstream(file) << hunt.text.substr(hunt.text.rfind("\nseed ") + 1);
-  const Output again = run_program(std::string(NOMAD_SIM_MUTANTS) + " gossip --history " + file + " --mutant " +
-                                   std::string(GetParam()));
+  const Output again =
+      run_program(tests::clang_nomad_sim() + " gossip --history " + file + " --mutant " + std::string(GetParam()));
   EXPECT_EQ(again.code, 1) << again.text;
   EXPECT_EQ(again.text.substr(0, again.text.find('\n')), hunt.text.substr(0, hunt.text.find('\n')));
 }
 
 TEST(GossipHistory, IsReadFromAFileAndRefusedWithTheLineThatIsWrong) {
   const std::string file = testing::TempDir() + "gossip.history";
-  const std::string command = std::string(NOMAD_SIM) + " gossip --history " + file;
+  const std::string command = tests::nomad_sim() + " gossip --history " + file;
   std::ofstream(file)
       << "# b dies and comes back\nseed 7, 3 members\n  5000 ms pass\n  b is killed\n  b starts and joins\n";
   const Output held = run_program(command);
@@ -283,7 +286,7 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
                                 scenario_path("mutants-core") + " " + scenario_path("mutants-jobs") + " " +
                                 scenario_path("mutants-reads") + " " + scenario_path("mutants-snapshots");
   const Output bench =
-      run_program(std::string(NOMAD_SIM_MUTANTS) + " mutants " + scenarios +
+      run_program(tests::clang_nomad_sim() + " mutants " + scenarios +
                   " --only K01,K03,K04,K06,K09,K12,K16,K17,K20,K22,K23,K27,K32,K37,K43,M02,M05,M10,M16,M41,M42"
                   " --base-seeds 1 --budget 120s --no-control");
   EXPECT_EQ(bench.code, 0) << bench.text;
@@ -301,14 +304,14 @@ TEST(KnownBugs, EachPromiseIsBrokenByOne) {
     const std::string campaign = !of_clients.contains(*rule)
                                      ? " jobs --seeds 3000 --no-shrink"
                                      : " run " + scenario_path("generated") + " --seeds 100 --shrink-time 0";
-    const Output found = run_program(NOMAD_SIM_MUTANTS + campaign + bug);
+    const Output found = run_program(tests::clang_nomad_sim() + campaign + bug);
     EXPECT_EQ(found.code, 1) << bug;
     EXPECT_NE(found.text.find(std::string(*rule) + " f"), std::string::npos) << bug << "\n" << found.text;
   }
 }
 
 TEST(KnownBugs, AGeneratedFailureIsCutDownToAFewSteps) {
-  const Output found = run_program(std::string(NOMAD_SIM_MUTANTS) + " jobs --mutant P07 --seed 13");
+  const Output found = run_program(tests::clang_nomad_sim() + " jobs --mutant P07 --seed 13");
   EXPECT_NE(found.text.find("\n2 of its "), std::string::npos) << found.text;
   EXPECT_NE(found.text.find("  drain client-"), std::string::npos) << found.text;
 }

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/simulator/program.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -19,7 +20,7 @@ class SearchProgram : public testing::Test {
       : folder_(testing::TempDir() + "/search-" + testing::UnitTest::GetInstance()->current_test_info()->name()) {
     fs::remove_all(folder_);
     fs::create_directories(folder_ + "/scenarios");
-    fs::copy(NOMAD_SOURCE_DIR "/scenarios/jobs", folder_ + "/scenarios/jobs");
+    fs::copy(tests::source_dir() + "/scenarios/jobs", folder_ + "/scenarios/jobs");
   }
   ~SearchProgram() override { fs::remove_all(folder_); }
 
@@ -31,7 +32,7 @@ class SearchProgram : public testing::Test {
     return {std::istreambuf_iterator<char>(in), {}};
   }
   Output sim(const std::string& arguments) const {
-    return run_program("cd " + folder_ + " && " NOMAD_SIM " " + arguments);
+    return run_program("cd " + folder_ + " && " + tests::nomad_sim() + " " + arguments);
   }
   // What is expected is one more than will ever run; each seed falls.
   void write_failing() {
@@ -144,13 +145,14 @@ TEST_F(SearchProgram, AFailureOnDrawnDiskFaultsReplays) {
 }
 
 TEST_F(SearchProgram, AReplayFileGoesTheSameWayInTheClangBuild) {
-  ASSERT_TRUE(fs::exists(NOMAD_SIM_CLANG)) << "wanted the Clang build of nomad-sim at " NOMAD_SIM_CLANG
-                                              ": cmake --preset clang && ninja -C build/clang nomad-sim";
+  ASSERT_TRUE(fs::exists(tests::clang_nomad_sim())) << "wanted the Clang build of nomad-sim at " +
+                                                           tests::clang_nomad_sim() +
+                                                           ": cmake --preset clang && ninja -C build/clang nomad-sim";
   write_failing();
   ASSERT_EQ(sim("scenarios/bad.yaml --quiet --shrink-time 0s").code, 1);
   const std::string replay = " replay bad-EXPECT-1.replay --quiet";
-  const Output here = run_program("cd " + folder_ + " && " NOMAD_SIM + replay);
-  const Output there = run_program("cd " + folder_ + " && " NOMAD_SIM_CLANG + replay);
+  const Output here = run_program("cd " + folder_ + " && " + tests::nomad_sim() + replay);
+  const Output there = run_program("cd " + folder_ + " && " + tests::clang_nomad_sim() + replay);
   EXPECT_EQ(here.code, 1) << here.text;
   EXPECT_EQ(there.code, 1) << there.text;
   EXPECT_EQ(here.text, there.text);
@@ -264,11 +266,10 @@ TEST_F(SearchProgram, NoOptionIsSilentlyIgnored) {
 TEST_F(SearchProgram, ATraceOnTheScreenIsNothingElse) {
   write_failing();
   ASSERT_EQ(sim("scenarios/bad.yaml --quiet --shrink-time 0s").code, 1);
-  const Output traced = run_program(
-      "cd " + folder_ + " && (" NOMAD_SIM " replay bad-EXPECT-1.replay --trace 2>/dev/null | grep -vc '^{\"n\":')");
+  const Output traced = run_program("cd " + folder_ + " && (" + tests::nomad_sim() +
+                                    " replay bad-EXPECT-1.replay --trace 2>/dev/null | grep -vc '^{\"n\":')");
   EXPECT_EQ(traced.text, "0\n");
-  const Output run = run_program("cd " + folder_ +
-                                 " && (" NOMAD_SIM
+  const Output run = run_program("cd " + folder_ + " && (" + tests::nomad_sim() +
                                  " run scenarios/bad.yaml --shrink-time 0s --trace 2>/dev/null | grep -vc '^{\"n\":')");
   EXPECT_EQ(run.text, "0\n");
 }
@@ -298,15 +299,15 @@ TEST_F(SearchProgram, CampaignsHaveTheirExitCodes) {
 TEST_F(SearchProgram, AnInterruptedCampaignTellsWhatItHas) {
   write_holding("a.yaml");
   const std::string for_ever = " --seeds 90000000 --keep-going --json j.json --junit j.xml --jobs 2";
-  const Output holds = run_program(
-      "cd " + folder_ + " && timeout --foreground --preserve-status -s INT 3 " NOMAD_SIM " run scenarios" + for_ever);
+  const Output holds = run_program("cd " + folder_ + " && timeout --foreground --preserve-status -s INT 3 " +
+                                   tests::nomad_sim() + " run scenarios" + for_ever);
   EXPECT_EQ(holds.code, 5) << holds.text;
   EXPECT_NE(holds.text.find("interrupted before all was run"), std::string::npos) << holds.text;
   EXPECT_NE(read("j.json").find("\"passed\":false,\"complete\":false"), std::string::npos) << read("j.json");
   EXPECT_NE(read("j.xml").find("<skipped message=\"the campaign ended before all was run\"/>"), std::string::npos);
   write_failing();
   const Output fell =
-      run_program("cd " + folder_ + " && { " NOMAD_SIM " run scenarios" + for_ever +
+      run_program("cd " + folder_ + " && { " + tests::nomad_sim() + " run scenarios" + for_ever +
                   " & p=$!; until ls bad-EXPECT-*.replay > ls 2>&1 || ! kill -0 $p; do sleep 0.1; done; kill -TERM $p; "
                   "wait $p; }");
   EXPECT_EQ(fell.code, 1) << fell.text;
@@ -318,8 +319,7 @@ TEST_F(SearchProgram, AnInterruptedCampaignTellsWhatItHas) {
 
 TEST_F(SearchProgram, AKilledCampaignHasSavedAndToldWhatFell) {
   write_failing();
-  const Output killed = run_program("cd " + folder_ +
-                                    " && { " NOMAD_SIM
+  const Output killed = run_program("cd " + folder_ + " && { " + tests::nomad_sim() +
                                     " run scenarios --seeds 90000000 --keep-going > told & p=$!; until grep -q 'replay "
                                     "./bad' told || ! kill -0 $p; do sleep 0.1; done; kill -KILL $p; wait $p; true; "
                                     "}");
@@ -372,7 +372,8 @@ TEST_F(SearchProgram, AllWrongScenariosAreToldAndReported) {
   EXPECT_NE(run.text.find("scenarios/two.yaml:2:8: found \"10 s\""), std::string::npos) << run.text;
   EXPECT_NE(read("j.json").find("\"passed\":false"), std::string::npos) << read("j.json");
   EXPECT_NE(read("j.xml").find("errors=\"2\""), std::string::npos) << read("j.xml");
-  const Output annotated = run_program("cd " + folder_ + " && GITHUB_ACTIONS=true " NOMAD_SIM " scenarios/two.yaml");
+  const Output annotated =
+      run_program("cd " + folder_ + " && GITHUB_ACTIONS=true " + tests::nomad_sim() + " scenarios/two.yaml");
   EXPECT_NE(annotated.text.find("::error file=scenarios/two.yaml,line=2,title=two"), std::string::npos)
       << annotated.text;
 }

@@ -20,6 +20,7 @@
 #include "simulator/search/packing.hpp"
 #include "simulator/search/purposes.hpp"
 #include "simulator/search/slim.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator::search {
 namespace {
@@ -29,7 +30,7 @@ using namespace std::chrono_literals;
 // Small, with a fault of each common kind; it ends so early after the last of them that some runs are not well again.
 Scenario stormy(const char* settle) {
   const auto read =
-      read_scenario(NOMAD_SOURCE_DIR "/scenarios/stormy.yaml",
+      read_scenario(tests::source_dir() + "/scenarios/stormy.yaml",
                     std::string("name: stormy\n"
                                 "# A comment that a slim scenario does without.\n"
                                 "about: nothing\n"
@@ -82,7 +83,7 @@ TEST(Search, WhatWasFoundHolds) {
                                     Found{"forgotten-servers", "server-3 hears nothing from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(
-        disk.read(std::string(NOMAD_SOURCE_DIR "/tests/simulator/found/") + name + ".replay").value_or(""));
+        disk.read(std::string(tests::source_dir() + "/tests/simulator/found/") + name + ".replay").value_or(""));
     ASSERT_TRUE(file.has_value()) << name << ": " << file.error();
     Files inside(file->files);
     const auto scenario = load_scenario(file->scenario, inside);
@@ -111,7 +112,7 @@ TEST(Search, AnExplicitRunIsTheRunItWasRecordedFrom) {
 
 // Spares are servers; clients of a region without servers are left out.
 TEST(Search, WhatARunHadAsItsLimitIsTheSameRun) {
-  const auto scenario = read_scenario(NOMAD_SOURCE_DIR "/scenarios/limits.yaml",
+  const auto scenario = read_scenario(tests::source_dir() + "/scenarios/limits.yaml",
                                       "cluster:\n"
                                       "  region: a\n"
                                       "  servers: [{count: 2, region: a}, {count: 1..2, region: b}]\n"
@@ -152,7 +153,7 @@ RC_GTEST_PROP(SearchProperty, AnyNumbersAreAValidRun, ()) {
 // Faults at a rate, of which no choice may make more than a run can hold.
 const Scenario& at_rates() {
   static const Scenario scenario =
-      *read_scenario(NOMAD_SOURCE_DIR "/scenarios/rates.yaml",
+      *read_scenario(tests::source_dir() + "/scenarios/rates.yaml",
                      "cluster: {servers: 3, clients: 2}\n"
                      "nemeses:\n"
                      "  - {rate: 3/m, pause: 1 random client, for: 1s..20s, budget: 4, at_once: 2}\n"
@@ -322,7 +323,7 @@ TEST(ReplayFile, KnowsWhateverRunsDrawFor) {
   std::set<std::string> drawn;
   const std::regex asked(R"(stream\("([^"]+)\")");
   for (const char* folder : {"/simulator", "/io-sim"})
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(std::string(NOMAD_SOURCE_DIR) + folder)) {
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(tests::source_dir() + folder)) {
       const std::string path = entry.path().string();
       const bool is_other = path.find("/property/") != std::string::npos || path.find("/explore/") != std::string::npos;
       if (is_other || !(path.ends_with(".cpp") || path.ends_with(".hpp"))) continue;

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "simulator/run/run.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 
@@ -30,7 +31,7 @@ struct Told {
 };
 
 inline Told told(const std::string& text, std::uint64_t seed = 1) {
-  const auto scenario = read_scenario(NOMAD_SOURCE_DIR "/scenarios/test.yaml", text);
+  const auto scenario = read_scenario(tests::source_dir() + "/scenarios/test.yaml", text);
   EXPECT_TRUE(scenario.has_value()) << scenario.error();
   Told out;
   if (!scenario) return out;

@@ -7,6 +7,7 @@
 
 #include "simulator/run/run.hpp"
 #include "tests/simulator/program.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -34,7 +35,7 @@ class Unproven : public testing::Test {
   void write(const std::string& name, const std::string& text) const { std::ofstream(folder_ + "/" + name) << text; }
   Output sim(const std::string& scenario, const std::string& flags = "") const {
     write("a.yaml", scenario);
-    return run_in_folder(folder_, "GITHUB_ACTIONS= " NOMAD_SIM " a.yaml --shrink-time 0s " + flags);
+    return run_in_folder(folder_, "GITHUB_ACTIONS= " + tests::nomad_sim() + " a.yaml --shrink-time 0s " + flags);
   }
   Output with(const std::string& timeline, const std::string& expect = "", const std::string& flags = "") const {
     return sim("cluster: {servers: 1, clients: 2, config: {min_heartbeat_ttl: 2s}}\nuntil: 40s\ntimeline: [" +

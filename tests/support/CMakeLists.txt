@@ -1,8 +1,12 @@
+add_library(tests_paths STATIC paths.cpp paths.hpp)
+target_include_directories(tests_paths PUBLIC ${PROJECT_SOURCE_DIR})
+target_compile_definitions(tests_paths PRIVATE NOMAD_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+  NOMAD_PROGRAMS_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+
 # What tests share: the script runner, generators of described values, and the list of types with a .proto message.
 add_library(tests_support STATIC arbitrary.cpp arbitrary.hpp script.cpp script.hpp)
 target_include_directories(tests_support PUBLIC ${PROJECT_SOURCE_DIR})
-target_compile_definitions(tests_support PRIVATE NOMAD_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-target_link_libraries(tests_support PUBLIC core_describe GTest::gtest rapidcheck rapidcheck_gtest)
+target_link_libraries(tests_support PUBLIC core_describe tests_paths GTest::gtest rapidcheck rapidcheck_gtest)
 
 add_library(tests_wire_types STATIC wire_types.cpp wire_types.hpp)
 target_link_libraries(tests_wire_types PUBLIC tests_support core_model core_state core_wire_protobuf core_wire_rpc core_world)

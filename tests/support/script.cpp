@@ -9,6 +9,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/paths.hpp"
+
 namespace tests {
 namespace {
 
@@ -82,7 +84,7 @@ core::Duration time_passed(const Command& command) { return command.duration("af
 
 std::vector<std::string> scripts_in(std::string_view folder) {
   std::vector<std::string> found;
-  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(NOMAD_SOURCE_DIR) / folder))
+  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(tests::source_dir()) / folder))
     if (entry.path().extension() == ".script") found.push_back(entry.path().string());
   std::sort(found.begin(), found.end());
   return found;

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
+#include "core/base/release.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 #include "core/storage/crc32c.hpp"

@@ -7,6 +7,7 @@
 
 #include "core/agent/recording/moment.hpp"
 #include "core/agent/recording/recording.hpp"
+#include "core/base/release.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/text.hpp"
 

@@ -9,11 +9,12 @@
 
 #include "agent/cli/api.hpp"
 #include "agent/cli/cli.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests::cli {
 
 std::string vector_file(const std::string& path) {
-  std::ifstream file(std::string(NOMAD_SOURCE_DIR) + "/tests/agent/cli/vectors/" + path, std::ios::binary);
+  std::ifstream file(tests::source_dir() + "/tests/agent/cli/vectors/" + path, std::ios::binary);
   EXPECT_TRUE(file) << path;
   std::ostringstream bytes;
   bytes << file.rdbuf();

@@ -13,6 +13,7 @@
 
 #include "core/acl/rights.hpp"
 #include "core/describe/json.hpp"
+#include "tests/support/paths.hpp"
 
 namespace {
 
@@ -69,7 +70,7 @@ void drop_empty_lists(boost::json::value& value) {
 
 TEST(AclPolicy, MeansWhatItMeansToNomad) {
   const char* other = std::getenv("NOMAD_ACL_ANSWERS");
-  std::ifstream file(other ? other : NOMAD_SOURCE_DIR "/tests/core/acl/nomad.jsonl");
+  std::ifstream file(other ? other : tests::source_dir() + "/tests/core/acl/nomad.jsonl");
   int cases = 0;
   for (std::string line; std::getline(file, line) && !HasFailure(); ++cases) {
     auto one = boost::json::parse(line);

@@ -8,6 +8,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
+#include "core/base/release.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 

@@ -12,13 +12,14 @@
 
 #include "core/wire/rpc/framing.hpp"
 #include "tests/core/agent/servers.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::agent {
 namespace {
 
 namespace rpc = wire::rpc;
 
-constexpr const char* table_path = NOMAD_SOURCE_DIR "/tests/core/agent/rpc_rights.txt";
+const std::string table_path = tests::source_dir() + "/tests/core/agent/rpc_rights.txt";
 constexpr const char* own_id = "00000000-0000-4000-8000-000000000001";
 constexpr const char* node_secret = "00000000-0000-4000-8000-000000000002";
 

@@ -14,6 +14,7 @@
 
 #include "core/api/api.hpp"
 #include "core/describe/json.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::api::tests {
 
@@ -25,7 +26,7 @@ struct Vector {
 
 /// One of vectors/*.http.
 inline Vector vector_of(const std::string& name) {
-  std::ifstream file(std::string(NOMAD_SOURCE_DIR) + "/tests/core/api/vectors/" + name + ".http");
+  std::ifstream file(::tests::source_dir() + "/tests/core/api/vectors/" + name + ".http");
   std::stringstream text;
   text << file.rdbuf();
   Vector out;

@@ -17,13 +17,14 @@
 #include "core/keyring/identities.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "tests/core/api/fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::api::tests {
 namespace {
 
 namespace json = boost::json;
 
-constexpr const char* table_path = NOMAD_SOURCE_DIR "/tests/core/api/rights.txt";
+const std::string table_path = ::tests::source_dir() + "/tests/core/api/rights.txt";
 
 // Holders of a token with one policy, by its name.
 const std::vector<std::pair<std::string, std::string>> policies{

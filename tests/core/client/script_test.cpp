@@ -4,6 +4,7 @@
 
 #include "core/client/task/task_runner.hpp"
 #include "core/describe/text.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/script.hpp"
 
 namespace tests {
@@ -123,7 +124,7 @@ class RunnerStage {
 class TaskRunnerScript : public testing::TestWithParam<const char*> {};
 TEST_P(TaskRunnerScript, DoesWhatTheScriptSays) {
   RunnerStage stage;
-  run_script(std::string(NOMAD_SOURCE_DIR) + "/tests/core/client/" + GetParam() + ".script",
+  run_script(tests::source_dir() + "/tests/core/client/" + GetParam() + ".script",
              [&](const Command& command) { return stage.answer(command); });
 }
 INSTANTIATE_TEST_SUITE_P(Client, TaskRunnerScript,
@@ -133,7 +134,7 @@ TEST(RestartPolicyScript, DoesWhatTheScriptSays) {
   std::optional<RestartTracker> tracker;
   WallTime now{1700000000000000000};
   Rng rng(1);
-  run_script(std::string(NOMAD_SOURCE_DIR) + "/tests/core/client/restart_policy.script", [&](const Command& command) {
+  run_script(tests::source_dir() + "/tests/core/client/restart_policy.script", [&](const Command& command) {
     now = now + time_passed(command) + -command.duration("back");
     if (command.verb == "policy") {
       tracker.emplace(policy_of(command), command.get("on-success") == "yes");

@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/paths.hpp"
+
 namespace {
 
 using core::cron::Cron;
@@ -20,7 +22,7 @@ std::string next_of(const std::string& zone, const std::string& expression, std:
 }
 
 TEST(Cron, HasTheTimesThatNomadHas) {
-  std::ifstream file(NOMAD_SOURCE_DIR "/tests/core/cron/next.txt");
+  std::ifstream file(tests::source_dir() + "/tests/core/cron/next.txt");
   int lines = 0;
   for (std::string line; std::getline(file, line);) {
     if (line.starts_with('#')) continue;

@@ -6,6 +6,7 @@
 
 #include "core/hcl/format.hpp"
 #include "core/hcl/hcl.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::hcl {
 namespace {
@@ -47,7 +48,7 @@ TEST(Format, ChangesBlanksAlone) {
     return text;
   };
   std::size_t files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(NOMAD_SOURCE_DIR "/tests/core/hcl/jobs")) {
+  for (const auto& entry : std::filesystem::directory_iterator(tests::source_dir() + "/tests/core/hcl/jobs")) {
     std::ifstream file(entry.path());
     std::stringstream text;
     text << file.rdbuf();

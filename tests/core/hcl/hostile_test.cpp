@@ -7,6 +7,7 @@
 
 #include "core/base/rng.hpp"
 #include "tests/core/hcl/support.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::hcl {
 namespace {
@@ -120,7 +121,7 @@ RC_GTEST_PROP(HostileProperty, RandomSyntaxIsAnErrorOrAFile, ()) {
 }
 
 RC_GTEST_PROP(HostileProperty, MutatedJobFilesNeverHurt, (std::uint64_t seed)) {
-  std::ifstream in(std::string(NOMAD_SOURCE_DIR) + "/tests/core/hcl/jobs/web.nomad");
+  std::ifstream in(tests::source_dir() + "/tests/core/hcl/jobs/web.nomad");
   std::stringstream read;
   read << in.rdbuf();
   std::string text = read.str();

@@ -5,12 +5,13 @@
 #include <sstream>
 
 #include "tests/core/hcl/support.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::hcl {
 namespace {
 
 std::string read_job(const std::string& name) {
-  std::ifstream in(std::string(NOMAD_SOURCE_DIR) + "/tests/core/hcl/jobs/" + name);
+  std::ifstream in(tests::source_dir() + "/tests/core/hcl/jobs/" + name);
   std::stringstream text;
   text << in.rdbuf();
   return text.str();

@@ -8,11 +8,12 @@
 #include <gtest/gtest.h>
 
 #include "core/jobspec/jobspec.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests {
 
 inline std::string read_source(const std::string& path) {
-  std::ifstream in(std::string(NOMAD_SOURCE_DIR) + "/" + path, std::ios::binary);
+  std::ifstream in(tests::source_dir() + "/" + path, std::ios::binary);
   EXPECT_TRUE(in.good()) << path;
   return {std::istreambuf_iterator<char>(in), {}};
 }

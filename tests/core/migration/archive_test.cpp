@@ -24,6 +24,7 @@
 #include "core/server/garbage.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/spec.hpp"
+#include "tests/support/paths.hpp"
 
 namespace core::migration {
 namespace {
@@ -32,7 +33,7 @@ namespace json = boost::json;
 
 std::string data_file(const std::string& name) {
   std::ostringstream out;
-  out << std::ifstream(NOMAD_SOURCE_DIR "/tests/core/migration/data/" + name, std::ios::binary).rdbuf();
+  out << std::ifstream(tests::source_dir() + "/tests/core/migration/data/" + name, std::ios::binary).rdbuf();
   return out.str();
 }
 

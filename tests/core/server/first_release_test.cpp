@@ -11,6 +11,7 @@
 #include "core/server/archive.hpp"
 #include "core/server/entries.hpp"
 #include "core/server/snapshots.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests {
 namespace {
@@ -18,7 +19,7 @@ namespace {
 using namespace core;
 
 std::string kept(const std::string& name) {
-  std::ifstream in(std::string(NOMAD_SOURCE_DIR) + "/tests/core/server/first-release/" + name, std::ios::binary);
+  std::ifstream in(tests::source_dir() + "/tests/core/server/first-release/" + name, std::ios::binary);
   std::ostringstream out;
   out << in.rdbuf();
   return out.str();

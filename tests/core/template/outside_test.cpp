@@ -16,6 +16,7 @@
 #include "core/template/records.hpp"
 #include "core/template/vault_records.hpp"
 #include "tests/core/template/support.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests::templates {
 namespace {
@@ -131,7 +132,7 @@ TEST(Functions, ThatAreLackingAreNamed) {
 
 TEST(Functions, AreAllAmongTheTemplatesThatAreComparedWithNomad) {
   std::set<std::string> words;
-  for (const auto& file : std::filesystem::directory_iterator(NOMAD_SOURCE_DIR "/tests/interop/templates")) {
+  for (const auto& file : std::filesystem::directory_iterator(tests::source_dir() + "/tests/interop/templates")) {
     std::ifstream in(file.path());
     for (std::string word; in >> word;) {
       const std::size_t begin = std::min(word.find_first_not_of('('), word.size());

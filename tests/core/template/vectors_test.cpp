@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "tests/core/template/support.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests::templates {
 namespace {
@@ -48,7 +49,7 @@ std::vector<Vector> read_vectors(const std::filesystem::path& file) {
 
 std::vector<std::filesystem::path> vector_files() {
   std::vector<std::filesystem::path> out;
-  for (const auto& entry : std::filesystem::directory_iterator(NOMAD_SOURCE_DIR "/tests/core/template/vectors")) {
+  for (const auto& entry : std::filesystem::directory_iterator(tests::source_dir() + "/tests/core/template/vectors")) {
     out.push_back(entry.path());
   }
   std::ranges::sort(out);

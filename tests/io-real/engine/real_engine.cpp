@@ -17,6 +17,7 @@
 #include "io-real/engine/engine.hpp"
 #include "io-real/host/alloc_dir.hpp"
 #include "io-real/host/files.hpp"
+#include "tests/support/paths.hpp"
 
 namespace tests {
 namespace {
@@ -39,7 +40,7 @@ RealEngine::RealEngine() {
   ::posix_spawn_file_actions_adddup2(&files, to[0], 0);
   ::posix_spawn_file_actions_adddup2(&files, from[1], 1);
   std::string python = "python3";
-  std::string script = NOMAD_SOURCE_DIR "/tests/e2e/docker_engine.py";
+  std::string script = tests::source_dir() + "/tests/e2e/docker_engine.py";
   char* arguments[] = {python.data(), script.data(), nullptr};
   EXPECT_EQ(::posix_spawnp(&process_, "python3", &files, nullptr, arguments, environ), 0);
   ::posix_spawn_file_actions_destroy(&files);

@@ -10,6 +10,8 @@
 #include <fstream>
 #include <iterator>
 
+#include "tests/support/paths.hpp"
+
 namespace io_real::fetch {
 
 namespace fs = std::filesystem;
@@ -26,7 +28,7 @@ Server::Server(const fs::path& folder) {
   ::posix_spawn_file_actions_adddup2(&files, to[0], 0);
   ::posix_spawn_file_actions_adddup2(&files, from[1], 1);
   std::string program = "python3";
-  std::string script = NOMAD_SOURCE_DIR "/tests/io-real/fetch/server.py";
+  std::string script = tests::source_dir() + "/tests/io-real/fetch/server.py";
   std::string argument = folder.string();
   char* args[] = {program.data(), script.data(), argument.data(), nullptr};
   EXPECT_EQ(::posix_spawnp(&pid_, program.c_str(), &files, nullptr, args, environ), 0);

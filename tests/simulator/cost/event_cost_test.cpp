@@ -9,6 +9,7 @@
 #include "simulator/run/run.hpp"
 #include "tests/benchmarks/sim_scenarios.hpp"
 #include "tests/support/allocation_count.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -19,7 +20,7 @@ struct EventCost {
 };
 
 EventCost cost_of_an_event(const std::string& text) {
-  const auto scenario = read_scenario(NOMAD_SOURCE_DIR "/scenarios/bench.yaml", text);
+  const auto scenario = read_scenario(tests::source_dir() + "/scenarios/bench.yaml", text);
   EXPECT_TRUE(scenario.has_value());
   run_once(scenario.value(), {.seed = 1, .stop_at = core::Duration{std::chrono::seconds(6)}});  // makes the type tables
   const tests::AllocationCount before = tests::allocations_so_far();

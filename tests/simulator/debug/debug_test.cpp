@@ -10,6 +10,7 @@
 #include "simulator/debug/node_state.hpp"
 #include "simulator/debug/request.hpp"
 #include "tests/simulator/program.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator::debug {
 namespace {
@@ -32,7 +33,7 @@ Output shell(const std::string& line) {
 }
 
 Output told(const std::vector<std::string>& commands, const std::string& subject = "first-election.yaml --seed 3") {
-  std::string line = std::string(NOMAD_SIM) + " debug " NOMAD_SOURCE_DIR "/scenarios/" + subject;
+  std::string line = tests::nomad_sim() + " debug " + tests::source_dir() + "/scenarios/" + subject;
   for (const std::string& command : commands) line += " --command '" + command + "'";
   return shell(line);
 }
@@ -176,12 +177,13 @@ TEST(Debugger, SavesAFuture) {
   EXPECT_TRUE(out.has("found a file at " + other + ", wanted a new one")) << out.text;
   EXPECT_TRUE(out.after("messages 1").starts_with("#300 ")) << out.text;
   // The file is the run, in all its events; the other is another.
-  const Output same = shell(NOMAD_SIM " replay --quiet " + one);
-  const Output seed = shell(NOMAD_SIM " run --quiet " NOMAD_SOURCE_DIR "/scenarios/first-election.yaml --seed 3");
+  const Output same = shell(tests::nomad_sim() + " replay --quiet " + one);
+  const Output seed =
+      shell(tests::nomad_sim() + " run --quiet " + tests::source_dir() + "/scenarios/first-election.yaml --seed 3");
   const auto trace = [](const std::string& text) { return text.substr(text.find("trace "), 22); };
   EXPECT_EQ(same.code, 0) << same.text;
   EXPECT_EQ(trace(same.text), trace(seed.text));
-  const Output branched = shell(NOMAD_SIM " replay --quiet " + other);
+  const Output branched = shell(tests::nomad_sim() + " replay --quiet " + other);
   EXPECT_EQ(branched.code, 0) << branched.text;
   EXPECT_NE(trace(branched.text), trace(same.text));
 }
@@ -198,7 +200,7 @@ TEST(Debugger, GoesThroughAReplayFile) {
   const std::filesystem::path folder = std::filesystem::path(testing::TempDir()) / "debug_replay";
   std::filesystem::remove_all(folder);
   std::filesystem::create_directories(folder);
-  std::filesystem::copy(NOMAD_SOURCE_DIR "/scenarios/jobs/fleet.nomad", folder);
+  std::filesystem::copy(tests::source_dir() + "/scenarios/jobs/fleet.nomad", folder);
   std::ofstream(folder / "fail.yaml") << "cluster: {servers: 3, clients: 2}\n"
                                          "timeline:\n"
                                          "  - {at: 15s, run: fleet.nomad, count: 4}\n"
@@ -206,22 +208,23 @@ TEST(Debugger, GoesThroughAReplayFile) {
                                          "settle: 20s\n"
                                          "expect:\n"
                                          "  - {job: fleet, running: 5}\n";
-  const Output kept = shell("cd " + folder.string() + " && " NOMAD_SIM " run fail.yaml --seed 3 --quiet");
+  const Output kept = shell("cd " + folder.string() + " && " + tests::nomad_sim() + " run fail.yaml --seed 3 --quiet");
   ASSERT_EQ(kept.code, 1) << kept.text;
   std::string file;
   for (const auto& entry : std::filesystem::directory_iterator(folder))
     if (entry.path().extension() == ".replay") file = entry.path().string();
   ASSERT_NE(file, "") << kept.text;
-  const Output out = shell(NOMAD_SIM " debug " + file + " --command run --command 'goto 10s' --command 'fork 2'");
+  const Output out =
+      shell(tests::nomad_sim() + " debug " + file + " --command run --command 'goto 10s' --command 'fork 2'");
   EXPECT_EQ(out.code, 0) << out.text;
   EXPECT_TRUE(out.has("EXPECT fell at ")) << out.text;
   EXPECT_TRUE(out.has("2  EXPECT  (branch 1, 2)")) << out.text;
   std::filesystem::resize_file(file, 200);
-  EXPECT_EQ(shell(NOMAD_SIM " debug " + file + " --command run").code, 2);
+  EXPECT_EQ(shell(tests::nomad_sim() + " debug " + file + " --command run").code, 2);
 }
 
 TEST(Debugger, ReadsItsCommandsFromItsInput) {
-  const Output out = shell("printf 'goto 400\\nnodes\\n' | " NOMAD_SIM " debug " NOMAD_SOURCE_DIR
+  const Output out = shell("printf 'goto 400\\nnodes\\n' | " + tests::nomad_sim() + " debug " + tests::source_dir() +
                            "/scenarios/first-election.yaml --seed 3");
   EXPECT_EQ(out.code, 0) << out.text;
   EXPECT_NE(out.after("nodes").find("server-1"), std::string::npos) << out.text;

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "core/agent/recording/moment.hpp"
+#include "core/base/release.hpp"
 #include "io-sim/world.hpp"
 
 namespace simulator::records {

@@ -11,6 +11,7 @@
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/task_reasons.hpp"
 #include "simulator/run/run.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator::report {
 namespace {
@@ -18,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 
 Timeline timeline_of(const std::string& text) {
-  const auto scenario = read_scenario(NOMAD_SOURCE_DIR "/scenarios/test.yaml", text);
+  const auto scenario = read_scenario(tests::source_dir() + "/scenarios/test.yaml", text);
   if (!scenario) throw std::runtime_error(scenario.error());
   Timeline out;
   const RunResult result = run_once(*scenario, {.timeline = &out});

@@ -11,6 +11,7 @@
 #include "simulator/report/page.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/run/run.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator::report {
 namespace {
@@ -21,7 +22,7 @@ struct Recorded {
 };
 
 Recorded record(const std::string& name, std::uint64_t seed) {
-  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/" + name + ".yaml");
+  const auto scenario = load_scenario(tests::source_dir() + "/scenarios/" + name + ".yaml");
   if (!scenario) throw std::runtime_error(scenario.error());
   Recorded out;
   out.result = run_once(*scenario, {.seed = seed, .timeline = &out.timeline});
@@ -39,7 +40,7 @@ class OfLeaderCrash : public testing::Test {
 Recorded* OfLeaderCrash::shared = nullptr;
 
 TEST_F(OfLeaderCrash, RecordingChangesNothing) {
-  const auto scenario = load_scenario(NOMAD_SOURCE_DIR "/scenarios/leader-crash.yaml");
+  const auto scenario = load_scenario(tests::source_dir() + "/scenarios/leader-crash.yaml");
   const RunResult plain = run_once(*scenario, {.seed = 3});
   EXPECT_EQ(plain.trace_hash, result().trace_hash);
   EXPECT_EQ(plain.events, timeline().events);
@@ -74,7 +75,7 @@ TEST(Timeline, WhatAViolationNamesHasItsStory) {
   const auto scenario = read_scenario("a.yaml", R"(cluster: {servers: 3, clients: 2}
 tasks: {fleet: {runs: 2s..4s, exit_code: 1}}
 timeline:
-  - {at: 8s, run: )" NOMAD_SOURCE_DIR R"(/scenarios/jobs/fleet.nomad, count: 3}
+  - {at: 8s, run: )" + tests::source_dir() + R"(/scenarios/jobs/fleet.nomad, count: 3}
 until: 40s
 settle: 20s
 )");

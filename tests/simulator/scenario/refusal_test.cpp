@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "simulator/scenario/scenario.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -17,7 +18,7 @@ struct Wrong {
 class WrongScenario : public testing::TestWithParam<Wrong> {};
 
 TEST_P(WrongScenario, IsRefusedWithItsPlace) {
-  const auto read = read_scenario(NOMAD_SOURCE_DIR "/scenarios/a.yaml", GetParam().text);
+  const auto read = read_scenario(tests::source_dir() + "/scenarios/a.yaml", GetParam().text);
   ASSERT_FALSE(read.has_value());
   const std::string problem = read.error().substr(read.error().find("a.yaml"));
   // Where the whole text would only repeat a long list of words, a part of it will do.
@@ -74,9 +75,10 @@ INSTANTIATE_TEST_SUITE_P(
               "\"every\" or \"after\" with \"from\" and \"to\""},
         Wrong{"AJobForNobody",
               "cluster: {servers: 3, clients: 2, datacenter: dc9}\nuntil: 1m\ntimeline:\n  - {at: 5s, "
-              "run: " NOMAD_SOURCE_DIR "/scenarios/jobs/fleet.nomad}\n",
-              "a.yaml:4:19: found \"" NOMAD_SOURCE_DIR
-              "/scenarios/jobs/fleet.nomad\", a job for dc1, wanted a datacenter that has clients: dc9"},
+              "run: " +
+                  tests::source_dir() + "/scenarios/jobs/fleet.nomad}\n",
+              "a.yaml:4:19: found \"" + tests::source_dir() +
+                  "/scenarios/jobs/fleet.nomad\", a job for dc1, wanted a datacenter that has clients: dc9"},
         Wrong{"NoRoomInAPacket", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {mtu: 0}\n",
               "a.yaml:3:16: found packets of 0 bytes, wanted 68 or more"},
         Wrong{"NoRoomBetweenRacks", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {same_rack: {mtu: 20}}\n",

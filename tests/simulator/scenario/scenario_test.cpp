@@ -4,6 +4,7 @@
 
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/swarm.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -62,7 +63,7 @@ TEST(Scenario, BombsAndDepthAreRefused) {
 }
 
 Scenario read_ok(const std::string& text) {
-  auto read = read_scenario(NOMAD_SOURCE_DIR "/scenarios/a.yaml", text);
+  auto read = read_scenario(tests::source_dir() + "/scenarios/a.yaml", text);
   EXPECT_TRUE(read.has_value()) << read.error();
   return read ? std::move(*read) : Scenario{};
 }

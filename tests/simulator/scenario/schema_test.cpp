@@ -11,6 +11,7 @@
 
 #include "simulator/scenario/json_schema.hpp"
 #include "simulator/scenario/scenario.hpp"
+#include "tests/support/paths.hpp"
 
 namespace simulator {
 namespace {
@@ -38,8 +39,8 @@ class Schema : public testing::Test {
   void TearDown() override { fs::remove_all(folder_); }
 
   std::string validate(const std::vector<fs::path>& files) {
-    std::string command =
-        "python3 " NOMAD_SOURCE_DIR "/tests/simulator/scenario/validate.py " + (folder_ / "schema.json").string();
+    std::string command = "python3 " + tests::source_dir() + "/tests/simulator/scenario/validate.py " +
+                          (folder_ / "schema.json").string();
     for (const fs::path& file : files) command += " " + file.string();
     return output_of(command);
   }
@@ -48,7 +49,7 @@ class Schema : public testing::Test {
 
 TEST_F(Schema, TakesEveryScenarioOfTheLibrary) {
   std::vector<fs::path> files;
-  for (const auto& entry : fs::directory_iterator(NOMAD_SOURCE_DIR "/scenarios"))
+  for (const auto& entry : fs::directory_iterator(tests::source_dir() + "/scenarios"))
     if (entry.path().extension() == ".yaml") files.push_back(entry.path());
   ASSERT_GE(files.size(), 25U);
   for (const fs::path& file : files) {

@@ -9,6 +9,8 @@
 
 #include <boost/json.hpp>
 
+#include "tests/support/paths.hpp"
+
 namespace tests {
 
 inline std::string from_hex(std::string_view hex) {
@@ -32,7 +34,7 @@ inline std::string text_of(const boost::json::value& value) { return std::string
 
 /// The list `key` of one vector file, such as "02-probe.json".
 inline boost::json::array vectors(const std::string& file, const char* key = "vectors") {
-  std::ifstream in(std::string(NOMAD_SOURCE_DIR) + "/tests/core/wire/serf/vectors/" + file);
+  std::ifstream in(tests::source_dir() + "/tests/core/wire/serf/vectors/" + file);
   std::stringstream text;
   text << in.rdbuf();
   return boost::json::parse(text.str()).as_object().at(key).as_array();
