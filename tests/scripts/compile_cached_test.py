@@ -1,0 +1,45 @@
+"""Checkouts share the compiler's cache, also for units with a precompiled header. With the real CMake, GCC and ccache."""
+
+import subprocess
+import unittest
+
+import checkout
+
+PROJECT = """cmake_minimum_required(VERSION 3.25)
+project(small CXX)
+set(CMAKE_CXX_COMPILER_LAUNCHER {launcher} ${{PROJECT_SOURCE_DIR}} ccache)
+add_executable(small main.cpp)
+set_target_properties(small PROPERTIES UNITY_BUILD ON)
+target_compile_options(small PRIVATE -fpch-preprocess -Winvalid-pch -Werror)
+target_include_directories(small SYSTEM PRIVATE {library})
+target_precompile_headers(small PRIVATE <library.h>)
+"""
+
+
+class CompileCachedTest(checkout.TestCase):
+    def build(self, name: str) -> tuple[int, int]:
+        """The program's exit code, and how many units came from the cache."""
+        self.environment["CCACHE_DIR"] = str(self.root / "cache")
+        self.write(f"{name}/CMakeLists.txt", PROJECT.format(launcher=checkout.ROOT / "scripts/compile-cached",
+                                                            library=self.root / "library"))
+        self.write(f"{name}/main.cpp", "int main() { return answer(); }\n")
+        # ccache does not trust a file that is as new as the compilation.
+        self.run_here("cmake", "-G", "Ninja", "-S", name, "-B", f"{name}/build", "-DCMAKE_CXX_COMPILER=g++", code=0)
+        self.run_here("find", name, "library", "-type", "f", "-exec", "touch", "-d", "1 minute ago", "{}", "+", code=0)
+        # Each checkout compiles the header itself, as it must whenever the cache lacks that large file.
+        self.run_here("env", "CCACHE_RECACHE=1", "ninja", "-C", f"{name}/build", "CMakeFiles/small.dir/cmake_pch.hxx.gch", code=0)
+        self.run_here("ccache", "--zero-stats", code=0)
+        self.run_here("ninja", "-C", f"{name}/build", code=0)
+        counts = dict(line.split("\t") for line in self.run_here("ccache", "--print-stats", code=0).splitlines())
+        return subprocess.run([self.root / name / "build/small"], check=False).returncode, int(counts["direct_cache_hit"])
+
+    def test_a_second_checkout_gets_hits_until_a_precompiled_library_changes(self) -> None:
+        self.write("library/library.h", "inline int answer() { return 1; }\n")
+        self.assertEqual(self.build("first"), (1, 0))
+        self.assertEqual(self.build("second"), (1, 1))
+        self.write("library/library.h", "inline int answer() { return 2; }\n")
+        self.assertEqual(self.build("third"), (2, 0))
+
+
+if __name__ == "__main__":
+    unittest.main()
