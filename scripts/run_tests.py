@@ -19,11 +19,14 @@ import shutil
 import subprocess
 import sys
 import tomllib
+from collections.abc import Iterable, Sequence
+from typing import Any
 from xml.etree import ElementTree
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 ALLOWED_SKIPS = "tests/allowed_skips.toml"
 RETRY_LABEL = "processes"
+REQUIRE_PRIVILEGES = "REQUIRE_PRIVILEGES"  # a variable of the environment, which .ci/run and scripts/long-run set
 # The versions whose answers are recorded for the doubles in tests/e2e.
 PROGRAMS = {"consul": "1.7.3", "vault": "2.0.1"}
 # ctest keeps 1 KiB of a passed test's output by default, and a skip can be reported anywhere in it.
@@ -63,6 +66,7 @@ class AllowedSkip:
     when: str
     why: str
     tests: str = ".*"
+    privilege: bool = False
 
 
 def read_allowed_skips() -> list[AllowedSkip]:
@@ -94,10 +98,21 @@ def provide_programs(prefix: pathlib.Path) -> None:
         os.environ[variable] = str(folder / "bin" / name)
 
 
+def list_tests(build: pathlib.Path, arguments: Sequence[str] = ()) -> list[dict[str, Any]]:
+    """ctest's description of the tests that its `arguments` select."""
+    listed = subprocess.run(["ctest", "--test-dir", str(build), *arguments, "--show-only=json-v1"], check=True,
+                            stdout=subprocess.PIPE)
+    return list(json.loads(listed.stdout)["tests"])
+
+
+def select(numbers: Iterable[int]) -> list[str]:
+    """ctest's arguments for these tests. It counts from 1, among the tests that its other arguments select."""
+    return ["-I", ",".join(["0,0,0", *map(str, numbers)])]
+
+
 def retryable_tests(build: pathlib.Path) -> dict[str, int]:
     """The tests that may be retried, with the numbers by which ctest selects them."""
-    listed = subprocess.run(["ctest", "--test-dir", str(build), "--show-only=json-v1"], check=True, stdout=subprocess.PIPE)
-    return {test["name"]: number for number, test in enumerate(json.loads(listed.stdout)["tests"], 1)
+    return {test["name"]: number for number, test in enumerate(list_tests(build), 1)
             if any(one["name"] == "LABELS" and RETRY_LABEL in one["value"] for one in test.get("properties", []))}
 
 
@@ -149,9 +164,12 @@ def judge(skip: Skip, allowed: list[AllowedSkip]) -> tuple[bool, str]:
     for entry in allowed:
         match = re.fullmatch(entry.reason, skip.reason)
         if match and re.fullmatch(entry.tests, skip.test):
-            if holds(entry.when, *match.groups("")):
+            if entry.privilege and os.environ.get(REQUIRE_PRIVILEGES):
+                refusal = f"{REQUIRE_PRIVILEGES} is set: run as root, on a machine or in a privileged container."
+            elif holds(entry.when, *match.groups("")):
                 return True, entry.why
-            refusal = f"The condition in {ALLOWED_SKIPS} is false on this machine: {entry.when}"
+            else:
+                refusal = f"The condition in {ALLOWED_SKIPS} is false on this machine: {entry.when}"
     return False, refusal
 
 
@@ -183,17 +201,17 @@ def print_retry(first: Result, second: Result) -> None:
 def retry(build: pathlib.Path, failures: list[Result], numbers: dict[str, int]) -> dict[str, Result]:
     """Runs the failed tests once more, one at a time. A test that does not pass then has failed, even if it skips."""
     print(f"\nRetrying {len(failures)} failed test(s) with the label `{RETRY_LABEL}`, one at a time\n", flush=True)
-    selection = ",".join(["0,0,0", *(str(numbers[failure.test]) for failure in failures)])
-    _, results = run_ctest(build, "retry.xml", ["-j", "1", "-I", selection])
+    _, results = run_ctest(build, "retry.xml", ["-j", "1", *select(numbers[failure.test] for failure in failures)])
     passed = {result.test: result for result in results if result.status is Status.PASSED}
     return {failure.test: passed.get(failure.test, failure) for failure in failures}
 
 
-def main(build: pathlib.Path, arguments: list[str]) -> int:
+def main(build: pathlib.Path, arguments: list[str], needs_programs: bool = True) -> int:
     allowed = read_allowed_skips()
     retryable = retryable_tests(build)
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"  # C++ tests start Python, too, and must not write to the checkout
-    provide_programs(build.parent / "programs")
+    if needs_programs:
+        provide_programs(build.parent / "programs")
     # Many tests spend most of their time waiting for their processes.
     code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
     failures = [result for result in first if result.status is Status.FAILED]

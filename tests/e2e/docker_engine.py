@@ -36,8 +36,8 @@ PATIENCE = 60.0
 
 def missing() -> str:
     """Why there can be no engine here; nothing when there can."""
-    if os.geteuid() != 0:
-        return "needs root"
+    if not namespaces.possible():
+        return namespaces.NEEDED
     absent = [program for program in PROGRAMS if shutil.which(program) is None]
     return f"not installed: {', '.join(absent)}" if absent else ""
 

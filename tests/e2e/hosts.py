@@ -7,6 +7,7 @@ import os
 import socket
 import subprocess
 
+import namespaces
 import support
 
 OWN_ADDRESS = "10.7.0.1"  # of the test itself, on the bridge
@@ -54,8 +55,8 @@ class Host(support.Agent):
 
 class HostsTest(support.TestCase):
     def setUp(self):
-        if os.geteuid() != 0:
-            self.skipTest("needs root, for namespaces")
+        if not namespaces.possible():
+            self.skipTest(namespaces.NEEDED)
         super().setUp()
         ip("link add hosts address 02:07:00:00:00:01 type bridge")
         self.addCleanup(ip, "link delete hosts")

@@ -10,6 +10,7 @@ import unittest
 from typing import Any
 
 import docker_engine
+import namespaces
 import skips
 import support
 from support import wait_until
@@ -198,7 +199,7 @@ class IdentitiesTest(support.TestCase):
         alloc = self.running(agent, "looks", script=script, task="identity {\n  env = true\n}")
         wait_until(lambda: "looks" in agent.logs(alloc), "it sees its own job")
 
-    @unittest.skipIf(os.geteuid() != 0, "needs root, for the exec driver")
+    @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
     def test_a_task_asks_from_a_root_of_its_own(self) -> None:
         agent = self.dev_agent()
         self.run_job(agent, "alone", support.job("alone", script=WITHIN, task="identity {\n  env = true\n}").replace(

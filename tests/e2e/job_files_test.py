@@ -32,6 +32,7 @@ import zipfile
 
 import docker_engine
 import simulated_jobs
+import namespaces
 import skips
 import support
 
@@ -186,7 +187,7 @@ class JobFiles(support.TestCase):
 
     def missing(self, needs):
         """Why the machine cannot run a job that needs these."""
-        root = None if os.geteuid() == 0 else "needs root"
+        root = None if namespaces.possible() else namespaces.NEEDED
         reasons = {
             "root": root,
             "exec": root,

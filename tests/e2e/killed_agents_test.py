@@ -244,8 +244,8 @@ class KilledWithIsolatedTasksTest(KilledAgents):
     """Tasks with roots, mounts and control groups of their own."""
 
     def test_at_any_moment_of_a_start(self) -> None:
-        if os.geteuid() != 0:
-            self.skipTest("needs root")
+        if not namespaces.possible():
+            self.skipTest(namespaces.NEEDED)
         self.server.gate.set()
         agent = self.started_agent()
         names = []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import subprocess
 import sys
@@ -9,15 +10,22 @@ import sys
 import skips
 
 _MARK = "NOMAD_TEST_ISOLATED"
+NEEDED = "needs mounts and namespaces"  # the reason of a skip
+
+
+@functools.cache
+def possible() -> bool:
+    """False for an ordinary user, and for root in a container that is not privileged."""
+    return subprocess.run(["unshare", "--mount", "--net", "--pid", "--fork", "true"], stderr=subprocess.DEVNULL).returncode == 0
 
 
 def isolate() -> bool:
-    """Called first thing in a test's `__main__`: runs the program again in its namespaces. False where only root can."""
+    """Called first thing in a test's `__main__`: runs the program again in its namespaces, if that is possible."""
     if os.environ.get(_MARK):
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         subprocess.run(["mount", "-t", "tmpfs", "own", "/run"], check=True)  # where networks have their names
         return True
-    if os.geteuid() != 0:
+    if not possible():
         return False
     os.environ[_MARK] = "1"
     os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
@@ -27,4 +35,4 @@ def isolate() -> bool:
 def isolate_or_skip() -> None:
     """The same for a test that can do nothing without its namespaces."""
     if not isolate():
-        skips.skip_all("needs root, for namespaces")
+        skips.skip_all(NEEDED)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -11,6 +10,7 @@ import sys
 import tempfile
 import unittest
 
+import namespaces
 import skips
 from bare_machine import BareMachine
 from support import NOMAD, ROOT, wait_until
@@ -99,7 +99,7 @@ class Reader(examples_test.Reader):
         return self._terminal
 
 
-@unittest.skipIf(os.geteuid() != 0, "needs root, for systemd-nspawn")
+@unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 class PackageTest(unittest.TestCase):
     """The tests of a class go by their names: each begins where the one before it ended."""
 

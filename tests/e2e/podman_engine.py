@@ -27,6 +27,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import docker_engine
+import namespaces
 import support
 
 PROGRAMS = ("podman", "runc", "catatonit", "slirp4netns", "newuidmap", "busybox", "iptables", "unshare", "ip")
@@ -40,8 +41,8 @@ _MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
 def missing() -> str:
     """Why there can be no Podman here; nothing when there can."""
-    if os.geteuid() != 0:
-        return "needs root"
+    if not namespaces.possible():
+        return namespaces.NEEDED
     absent = [program for program in PROGRAMS if shutil.which(program) is None]
     return f"not installed: {', '.join(absent)}" if absent else ""
 

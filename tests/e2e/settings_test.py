@@ -8,6 +8,7 @@ import socket
 import threading
 import unittest
 
+import namespaces
 import skips
 import support
 from support import wait_until
@@ -53,7 +54,7 @@ class SettingsTest(support.TestCase):
         lines = [json.loads(line) for line in agent.output().splitlines()]
         self.assertIn("warn", [line["@level"] for line in lines if "rpc has no effect" in line["@message"]])
 
-    @unittest.skipUnless(os.geteuid() == 0, "needs root, for mounts")
+    @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
     def test_syslog(self):
         dev = os.path.join(self.folder, "own-dev")
         os.mkdir(dev)

@@ -1,14 +1,14 @@
 """What the tests of host volumes and of CSI share."""
 
 import json
-import os
 import unittest
 import urllib.request
 
+import namespaces
 import support
 from support import wait_until
 
-needs_root = unittest.skipUnless(os.geteuid() == 0, "needs root, for mounts")
+needs_root = unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 
 
 def writer(name, volume, count=1, node=None):

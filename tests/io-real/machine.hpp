@@ -2,6 +2,9 @@
 // that code cannot become a skip. tests/allowed_skips.toml checks the same facts.
 #pragma once
 
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -14,6 +17,18 @@ inline bool has_ipv6_loopback() {
   for (std::string word; addresses >> word;)
     if (word == "00000000000000000000000000000001") return true;
   return false;
+}
+
+/// False for an ordinary user, and for root in a container that is not privileged.
+inline bool can_mount_in_namespaces() {
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const bool can = ::unshare(CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWPID) == 0 &&
+                     ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+    ::_exit(can ? 0 : 1);
+  }
+  int status = -1;
+  return child > 0 && ::waitpid(child, &status, 0) == child && status == 0;
 }
 
 /// `hierarchy` is a folder of /sys/fs/cgroup, or "." for that folder itself.

@@ -79,6 +79,16 @@ class RunnerTest(unittest.TestCase):
         self.allow(reason="needs a (.*)", when='[ "$1" = moon ]', tests="skips")
         self.assertIn("Skipped, allowed: needs a moon\n  It is far away.\n    skips\n", self.run_tests(passes=True))
 
+    def test_a_missing_privilege_fails_only_where_privileges_are_required(self) -> None:
+        self.add("skips", GTEST_SKIPS, GTEST_PROPERTIES)
+        self.allow()
+        self.environment["REQUIRE_PRIVILEGES"] = "1"
+        self.run_tests(passes=True)
+        self.allowed.write_text(self.allowed.read_text() + "privilege = true\n")
+        self.assertIn("NOT ALLOWED: needs a moon\n  REQUIRE_PRIVILEGES is set", self.run_tests(passes=False))
+        del self.environment["REQUIRE_PRIVILEGES"]
+        self.assertIn("Skipped, allowed: needs a moon", self.run_tests(passes=True))
+
     def test_silent_skips_and_disabled_tests_fail(self) -> None:
         self.add("silent", "exit 77")
         self.add("disabled", "true", "DISABLED TRUE")

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "tests/io-real/fetch/fetch_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -144,7 +145,7 @@ TEST_F(FetchTest, FilesAreGivenToTheOwner) {
 }
 
 TEST_F(FetchTest, AFullDiskIsTold) {
-  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   const SmallDisk disk(config.alloc_dir, "512k");
   ASSERT_TRUE(disk) << "the tmpfs could not be mounted";
   fs::create_directories(task() / "local");
@@ -154,7 +155,7 @@ TEST_F(FetchTest, AFullDiskIsTold) {
 }
 
 TEST_F(FetchTest, TheDestinationMayLieOnAnotherDisk) {
-  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   const SmallDisk disk(task() / "secrets", "512k");
   ASSERT_TRUE(disk) << "the tmpfs could not be mounted";
   auto artifact = order("/archive/good.tar");

@@ -11,6 +11,7 @@
 #include "core/drivers/driver.hpp"
 #include "io-real/host/files.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -21,7 +22,7 @@ using namespace std::chrono_literals;
 class DriversTest : public HostTest {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts and namespaces";
+    if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
     agent.emplace(sandbox.config());
     make_alloc_dir(*agent);
   }

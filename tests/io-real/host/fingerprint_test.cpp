@@ -11,6 +11,7 @@
 
 #include "io-real/host/cgroup.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -64,7 +65,7 @@ TEST(Fingerprint, ReadsTheMemoryThatTheSystemShows) {
 
 // lxcfs lays files over those of /proc that show what the container may use.
 TEST(Fingerprint, AContainerOffersItsOwnMemoryAndProcessors) {
-  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for a mount namespace";
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   const pid_t child = ::fork();
   ASSERT_GE(child, 0);
   if (child == 0) {

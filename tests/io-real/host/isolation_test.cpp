@@ -15,6 +15,7 @@
 #include "io-real/host/process.hpp"
 #include "io-real/host/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -25,7 +26,7 @@ namespace fs = std::filesystem;
 class IsolationTest : public HostTest {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts and namespaces";
+    if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   }
   // What the script says in its own root.
   std::string say(const std::string& script, const std::string& user = "nobody") {

@@ -10,6 +10,7 @@
 #include "io-real/host/files.hpp"
 #include "io-real/host/secrets_folder.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -22,7 +23,7 @@ class SecretsFolderTest : public HostTest {
   // The agent uses a tmpfs only where other processes see its mounts. The sandbox becomes a shared mount, so that this
   // holds whatever kind of mount /tmp is on. It is made private first, to leave the peer group of that mount.
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts";
+    if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
     ASSERT_EQ(::mount(sandbox.root.c_str(), sandbox.root.c_str(), nullptr, MS_BIND, nullptr), 0);
     ASSERT_TRUE(set_propagation(MS_PRIVATE));
     ASSERT_TRUE(set_propagation(MS_SHARED));

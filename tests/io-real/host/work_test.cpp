@@ -8,6 +8,7 @@
 #include "io-real/host/files.hpp"
 #include "io-real/host/process.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -99,7 +100,7 @@ TEST_F(WorkTest, RunsAProgramInsideATaskOfTheHosts) {
 }
 
 TEST_F(WorkTest, RunsAProgramInsideATasksRootAsItsUser) {
-  if (::geteuid() != 0) GTEST_SKIP() << "needs root, for mounts and namespaces";
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   auto task = isolated_task("exec sleep 1000");
   task.work_dir = "/local";
   agent.carry_out(task);
