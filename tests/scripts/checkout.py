@@ -17,6 +17,8 @@ class TestCase(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="nomad-scripts-")
         self.addCleanup(folder.cleanup)
         self.root = pathlib.Path(folder.name)
+        # A git hook that runs the tests names the real repository in these variables.
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
         self.run_here("git", "init", "--quiet", code=0)
         self.write(".gitignore", "/build/\n")
         self.program("scripts/setup", "")
@@ -31,14 +33,20 @@ class TestCase(unittest.TestCase):
         """Writes a shell script that stands in for a program."""
         self.write(name, f"#!/bin/sh\n{shell}\n").chmod(0o755)
 
-    def copy(self, name: str) -> None:
-        shutil.copy(ROOT / name, self.root / name)
+    def copy(self, *names: str) -> None:
+        for name in names:
+            shutil.copy(ROOT / name, self.root / name)
+
+    def commit(self) -> str:
+        """Commits everything, and returns the commit."""
+        self.run_here("git", "add", "--all", code=0)
+        self.run_here("git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgSign=false",
+                      "commit", "--quiet", "--no-verify", "--allow-empty", "--message=change", code=0)
+        return self.run_here("git", "rev-parse", "HEAD", code=0).strip()
 
     def run_here(self, *command: str, code: int) -> str:
         """Runs a command in the repository, checks its exit code, and returns all that it printed."""
-        # A git hook that runs the tests names the real repository in these variables.
-        environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-        done = subprocess.run(command, cwd=self.root, env=environment, check=False, text=True,
+        done = subprocess.run(command, cwd=self.root, env=self.environment, check=False, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(done.returncode, code, done.stdout)
         return done.stdout

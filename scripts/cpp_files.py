@@ -1,0 +1,101 @@
+"""How each C++ file is compiled, and which files a tool has found clean. For tidy.py and headers.py."""
+import hashlib
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+from collections.abc import Iterable
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+BUILD = ROOT / "build/release"
+REMEMBERED = 20_000
+INCLUDE = re.compile(r'^\s*#\s*include\s*["<]([^">]+)[">]', re.MULTILINE)
+
+
+def flags_by_folder() -> dict[str, tuple[str, ...]]:
+    """How the sources of each folder are compiled, as the release build has it."""
+    out: dict[str, tuple[str, ...]] = {}
+    for entry in json.loads((BUILD / "compile_commands.json").read_text()):
+        source = pathlib.Path(entry["file"])
+        if source.name.startswith("cmake_pch"):
+            continue
+        words = shlex.split(entry["command"])
+        flags = [w for w in words if w.startswith(("-D", "-U", "-I", "-std="))]
+        for name in ("-isystem", "-include"):
+            flags += [f for i, w in enumerate(words) if w == name for f in (name, words[i + 1])]
+        sources = [source]
+        if source.name.startswith("unity_"):
+            sources = [ROOT / name for name in INCLUDE.findall(source.read_text())]
+        for one in sources:
+            if one.is_relative_to(ROOT) and not one.is_relative_to(ROOT / "build"):
+                # A folder may also hold a program of the build's own, which is told less.
+                folder = str(one.parent.relative_to(ROOT))
+                out[folder] = max(out.get(folder, ()), tuple(flags), key=len)
+    return out
+
+
+def flags_of(file: str, known: dict[str, tuple[str, ...]]) -> tuple[str, ...]:
+    """Those of the nearest folder above the file; a folder of headers alone has those of a neighbour."""
+    for folder in pathlib.PurePosixPath(file).parents:
+        near = [name for name in known if name == str(folder) or name.startswith(f"{folder}/")]
+        if near:
+            return known[min(near)]
+    return known[min(known)]
+
+
+def flags_for(files: Iterable[str]) -> dict[str, tuple[str, ...]]:
+    """Configures the release build if need be."""
+    subprocess.run([ROOT / "scripts/build", "release", "build.ninja"], check=True, stdout=subprocess.DEVNULL,
+                   stderr=subprocess.DEVNULL)
+    known = flags_by_folder()
+    return {file: flags_of(file, known) for file in files}
+
+
+class CleanFiles:
+    """Remembers in the user's cache folder which files a tool found clean.
+
+    A file is forgotten when it changes, or something that it includes, its flags, `settings`, or the version of `package`
+    or of a library."""
+
+    def __init__(self, name: str, package: str, settings: str, flags: dict[str, tuple[str, ...]]) -> None:
+        packages = subprocess.run(["dpkg-query", "-W", "-f", "${Package} ${Version}\n", "*-dev", package],
+                                  capture_output=True, text=True).stdout
+        self._common = packages + settings
+        self._includes: dict[str, tuple[str, list[str]]] = {}
+        self._keys = {file: self._key(file, flags[file]) for file in flags}
+        self._path = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "nomad" / name
+        self._remembered = self._path.read_text().split() if self._path.exists() else []
+        self._clean = set(self._remembered)
+
+    def __contains__(self, file: str) -> bool:
+        return self._keys[file] in self._clean
+
+    def add(self, files: Iterable[str]) -> None:
+        """Writes at once, so that an interrupted run keeps its results."""
+        self._clean.update(self._keys[file] for file in files)
+        current = [key for key in self._keys.values() if key in self._clean]
+        self._path.parent.mkdir(parents=True, exist_ok=True)
+        new = self._path.with_suffix(f".{os.getpid()}")
+        new.write_text("\n".join(list(dict.fromkeys(current + self._remembered))[:REMEMBERED]))
+        new.replace(self._path)
+
+    def _read(self, file: str) -> tuple[str, list[str]]:
+        if file not in self._includes:
+            text = (ROOT / file).read_bytes()
+            names = INCLUDE.findall(text.decode(errors="replace"))
+            self._includes[file] = (hashlib.sha256(text).hexdigest(), [n for n in names if (ROOT / n).is_file()])
+        return self._includes[file]
+
+    def _key(self, file: str, flags: tuple[str, ...]) -> str:
+        seen: set[str] = set()
+        waiting = [file]
+        while waiting:
+            one = waiting.pop()
+            if one not in seen:
+                seen.add(one)
+                waiting += self._read(one)[1]
+        parts = [self._common, file, *(f.replace(str(ROOT), "") for f in flags)]
+        parts += [f"{name} {self._read(name)[0]}" for name in sorted(seen)]
+        return hashlib.sha256("\n".join(parts).encode()).hexdigest()

@@ -1,0 +1,37 @@
+"""Checks that each header compiles alone, without the precompiled header:  headers.py FILE..."""
+import concurrent.futures
+import os
+import pathlib
+import subprocess
+import sys
+
+from cpp_files import ROOT, CleanFiles, flags_for
+
+COMPILER = "g++"
+
+
+def without_precompiled_header(flags: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(flag for before, flag in zip(("", *flags), flags) if "-include" not in (before, flag))
+
+
+def errors_of(header: str, flags: tuple[str, ...]) -> str:
+    """Empty if the header compiles."""
+    done = subprocess.run([COMPILER, *flags, "-fsyntax-only", "-fmax-errors=3", "-x", "c++", "-"], cwd=ROOT, text=True,
+                          input=f'#include "{header}"\n', stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    return f"{header} does not compile alone:\n{done.stdout}" if done.returncode != 0 else ""
+
+
+def main() -> int:
+    flags = {file: without_precompiled_header(words) for file, words in flags_for(sys.argv[1:]).items()}
+    clean = CleanFiles("headers", COMPILER, pathlib.Path(__file__).read_text(), flags)
+    headers = [file for file in flags if file not in clean]
+    failed = False
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        for header, errors in zip(headers, pool.map(lambda one: errors_of(one, flags[one]), headers)):
+            print(errors, end="", flush=True)
+            failed |= bool(errors)
+            clean.add([] if errors else [header])
+    return 1 if failed else 0
+
+
+sys.exit(main())
