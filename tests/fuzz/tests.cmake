@@ -1,83 +1,94 @@
-# Fuzzers of what comes from outside into gossip (libFuzzer, so Clang alone; `scripts/fuzz` builds and runs them). What
-# they fuzz is compiled once more, instrumented, so that no other target pays for it.
-if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+# The fuzzers, which scripts/fuzz builds and runs. They use libFuzzer, so only Clang builds them.
+#
+# nomad_fuzzer(NAME ENTRY LIBRARIES targets... [INSTRUMENT globs...] [BELOW targets...] [OPTIONS options...])
+#
+# In a build with sanitizers the program links LIBRARIES as they are, which is enough to replay a corpus. In any other it
+# compiles the sources of INSTRUMENT once more, with sanitizers and libFuzzer's counters, and links the libraries BELOW them.
+set(fuzz_sanitizers -fsanitize=fuzzer,address,undefined)
+function(nomad_fuzzer name entry)
+  if(NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+    return()
+  endif()
+  cmake_parse_arguments(arg "" "" "LIBRARIES;INSTRUMENT;BELOW;OPTIONS" ${ARGN})
+  set(target fuzz_${name})
+  add_executable(${target} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/${entry})
+  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+  if(NOMAD_SANITIZE)
+    target_link_options(${target} PRIVATE -fsanitize=fuzzer)
+    target_link_libraries(${target} PRIVATE ${arg_LIBRARIES} core_base fmt::fmt)
+    if(NOMAD_PRECOMPILE)
+      target_precompile_headers(${target} REUSE_FROM headers_of_libraries)
+    endif()
+    return()
+  endif()
+  if(arg_INSTRUMENT)
+    list(TRANSFORM arg_INSTRUMENT PREPEND ${PROJECT_SOURCE_DIR}/)
+    file(GLOB sources ${arg_INSTRUMENT})
+    target_sources(${target} PRIVATE ${sources})
+  endif()
+  target_compile_options(${target} PRIVATE ${fuzz_sanitizers} -fno-sanitize-recover=all -gline-tables-only -ffunction-sections
+    ${arg_OPTIONS})
+  # Functions that a fuzzer never calls are dropped, so what they call need not be built. A library below may hold the same
+  # functions as the instrumented sources: the linker takes the first.
+  target_link_options(${target} PRIVATE ${fuzz_sanitizers} LINKER:--gc-sections,--allow-multiple-definition)
+  target_link_libraries(${target} PRIVATE ${arg_BELOW} core_base fmt::fmt)
+endfunction()
+
+# What comes into gossip. Four fuzzers share the instrumented sources.
+if(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND NOT NOMAD_SANITIZE)
   file(GLOB fuzzed ${PROJECT_SOURCE_DIR}/core/base/*.cpp ${PROJECT_SOURCE_DIR}/core/wire/serf/*.cpp
     ${PROJECT_SOURCE_DIR}/core/gossip/*.cpp)
   add_library(fuzzed_gossip STATIC EXCLUDE_FROM_ALL ${fuzzed})
   target_include_directories(fuzzed_gossip PUBLIC ${PROJECT_SOURCE_DIR})
-  target_compile_options(fuzzed_gossip PUBLIC -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -gline-tables-only)
+  target_compile_options(fuzzed_gossip PRIVATE -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -gline-tables-only)
   target_link_libraries(fuzzed_gossip PUBLIC Boost::headers OpenSSL::Crypto ZLIB::ZLIB PkgConfig::re2 PkgConfig::xxhash)
-  foreach(what packet stream tags snapshot)
-    add_executable(fuzz_gossip_${what} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/gossip/${what}_fuzz.cpp)
-    target_link_libraries(fuzz_gossip_${what} PRIVATE fuzzed_gossip)
-    target_link_options(fuzz_gossip_${what} PRIVATE -fsanitize=fuzzer,address,undefined)
-  endforeach()
 endif()
+foreach(what packet stream tags snapshot)
+  nomad_fuzzer(${what} gossip/${what}_fuzz.cpp LIBRARIES core_gossip core_wire_serf BELOW fuzzed_gossip)
+endforeach()
 
-# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, TLS. The parser
-# itself is instrumented; what it stands on comes from the usual libraries.
-if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  set(parser_http io-real/net/http/request_reader.cpp io-real/net/http/response_reader.cpp)
-  set(parser_token core/crypto/rsa_key.cpp core/crypto/seal.cpp core/crypto/signature.cpp core/crypto/token.cpp)
-  set(parser_policy core/acl/policy.cpp core/acl/rights.cpp core/acl/shorthand.cpp)
-  set(parser_frame core/wire/rpc/framing.cpp core/wire/rpc/tables.cpp)
-  set(parser_tls io-real/net/tls_channel.cpp)
-  set(below_http Boost::headers)
-  set(below_token core_base Boost::json fmt::fmt OpenSSL::Crypto)
-  set(below_policy core_hcl core_describe fmt::fmt)
-  set(below_frame core_wire_protobuf core_model core_raft fmt::fmt)
-  set(below_tls core_base Boost::headers OpenSSL::SSL)
-  foreach(what http token policy frame tls)
-    add_executable(fuzz_${what} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/network/${what}_fuzz.cpp)
-    foreach(source IN LISTS parser_${what})
-      target_sources(fuzz_${what} PRIVATE ${PROJECT_SOURCE_DIR}/${source})
-    endforeach()
-    target_include_directories(fuzz_${what} PRIVATE ${PROJECT_SOURCE_DIR})
-    target_compile_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -gline-tables-only)
-    target_link_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined)
-    target_link_libraries(fuzz_${what} PRIVATE ${below_${what}})
-  endforeach()
-  target_compile_definitions(fuzz_http PRIVATE $<TARGET_PROPERTY:io_real_http,COMPILE_DEFINITIONS>)
-endif()
+# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, TLS.
+nomad_fuzzer(http network/http_fuzz.cpp LIBRARIES io_real_http
+  INSTRUMENT io-real/net/http/request_reader.cpp io-real/net/http/response_reader.cpp
+  OPTIONS -DBOOST_DISABLE_ASSERTS)  # as io_real_http is compiled
+nomad_fuzzer(token network/token_fuzz.cpp LIBRARIES core_crypto Boost::json
+  INSTRUMENT core/crypto/rsa_key.cpp core/crypto/seal.cpp core/crypto/signature.cpp core/crypto/token.cpp
+  BELOW Boost::json OpenSSL::Crypto)
+nomad_fuzzer(policy network/policy_fuzz.cpp LIBRARIES core_acl
+  INSTRUMENT core/acl/policy.cpp core/acl/rights.cpp core/acl/shorthand.cpp
+  BELOW core_hcl core_describe)
+nomad_fuzzer(frame network/frame_fuzz.cpp LIBRARIES core_wire_rpc
+  INSTRUMENT core/wire/rpc/framing.cpp core/wire/rpc/tables.cpp
+  BELOW core_wire_protobuf core_model core_raft)
+nomad_fuzzer(tls network/tls_fuzz.cpp LIBRARIES io_real_net OpenSSL::SSL
+  INSTRUMENT io-real/net/tls_channel.cpp
+  BELOW OpenSSL::SSL)
 
-# What users write or upload: filters, cron specs, task records, saved states, templates. The listed sources are
-# instrumented. A usual library below them may hold the same functions: the linker takes the first, instrumented ones.
-if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  set(parser_filter core/api/search/filter.cpp core/api/search/filter_parse.cpp core/api/search/filter_value.cpp
-    core/api/costs.cpp core/api/query.cpp core/base/utf8.cpp)
-  set(parser_cron core/cron/cron.cpp core/cron/zone.cpp core/cron/zones.cpp)
-  set(parser_secret core/client/task/secret_program.cpp)
-  set(below_secret Boost::json)
-  set(parser_connect core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp)
-  set(below_connect core_consul core_crypto core_jobspec)
-  set(parser_record io-real/host/task_record.cpp)
-  set(parser_archive core/server/archive.cpp core/server/archive_files.cpp core/server/entries.cpp core/server/snapshots.cpp core/server/tar.cpp
-    core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp)
-  file(GLOB_RECURSE parser_template RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/core/template/*.cpp)
-  list(APPEND parser_template core/base/base64.cpp core/base/utf8.cpp)
-  file(GLOB parser_migration RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/core/migration/*.cpp)
-  list(APPEND parser_migration core/jobspec/nomad_form.cpp core/wire/serf/msgpack.cpp)
-  set(below_migration core_acl core_jobspec core_server core_wire_serf)
-  set(below_filter core_describe Boost::json PkgConfig::re2)
-  set(below_archive core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB)
-  set(below_template core_crypto core_describe Boost::json crypt OpenSSL::Crypto PkgConfig::fyaml PkgConfig::re2)
-  foreach(what filter cron secret connect record archive migration template)
-    set(entry input/${what}_fuzz.cpp)
-    if(what STREQUAL "template")
-      set(entry template/render_fuzz.cpp)
-    endif()
-    list(TRANSFORM parser_${what} PREPEND ${PROJECT_SOURCE_DIR}/)
-    add_executable(fuzz_${what} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/${entry} ${parser_${what}})
-    target_include_directories(fuzz_${what} PRIVATE ${PROJECT_SOURCE_DIR})
-    target_compile_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -gline-tables-only
-      -ffunction-sections)
-    # Functions that a fuzzer never calls are dropped, so what they call need not be built.
-    target_link_options(fuzz_${what} PRIVATE -fsanitize=fuzzer,address,undefined LINKER:--gc-sections,--allow-multiple-definition)
-    target_link_libraries(fuzz_${what} PRIVATE ${below_${what}} core_base fmt::fmt)
-  endforeach()
-  # Optimising these would take longer than CI runs them.
-  target_compile_options(fuzz_archive PRIVATE -O0)
-  target_compile_options(fuzz_connect PRIVATE -O0)
-  target_compile_options(fuzz_migration PRIVATE -O0)
-  target_compile_options(fuzz_template PRIVATE -O0)
-endif()
+# What users write or upload. The largest parsers are not optimised, because that takes longer than a usual run.
+nomad_fuzzer(filter input/filter_fuzz.cpp LIBRARIES core_api
+  INSTRUMENT core/api/search/filter.cpp core/api/search/filter_parse.cpp core/api/search/filter_value.cpp core/api/costs.cpp
+    core/api/query.cpp core/base/utf8.cpp
+  BELOW core_describe Boost::json PkgConfig::re2)
+nomad_fuzzer(cron input/cron_fuzz.cpp LIBRARIES core_cron
+  INSTRUMENT core/cron/cron.cpp core/cron/zone.cpp core/cron/zones.cpp)
+nomad_fuzzer(secret input/secret_fuzz.cpp LIBRARIES core_client
+  INSTRUMENT core/client/task/secret_program.cpp
+  BELOW Boost::json)
+nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
+  INSTRUMENT core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp
+  BELOW core_consul core_crypto core_jobspec OPTIONS -O0)
+nomad_fuzzer(record input/record_fuzz.cpp LIBRARIES io_real_host
+  INSTRUMENT io-real/host/task_record.cpp)
+nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB
+  INSTRUMENT core/server/archive.cpp core/server/archive_files.cpp core/server/entries.cpp core/server/snapshots.cpp
+    core/server/tar.cpp core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp
+  BELOW core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB OPTIONS -O0)
+nomad_fuzzer(migration input/migration_fuzz.cpp LIBRARIES core_jobspec core_migration
+  INSTRUMENT core/migration/*.cpp core/jobspec/nomad_form.cpp core/wire/serf/msgpack.cpp
+  BELOW core_acl core_jobspec core_server core_wire_serf OPTIONS -O0)
+nomad_fuzzer(hcl input/hcl_fuzz.cpp LIBRARIES core_hcl
+  INSTRUMENT core/hcl/lex*.cpp core/hcl/parse*.cpp core/hcl/json*.cpp core/hcl/eval*.cpp core/hcl/diagnostic*.cpp
+  BELOW core_hcl Boost::json OPTIONS -O0)
+nomad_fuzzer(template input/template_fuzz.cpp LIBRARIES core_template
+  INSTRUMENT core/template/*.cpp core/template/*/*.cpp core/base/base64.cpp core/base/utf8.cpp
+  BELOW core_crypto core_describe Boost::json crypt OpenSSL::Crypto PkgConfig::fyaml PkgConfig::re2 OPTIONS -O0)

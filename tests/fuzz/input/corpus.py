@@ -1,4 +1,4 @@
-"""Writes the first inputs of the fuzzers of filters, cron specs, task records, archives and templates.
+"""Writes the first inputs of the fuzzers of filters, cron specs, task records, archives, HCL and templates.
 
 Usage: corpus.py FOLDER
 """
@@ -111,9 +111,15 @@ def connect_inputs() -> list[bytes]:
             *(json.dumps({"ID": "a", "TaskGroups": [group]}).encode() for group in groups)]
 
 
+def hcl_files() -> list[bytes]:
+    """The first byte chooses the dialect (1) and the JSON form (2)."""
+    files = [path.read_bytes() for path in sorted((TESTS / "core/hcl/jobs").iterdir())]
+    return [b'\2{"job": {"a": {"count": "${1 + 2}"}}}', *(dialect + text for text in files for dialect in (b"\0", b"\1"))]
+
+
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
-              "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(),
+              "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(), "hcl": hcl_files(),
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind
