@@ -17,7 +17,7 @@ MUTANTS = os.environ.get("NOMAD_SIM_MUTANTS", "")
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
 
-class PageTest(unittest.TestCase):
+class InBrowser(unittest.TestCase):
     def setUp(self):
         self.assertTrue(chromium.program(), f"wanted one of {chromium.PROGRAMS}: scripts/setup installs it")
         self.folder = tempfile.TemporaryDirectory(prefix="nomad-sim-page-")
@@ -52,6 +52,8 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.browser.said(), [], "nothing in the console")
         self.assertEqual([url for url in self.browser.asked_for() if not url.endswith("/page.html")], [], "no requests")
 
+
+class PageTest(InBrowser):
     def test_run_that_held(self):
         page, printed, report = self.page_of(SIMULATOR, "partition", "--seed", "2")
         took = self.browser.open(page)
@@ -153,6 +155,8 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.browser.run("document.documentElement.dataset.theme"), "dark")
         self.is_quiet()
 
+
+class PageOfAFailureTest(InBrowser):
     def test_run_that_fell(self):
         self.assertTrue(os.access(MUTANTS, os.X_OK), "wanted a build with the known bugs: cmake --preset clang && ninja -C "
                         f"build/clang nomad-sim; found none at {MUTANTS!r}")
