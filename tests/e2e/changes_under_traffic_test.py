@@ -20,15 +20,17 @@ BLOCKS = """
     canary            = 1
     auto_revert       = true
     min_healthy_time  = "200ms"
-    healthy_deadline  = "10s"
-    progress_deadline = "20s"
+    healthy_deadline  = "2h"
+    progress_deadline = "3h"
   }
   migrate {
     min_healthy_time = "200ms"
   }
 """
 # A task that fails must not become healthy first, however long a busy machine takes to report its exit.
-SLOW_TO_TRUST = BLOCKS.replace('"200ms"', '"1h"', 1).replace('"10s"', '"2h"').replace('"20s"', '"3h"')
+SLOW_TO_TRUST = BLOCKS.replace('"200ms"', '"1h"', 1)
+# An instance is listed before it listens. Without the check it would also be healthy before it listens, and several
+# could refuse connections at the same time. With the check there is at most one, so a visitor's second try succeeds.
 GROUP = """
 shutdown_delay = "1s"
 network {
@@ -38,13 +40,20 @@ service {
   name     = "web"
   provider = "nomad"
   port     = "http"
+  check {
+    type     = "http"
+    path     = "/"
+    interval = "1s"
+    timeout  = "1s"
+  }
 }
 reschedule {
   attempts  = 0
   unlimited = false
 }
 """
-SERVE = "exec python3 -m http.server $NOMAD_PORT_http"
+# It takes longer than min_healthy_time to listen on every machine, not only on a slow one.
+SERVE = "sleep 0.5; exec python3 -m http.server $NOMAD_PORT_http"
 
 
 class Visitors(threading.Thread):
@@ -53,20 +62,29 @@ class Visitors(threading.Thread):
     def __init__(self, servers: list[Any]) -> None:
         super().__init__(daemon=True)
         self.servers = servers
+        self.index = 0  # of the newest list that a server has given
+        self.listed: list[tuple[str, int]] = []
         self.served = 0
         self.failed: list[str] = []
         self.over = threading.Event()
 
     def instances(self) -> list[tuple[str, int]]:
+        """The newest list, or none if no server answers."""
+        found: list[tuple[str, int]] = []
         for server in random.sample(self.servers, len(self.servers)):
             try:
                 answer = server.request("GET", "/v1/service/web?stale", timeout=2)
-            except OSError:
+            except (OSError, http.client.HTTPException):
                 continue
-            # One that has just started knows nothing yet, and says so to those who ask it for what it has.
-            if answer.status == 200 and answer.json():
-                return [(one["Address"], one["Port"]) for one in answer.json()]
-        return []
+            if answer.status != 200:
+                continue
+            # A server that has just started replays its log, and meanwhile lists instances that ended long ago.
+            index = int(answer.headers["X-Nomad-Index"])
+            if index >= self.index:
+                self.index, self.listed = index, [(one["Address"], one["Port"]) for one in answer.json()]
+                return self.listed
+            found = self.listed
+        return found
 
     @staticmethod
     def visit(host: str, port: int) -> str:
@@ -122,6 +140,8 @@ class ChangesUnderTrafficTest(support.TestCase):
         self.run_by_cli("job", "run", "-detach", self.change(1, SERVE))
         # There is no deployment until the job has been evaluated.
         wait_until(lambda: (self.ask("/v1/job/web/deployment") or {}).get("Status") == "successful", "the first version runs")
+        for server in self.cluster.servers:
+            self.cluster.caught_up(server)
         visitors = Visitors(self.cluster.servers)
         visitors.start()
 
