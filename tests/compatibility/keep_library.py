@@ -1,0 +1,35 @@
+"""Records what a release installs for other projects, for later releases to install too.
+
+    python3 tests/compatibility/keep_library.py RELEASE BUILD
+
+writes RELEASE-library.txt and RELEASE-examples.tar.xz beside this file (README.md). BUILD is a build folder of a checkout of
+that release. It must be configured; nothing needs to be compiled.
+"""
+
+from __future__ import annotations
+
+import pathlib
+import re
+import subprocess
+import sys
+
+HERE = pathlib.Path(__file__).resolve().parent
+
+
+def main(release: str, build: pathlib.Path) -> None:
+    source, = re.findall(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", (build / "CMakeCache.txt").read_text(encoding="utf-8"), re.M)
+    exported = (build / "package/nomad-targets.cmake").read_text(encoding="utf-8")
+    targets = re.findall(r"^add_library\((\S+)", exported, re.M)
+    headers = {str(pathlib.Path(path).relative_to(source))
+               for line in re.findall(r"^ +FILES (.*)", exported, re.M) for path in re.findall(r'"([^"]+)"', line)}
+    if not targets or not headers:
+        sys.exit(f"{build} exports no targets or no headers")
+    (HERE / f"{release}-library.txt").write_text("\n".join([*sorted(targets), *sorted(headers), ""]), encoding="utf-8")
+    subprocess.run(["tar", "-cJf", HERE / f"{release}-examples.tar.xz", "-C", f"{source}/simulator/property/examples", "."],
+                   check=True)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(sys.argv[1], pathlib.Path(sys.argv[2]))
