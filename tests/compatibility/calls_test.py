@@ -13,10 +13,9 @@ import features
 import keep
 import kept
 import namespaces
+import releases
 import support
 from kept import CLIENT, HERE, SERVER
-
-RELEASES = ("291b285", "520e35f")
 
 
 def lacking(wanted: Any, found: Any, place: str) -> list[str]:
@@ -35,9 +34,9 @@ class CallsTest(kept.TestCase):
     def setUp(self) -> None:
         super().setUp()
         self.calls = {}
-        for release in RELEASES:
-            with open(os.path.join(HERE, f"{release}-calls.json"), encoding="utf-8") as file:
-                self.calls[release] = json.load(file)
+        for release in releases.ALL:
+            with open(os.path.join(HERE, f"{release.commit}-calls.json"), encoding="utf-8") as file:
+                self.calls[release.commit] = json.load(file)
 
     def test_commands_and_flags(self) -> None:
         now = keep.commands()
@@ -52,17 +51,20 @@ class CallsTest(kept.TestCase):
             self.assertEqual(set(calls["scenarios"]) - now, set(), release)
 
     def test_every_route_is_still_there(self) -> None:
-        self.assertEqual(set(self.calls["520e35f"]["all_routes"]) - set(keep.all_routes()), set())
+        now = set(keep.all_routes())
+        for release in releases.AFTER_FIRST:
+            self.assertEqual(set(self.calls[release.commit]["all_routes"]) - now, set(), release.commit)
 
     def test_fields_and_outputs_of_later_features(self) -> None:
-        calls = self.calls["520e35f"]
         agent, ids = features.start_agent(self)
         answers, outputs = features.answers(agent, ids), features.outputs(self, agent, ids)
-        self.assertEqual([one for path, fields in calls["feature_routes"].items()
-                          for one in lacking(fields, keep.skeleton(answers[path]), path)], [])
-        # A table may get more columns at its end.
-        self.assertEqual([f"{command}: {label}" for command, labels in calls["outputs"].items() for label in labels
-                          if not any(f"{now} | ".startswith(f"{label} | ") for now in outputs[command])], [])
+        for release in releases.AFTER_FIRST:
+            calls = self.calls[release.commit]
+            self.assertEqual([one for path, fields in calls["feature_routes"].items()
+                              for one in lacking(fields, keep.skeleton(answers[path]), path)], [], release.commit)
+            # A table may get more columns at its end.
+            self.assertEqual([f"{command}: {label}" for command, labels in calls["outputs"].items() for label in labels
+                              if not any(f"{now} | ".startswith(f"{label} | ") for now in outputs[command])], [], release.commit)
 
     def test_routes_fields_and_exit_codes(self) -> None:
         agent = self.agent("one", SERVER + CLIENT).start().answers()

@@ -1,16 +1,20 @@
-"""Jobs with `connect` and `consul` blocks that release 520e35f runs go on under this agent (README.md)."""
+"""Jobs with `connect` and `consul` blocks that an earlier release runs go on under this agent (README.md)."""
 
 from __future__ import annotations
 
 import os
 from typing import Any
 
+import releases
 import skips
 import support
 from consul_double import ConsulDouble
+from host_network import own_host
 from support import wait_until
 
-RELEASE = os.environ.get("RELEASE_NOMAD_BIN", "")
+RELEASE = releases.PROGRAM
+# Release 0.2.0 stored `connect` blocks and started no proxies.
+HAS_PROXIES = bool(RELEASE) and not releases.of_program(RELEASE).before(releases.V0_3)
 SETTINGS = """
 server {
   enabled          = true
@@ -19,6 +23,7 @@ server {
 client {
   enabled           = true
   network_interface = "lo"
+  cni_path          = "/opt/cni/bin:/usr/lib/cni"
 }
 consul {
   address        = "%s"
@@ -27,29 +32,80 @@ consul {
 """
 AT_ONCE = "update { max_parallel = 0 }"  # no deployment stands in the way of scaling
 SERVICE = 'network {\nport "http" {}\n}\nservice {\nname = "%s"\nport = "http"\n%s\n}'
-GROUPS = {"sidecar": SERVICE % ("sidecar", 'identity { aud = ["consul.io"] }\nconnect {\nsidecar_service {}\n}'),
+WITHOUT_PROXY = SERVICE % ("sidecar", 'identity { aud = ["consul.io"] }\nconnect {\nsidecar_service {}\n}')
+# A shell stands in for Envoy: only the life of its process matters here.
+WITH_PROXY = """
+network {
+  mode = "bridge"
+}
+service {
+  name = "sidecar"
+  port = "8080"
+  connect {
+    sidecar_service {}
+    sidecar_task {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "echo pid $$; exec sleep 3600"]
+      }
+      logs {
+        max_files     = 2
+        max_file_size = 1
+      }
+    }
+  }
+}
+"""
+SIDECAR_TASKS = ["connect-proxy-sidecar", "main"] if HAS_PROXIES else ["main"]
+PROXY_SERVICES = ["sidecar-sidecar-proxy"] if HAS_PROXIES else []
+GROUPS = {"sidecar": WITH_PROXY if HAS_PROXIES else WITHOUT_PROXY,
           "native": SERVICE % ("native", 'task = "main"\nconnect { native = true }'),
           "block": "consul {}\n" + SERVICE % ("block", "")}
 
 
+class RecentConsul(ConsulDouble):
+    """What a proxy needs before it starts: Consul 1.8 or later, which lists the sidecar of a service as a service."""
+
+    def _register(self, asked: dict[str, Any]) -> None:
+        super()._register(asked)
+        if sidecar := (asked.get("Connect") or {}).get("SidecarService"):
+            super()._register(sidecar | {key: f"{asked[key]}-sidecar-proxy" for key in ("ID", "Name")} | {"Checks": []})
+
+    def _get(self, path: str, query: dict[str, str]) -> tuple[int, Any, int]:
+        if service := self.listed.get(path.removeprefix("/v1/agent/service/")):
+            return 200, service, 0
+        status, value, index = super()._get(path, query)
+        if path == "/v1/agent/self":
+            value["Config"]["Version"] = "1.21.0"
+        return status, value, index
+
+
 class ConnectTest(support.TestCase):
+    def task_process(self, agent: Any, alloc: Any, task: str) -> support.Process:
+        return wait_until(lambda: support.Process(agent.logs(alloc, "-task", task).split()[1]), f"{task} prints its PID")
+
     def test_jobs_are_not_replaced_by_the_upgrade(self) -> None:
-        consul = ConsulDouble().start()
+        consul = (RecentConsul() if HAS_PROXIES else ConsulDouble()).start()
         self.addCleanup(consul.stop)
         agent = self.agent("box", SETTINGS % consul.address)
-        agent.start(program=RELEASE).answers().node_is("box", "ready")
+        # The agent runs `consul connect envoy -bootstrap` before it starts a proxy.
+        os.chmod(self.write("consul", "#!/bin/sh\necho '{}'\n"), 0o755)
+        with_consul = ["env", f"PATH={self.folder}:{os.environ['PATH']}"]
+        agent.start(program=RELEASE, through=with_consul).answers().node_is("box", "ready")
         for name, group in GROUPS.items():
             self.run_job(agent, name, group=group, more=AT_ONCE)
 
-        def processes() -> dict[str, Any]:
-            return {alloc["ID"]: agent.task_process(alloc) for name in GROUPS for alloc in agent.running(name)}
+        def processes() -> dict[tuple[str, str], support.Process]:
+            return {(alloc["ID"], task): self.task_process(agent, alloc, task) for name in GROUPS
+                    for alloc in agent.running(name) for task in (SIDECAR_TASKS if name == "sidecar" else ["main"])}
 
         def listed() -> list[str]:
             return sorted(one["Service"] for one in consul.read("/v1/agent/services").values())
         before = processes()
-        wait_until(lambda: listed() == sorted(GROUPS), "the release has registered the services")
+        wait_until(lambda: listed() == sorted(GROUPS) + PROXY_SERVICES, "the release has registered the services")
         agent.crash()
-        agent.start().answers().node_is("box", "ready")
+        agent.start(through=with_consul).answers().node_is("box", "ready")
         for name in GROUPS:
             self.assertEqual(agent.nomad("job", "eval", "-detach", name)[0], 0)
         self.run_job(agent, "block", group=GROUPS["block"], more=AT_ONCE)
@@ -60,12 +116,15 @@ class ConnectTest(support.TestCase):
 
         # New allocations of the stored version run as the old ones do.
         self.assertEqual(agent.nomad("job", "scale", "-detach", "sidecar", "2")[0], 0)
-        self.assertEqual([list(alloc["TaskStates"]) for alloc in agent.running("sidecar", 2)], [["main"]] * 2)
-        wait_until(lambda: listed() == ["block", "native", "sidecar", "sidecar"], "the new one is registered")
+        self.assertEqual([sorted(alloc["TaskStates"]) for alloc in agent.running("sidecar", 2)], [SIDECAR_TASKS] * 2)
+        wait_until(lambda: listed() == ["block", "native", "sidecar", "sidecar"] + PROXY_SERVICES * 2,
+                   "the new one is registered")
         self.assertTrue(all(process.lives() for process in before.values()))
 
 
 if __name__ == "__main__":
     if not RELEASE:
         skips.skip_all("RELEASE_NOMAD_BIN is not set")
+    if HAS_PROXIES:
+        own_host()
     skips.main()

@@ -47,6 +47,7 @@ agent/schedulers/config metrics operator/scheduler/configuration operator/keyrin
 namespaces namespace/shop vars var/word acl/policies acl/policy/reader acl/tokens acl/token/self acl/roles
 acl/role/{role} acl/role/name/readers acl/auth-methods acl/auth-method/people acl/binding-rules acl/binding-rule/{rule}
 volumes?type=host volume/host/{volume}
+acl/capabilities agent/ui agent/waits jobs/health nodes/topology overview status/index
 """.split()
 COMMANDS = """
 job status, job status web, job history web, job deployments web, job allocs web, node status, node status {node},

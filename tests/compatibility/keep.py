@@ -20,6 +20,7 @@ import features
 import kept
 import kept_tasks
 import namespaces
+import releases
 import support
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -103,7 +104,7 @@ def scenario_keys() -> list[str]:
 
 class KeepTasks(kept_tasks.TestCase):
     def runTest(self) -> None:
-        self.leave_tasks(self.client())
+        self.leave_tasks(self.client(), support.NOMAD)
         with open(os.path.join(self.kept, "container.json"), "w", encoding="utf-8") as file:
             container = self.only_container()
             json.dump({key: container[key] for key in ("Id", "Name", "Config", "HostConfig")}, file, indent=1)
@@ -148,6 +149,8 @@ class Keep(kept.TestCase):
 
 
 if __name__ == "__main__":
+    if sys.argv[1:] != [commit := releases.of_program(support.NOMAD).commit]:
+        sys.exit(f"NOMAD_BIN is the program of release {commit}, so the argument must be {commit}")
     if not namespaces.isolate():
         sys.exit("needs root")
     tempfile.tempdir = "/tmp"

@@ -50,7 +50,7 @@ job "{JOB}" {{
   }}
 }}
 """
-# Field numbers in a client's file `tasks-ALLOC`, as release 520e35f has them: from the file to a task's handle, and within it.
+# Field numbers in a client's file `tasks-ALLOC`, the same in all releases: from the file to a task's handle, and within it.
 PATH_TO_HANDLE = (2, 2, 3)
 PID, START_TICKS, BOOT_ID, CONTAINER = 1, 2, 3, 4
 
@@ -117,9 +117,10 @@ class TestCase(kept.TestCase):
         path, = pathlib.Path(self.kept).glob("data/client/tasks/*/process/record")
         return path
 
-    def leave_tasks(self, agent: Any) -> None:
-        """Starts `agent`, runs the job, and stops the agent as an upgrade does."""
-        agent.start().answers().node_is("one", "ready")
+    def leave_tasks(self, agent: Any, program: str) -> None:
+        """Starts `agent` with `program`, runs the job, and stops the agent as an upgrade does."""
+        agent.start(program=program).answers().node_is("one", "ready")
+        self.assertTrue(os.path.samefile(f"/proc/{agent.process.pid}/exe", program))
         self.run_job(agent, JOB, JOB_FILE)
         alloc, = agent.running(JOB)
         wait_until(lambda: all(agent.logs(alloc, "-task", task) == "ready\n" for task in TASKS), "both tasks are ready")

@@ -5,12 +5,14 @@ from __future__ import annotations
 import base64
 import json
 import os
+import re
 import subprocess
 import unittest
 from typing import Any
 
 import kept
 import namespaces
+import releases
 import support
 from kept import ACL, CLIENT, SERVER
 from support import wait_until
@@ -53,9 +55,13 @@ class KeptTest(kept.TestCase):
         return done.stdout
 
 
-class SecondReleaseTest(KeptTest):
+class LaterReleaseCases:
+    """Run for each release after the first. Their archives hold the same objects."""
+
+    release: releases.Release
+
     def opened(self) -> Any:
-        self.unpack("520e35f")
+        self.unpack(self.release.commit)
         agent = self.kept_agent("one", SERVER + CLIENT + ACL).start().answers()
         agent.token = self.read_kept("token.txt").strip()
         wait_until(agent.leader, "the server leads")
@@ -120,10 +126,10 @@ class SecondReleaseTest(KeptTest):
                    "only the canary's service is registered")
 
     def test_three_servers_with_sealed_gossip(self) -> None:
-        self.assert_three_servers("520e35f")
+        self.assert_three_servers(self.release.commit)
 
     def test_an_archive_is_restored(self) -> None:
-        self.unpack("520e35f")
+        self.unpack(self.release.commit)
         agent = self.agent("two", SERVER + ACL).start().answers()
         wait_until(agent.leader, "the server leads")
         agent.token = json.loads(self.command(agent, "acl", "bootstrap", "-json"))["SecretID"]
@@ -135,8 +141,12 @@ class SecondReleaseTest(KeptTest):
         self.assertFalse(agent.read("/v1/job/web/deployment")["TaskGroups"]["g"]["Promoted"])
 
     def test_a_recording_is_replayed_or_named_as_of_this_release(self) -> None:
-        # A program that decides differently must have another version than 0.2.0, or it reports a difference.
-        self.assertRegex(self.replay("520e35f"), r"SAME as recorded|release 0\.2\.0 recorded it")
+        # A program that decides differently must have another version than the release, or it reports a difference.
+        self.assertRegex(self.replay(self.release.commit),
+                         rf"SAME as recorded|release {re.escape(self.release.version)} recorded it")
+
+
+releases.add_cases(globals(), LaterReleaseCases, KeptTest)
 
 
 class FirstReleaseTest(KeptTest):

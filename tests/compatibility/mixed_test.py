@@ -1,4 +1,4 @@
-"""Servers and clients of release 520e35f and of this one in one cluster, with either release leading (README.md)."""
+"""Servers and clients of an earlier release and of this one in one cluster, with either release leading (README.md)."""
 
 from __future__ import annotations
 
@@ -6,16 +6,19 @@ import os
 import signal
 from typing import Any
 
+import releases
 import skips
 import support
 from cluster import SPREAD, Cluster
 from support import wait_until
 
-RELEASE = os.environ.get("RELEASE_NOMAD_BIN", "")
+RELEASE = releases.PROGRAM
+# Release 0.2.0 differs in three known ways. Later releases get no such allowance.
+BEFORE_0_3 = bool(RELEASE) and releases.of_program(RELEASE).before(releases.V0_3)
 OF_THE_RELEASE = {"server0", "server2", "client0"}
 UPDATE = 'update {\n max_parallel = 1\n min_healthy_time = "200ms"\n %s\n}'
 MIGRATE = 'migrate {\n min_healthy_time = "200ms"\n}'
-# Empty, these are `null` in the release's answers and `{}` in ours, as in Nomad's.
+# Empty, these are `null` in the answers of 0.2.0 and `{}` in ours, as in Nomad's.
 NODE_MAPS = (".CSIControllerPlugins", ".CSINodePlugins", ".HostVolumes", ".Links")
 
 
@@ -25,9 +28,9 @@ def program_of(name: str) -> str:
 
 def differences(old: Any, new: Any, path: str) -> list[str]:
     """Where two answers differ. Fields that only one release shows do not count."""
-    if old is None and new == {} and path.startswith(".nodes[") and path.endswith(NODE_MAPS):
+    if BEFORE_0_3 and old is None and new == {} and path.startswith(".nodes[") and path.endswith(NODE_MAPS):
         return []
-    if (old, new) == ("AA==", None) and path.endswith(".Payload"):  # the release shows an empty payload compressed
+    if BEFORE_0_3 and (old, new) == ("AA==", None) and path.endswith(".Payload"):  # 0.2.0 shows an empty payload compressed
         return []
     if isinstance(old, dict) and isinstance(new, dict) and any(key in old for key in ("ID", "CreateIndex", "Name")):
         return [one for key in old.keys() & new.keys() for one in differences(old[key], new[key], f"{path}.{key}")]
@@ -145,7 +148,7 @@ class MixedTest(support.TestCase):
             self.assertNotIn(client.name, [alloc["NodeName"] for alloc in self.runs_version("web", 1, 3)])
             client.start(program=program_of(client.name)).answers()
             node = self.server.node_is(client.name, "ready")
-            if self.server.name in OF_THE_RELEASE:  # it leaves the node ineligible
+            if BEFORE_0_3 and self.server.name in OF_THE_RELEASE:  # 0.2.0 leaves the node ineligible
                 self.command("node", "eligibility", "-enable", node["ID"])
             self.runs_version("logs", 1, 3)
 

@@ -1,4 +1,4 @@
-"""Stands in for a task supervisor of release 520e35f, which goes on running when the agent is upgraded.
+"""Stands in for a task supervisor of release 520e35f or 2255b62, which goes on running when the agent is upgraded.
 
 It is started with that supervisor's arguments, `__supervise ALLOC TASK RECORD`, and reads the task's command as JSON from
 its input. It behaves as that supervisor does towards an agent: a queued SIGRTMIN carries the signal for the task, other

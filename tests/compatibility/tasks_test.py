@@ -1,11 +1,11 @@
-"""Docker and `exec` tasks that release 520e35f started go on under this agent (README.md).
+"""Docker and `exec` tasks that an earlier release started go on under this agent (README.md).
 
-With RELEASE_NOMAD_BIN, that program starts the tasks, in place of the stored client and the stand-in for its supervisor.
+With RELEASE_NOMAD_BIN, that program starts the tasks of its release, in place of the stored client and the stand-in for its
+supervisor.
 """
 
 from __future__ import annotations
 
-import os
 import re
 import unittest
 import unittest.mock
@@ -13,12 +13,17 @@ from typing import Any
 
 import kept_tasks
 import namespaces
+import releases
 import support
 from kept_tasks import JOB, TASKS
 from support import wait_until
 
 
-class TasksTest(kept_tasks.TestCase):
+class TaskCases:
+    """Run for each release after the first."""
+
+    release: releases.Release
+
     def exec_process(self) -> support.Process:
         return support.Process(re.findall(r"^task (\d+)", self.record().read_text(encoding="utf-8"), re.MULTILINE)[0])
 
@@ -34,12 +39,12 @@ class TasksTest(kept_tasks.TestCase):
 
     def test_running_tasks_are_taken_over(self) -> None:
         agent = self.client()
-        if old := os.environ.get("RELEASE_NOMAD_BIN"):
-            with unittest.mock.patch.object(support, "NOMAD", old):
-                self.leave_tasks(agent)
+        if releases.PROGRAM and releases.of_program(releases.PROGRAM) == self.release:
+            with unittest.mock.patch.object(support, "NOMAD", releases.PROGRAM):  # for the commands, too
+                self.leave_tasks(agent, releases.PROGRAM)
             log = ["ready"]
         else:
-            self.unpack("520e35f-tasks")
+            self.unpack(f"{self.release.commit}-tasks")
             self.revive_tasks()
             log = ["ready", "ready"]  # one is stored, and one is from the revived task
         process, container = self.exec_process(), self.only_container()
@@ -66,7 +71,7 @@ class TasksTest(kept_tasks.TestCase):
         self.stop_job(agent)
 
     def test_tasks_are_started_again_after_a_reboot(self) -> None:
-        self.unpack("520e35f-tasks")
+        self.unpack(f"{self.release.commit}-tasks")
         record = self.record()
         record.write_text(re.sub(r"(?m)^boot .*", "boot earlier", record.read_text(encoding="utf-8")), encoding="utf-8")
         agent = self.client().start().answers()
@@ -76,6 +81,9 @@ class TasksTest(kept_tasks.TestCase):
         self.assertTrue(self.exec_process().lives())
         self.assertEqual(self.only_container()["State"]["Status"], "running")
         self.stop_job(agent)
+
+
+releases.add_cases(globals(), TaskCases, kept_tasks.TestCase)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,44 @@
+"""The releases that the tests hold, oldest first. A new release adds a row here and its files (README.md)."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from typing import NamedTuple
+
+
+class Release(NamedTuple):
+    commit: str  # the names of its files start with it
+    version: str
+
+    def before(self, other: Release) -> bool:
+        return ALL.index(self) < ALL.index(other)
+
+
+V0_1 = Release("291b285", "0.1.0")
+V0_2 = Release("520e35f", "0.2.0")
+V0_3 = Release("2255b62", "0.3.0")
+ALL = (V0_1, V0_2, V0_3)
+# The first release had no ACLs, variables, deployments or Docker tasks, so it has fewer files and tests of its own.
+AFTER_FIRST = ALL[1:]
+
+# The program of one of AFTER_FIRST, for the tests that run it. Empty if there is none.
+PROGRAM = os.environ.get("RELEASE_NOMAD_BIN", "")
+
+
+def of_program(program: str) -> Release:
+    """Asks `program` which release it is."""
+    output = subprocess.run([program, "version"], check=True, text=True, stdout=subprocess.PIPE).stdout
+    for release in AFTER_FIRST:
+        if re.search(rf"^Revision cpp-{re.escape(release.version)}$", output, re.MULTILINE):
+            return release
+    versions = " or ".join(release.version for release in AFTER_FIRST)
+    raise SystemExit(f"{program} is not the program of release {versions}. Its version is:\n{output}")
+
+
+def add_cases(module: dict[str, object], cases: type, base: type) -> None:
+    """Adds a test class with `cases` to `module` for each release after the first, such as `Release520e35fTest`."""
+    for release in AFTER_FIRST:
+        name = f"Release{release.commit}Test"
+        module[name] = type(name, (cases, base), {"release": release, "__module__": module["__name__"]})
