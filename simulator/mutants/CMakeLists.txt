@@ -1,8 +1,9 @@
-# The known bugs: their table in every build; with NOMAD_MUTANTS also copies of the sources that they change, which the
+# The known bugs: their tables in every build; with NOMAD_MUTANTS also copies of the sources that they change, which the
 # libraries are then made of.
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 file(GLOB patches CONFIGURE_DEPENDS *.patch)
 set(made ${CMAKE_CURRENT_BINARY_DIR})
+set(tables ${made}/table.inc ${made}/hunts.inc)
 set(copies "")
 set(originals "")
 set(sources_option "")
@@ -23,14 +24,14 @@ if(NOMAD_MUTANTS)
   endforeach()
 endif()
 
-add_custom_command(OUTPUT ${made}/table.inc ${copies}
+add_custom_command(OUTPUT ${tables} ${copies}
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/apply.py ${made} ${sources_option}
   DEPENDS apply.py ${patches} ${originals} VERBATIM)
-add_custom_target(simulator_mutants_sources DEPENDS ${made}/table.inc ${copies})
+add_custom_target(simulator_mutants_sources DEPENDS ${tables} ${copies})
 
 add_library(simulator_mutants STATIC)
-target_sources(simulator_mutants PRIVATE known_bugs.cpp ${made}/table.inc
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES known_bugs.hpp switch.hpp)
+target_sources(simulator_mutants PRIVATE hunts.cpp known_bugs.cpp ${tables}
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES hunts.hpp known_bugs.hpp switch.hpp)
 target_include_directories(simulator_mutants PRIVATE ${made})
 add_dependencies(simulator_mutants simulator_mutants_sources)
 

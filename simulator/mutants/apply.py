@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Reads the known bugs (*.patch here), and puts them into copies of the sources that they change.
 
-    apply.py OUT                      writes their table, OUT/table.inc
+    apply.py OUT                      writes their tables, OUT/table.inc and OUT/hunts.inc
     apply.py OUT --sources ROOT       and the copies, OUT/sources/...
 
 Each patch is made against the sources as they are; several may change one file, but not the same line. One that no
@@ -17,6 +17,11 @@ import sys
 FIELDS = {"Breaks": "breaks", "Seen in": "seen_in", "Found by": "found_by"}
 HUNK = re.compile(r"@@ -(\d+)(?:,\d+)? \+\d+(?:,\d+)? @@")
 SWITCH = re.compile(r'\bmutant\("(\w+)"\)')
+# What "Hunted in:" may name besides a scenario, and the enumerator of each in hunts.hpp.
+SUITES = {"gossip histories": "gossip_histories", "job histories": "job_histories", "short bench": "short_bench",
+          "RuleBench": "rule_bench", "ClusterBench": "cluster_bench", "ExploreBench": "explore_bench"}
+SCENARIO = re.compile(r"([a-z0-9-]+)(?: seeds (\d+)\.\.(\d+))?")
+DEFAULT_SEEDS = (1, 200)
 
 
 class Unfit(Exception):
@@ -30,6 +35,28 @@ class Edit:
     end: int
     bug: str
     lines: tuple[str, ...]
+
+
+@dataclasses.dataclass(frozen=True)
+class Hunt:
+    """One item of "Hunted in:": a test that must find the bug."""
+    suite: str
+    scenario: str = ""
+    first_seed: int = 0
+    seeds: int = 0
+
+
+def parse_hunt(file: str, text: str) -> Hunt:
+    if text in SUITES:
+        return Hunt(SUITES[text])
+    found = SCENARIO.fullmatch(text)
+    if not found:
+        raise Unfit(f"{file}: \"Hunted in:\" has \"{text}\"; expected SCENARIO, SCENARIO seeds FIRST..LAST, "
+                    f"or one of: {', '.join(SUITES)}")
+    first, last = (int(found[2]), int(found[3])) if found[2] else DEFAULT_SEEDS
+    if last < first:
+        raise Unfit(f"{file}: the seed range of \"{text}\" is empty")
+    return Hunt("scenario", found[1], first, last - first + 1)
 
 
 @dataclasses.dataclass
@@ -85,8 +112,9 @@ class Patch:
             elif into is None and ": " in line:
                 name, _, text = line.partition(": ")
                 self.fields[name] = text
-        if missing := [name for name in FIELDS if not self.fields.get(name)]:
+        if missing := [name for name in (*FIELDS, "Hunted in") if not self.fields.get(name)]:
             raise Unfit(f"{path.name} does not say \"{missing[0]}: ...\"")
+        self.hunts = [parse_hunt(path.name, one.strip()) for one in self.fields["Hunted in"].split(",")]
         if asked := set(SWITCH.findall(path.read_text(encoding="utf-8"))) ^ {self.id}:
             raise Unfit(f"{path.name}: its lines ask for mutant(\"{self.id}\") and no other, not for {min(asked)}")
 
@@ -133,6 +161,11 @@ def table(patches: list[Patch]) -> str:
     return "".join("{" + ", ".join(json.dumps(one, ensure_ascii=False) for one in row) + "},\n" for row in rows)
 
 
+def hunts_table(patches: list[Patch]) -> str:
+    return "".join(f'{{"{patch.id}", Suite::{hunt.suite}, "{hunt.scenario}", {hunt.first_seed}, {hunt.seeds}}},\n'
+                   for patch in patches for hunt in patch.hunts)
+
+
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     options.add_argument("out", type=pathlib.Path)
@@ -142,6 +175,7 @@ def main() -> None:
     try:
         patches = [Patch(path) for path in sorted(given.patches.glob("*.patch"))]
         write(given.out / "table.inc", table(patches))
+        write(given.out / "hunts.inc", hunts_table(patches))
         for file in sorted({file for patch in patches for file in patch.hunks}) if given.sources else []:
             source = given.sources / file
             if not source.exists():

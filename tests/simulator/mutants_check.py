@@ -1,16 +1,19 @@
-"""Known bugs as patches: several change one file, and one that no longer fits is named."""
+"""Known bugs as patches: several change one file, one that no longer fits is named, and a test hunts each."""
 import pathlib
+import re
+import runpy
 import subprocess
 import sys
 import tempfile
 import unittest
 
-APPLY = pathlib.Path(__file__).parents[2] / "simulator/mutants/apply.py"
+ROOT = pathlib.Path(__file__).parents[2]
+APPLY = ROOT / "simulator/mutants/apply.py"
 SOURCE = "one\ntwo\nthree\nfour\nfive\n"
 
 
-def patch(bug, body, file="core/some.cpp"):
-    return (f"Breaks: a rule\nSeen in: \"a\" book\nFound by: ELECT MONO\n\n"
+def patch(bug, body, file="core/some.cpp", hunted_in="ring"):
+    return (f"Breaks: a rule\nSeen in: \"a\" book\nFound by: ELECT MONO\nHunted in: {hunted_in}\n\n"
             f"--- a/{file}\n+++ b/{file}\n@@ -1,3 +1,4 @@\n{body}")
 
 
@@ -73,6 +76,42 @@ class Patches(unittest.TestCase):
         code, error = self.apply(K01=patch("K01", ' one\n+mutant("K01")\n').replace("Seen in", "Seen"))
         self.assertEqual(code, 1)
         self.assertIn('K01.patch does not say "Seen in: ..."', error)
+
+    def test_hunts_become_a_table(self):
+        text = patch("K01", ' one\n+mutant("K01")\n', hunted_in="ring, figure-8 seeds 301..350, gossip histories")
+        self.assertEqual(self.apply(K01=text), (0, ""))
+        self.assertEqual((self.root / "out/hunts.inc").read_text().splitlines(),
+                         ['{"K01", Suite::scenario, "ring", 1, 200},', '{"K01", Suite::scenario, "figure-8", 301, 50},',
+                          '{"K01", Suite::gossip_histories, "", 0, 0},'])
+
+    def test_one_that_no_test_would_hunt_is_refused(self):
+        for hunted_in, message in (("", 'K01.patch does not say "Hunted in: ..."'),
+                                   ("OtherBench", 'K01.patch: "Hunted in:" has "OtherBench"; expected SCENARIO'),
+                                   ("ring,", 'K01.patch: "Hunted in:" has ""'),
+                                   ("ring seeds 5..4", 'K01.patch: the seed range of "ring seeds 5..4" is empty')):
+            with self.subTest(hunted_in):
+                code, error = self.apply(K01=patch("K01", ' one\n+mutant("K01")\n', hunted_in=hunted_in))
+                self.assertEqual(code, 1)
+                self.assertIn(message, error)
+
+
+class Hunts(unittest.TestCase):
+    """The headers of the project's own patches. Reading a patch fails if it names no hunt."""
+
+    @classmethod
+    def setUpClass(cls):
+        read = runpy.run_path(str(APPLY))["Patch"]
+        cls.hunts = [(path.stem, hunt) for path in sorted(APPLY.parent.glob("*.patch")) for hunt in read(path).hunts]
+
+    def test_each_scenario_exists(self):
+        self.assertEqual([(bug, hunt.scenario) for bug, hunt in self.hunts
+                          if hunt.scenario and not (ROOT / f"scenarios/{hunt.scenario}.yaml").exists()], [])
+
+    def test_explore_bench_has_the_bugs_that_name_it(self):
+        # It keeps a list of its own, because each of its bugs needs a depth and a budget of faults.
+        source = (ROOT / "tests/simulator/explore/explore_test.cpp").read_text(encoding="utf-8")
+        self.assertEqual(set(re.findall(r'Known\{"(\w+)"', source)),
+                         {bug for bug, hunt in self.hunts if hunt.suite == "explore_bench"})
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
+#include "simulator/mutants/hunts.hpp"
 #include "simulator/mutants/known_bugs.hpp"
 #include "simulator/property/generators.hpp"
 #include "simulator/property/raft_cluster.hpp"
@@ -214,7 +215,7 @@ RC_GTEST_PROP(ClusterProperty, KeepsItsInvariantsWhateverIsDoneToIt, ()) {
 
 #ifdef NOMAD_MUTANTS
 // The bench: each known bug is found by the same runs that hold without it.
-class ClusterBench : public testing::TestWithParam<const char*> {};
+class ClusterBench : public testing::TestWithParam<std::string> {};
 
 TEST_P(ClusterBench, IsFoundWithin200Seeds) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
@@ -231,7 +232,9 @@ TEST_P(ClusterBench, IsFoundWithin200Seeds) {
   FAIL() << "not found";
 }
 
-INSTANTIATE_TEST_SUITE_P(Raft, ClusterBench, testing::Values("K03", "K04", "K06", "K16", "K22", "K23", "K30", "K31"));
+INSTANTIATE_TEST_SUITE_P(
+    Raft, ClusterBench, testing::ValuesIn(simulator::mutants::bugs_hunted_in(simulator::mutants::Suite::cluster_bench)),
+    [](const auto& param) { return param.param; });
 #endif
 
 }  // namespace

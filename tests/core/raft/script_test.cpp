@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/base/check.hpp"
+#include "simulator/mutants/hunts.hpp"
 #include "simulator/mutants/known_bugs.hpp"
 #include "tests/core/raft/one_server.hpp"
 
@@ -36,7 +37,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, Rule, testing::ValuesIn(rules()), [](const auto& 
 
 #ifdef NOMAD_MUTANTS
 // A rule that no bug breaks is no test: each known bug of the core makes at least one fall.
-class RuleBench : public testing::TestWithParam<const char*> {};
+class RuleBench : public testing::TestWithParam<std::string> {};
 
 bool falls(const tests::Section& rule) {
   tests::OneServer server;
@@ -58,11 +59,9 @@ TEST_P(RuleBench, IsForbiddenByARule) {
   EXPECT_FALSE(fallen.empty());
 }
 
-constexpr const char* of_raft[] = {"K01", "K03", "K04", "K05", "K06", "K07", "K09", "K10", "K11", "K12", "K13", "K14",
-                                   "K15", "K16", "K17", "K18", "K19", "K20", "K21", "K22", "K23", "K24", "K25", "K26",
-                                   "K29", "K30", "K31", "K34", "K35", "K36", "M01", "M02", "M03", "M14", "M15"};
-INSTANTIATE_TEST_SUITE_P(Raft, RuleBench, testing::ValuesIn(of_raft),
-                         [](const auto& param) { return std::string(param.param); });
+INSTANTIATE_TEST_SUITE_P(Raft, RuleBench,
+                         testing::ValuesIn(simulator::mutants::bugs_hunted_in(simulator::mutants::Suite::rule_bench)),
+                         [](const auto& param) { return param.param; });
 #endif
 
 }  // namespace
