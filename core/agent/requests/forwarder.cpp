@@ -44,10 +44,26 @@ Duration time_at_server(const ApiRequest& request, api::Waits waits) {
   return request.region.empty() ? time : time + region_patience;
 }
 
+// The head of a large request is only checked. Volume calls are idempotent.
+bool is_repeatable(const ApiRequest& request) {
+  return request.request.method == "GET" || request.request.body_follows || is_volume_call(request);
+}
+
+// Any other failure is the server's own reply, so the server is alive.
+bool is_unanswered(const wire::rpc::Failure& failure) {
+  using enum wire::rpc::FailureCode;
+  return failure.code == not_sent || failure.code == timed_out || failure.code == unavailable;
+}
+
 }  // namespace
 
 bool is_volume_call(const ApiRequest& request) {
   return !request.node_id.empty() && request.request.target == wire::rpc::volume_call_target;
+}
+
+bool may_send_again(const ApiRequest& request, const wire::rpc::Failure& failure) {
+  using enum wire::rpc::FailureCode;
+  return is_repeatable(request) || failure.code == not_sent || failure.code == no_path_to_node;
 }
 
 bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Failed failed) {
@@ -55,6 +71,29 @@ bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Fa
     replies_.too_large(turn, request.caller, "a request", request.request.body.size(), wire::rpc::max_frame_bytes);
     return false;
   }
+  Forwarded forwarded{std::move(request), std::move(failed), target.is_leader ? target.server : std::nullopt};
+  if (target.server && !is_repeatable(forwarded.request))
+    ping(turn, std::move(forwarded), target);
+  else
+    send(turn, std::move(forwarded), target);
+  return true;
+}
+
+// Each write has a ping of its own: the reply to an earlier one may have left before the server died.
+void Forwarder::ping(Turn& turn, Forwarded forwarded, const Target& target) {
+  const auto then = [this, target](Turn& later, RpcAnswer& answer) {
+    Forwarded write = take_back(later, answer.call);
+    const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
+    if (failure == nullptr || !is_unanswered(*failure)) return send(later, std::move(write), target);
+    write.failed(later, write.request, wire::rpc::Failure{failure->message, wire::rpc::FailureCode::not_sent});
+  };
+  Rpc::Question question{"an answer to a ping from the server", wire::rpc::RaftPeersWanted{}};
+  const wire::rpc::CallId call = rpc_.call(turn, *target.server, std::move(question), then);
+  forwarded_.emplace(call, std::move(forwarded));
+}
+
+void Forwarder::send(Turn& turn, Forwarded forwarded, const Target& target) {
+  const ApiRequest& request = forwarded.request;
   const api::Waits waits = api::waits(request.request);
   const std::string what =
       "an answer to a forwarded request from " + (target.server ? "the server" : "node " + request.node_id);
@@ -63,9 +102,8 @@ bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Fa
   const auto then = [this](Turn& later, RpcAnswer& answer) { answered(later, answer); };
   const wire::rpc::CallId call = target.server ? rpc_.call(turn, *target.server, std::move(question), then)
                                                : rpc_.call_back(turn, target.node, std::move(question), then);
-  forwarded_.emplace(call,
-                     Forwarded{std::move(request), std::move(failed), target.is_leader ? target.server : std::nullopt});
-  return true;
+  forwarded.is_sent = true;
+  forwarded_.emplace(call, std::move(forwarded));
 }
 
 void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
@@ -81,8 +119,8 @@ void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   if (ended.has_begun && !ended.request.caller.is_local())
     return replies_.stream(turn, ended.request.caller, "", false);
   const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
-  ended.failed(turn, ended.request,
-               failure != nullptr ? *failure : wire::rpc::Failure{"rpc error", wire::rpc::FailureCode::unavailable});
+  const auto code = found_no_path ? wire::rpc::FailureCode::no_path_to_node : wire::rpc::FailureCode::unavailable;
+  ended.failed(turn, ended.request, failure != nullptr ? *failure : wire::rpc::Failure{"rpc error", code});
 }
 
 void Forwarder::relay(Turn& turn, Forwarded& forwarded, wire::rpc::ApiReply& part) {
@@ -123,22 +161,22 @@ void Forwarder::on(Turn& turn, const CallersLeft& left) {
   for (const wire::rpc::CallId call : unwanted) take_back(turn, call);
 }
 
-// A frozen leader closes no connection. Reads that it was asked for go to the new leader. Writes it may have carried
-// out: it gets a moment to say so, and they are not sent twice.
+// A frozen leader closes no connection. Reads, and writes that wait for its answer to the ping, go to the new leader.
+// Other writes it may have carried out: it gets a moment to say so, and they are not sent twice.
 void Forwarder::on(Turn& turn, const LeaderChanged&) {
   const auto leader = server_.leader_address();
-  std::vector<wire::rpc::CallId> reads;
+  std::vector<wire::rpc::CallId> again;
   for (auto& [call, one] : forwarded_) {
     if (!one.leader || one.leader == leader || one.has_begun) continue;
     // Saving and restoring take long, and Transport notices a server that has died meanwhile.
-    if (api::waits(one.request.request) == api::Waits::for_the_state) continue;
-    if (one.request.request.method == "GET")
-      reads.push_back(call);
+    if (one.is_sent && api::waits(one.request.request) == api::Waits::for_the_state) continue;
+    if (!one.is_sent || is_repeatable(one.request))
+      again.push_back(call);
     else
       one.give_up_at = std::min(one.give_up_at, turn.now.instant + answer_grace);
     give_up_at_ = std::min(give_up_at_, one.give_up_at);
   }
-  for (const wire::rpc::CallId call : reads) turn.route(take_back(turn, call).request);
+  for (const wire::rpc::CallId call : again) turn.route(take_back(turn, call).request);
 }
 
 void Forwarder::wake(Turn& turn) {

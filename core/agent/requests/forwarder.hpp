@@ -1,6 +1,9 @@
 // Requests that another agent answers. Each is sent whole, as ApiForward, and its answer is relayed to the caller part
 // by part. Whom to ask, and whom to ask next, is decided by NextHop and Regions.
 //
+// A write is sent to a server only after that server has answered a ping. A connection looks open for a while after its
+// other side has died, and a write that went into it could not be sent again: nobody can tell that it never arrived.
+//
 // A forwarded request ends in one of four ways: its answer is relayed; `failed` gets it back, if no part of an answer
 // has reached the caller; its caller leaves; or it went to a leader that was replaced (on(LeaderChanged)).
 #pragma once
@@ -19,6 +22,9 @@ inline constexpr Duration region_patience = 10s;
 
 /// Whether it is the leader's call to a node about a volume (core/wire/rpc/volume_call.hpp).
 bool is_volume_call(const ApiRequest& request);
+/// Whether the request may be sent again after this failure: it has not arrived, or it does no harm if it arrives
+/// twice.
+bool may_send_again(const ApiRequest& request, const wire::rpc::Failure& failure);
 
 class Forwarder {
  public:
@@ -47,11 +53,14 @@ class Forwarder {
     Failed failed;
     std::optional<Address> leader{};        // to whom it went as the leader
     Instant give_up_at = Instant::never();  // another leads, and the answer is not waited for any longer
+    bool is_sent = false;                   // otherwise its call is the ping
     bool has_begun = false;                 // a part of the answer has come
     bool is_paced = false;                  // the other side waits for the caller's messages
     api::Answer gathered{};                 // for a local caller
   };
 
+  void ping(Turn& turn, Forwarded forwarded, const Target& target);
+  void send(Turn& turn, Forwarded forwarded, const Target& target);
   void answered(Turn& turn, RpcAnswer& answer);
   void relay(Turn& turn, Forwarded& forwarded, wire::rpc::ApiReply& part);
   /// Cancels the call, unless it has ended.

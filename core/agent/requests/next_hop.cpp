@@ -64,13 +64,13 @@ void NextHop::on(Turn& turn, const Routed<api::ToServer>& routed) {
 }
 
 void NextHop::failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& failure, std::size_t next) {
+  // Not "No path to node" either: whoever hears that tries another server.
+  if (!may_send_again(request, failure)) return replies_.fail(turn, request.caller, 500, failure.message);
   const bool is_for_node = !request.node_id.empty();
-  const bool may_repeat = request.request.method == "GET" || is_for_node || request.request.body_follows ||
-                          failure.code == wire::rpc::FailureCode::not_sent;
   // A leader that cannot be reached is soon replaced.
-  if (may_repeat && !is_for_node && held_.can_hold(turn.now, request))
+  if (!is_for_node && held_.can_hold(turn.now, request))
     return held_.retry_after(turn.now, std::move(request), Held::retry_pause);
-  if (const auto to = may_repeat && next < max_servers_tried ? known_servers_.at(next) : std::nullopt)
+  if (const auto to = next < max_servers_tried ? known_servers_.at(next) : std::nullopt)
     return send(turn, std::move(request), {.server = to}, next + 1);
   if (is_for_node) return replies_.no_path_to_node(turn, request.caller);
   replies_.fail(turn, request.caller, 500, failure.message);

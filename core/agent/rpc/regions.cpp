@@ -99,8 +99,7 @@ void Regions::ask_next(Turn& turn, ApiRequest request, std::vector<Address> trie
   auto failed = [this, tried = std::move(tried)](Turn& later, ApiRequest& unanswered,
                                                  const wire::rpc::Failure& failure) {
     turns_.failed(tried.back(), later.now.instant);
-    if (unanswered.request.method != "GET" && failure.code != wire::rpc::FailureCode::not_sent)
-      return replies_.fail(later, unanswered.caller, 500, failure.message);
+    if (!may_send_again(unanswered, failure)) return replies_.fail(later, unanswered.caller, 500, failure.message);
     ask_next(later, std::move(unanswered), tried, failure.message);
   };
   if (forwarder_.forward(turn, std::move(request), {.server = to}, std::move(failed))) ++forwarded_[region];

@@ -79,18 +79,6 @@ TEST_F(Leadership, OfAFrozenServerKeepsNoReadWaiting) {
   EXPECT_EQ(read.status, 200) << read.body;
 }
 
-TEST_F(Leadership, OfAFrozenServerKeepsNoWriteWaitingAndNoWriteIsDoneTwice) {
-  start(3);
-  const NodeId asked = follower(), frozen = *leader();
-  world().pause(frozen);
-  const Reply write = answer(asked, "PUT", "/v1/jobs", job_of("j", 10), 4s);
-  EXPECT_EQ(write.status, 500);
-  EXPECT_EQ(write.body, "rpc error: 10.0.0." + std::to_string(frozen + 1) +
-                            ":4647 leads no more and does not answer: whether it carried the request out is not known");
-  run(5s);
-  EXPECT_EQ(answer(*leader(), "GET", "/v1/job/j").status, 404);
-}
-
 // One that only lost its office tells what became of what it was asked.
 TEST_F(Leadership, ThatIsHandedOverFailsNoWriteThatIsUnderWay) {
   io_sim::Timings timings = Servers::timings();
