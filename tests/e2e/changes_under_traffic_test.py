@@ -108,7 +108,7 @@ class Visitors(threading.Thread):
             if errors and not errors[-1]:
                 self.served += 1
             else:
-                self.failed.append(f"{time.strftime('%X')}: {errors or 'nobody is listed'}")
+                self.failed.append(f"{time.strftime('%X')}: {errors or 'nobody is listed'} of {found} at index {self.index}")
             time.sleep(0.01)
 
 
@@ -130,6 +130,9 @@ class ChangesUnderTrafficTest(support.TestCase):
     def versions(self) -> list[int]:
         return sorted(one["JobVersion"] for one in self.cluster.leader().allocs("web", "running")
                       if one["DesiredStatus"] == "run")
+
+    def all_are_healthy(self) -> bool:
+        return all((one["DeploymentStatus"] or {}).get("Healthy") for one in self.cluster.leader().allocs("web", "running"))
 
     def run_by_cli(self, *arguments: str) -> None:
         code, output, errors = self.cluster.leader().nomad(*arguments)
@@ -157,6 +160,8 @@ class ChangesUnderTrafficTest(support.TestCase):
         for node in drained:
             wait_until(lambda node=node: is_empty(node), "the drain is over", timeout=60)
         wait_until(lambda: self.versions() == [0] * 4, "all run elsewhere")
+        # A drain does not wait for its last replacement, which would otherwise start at the same time as the canary.
+        wait_until(self.all_are_healthy, "the last replacement listens")
         for node in drained:
             self.run_by_cli("node", "eligibility", "-enable", node)
         tell(f"a drain of two clients: {visitors.served} requests served, {len(visitors.failed)} failed")
