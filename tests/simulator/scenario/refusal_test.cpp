@@ -11,8 +11,8 @@ namespace {
 
 struct Wrong {
   const char* name;
-  const char* text;
-  const char* problem;
+  std::string text;
+  std::string problem;
 };
 
 class WrongScenario : public testing::TestWithParam<Wrong> {};
