@@ -51,7 +51,7 @@ install(TARGETS ${exported} EXPORT nomad-targets COMPONENT nomad-development
 install(EXPORT nomad-targets NAMESPACE nomad:: DESTINATION ${package_dir} COMPONENT nomad-development)
 configure_package_config_file(nomad-config.cmake.in ${PROJECT_BINARY_DIR}/package/nomad-config.cmake
   INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/nomad-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/nomad-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/package/nomad-config.cmake ${PROJECT_BINARY_DIR}/package/nomad-config-version.cmake
   DESTINATION ${package_dir} COMPONENT nomad-development)
 export(EXPORT nomad-targets NAMESPACE nomad:: FILE ${PROJECT_BINARY_DIR}/package/nomad-targets.cmake)
