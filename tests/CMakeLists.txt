@@ -36,7 +36,7 @@ function(nomad_test name folder)
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
 endfunction()
 
-# nomad_bench(NAME): the tests of program NAME in which known bugs are to fall, in the build that has them (scripts/test).
+# nomad_bench(NAME): the tests of program NAME that must find known bugs, in the build that has them.
 function(nomad_bench name)
   if(NOMAD_MUTANTS)
     return()  # they are among its other tests
