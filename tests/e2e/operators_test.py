@@ -95,7 +95,7 @@ server {{
                               f"-peer-id={self.ids(first)['second']}")
         self.assertIn("does not vote", errors)
         wait_until(lambda: voters()["second.global"], "it votes")
-        self.assertIn("nomad.autopilot: Promoting server", first.output())
+        wait_until(lambda: "nomad.autopilot: Promoting server" in first.output(), "the promotion is logged")
 
     def test_a_saved_state_comes_back_on_every_server(self):
         cluster = Cluster(self, clients=1)
