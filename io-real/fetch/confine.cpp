@@ -84,6 +84,9 @@ Confined confine(const Confinement& what) {
   std::optional<Landlock> rules;
   if (what.isolate) rules.emplace(confined.folder, what.extra_paths);
   if (auto error = drop_privileges(); !error.empty()) return fail(std::move(error));
+  if (::access(confined.folder.c_str(), X_OK) != 0 && errno == EACCES)
+    return fail("the user nobody cannot enter " + confined.folder +
+                ", and the agent may not mount it elsewhere: run chmod o+x on the folders above it");
   if (rules)
     if (auto error = rules->enforce(); !error.empty()) return fail(std::move(error));
   if (auto error = forbid_system_calls(); !error.empty()) return fail(std::move(error));

@@ -1,5 +1,6 @@
 // What a confined process cannot do any more. Each question is asked by a child, since there is no way back.
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
@@ -7,12 +8,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <fstream>
 
 #include <gtest/gtest.h>
 
 #include "io-real/fetch/confine.hpp"
+#include "tests/io-real/fetch/closed_folder.hpp"
 #include "tests/io-real/scratch_folder.hpp"
 
 namespace io_real::fetch {
@@ -21,6 +24,7 @@ namespace {
 class ConfineTest : public testing::Test {
  protected:
   ConfineTest() {
+    open_if_root_cannot_mount(scratch.path());
     ::mkdir(folder().c_str(), 0700);
     const bool given = ::geteuid() != 0 || ::chown(folder().c_str(), nobody, nobody) == 0;
     EXPECT_TRUE(given);
@@ -54,6 +58,24 @@ TEST_F(ConfineTest, ItWritesInItsFolderAlone) {
   EXPECT_FALSE(in_confinement([&](const std::string&) { return can_open(scratch.path() / "other", O_RDONLY); }));
   EXPECT_TRUE(in_confinement([](const std::string&) { return can_open("/etc/hosts", O_RDONLY); }));
   EXPECT_FALSE(in_confinement([](const std::string&) { return can_open("/etc/shadow", O_RDONLY); }));
+}
+
+TEST_F(ConfineTest, AFolderThatItCannotReachIsNamedWithTheRemedy) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root";
+  ::chmod(scratch.path().c_str(), 0700);
+  const auto without_mounts = [&] {
+    __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
+    std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> sets{};
+    ::syscall(SYS_capget, &header, sets.data());
+    sets[0].effective &= ~(1U << CAP_SYS_ADMIN);
+    ::syscall(SYS_capset, &header, sets.data());
+    return confine({.folder = folder()}).error;
+  };
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(without_mounts().contains("chmod o+x") ? 0 : 1);
+  int status = 1;
+  ::waitpid(child, &status, 0);
+  EXPECT_EQ(status, 0);
 }
 
 TEST_F(ConfineTest, ItHasNoPrivilegesAndGetsNone) {

@@ -12,6 +12,8 @@
 
 #include "tests/support/paths.hpp"
 
+#include "tests/io-real/fetch/closed_folder.hpp"
+
 namespace io_real::fetch {
 
 namespace fs = std::filesystem;
@@ -57,6 +59,7 @@ FetchTest::FetchTest() {
   std::string name = "/tmp/nomad-fetch-XXXXXX";
   EXPECT_NE(::mkdtemp(name.data()), nullptr);  // closed to others, as data folders may be
   root = name;
+  open_if_root_cannot_mount(root);
   config.alloc_dir = root / "allocs";
   fs::create_directories(task() / "local");
   fs::create_directories(task() / "secrets");

@@ -1,0 +1,26 @@
+// A worker of root reaches a folder that is closed to others through a mount, which root in a container may not make.
+#pragma once
+
+#include <sched.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+namespace io_real::fetch {
+
+inline bool may_mount() {
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(::unshare(CLONE_NEWNS) == 0 ? 0 : 1);
+  int status = 1;
+  ::waitpid(child, &status, 0);
+  return status == 0;
+}
+
+/// Does what the worker's error asks of an operator there.
+inline void open_if_root_cannot_mount(const std::filesystem::path& folder) {
+  if (::geteuid() == 0 && !may_mount())
+    std::filesystem::permissions(folder, std::filesystem::perms::others_exec, std::filesystem::perm_options::add);
+}
+
+}  // namespace io_real::fetch
