@@ -18,6 +18,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 import tomllib
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -134,9 +135,12 @@ def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tu
     """ctest's exit code and results. Its output goes to ours."""
     report = build / "Testing" / report_name
     report.unlink(missing_ok=True)
-    code = subprocess.run(["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", *arguments,
-                           "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
-                           "--test-output-size-failed", str(MAX_OUTPUT_BYTES)], check=False).returncode
+    # Files that tests leave in testing::TempDir() must not be in the way of another run or user.
+    with tempfile.TemporaryDirectory(prefix="nomad-tests-") as folder:
+        code = subprocess.run(["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", *arguments,
+                               "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
+                               "--test-output-size-failed", str(MAX_OUTPUT_BYTES)],
+                              env=os.environ | {"TEST_TMPDIR": folder + "/"}, check=False).returncode
     return code, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
 
 

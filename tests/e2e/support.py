@@ -36,7 +36,7 @@ _held_ports = []  # lock files of the ports this process took, open until it end
 
 def free_port():
     """A port that nobody listens on, and that no other test running now is given."""
-    folder = os.path.join(tempfile.gettempdir(), "nomad-e2e-ports")
+    folder = os.path.join(tempfile.gettempdir(), f"nomad-e2e-ports-{os.getuid()}")
     os.makedirs(folder, exist_ok=True)
     while True:
         port = random.choice(PORTS)
