@@ -55,7 +55,7 @@ class InspectionTest(support.TestCase):
         with open(path, "wb") as file:
             file.write(self.while_busy(self.dev_agent(), "/v1/agent/pprof/profile?seconds=2").body)
         top = subprocess.check_output(["go", "tool", "pprof", "-top", path], text=True)
-        self.assertIn("core::api::route", top)
+        self.assertIn("core::api::serve", top)
         self.assertNotIn("take_sample", top)
 
     def test_with_acls_the_token_decides(self) -> None:
