@@ -72,6 +72,17 @@ def problems(build: pathlib.Path, groups: list[Group]) -> list[str]:
     return out + [f"{file.relative_to(ROOT)} is in no tests.cmake, so nothing runs it" for file in files if file not in known]
 
 
+def unknown_to_ctest(arguments: list[str]) -> str | None:
+    """The first word that is neither an option of ctest nor its value. ctest itself would ignore it."""
+    usage = subprocess.run(["ctest", "--help"], check=True, capture_output=True, text=True).stdout
+    options = re.findall(r"(?:^  |, ?)(-[\w-]+)( [^ ,]*<)?", usage, re.MULTILINE)
+    takes_value = {option: bool(value) for option, value in options}
+    for before, word in zip(["", *arguments], arguments):
+        if not takes_value.get(before) and re.sub(r"=.*|(?<=^-j)\d+", "", word) not in takes_value:
+            return word
+    return None
+
+
 def run(build: pathlib.Path, wanted: list[Group] | None, groups: list[Group], arguments: list[str]) -> int:
     """Runs the tests of the `wanted` groups, or of any, among those that ctest's `arguments` select."""
     chosen: dict[int, Group | None] = {}
@@ -85,13 +96,17 @@ def run(build: pathlib.Path, wanted: list[Group] | None, groups: list[Group], ar
 
     level = max((group.level for group in chosen.values() if group), key=list(LEVELS).index, default="test")
     targets = sorted({target for group in chosen.values() if group for target in group.clang})
-    if "-N" not in arguments:
+    only_lists = any(argument == "-N" or argument.startswith("--show-only") for argument in arguments)
+    if not only_lists:
+        if wanted is None and level != "test":
+            names = sorted({group.name for group in chosen.values() if group and group.level != "test"})
+            print(f"The selection has tests of {', '.join(names)}, which need more packages. `-N` lists them.", flush=True)
         subprocess.run([ROOT / "scripts/setup", *LEVELS[level]], check=True)
         if targets:
             subprocess.run([ROOT / "scripts/build", "clang", *targets], check=True)
     os.environ.setdefault("RC_PARAMS", PROPERTY_SEED)
     selection = [] if wanted is None else run_tests.select(chosen)
-    return run_tests.main(build, [*arguments, *selection], needs_programs=level != "test" and "-N" not in arguments)
+    return run_tests.main(build, [*arguments, *selection], needs_programs=level != "test" and not only_lists)
 
 
 def main() -> int:
@@ -102,7 +117,12 @@ def main() -> int:
     parser.add_argument("--group", choices=[group.name for group in groups], action="append", default=[])
     parser.add_argument("--preset", default="release", help="the build whose tests are run")
     parser.add_argument("--check", action="store_true", help="run nothing; fail if a test belongs to no level")
+    parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
     given, arguments = parser.parse_known_args()
+    if word := unknown_to_ctest(arguments):
+        parser.error(f"unknown argument {word}. To select tests by name, write -R NAME.")
+    if given.check_arguments:
+        return 0
     build = ROOT / "build" / given.preset
     if given.check:
         wrong = problems(build, groups)

@@ -57,6 +57,12 @@ class LevelsTest(checkout.TestCase):
         self.assertEqual(self.ran(), ["unit.one", "unit.two"])
         self.assertEqual(self.calls(), {"setup --test", "build release"})
 
+    def test_a_mistyped_argument_is_refused_before_the_build(self) -> None:
+        for arguments in (["--al"], ["unit"], ["--level", "cii"], ["-V", "one"]):
+            self.assertIn(arguments[-1], self.run_here("scripts/test", *arguments, code=2))
+        self.assertEqual(self.calls(), {"setup --test"})
+        self.assertEqual(self.ran("-j2", "--repeat", "until-fail:1", "-E", "two"), ["unit.one"])
+
     def test_other_levels_get_what_they_need(self) -> None:
         self.assertEqual(self.ran("--level", "ci"), ["e2e.one", "e2e.two"])
         self.assertIn("setup --ci", self.calls())
