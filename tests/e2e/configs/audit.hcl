@@ -1,4 +1,5 @@
 # refused This agent writes no audit log
+# unlike Nomad, whose community edition ignores the block
 data_dir = "/srv/nomad"
 
 server {

@@ -1,4 +1,5 @@
 # refused cannot keep its root keys in a key management service
+# unlike Nomad, which uses the service
 data_dir = "/srv/nomad"
 
 server {
