@@ -37,9 +37,11 @@ class Engine {
     std::function<void(const std::string& id, const Container&)> started{};
     std::function<void(const Container&, std::int32_t signal)> signalled{};
     std::function<void(const Container&)> ended{};
+    std::function<void(const Container&)> moved{};  // to other cores
   };
-  /// What becomes of the containers when the engine's process ends.
-  enum class Ending { live_restore, killed, shut_down, power_loss };
+  /// What becomes of the containers when the engine's process ends. Those of Podman end only with the machine. In a
+  /// shutdown, a container that its stop signal ends does so in good order, with 0.
+  enum class Ending { live_restore, killed, shut_down, power_loss, machine_shut_down };
 
   Engine(Traits traits, Script script) : traits_(traits), script_(std::move(script)) {}
 
@@ -84,6 +86,7 @@ class Engine {
   Traits traits_;
   Script script_;
   bool up_ = true;
+  std::uint64_t runs_ = 1;  // Docker creates its default network again after it has stopped its containers
   std::map<std::string, Container> containers_;
   engine::Images images_;
   engine::Execs execs_;

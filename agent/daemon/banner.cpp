@@ -1,5 +1,7 @@
 #include "agent/daemon/banner.hpp"
 
+#include <unistd.h>
+
 #include <cstdio>
 #include <map>
 
@@ -8,6 +10,7 @@
 #include "agent/config/version.hpp"
 #include "io-real/clock/clock.hpp"
 #include "io-real/loop/log_line.hpp"
+#include "io-real/loop/log_sink.hpp"
 
 namespace agent::daemon {
 namespace {
@@ -26,7 +29,9 @@ void print_as_json(const core::world::Logged& line) {
 
 void announce(const config::AgentConfig& config, const std::string& text) {
   using enum core::world::LogLevel;
-  if (config.log_json) return print_as_json({text.starts_with("WARNING") ? warn : info, "agent", text, {}});
+  const auto level = text.starts_with("WARNING") ? warn : info;
+  if (io_real::loop::is_journal(STDOUT_FILENO)) print_now(std::string(io_real::loop::journal_priority(level)));
+  if (config.log_json) return print_as_json({level, "agent", text, {}});
   print_now("==> " + text + "\n");
 }
 

@@ -60,7 +60,12 @@ using io_real::host::Host;
 using io_real::loop::Loop;
 
 int fail(const std::string& text) {
-  std::fprintf(stderr, "==> %s\n", text.c_str());
+  const std::string priority(
+      io_real::loop::is_journal(STDERR_FILENO) ? io_real::loop::journal_priority(core::world::LogLevel::error) : "");
+  // Each line is an entry of the journal.
+  std::string lines = priority + "==> ";
+  for (const char c : text) (lines += c) += c == '\n' ? priority : "";
+  std::fprintf(stderr, "%s\n", lines.c_str());
   return 1;
 }
 
@@ -182,6 +187,7 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
 struct Plan : HostConfig {
   config::AgentFlags flags;
   Chance chance;
+  io_real::loop::ServiceConfig service{};
 };
 
 // The exit code, when there is nothing to run; why is told already.
@@ -214,6 +220,8 @@ std::expected<Host::Config, std::string> prepare_host(const AgentConfig& config,
   out.env_denylist = core::client::denied_variables(config.client.options).value_or(out.env_denylist);
   out.network_interface = config.client.network_interface;
   out.cgroup_parent = config.client.cgroup_parent;
+  out.may_ask_systemd = true;
+  out.max_kill_timeout = config.client.max_kill_timeout;
   out.task_open_files = raise_open_files();
   if (!config.client.enabled) return out;
   for (const auto& [name, volume] : config.client.host_volume) {
@@ -250,6 +258,7 @@ std::expected<std::unique_ptr<Loop>, std::string> open_loop(const Plan& plan, co
   auto tls = config::read_tls(plan.setup.config.tls);
   if (!tls) return std::unexpected(std::move(tls.error()));
   settings.tls = std::move(*tls);
+  settings.service = plan.service;
   const auto opened = std::make_shared<Loop*>(nullptr);  // signals come once it runs
   settings.reload = [&plan, opened] { return reread_config(plan.flags, plan, **opened); };
   auto loop = Loop::open(std::move(settings));
@@ -337,8 +346,10 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
 
 int run(std::span<const std::string> arguments) {
   std::signal(SIGPIPE, SIG_IGN);  // before the first line is printed: its reader may be gone
+  const auto service = io_real::loop::take_service_config();
   auto plan = make_plan(arguments);
   if (!plan) return plan.error();
+  plan->service = service;
   Folders folders;
   if (const std::string error = prepare_folders(plan->setup.config, folders); !error.empty()) return fail(error);
   const auto host_config = prepare_host(plan->setup.config, folders);

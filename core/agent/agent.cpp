@@ -199,6 +199,14 @@ void Agent::handle(Now now, const world::Event& event, world::Effects& effects) 
 }
 Instant Agent::deadline() const { return assembly_->deadline(); }
 std::uint64_t Agent::steps_on_loop() const { return steps_on_loop_; }
+
+world::Phase Agent::phase() const {
+  if (assembly_->get<Lifecycle>().is_stopping()) return world::Phase::stopping;
+  const bool has_read =
+      (server() == nullptr || server()->raft() != nullptr) && (client() == nullptr || client()->has_started());
+  return has_read && !assembly_->get<Joiner>().is_starting() ? world::Phase::running : world::Phase::starting;
+}
+
 const server::Server* Agent::server() const { return assembly_->get<ServerHalf>().get(); }
 const client::Client* Agent::client() const { return assembly_->get<ClientHalf>().get(); }
 

@@ -97,6 +97,7 @@ class Agent final : public world::Machine {
   void handle(Now now, const world::Event& event, world::Effects& effects) override;
   Instant deadline() const override;
   std::uint64_t steps_on_loop() const override;
+  world::Phase phase() const override;
 
   /// For reports and checkers; null where the agent has no such half.
   const server::Server* server() const;

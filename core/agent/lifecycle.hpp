@@ -21,6 +21,7 @@ class Lifecycle {
 
   /// Whether the other parts take events and have deadlines.
   bool is_up() const { return !is<Fresh>() && !is<Deregistering>() && !is<Ended>(); }
+  bool is_stopping() const { return !is<Fresh>() && !is<Running>(); }
   /// Call it first with each event. False: the agent is ending, and the event concerns nobody else.
   bool admits(Turn& turn, const world::Event& event);
   /// The process stood still for so long before this event (clock.hpp).

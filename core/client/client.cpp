@@ -281,6 +281,7 @@ Status Client::status() const {
   return out;
 }
 
+bool Client::has_started() const { return machine_->get<Startup>().is_done(); }
 const model::Node& Client::node() const { return machine_->get<LocalNode>().get(); }
 const std::string& Client::identity() const { return machine_->get<NodeIdentity>().token(); }
 const std::string& Client::credential() const { return machine_->get<NodeIdentity>().credential(); }

@@ -214,7 +214,7 @@ struct EventKinds
                          world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
                          world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession,
                          world::MeasureTask, world::HostMeasured, world::TaskSocketFailed, VolumeCalled,
-                         LookAtHostAgain, world::Computed, world::TasksFound> {};
+                         LookAtHostAgain, world::Computed, world::TasksFound, world::TaskAdjusted> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.
@@ -271,6 +271,8 @@ class Client {
   /// The configuration has other metadata by now. What operators have set by the API still counts more.
   void set_configured_metadata(Now now, std::map<std::string, std::string> meta);
 
+  /// It has read its state, and has taken up its allocations.
+  bool has_started() const;
   Status status() const;
   const model::Node& node() const;
   /// What the servers have signed for this node; "" when they have not yet.

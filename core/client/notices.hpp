@@ -32,7 +32,7 @@ struct NodeChanged {};
 struct NodeIdsInUse {};
 /// The IDs that replace them are on the disk.
 struct NodeIdsReplaced {};
-/// A driver has told for the first time what it can do here.
+/// A driver has told what it can do here, for the first time or after a change.
 struct DriverDetected {};
 /// The CNI plugins of the host are known.
 struct CniPluginsDetected {};

@@ -55,8 +55,12 @@ struct StoredTasks {
   bool dir_made = false;
   std::map<std::string, StoredTask> tasks;
   std::optional<StoredNetwork> network;
+  std::string boot_id{};  // of the machine, when the folder was last known to be whole; empty: not known
 };
-BOOST_DESCRIBE_STRUCT(StoredTasks, (), (dir_made, tasks, network))
+BOOST_DESCRIBE_STRUCT(StoredTasks, (), (dir_made, tasks, network, boot_id))
+inline bool is_of_earlier_boot(const StoredTasks& stored, const std::string& boot_id) {
+  return !stored.boot_id.empty() && stored.boot_id != boot_id;
+}
 
 /// File "alloc-<alloc id>": changes when the servers change it.
 struct StoredAlloc {

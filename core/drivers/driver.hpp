@@ -43,6 +43,7 @@ struct Abilities {
   bool own_stop_signal = false;
   /// Who a task without `user` runs as. Empty: the agent's user, or the image's.
   std::string_view default_user{};
+  bool limits_memory = true;
 };
 
 /// What a task's `config` says of names and addresses. The client acts on these in one way for all drivers.
@@ -86,6 +87,7 @@ struct TaskOrder {
   std::string network_namespace;  // a path; empty: the host's network
   std::string hostname;
   model::DnsConfig dns{};  // for a task that does not read /etc/resolv.conf, such as a virtual machine
+  world::TaskStop stop{};
 };
 
 /// A network namespace that is to be held for an allocation.
@@ -148,6 +150,9 @@ class Driver {
   /// The host is known. Once, before any task; Found is told now or when the driver knows.
   virtual void begin(Now now, const world::HostFingerprinted& host, Out& out) = 0;
 
+  /// Whether a task with this `config` cannot start now, but may later: its engine does not answer. Found is told when
+  /// that changes.
+  virtual bool is_away(const boost::json::value& /*config*/) const { return false; }
   /// Ends in TaskStarted or NotStarted. Of one task at most one start is under way, and none while it runs.
   virtual void start(Now now, TaskOrder order, Out& out) = 0;
   /// An earlier life of the agent started it, or was about to. Ends in TaskStarted, TaskExited or TaskLost. `handle` is
@@ -158,6 +163,8 @@ class Driver {
   virtual void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) = 0;
   /// At once, and all of it. Ends in TaskExited, or in NotStarted where a start is under way.
   virtual void kill(Now now, const world::TaskKey& key, Out& out) = 0;
+  /// A running task gets these limits. What cannot be had is told among the task's events.
+  virtual void adjust(Now /*now*/, world::AdjustTask /*wanted*/, Out& /*out*/) {}
   /// Runs a program in what `program.inside` runs in: its files, user and namespaces. Ends in ProgramRan.
   virtual void run(Now /*now*/, world::RunProgram program, Out& out) {
     out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the driver runs no programs in tasks"});

@@ -32,8 +32,10 @@ constexpr std::array all{
     row<podman::TaskConfig, podman::PluginConfig>("podman",
                                                   {.files = Files::image, .mounts = true, .own_stop_signal = true},
                                                   &podman::make, &podman::network_options, "nomad-driver-podman"),
-    row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host}, &qemu::make),
-    row<raw_exec::TaskConfig, raw_exec::PluginConfig>("raw_exec", {.files = Files::host}, &raw_exec::make),
+    // A virtual machine has the memory that it was given; what emulating it takes comes on top.
+    row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host, .limits_memory = false}, &qemu::make),
+    row<raw_exec::TaskConfig, raw_exec::PluginConfig>("raw_exec", {.files = Files::host, .limits_memory = false},
+                                                      &raw_exec::make),
 };
 
 }  // namespace

@@ -3,8 +3,21 @@
 #include <utility>
 
 namespace core::drivers {
+namespace {
 
-void ProcessDriver::begin(Now, const world::HostFingerprinted& host, Out& out) { out.news.emplace_back(judge(host)); }
+world::TaskLimits enforced(world::TaskLimits limits, std::string_view driver) {
+  const Row* const row = find_row(driver);
+  if (row != nullptr && !row->abilities.limits_memory) limits.memory_mb = limits.memory_max_mb = 0;
+  return limits;
+}
+
+}  // namespace
+
+void ProcessDriver::begin(Now, const world::HostFingerprinted& host, Out& out) {
+  Found found = judge(host);
+  name_ = found.driver;
+  out.news.emplace_back(std::move(found));
+}
 
 void ProcessDriver::start(Now, TaskOrder order, Out& out) {
   world::StartTask start;
@@ -16,7 +29,8 @@ void ProcessDriver::start(Now, TaskOrder order, Out& out) {
   start.logs_disabled = order.logs.disabled;
   start.log_max_files = order.logs.max_files;
   start.log_max_file_bytes = order.logs.max_file_bytes;
-  start.limits = order.limits;
+  start.limits = enforced(order.limits, start.driver);
+  start.stop = order.stop;
   start.mounts = order.mounts;
   start.network_namespace = order.network_namespace;
   start.hostname = order.hostname;
@@ -39,6 +53,11 @@ void ProcessDriver::signal(Now, const world::TaskKey& key, const std::string& si
 }
 
 void ProcessDriver::kill(Now, const world::TaskKey& key, Out& out) { out.world.emplace_back(world::KillTask{key}); }
+
+void ProcessDriver::adjust(Now, world::AdjustTask wanted, Out& out) {
+  wanted.limits = enforced(wanted.limits, name_);
+  out.world.emplace_back(std::move(wanted));
+}
 
 void ProcessDriver::run(Now, world::RunProgram program, Out& out) {
   hide_variables(nullptr, program.env);

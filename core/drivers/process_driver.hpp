@@ -17,6 +17,7 @@ class ProcessDriver : public Driver {
                Out& out) final;
   void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) override;
   void kill(Now now, const world::TaskKey& key, Out& out) final;
+  void adjust(Now now, world::AdjustTask wanted, Out& out) final;
   void run(Now now, world::RunProgram program, Out& out) final;
   void open_session(Now now, const world::OpenSession& session, Out& out) final;
   void tell_session(Now now, const SessionWord& word, Out& out) final;
@@ -30,6 +31,9 @@ class ProcessDriver : public Driver {
   /// Removes the variables that a task is not to get. `config` is null for a program that runs beside the task.
   virtual void hide_variables(const boost::json::value& /*config*/, std::map<std::string, std::string>& /*env*/) const {
   }
+
+ private:
+  std::string name_;
 };
 
 }  // namespace core::drivers

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
 
 #include "core/base/strong.hpp"
 #include "core/base/text_map.hpp"
@@ -65,6 +66,8 @@ struct HostFingerprinted {
   std::map<std::string, std::string> files;        // of the folders asked for, by path; small ones only
   std::vector<std::string> network_namespaces;     // allocations that have one
   std::vector<std::uint16_t> usable_cores{};       // the numbers of the cores that the agent may run on
+  std::string boot_id{};                           // another one after each start of the machine
+  bool has_systemd = false;
 };
 
 struct TaskKey {
@@ -83,6 +86,7 @@ struct TaskHandle {
   std::string address{};
   std::string address_ipv6{};
   bool in_named_network = false;  // one that an operator has made, not the engine's default bridge
+  bool reports_shutdown = false;  // its supervisor sets TaskExited::interrupted; those of release 0.3.0 do not
   friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 /// A task's `secrets`, which lies in memory where the agent may mount that.
@@ -92,14 +96,23 @@ struct SecretsFolder {
 };
 /// Effect: make the allocation's directories (client-internals.md §8). Answered by AllocDirMade.
 struct MakeAllocDir {
+  enum class Mode {
+    create,   // no task has used them
+    restore,  // tasks may be using them: only what is missing is made or mounted
+    reboot,   // the same after a start of the machine: no task runs, and no old secret is kept
+  };
+  BOOST_DESCRIBE_NESTED_ENUM(Mode, create, restore, reboot)
+
   std::string alloc_id;
   std::vector<std::string> tasks;
   std::string data_from;  // an ended allocation of this host, whose `alloc/data` and `local` folders move here
   std::map<std::string, SecretsFolder> secrets{};  // of tasks for which it is not the usual one
+  Mode mode = Mode::create;
 };
 struct AllocDirMade {
   std::string alloc_id;
   std::string error;
+  bool was_missing = false;  // the allocation's directory itself was not there
 };
 /// Effect: remove them again, with everything in them.
 struct RemoveAllocDir {
@@ -119,6 +132,12 @@ struct TaskLimits {
   std::int64_t memory_mb = 0;      // what is reserved for it
   std::int64_t memory_max_mb = 0;  // past it the kernel ends the task; 0: past memory_mb
   std::int32_t oom_score_adj = 0;
+  std::string shared_cores{};  // where it runs if `cores` is empty: those that nobody has reserved
+};
+/// How a task is asked to end when the machine shuts down.
+struct TaskStop {
+  std::string signal{};  // "SIGINT". Empty: the usual one of its image
+  Duration timeout{};    // after which it is killed
 };
 /// A root folder and namespaces of the task's own.
 struct TaskIsolation {
@@ -148,6 +167,7 @@ struct StartTask {
   // It is not started as a user with such an id: "0,1000-1999".
   std::string denied_uids;
   std::string denied_gids;
+  TaskStop stop{};
 };
 struct TaskStarted {
   TaskKey key;
@@ -167,6 +187,17 @@ struct RecoverTask {
   std::uint32_t log_max_files = 10;
   std::uint64_t log_max_file_bytes = 10 * 1024 * 1024;
 };
+/// Effect: make a running task's limits these, whatever they are now. Answered by TaskAdjusted.
+struct AdjustTask {
+  TaskKey key;
+  TaskLimits limits;
+  /// For a task whose supervisor does nothing at a shutdown (TaskHandle::reports_shutdown): how it is stopped then.
+  std::optional<TaskStop> stop{};
+};
+struct TaskAdjusted {
+  TaskKey key;
+  std::vector<std::string> warnings;  // as in TaskStarted
+};
 /// Event: the task is gone and nobody knows how it ended.
 struct TaskLost {
   TaskKey key;
@@ -178,6 +209,7 @@ struct TaskExited {
   std::int32_t exit_code = 0;
   std::int32_t signal = 0;
   bool oom_killed = false;
+  bool interrupted = false;  // a shutdown of the machine or of its engine may have caused it, so it is no result
 };
 /// Effect: send `signal` ("SIGINT") to the task's main process. Where its folder holds a `socket` that somebody listens
 /// at, `message` is written there instead: so a virtual machine is told to shut down.
@@ -233,24 +265,30 @@ BOOST_DESCRIBE_STRUCT(FingerprintHost, (), (token, probes, folders))
 BOOST_DESCRIBE_STRUCT(NetworkInterface, (), (device, mac_address, speed_mbits, addresses, index, flags))
 BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                       (token, hostname, attributes, cpu_mhz, cpu_cores, memory_mb, disk_mb, interfaces,
-                       default_interface, is_root, environment, probes, files, network_namespaces, usable_cores))
+                       default_interface, is_root, environment, probes, files, network_namespaces, usable_cores,
+                       boot_id, has_systemd))
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
-BOOST_DESCRIBE_STRUCT(TaskHandle, (), (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network))
+BOOST_DESCRIBE_STRUCT(TaskHandle, (),
+                      (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
-BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets))
-BOOST_DESCRIBE_STRUCT(AllocDirMade, (), (alloc_id, error))
+BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode))
+BOOST_DESCRIBE_STRUCT(AllocDirMade, (), (alloc_id, error, was_missing))
 BOOST_DESCRIBE_STRUCT(RemoveAllocDir, (), (alloc_id))
 BOOST_DESCRIBE_STRUCT(TaskMount, (), (source, target, read_only, propagation))
-BOOST_DESCRIBE_STRUCT(TaskLimits, (), (cpu_mhz, cores, memory_mb, memory_max_mb, oom_score_adj))
+BOOST_DESCRIBE_STRUCT(TaskLimits, (), (cpu_mhz, cores, memory_mb, memory_max_mb, oom_score_adj, shared_cores))
+BOOST_DESCRIBE_STRUCT(TaskStop, (), (signal, timeout))
 BOOST_DESCRIBE_STRUCT(TaskIsolation, (), (root, capabilities, host_pid, host_ipc))
 BOOST_DESCRIBE_STRUCT(StartTask, (),
                       (key, driver, command, args, env, user, logs_disabled, log_max_files, log_max_file_bytes,
-                       work_dir, limits, mounts, isolation, network_namespace, hostname, denied_uids, denied_gids))
+                       work_dir, limits, mounts, isolation, network_namespace, hostname, denied_uids, denied_gids,
+                       stop))
 BOOST_DESCRIBE_STRUCT(TaskStarted, (), (key, handle, warnings))
 BOOST_DESCRIBE_STRUCT(TaskStartFailed, (), (key, error, recoverable))
 BOOST_DESCRIBE_STRUCT(RecoverTask, (), (key, handle, log_max_files, log_max_file_bytes))
 BOOST_DESCRIBE_STRUCT(TaskLost, (), (key, error))
-BOOST_DESCRIBE_STRUCT(TaskExited, (), (key, exit_code, signal, oom_killed))
+BOOST_DESCRIBE_STRUCT(TaskExited, (), (key, exit_code, signal, oom_killed, interrupted))
+BOOST_DESCRIBE_STRUCT(AdjustTask, (), (key, limits, stop))
+BOOST_DESCRIBE_STRUCT(TaskAdjusted, (), (key, warnings))
 BOOST_DESCRIBE_STRUCT(SignalTask, (), (key, signal, socket, message))
 BOOST_DESCRIBE_STRUCT(KillTask, (), (key))
 BOOST_DESCRIBE_STRUCT(ReadAllocFile, (), (token, alloc_id, path, offset, limit))

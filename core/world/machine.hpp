@@ -7,6 +7,9 @@
 
 namespace core::world {
 
+/// How far a process is, for the system that has started it.
+enum class Phase { starting, running, stopping };
+
 class Machine {
  public:
   virtual ~Machine() = default;
@@ -17,6 +20,8 @@ class Machine {
   virtual Instant deadline() const = 0;
   /// The steps (base::Cost) that the last handle() spent on requests. In the simulator they keep the machine busy.
   virtual std::uint64_t steps_on_loop() const { return 0; }
+  /// It is `starting` until nothing in its files or its configuration can fail the start any more.
+  virtual Phase phase() const { return Phase::running; }
 };
 
 }  // namespace core::world

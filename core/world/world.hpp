@@ -29,7 +29,7 @@ struct EventKinds
                          TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, TcpConnected,
                          NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
                          TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected,
-                         MetricsDumpRequested, ReloadEnded, LoopWasSlow, TasksFound> {};
+                         MetricsDumpRequested, ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
@@ -42,7 +42,7 @@ struct EffectKinds
                          OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
                          SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess,
                          ContinueInspection, EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks,
-                         KillFoundTasks, OpenRelaySocket, CloseRelaySocket> {};
+                         KillFoundTasks, OpenRelaySocket, CloseRelaySocket, AdjustTask> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

@@ -29,14 +29,21 @@ struct Planned {
 // Nomad gives what tasks write to to "nobody", so that any user a task runs as is a stranger there alike.
 constexpr uid_t nobody = 65534;
 
-// `shown` names it in errors.
-std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown) {
+// `shown` names it in errors. Where tasks have used the folders, what they have made of one stays, unless the agent had
+// not finished it.
+std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown, bool is_used) {
+  constexpr mode_t unfinished = 0700;
   const Folder parent = root.exact_folder(wanted.path.parent_path());
   const std::string name = wanted.path.filename();
-  if (!parent || (::mkdirat(parent.get(), name.c_str(), 0700) != 0 && errno != EEXIST))
-    return errno_text("mkdir " + shown, errno);
+  const auto is_replaced = [&] { return is_used && (errno == ELOOP || errno == ENOTDIR); };
+  if (!parent) return is_replaced() ? "" : errno_text("mkdir " + shown, errno);
+  const bool is_new = ::mkdirat(parent.get(), name.c_str(), unfinished) == 0;
+  if (!is_new && errno != EEXIST) return errno_text("mkdir " + shown, errno);
   const Folder made = parent.exact_folder(name);
-  if (!made) return errno_text("open " + shown, errno);
+  if (!made) return is_replaced() ? "" : errno_text("open " + shown, errno);
+  struct stat status{};
+  if (::fstat(made.get(), &status) != 0) return errno_text("stat " + shown, errno);
+  if (is_used && !is_new && ((status.st_mode & 07777) != unfinished || status.st_uid != ::geteuid())) return "";
   // Not in mkdir, where the umask would take rights away.
   if (::fchmod(made.get(), wanted.mode) != 0) return errno_text("chmod " + shown, errno);
   if (wanted.owner == Owner::nobody && ::geteuid() == 0 && ::fchown(made.get(), nobody, nobody) != 0)
@@ -86,16 +93,18 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
   fs::create_directories(alloc_dir, error);
   if (error) return "mkdir " + alloc_dir.string() + ": " + error.message();
   const fs::path path = alloc_dir / make.alloc_id;
-  if (auto failed = make_folder(Folder::at(alloc_dir), {make.alloc_id, 0755, Owner::agent}, path); !failed.empty())
+  const bool is_used = make.mode != core::world::MakeAllocDir::Mode::create;
+  if (auto failed = make_folder(Folder::at(alloc_dir), {make.alloc_id, 0755, Owner::agent}, path, is_used);
+      !failed.empty())
     return failed;
   const Folder root = Folder::of_allocation(alloc_dir, make.alloc_id);
   for (const Planned& folder : folders_of(make.tasks))
-    if (auto failed = make_folder(root, folder, path / folder.path); !failed.empty()) return failed;
+    if (auto failed = make_folder(root, folder, path / folder.path, is_used); !failed.empty()) return failed;
   for (const auto& task : make.tasks) {
     const auto wanted = make.secrets.find(task);
     const auto failed =
         make_secrets_folder(root.exact_folder(task), path / task / "secrets",
-                            wanted == make.secrets.end() ? core::world::SecretsFolder{} : wanted->second);
+                            wanted == make.secrets.end() ? core::world::SecretsFolder{} : wanted->second, make.mode);
     if (!failed.empty()) return failed;
   }
   if (make.data_from.empty()) return "";

@@ -9,6 +9,7 @@
 #include <charconv>
 #include <csignal>
 #include <filesystem>
+#include <utility>
 
 #include "io-real/host/files.hpp"
 #include "io-real/host/mounts.hpp"
@@ -39,17 +40,23 @@ std::vector<std::string> tree_of(const std::string& folder) {
   return groups;
 }
 
-void kill_members(const std::string& folder) {
+std::vector<pid_t> members_of(const std::string& folder) {
+  std::vector<pid_t> pids;
   const auto members = read_small_file(folder + "/cgroup.procs").value_or("");
   const char* at = members.data();
   const char* const end = at + members.size();
   while (at < end) {
     pid_t pid = 0;
     const auto parsed = std::from_chars(at, end, pid);
-    if (parsed.ec != std::errc{}) return;
-    if (pid > 1) ::kill(pid, SIGKILL);
+    if (parsed.ec != std::errc{}) break;
+    if (pid > 1) pids.push_back(pid);
     at = parsed.ptr + 1;
   }
+  return pids;
+}
+
+void kill_members(const std::string& folder) {
+  for (const pid_t pid : members_of(folder)) ::kill(pid, SIGKILL);
 }
 
 void kill_frozen(const std::string& folder) {
@@ -103,6 +110,22 @@ std::string make_cgroup(const std::vector<std::string>& candidates) {
 
 bool join_cgroup(const std::string& folder, pid_t pid) {
   return write_control(folder + "/cgroup.procs", std::to_string(pid));
+}
+
+bool join_cgroup_with_all(const std::string& folder, const std::string& others) {
+  // A process that has not been moved yet may fork.
+  constexpr int max_rounds = 8;
+  bool has_moved = true;
+  for (int round = 0; round < max_rounds && std::exchange(has_moved, false); ++round) {
+    const std::vector<pid_t> there = members_of(folder);
+    for (const std::string& group : tree_of(others))
+      for (const pid_t pid : members_of(group)) {
+        if (std::ranges::count(there, pid) != 0) continue;
+        if (!join_cgroup(folder, pid) && errno != ESRCH) return false;
+        has_moved = true;
+      }
+  }
+  return true;
 }
 
 void kill_cgroup(const std::string& folder) {

@@ -35,6 +35,8 @@ std::string make_cgroup(const std::vector<std::string>& candidates);
 
 /// Moves a process into the group; 0 is the calling one.
 bool join_cgroup(const std::string& folder, pid_t pid = 0);
+/// Moves all processes of `others`, a group of another hierarchy, into it.
+bool join_cgroup_with_all(const std::string& folder, const std::string& others);
 
 /// Sends SIGKILL to all of the group's processes, leaving none time to fork away. Nothing happens for "".
 void kill_cgroup(const std::string& folder);

@@ -15,11 +15,13 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "core/world/signals.hpp"
 #include "io-real/host/cgroup.hpp"
 #include "io-real/host/files.hpp"
 #include "io-real/host/mounts.hpp"
 #include "io-real/host/network_namespaces.hpp"
-#include "io-real/host/signals.hpp"
+#include "io-real/host/process.hpp"
+#include "io-real/host/task_scope.hpp"
 
 namespace io_real::host {
 namespace {
@@ -125,7 +127,7 @@ void add_system(HostFingerprinted& host) {
       id == "debian" && !debian.empty() && std::isdigit(static_cast<unsigned char>(debian[0])) != 0)
     version = debian;
   host.attributes["os.version"] = version;
-  host.attributes["os.signals"] = signal_names();
+  host.attributes["os.signals"] = core::world::signal_names();
 }
 
 void add_kernel_features(HostFingerprinted& host) {
@@ -182,6 +184,8 @@ HostFingerprinted fingerprint(const FingerprintOptions& options, core::world::Ho
   add_kernel_features(host);
   add_network(host, options.network_interface);
   host.is_root = ::geteuid() == 0;
+  host.boot_id = boot_id();
+  host.has_systemd = has_systemd();
   host.environment = options.environment;
   host.network_namespaces = find_network_namespaces(options.alloc_dir);
   add_files(host, options.folders);

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdint>
@@ -18,6 +19,8 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "core/world/signals.hpp"
+#include "io-real/host/adjust.hpp"
 #include "io-real/host/alloc_changes.hpp"
 #include "io-real/host/alloc_dir.hpp"
 #include "io-real/host/alloc_files.hpp"
@@ -28,8 +31,6 @@
 #include "io-real/host/process.hpp"
 #include "io-real/host/programs.hpp"
 #include "io-real/host/recover.hpp"
-#include "io-real/host/secrets_folder.hpp"
-#include "io-real/host/signals.hpp"
 #include "io-real/host/supervisor_program.hpp"
 #include "io-real/host/supervisors.hpp"
 #include "io-real/host/task_files.hpp"
@@ -46,6 +47,7 @@ constexpr std::size_t worker_threads = 2;
 constexpr std::size_t lanes = 16;
 constexpr std::size_t max_waiting_signals = 64;  // for a task that is being started or recovered
 constexpr std::chrono::seconds probe_timeout{15};
+constexpr std::chrono::seconds stop_margin{15};  // for a supervisor to kill its task and record that
 constexpr std::size_t probe_output_limit = 64 * 1024;
 
 std::string own_path() {
@@ -72,6 +74,10 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
              .cgroup_mounts = find_cgroup_mounts(),
              .open_files = config_.task_open_files,
              .supervisor = open_supervisor_program()},
+        scope_({.cgroup_parent = config_.cgroup_parent,
+                .mounts = pad_.cgroup_mounts,
+                .may_ask_systemd = config_.may_ask_systemd && config_.use_cgroups,
+                .stop_timeout = std::chrono::ceil<std::chrono::seconds>(config_.max_kill_timeout) + stop_margin}),
         programs_(loop),
         workers_(worker_threads) {
     for (std::size_t i = 0; i < lanes; ++i) lanes_.emplace_back(workers_.get_executor());
@@ -84,6 +90,9 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void start(const world::StartTask& effect);
   void recover_task(const world::RecoverTask& effect);
   void order(const world::TaskKey& key, int signal);
+  void adjust(const world::AdjustTask& effect) {
+    aside_and_tell(effect.key.alloc_id, [this, effect] { return adjust_task(pad_, scope_, effect); });
+  }
   void look(const world::FingerprintHost& effect);
   static bool is_probe(const world::RunProgram& program) { return program.token == world::WorkToken{}; }
   void run_program(const world::RunProgram& effect, Programs::Done done);
@@ -121,6 +130,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     std::optional<Watched> supervisor;
     std::optional<LaunchError> failure;  // to be told when the supervisor has gone
     bool runs = false;
+    std::string warning;       // Launched::warning
     std::vector<int> waiting;  // signals that came before it ran
   };
 
@@ -146,6 +156,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   Config config_;
   Deliver deliver_;
   LaunchPad pad_;
+  TaskScope scope_;
   std::map<world::TaskKey, Task> tasks_;
   std::uint64_t lives_ = 0;
   Programs programs_;
@@ -178,7 +189,7 @@ void Host::Impl::start(const world::StartTask& effect) {
 
   Task& task = add(effect.key);
   aside(
-      effect.key.alloc_id, [&pad = pad_, effect] { return launch(pad, effect); },
+      effect.key.alloc_id, [this, effect] { return launch(pad_, scope_, effect); },
       [key = effect.key, life = task.life](Impl& self, std::expected<Launched, LaunchError> launched) {
         if (self.find(key, life) == nullptr) return;
         if (!launched) return self.fail(key, std::move(launched.error()));
@@ -188,6 +199,7 @@ void Host::Impl::start(const world::StartTask& effect) {
 
 void Host::Impl::on_launched(const world::TaskKey& key, std::uint64_t life, Launched launched) {
   Task& task = *find(key, life);
+  task.warning = std::move(launched.warning);
   task.supervisor.emplace(loop_, std::move(launched.process));
   task.report.emplace(loop_, std::move(launched.report));
   task.report->when_readable([weak = weak_from_this(), key, life] {
@@ -200,7 +212,7 @@ void Host::Impl::on_launched(const world::TaskKey& key, std::uint64_t life, Laun
 void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
   char bytes[64 * 1024];
   const auto count = ::read(task.report->get(), bytes, sizeof bytes);  // one write, no longer than a pipe
-  const auto report = parse_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
+  auto report = parse_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
   task.report.reset();
   if (!report)
     task.failure = LaunchError{"failed to launch command with executor: the supervisor ended too soon", true};
@@ -210,7 +222,11 @@ void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
   watch_supervisor(key, task);
   if (task.failure) return;
   on_running(task);
-  deliver_(world::TaskStarted{key, {report->pid, report->start_ticks, boot_id()}, report->warnings});
+  if (!task.warning.empty()) report->warnings.push_back(std::move(task.warning));
+  deliver_(world::TaskStarted{
+      key,
+      {.pid = report->pid, .start_ticks = report->start_ticks, .boot_id = boot_id(), .reports_shutdown = true},
+      report->warnings});
 }
 
 void Host::Impl::recover_task(const world::RecoverTask& effect) {
@@ -219,7 +235,12 @@ void Host::Impl::recover_task(const world::RecoverTask& effect) {
     return tell(world::TaskLost{effect.key, "the names of the allocation and the task cannot name folders"});
   Task& task = add(effect.key);
   aside(
-      effect.key.alloc_id, [state_dir = config_.state_dir, effect] { return recover(state_dir, effect); },
+      effect.key.alloc_id,
+      [&pad = pad_, effect] {
+        Recovered recovered = recover(pad.state_dir, effect);
+        if (!std::holds_alternative<StillRuns>(recovered)) remove_gained_groups(pad, effect.key);
+        return recovered;
+      },
       [key = effect.key, life = task.life](Impl& self, Recovered recovered) {
         Task* const found = self.find(key, life);
         if (found == nullptr) return;
@@ -255,7 +276,12 @@ void Host::Impl::on_supervisor_ended(const world::TaskKey& key, Task& task) {
   reap(ended);
   if (task.failure) return fail(key, std::move(*task.failure));
   aside(
-      key.alloc_id, [state_dir = config_.state_dir, key] { return ending(state_dir, key); },
+      key.alloc_id,
+      [&pad = pad_, key] {
+        Recovered ended_how = ending(pad.state_dir, key);
+        remove_gained_groups(pad, key);
+        return ended_how;
+      },
       [key, life = task.life](Impl& self, Recovered ended_how) {
         if (self.find(key, life) == nullptr) return;
         self.tasks_.erase(key);
@@ -345,7 +371,6 @@ std::string Host::prepare(const Config& config) {
     if (made && ::chmod(path.c_str(), mode) != 0) return errno_text("chmod " + path.string(), errno);
     if (::access(path.c_str(), W_OK | X_OK) != 0) return errno_text("access " + path.string(), errno);
   }
-  restore_secrets_folders(config.alloc_dir);
   return "";
 }
 
@@ -357,7 +382,8 @@ void Host::carry_out(const world::FingerprintHost& effect) { impl_->look(effect)
 
 void Host::carry_out(const world::MakeAllocDir& effect) {
   impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect] {
-    return world::AllocDirMade{effect.alloc_id, make_alloc_dir(alloc_dir, effect)};
+    const bool was_missing = ::access((alloc_dir / effect.alloc_id).c_str(), F_OK) != 0 && errno == ENOENT;
+    return world::AllocDirMade{effect.alloc_id, make_alloc_dir(alloc_dir, effect), was_missing};
   });
 }
 
@@ -376,9 +402,10 @@ void Host::carry_out(const world::StartTask& effect) { impl_->start(effect); }
 void Host::carry_out(const world::RecoverTask& effect) { impl_->recover_task(effect); }
 void Host::carry_out(const world::SignalTask& effect) {
   if (!effect.socket.empty() && write_to_task_socket(impl_->config().alloc_dir, effect)) return;
-  if (const auto signal = signal_number(effect.signal)) impl_->order(effect.key, *signal);
+  if (const auto signal = world::signal_number(effect.signal)) impl_->order(effect.key, *signal);
 }
 void Host::carry_out(const world::KillTask& effect) { impl_->order(effect.key, SIGKILL); }
+void Host::carry_out(const world::AdjustTask& effect) { impl_->adjust(effect); }
 
 void Host::carry_out(const world::ReadAllocFile& effect) {
   impl_->aside_and_tell(effect.alloc_id,

@@ -31,6 +31,9 @@ class Host {
     /// How many descriptors a task may have open before it asks for more (its soft limit); 0: as many as the agent.
     std::uint64_t task_open_files = 0;
     std::string cgroup_parent;  // "" takes Nomad's: "nomad.slice" of cgroup2, "nomad" of v1
+    /// Whether tasks are kept in a scope of systemd (task_scope.hpp), and the longest that one may take to stop.
+    bool may_ask_systemd = false;
+    core::Duration max_kill_timeout = std::chrono::seconds(30);
     /// Variables of the agent's environment that tasks must not see. Nomad 2.0 withholds the same.
     std::vector<std::string> env_denylist{"AWS_ACCESS_KEY_ID",
                                           "AWS_METADATA_URL",
@@ -71,6 +74,7 @@ class Host {
   /// are names that are no signals.
   void carry_out(const core::world::SignalTask& effect);
   void carry_out(const core::world::KillTask& effect);
+  void carry_out(const core::world::AdjustTask& effect);
   void carry_out(const core::world::ReadAllocFile& effect);
   void carry_out(const core::world::ListAllocDir& effect);
   void carry_out(const core::world::FindTasks& effect);

@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "core/world/signals.hpp"
 #include "io-real/host/files.hpp"
 #include "io-real/host/folder.hpp"
 #include "io-real/host/limits.hpp"
@@ -136,7 +137,8 @@ std::expected<IsolationSpec, LaunchError> isolate(const StartTask& start, const 
   return spec;
 }
 
-std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const StartTask& start) {
+std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const TaskScope::Place& place,
+                                                     const StartTask& start) {
   const auto alloc_dir = pad.alloc_dir / start.key.alloc_id;
   const auto task_dir = alloc_dir / start.key.task;
   Env env = start.env;
@@ -149,10 +151,12 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   spec.record_path = record_path(pad.state_dir, start.key).string();
   spec.boot_id = boot_id();
   if (pad.use_cgroups) {
-    spec.cgroups = cgroup_candidates(pad.cgroup_mounts, pad.cgroup_parent, start.key);
-    spec.limits =
-        limit_groups(pad.cgroup_mounts, pad.cgroup_parent, start.key, start.limits, start.isolation.has_value());
+    spec.cgroups = cgroup_candidates(pad.cgroup_mounts, place.parent, start.key);
+    spec.limits = limit_groups(pad.cgroup_mounts, place.parent, start.key, start.limits, start.isolation.has_value());
   }
+  spec.may_lack_limits = !start.isolation && start.limits.memory_mb == 0 && start.limits.cores.empty();
+  spec.own_cgroup = place.supervisors;
+  spec.stop = stop_spec(start.stop);
   spec.oom_score_adj = start.limits.oom_score_adj;
   spec.open_files = pad.open_files;
   spec.network_namespace = start.network_namespace;
@@ -226,8 +230,9 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
   return refuse(fmt::format("exec: \"{}\": executable file not found in $PATH", command));
 }
 
-std::expected<Launched, LaunchError> launch(const LaunchPad& pad, const StartTask& start) {
-  auto spec = make_spec(pad, start);
+std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& scope, const StartTask& start) {
+  const TaskScope::Place place = scope.place();
+  auto spec = make_spec(pad, place, start);
   if (!spec) return std::unexpected(spec.error());
   const std::string bytes = encode_spec(*spec);
   if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec->command, E2BIG));
@@ -241,6 +246,7 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, const StartTas
   int ends[2];
   if (!memory || ::pipe2(ends, O_CLOEXEC) != 0) return refuse_for_now();
   Launched launched;
+  launched.warning = place.warning;
   launched.report.reset(ends[0]);
   const Fd report_end = lifted(Fd(ends[1]));
   if (!report_end) return refuse_for_now();
@@ -258,6 +264,11 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, const StartTas
     return refused;
   }
   return launched;
+}
+
+StopSpec stop_spec(const core::world::TaskStop& stop) {
+  return {core::world::signal_number(stop.signal).value_or(SIGTERM),
+          std::chrono::ceil<std::chrono::milliseconds>(stop.timeout).count()};
 }
 
 LaunchError explain(const StartReport& report) {

@@ -15,6 +15,7 @@
 #include "io-real/host/cgroup.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/host/supervisor_spec.hpp"
+#include "io-real/host/task_scope.hpp"
 
 namespace io_real::host {
 
@@ -38,8 +39,9 @@ struct LaunchError {
 
 /// A supervisor that has been started: both descriptors are open. Nothing of it ends with them.
 struct Launched {
-  Fd process;  // readable once it has ended
-  Fd report;   // readable once it has said how the start went
+  Fd process;           // readable once it has ended
+  Fd report;            // readable once it has said how the start went
+  std::string warning;  // of TaskScope
 };
 
 /// The agent's environment without what is private to it (client-internals.md §10).
@@ -56,7 +58,10 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
 
 /// Starts a supervisor for the task. One that an earlier life of this agent left running for the same task is ended
 /// first, with its task.
-std::expected<Launched, LaunchError> launch(const LaunchPad& pad, const core::world::StartTask& start);
+std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& scope,
+                                            const core::world::StartTask& start);
+
+StopSpec stop_spec(const core::world::TaskStop& stop);
 
 /// What to say to core of a report that tells of a failure.
 LaunchError explain(const StartReport& report);

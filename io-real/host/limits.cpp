@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cmath>
 #include <cstdint>
 #include <filesystem>
 #include <utility>
@@ -13,6 +14,7 @@ namespace {
 
 using core::world::TaskLimits;
 
+constexpr const char* subtree_control = "cgroup.subtree_control";
 constexpr std::int64_t bytes_in_mb = 1024 * 1024;
 constexpr std::int64_t min_shares = 2;  // the kernel's bounds of cpu.shares
 constexpr std::int64_t max_shares = 262'144;
@@ -26,8 +28,14 @@ Memory memory_of(const TaskLimits& limits) {
   return {std::max<std::int64_t>(limits.memory_max_mb, 0) * bytes_in_mb, limits.memory_mb * bytes_in_mb};
 }
 
-// What cgroup2 wants in place of shares, with 1 to 10,000 for 2 to 262,144.
-std::int64_t weight_of(std::int64_t shares) { return 1 + (shares - min_shares) * 9999 / (max_shares - min_shares); }
+// What cgroup2 wants in place of shares. The curve is that of Nomad and the OCI runtimes: it maps the least, the
+// default and the most shares (2; 1,024; 262,144) to the least, the default and the most weight (1; 100; 10,000).
+std::int64_t weight_of(std::int64_t shares) {
+  if (shares == min_shares) return 1;
+  if (shares == max_shares) return 10'000;
+  const double log = std::log2(static_cast<double>(shares));
+  return static_cast<std::int64_t>(std::ceil(std::pow(10.0, (log * log + 125 * log) / 612 - 7.0 / 34)));
+}
 
 // The devices that every program may need and nobody can do harm with, as container engines allow them.
 const std::vector<std::string> harmless_devices{"c *:* m",   "b *:* m",   "c 1:3 rwm", "c 1:5 rwm", "c 1:7 rwm",
@@ -61,12 +69,17 @@ class Groups {
  private:
   std::string v1_parent(const std::string& mount) const { return mount + '/' + (parent_.empty() ? "nomad" : parent_); }
   void add_v2(const std::string& controller, std::vector<GroupSetting> settings) {
-    const std::string slice = mounts_.unified + '/' + (parent_.empty() ? "nomad.slice" : parent_);
     // A group has a controller when all above it hand it down.
-    for (const std::string& above : {mounts_.unified, slice})
-      groups_.push_back(
-          {.folder = above, .settings = {{"cgroup.subtree_control", '+' + controller, ""}}, .shared = true});
-    unified_.folder = slice + '/' + name_;
+    std::string above = mounts_.unified;
+    const auto hand_down = [&] {
+      groups_.push_back({.folder = above, .settings = {{subtree_control, '+' + controller, ""}}, .shared = true});
+    };
+    hand_down();
+    for (const auto& name : std::filesystem::path(parent_.empty() ? "nomad.slice" : parent_).relative_path()) {
+      above += '/' + name.string();
+      hand_down();
+    }
+    unified_.folder = above + '/' + name_;
     for (auto& setting : settings) unified_.settings.push_back(std::move(setting));
   }
   // No group at all: what is not enforced is told as if it could not be written.
@@ -101,6 +114,10 @@ void limit_memory(Groups& groups, const TaskLimits& limits) {
 
 bool write_setting(const ControlGroup& group, const GroupSetting& setting) {
   std::string value = setting.value;
+  // The groups above a delegated one are systemd's, and hand all controllers down already.
+  if (setting.file == subtree_control &&
+      (' ' + read_line(group.folder + '/' + setting.file) + ' ').contains(' ' + value.substr(1) + ' '))
+    return true;
   if (value.empty()) value = read_line(std::filesystem::path(group.folder).parent_path() / setting.file);
   return write_control(group.folder + '/' + setting.file, value);
 }
@@ -122,11 +139,11 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
     groups.add("cpu", {{"cpu.shares", std::to_string(shares), "CPU share"}},
                {{"cpu.weight", std::to_string(weight_of(shares)), "CPU share"}});
   }
-  if (!limits.cores.empty()) {
+  if (const std::string& cores = limits.cores.empty() ? limits.shared_cores : limits.cores; !cores.empty()) {
     // A new v1 group has neither cores nor memory, and takes no process before it has.
     groups.add_v1_parent("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", "", ""}});
-    groups.add("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", limits.cores, "choice of CPU cores"}},
-               {{"cpuset.cpus", limits.cores, "choice of CPU cores"}});
+    groups.add("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", cores, "choice of CPU cores"}},
+               {{"cpuset.cpus", cores, "choice of CPU cores"}});
   }
   if (isolated && groups.has_v1("devices")) {
     std::vector<GroupSetting> settings{{"devices.deny", "a", "ban on devices"}};
@@ -137,6 +154,11 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
 }
 
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid) {
+  return apply_limit_groups(groups, [pid](const std::string& folder) { return join_cgroup(folder, pid); });
+}
+
+std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& groups,
+                                            core::base::FunctionRef<bool(const std::string& folder)> join) {
   std::vector<std::string> warnings;
   const auto warn = [&](const GroupSetting& setting, const std::string& why) {
     if (!setting.enforces.empty()) warnings.push_back("The task's " + setting.enforces + " is not enforced: " + why);
@@ -149,7 +171,7 @@ std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& gro
         warn(setting, "the host has no control groups for it");
       else if (!write_setting(group, setting))
         warn(setting, errno_text("write " + group.folder + '/' + setting.file, errno));
-    if (group.shared || group.folder.empty() || join_cgroup(group.folder, pid)) continue;
+    if (group.shared || group.folder.empty() || join(group.folder)) continue;
     const std::string why = errno_text("write " + group.folder + "/cgroup.procs", errno);
     for (const GroupSetting& setting : group.settings) warn(setting, why);
   }

@@ -7,6 +7,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include "core/base/function_ref.hpp"
 #include "core/world/host.hpp"
 #include "io-real/host/cgroup.hpp"
 
@@ -34,6 +35,9 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
 
 /// Makes the groups, writes their settings and puts the process there. Says what could not be had.
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid);
+/// The same, where `join` puts processes into a group, or fails with errno set.
+std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& groups,
+                                            core::base::FunctionRef<bool(const std::string& folder)> join);
 
 BOOST_DESCRIBE_STRUCT(GroupSetting, (), (file, value, enforces))
 BOOST_DESCRIBE_STRUCT(ControlGroup, (), (folder, settings, shared))

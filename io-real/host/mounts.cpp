@@ -54,14 +54,15 @@ std::string mountinfo_as_far_as(int descriptor) {
   std::string text = "\n";
   char buffer[1024];
   std::size_t line = std::string::npos;
-  for (ssize_t count = 0; file && (count = ::read(file.get(), buffer, sizeof buffer)) > 0;) {
+  ssize_t count = -1;
+  while (file && (count = ::read(file.get(), buffer, sizeof buffer)) > 0) {
     const std::size_t from = text.size() - std::min(text.size(), line_start.size());
     text.append(buffer, static_cast<std::size_t>(count));
     if (is_known && line == std::string::npos) line = text.find(line_start, from);
     if (line == std::string::npos) continue;
     if (const auto end = text.find('\n', line + 1); end != std::string::npos) return text.substr(0, end + 1);
   }
-  return text;
+  return count < 0 ? "" : text;
 }
 
 std::string unescape_mount_path(std::string_view path) {

@@ -59,7 +59,8 @@ TaskLost lost_without_record(const TaskKey& key, const RecordRead& read) {
 Recovered ending_of(const TaskKey& key, const RecordRead& read) {
   if (!read || !*read) return lost_without_record(key, read);
   const std::optional<TaskRecord>& record = *read;
-  if (record->end) return TaskExited{key, record->end->exit_code, record->end->signal, record->end->oom_killed};
+  if (const auto& end = record->end)
+    return TaskExited{key, end->exit_code, end->signal, end->oom_killed, end->exit_code == TaskEnd::interrupted};
   kill_orphans(*record);
   if (record->boot_id != boot_id()) return TaskLost{key, "the machine was started anew"};
   return TaskLost{key, "the task's supervisor ended without a word"};
@@ -73,6 +74,7 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   if (!read || !*read) return lost_without_record(task.key, read);
   const std::optional<TaskRecord>& record = *read;
   core::world::TaskHandle handle{record->task.pid, record->task.start_ticks, record->boot_id};
+  handle.reports_shutdown = task.handle.reports_shutdown;  // the record does not tell
   if (task.handle.pid != 0 && task.handle != handle)
     return TaskLost{task.key, "the task's record tells of another process"};
   if (record->end || record->boot_id != boot_id()) return ending_of(task.key, read);

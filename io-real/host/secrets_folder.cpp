@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <optional>
 
 #include "io-real/host/fd.hpp"
@@ -19,24 +18,27 @@ namespace {
 
 namespace fs = std::filesystem;
 using core::world::SecretsFolder;
+using Mode = core::world::MakeAllocDir::Mode;
 
 constexpr const char* size_file = ".in-memory";
 
-bool is_mount(const Fd& folder) {
+// Nothing, with errno set: it is not known. The same holds for is_seen_by_others.
+std::optional<bool> is_mount(const Fd& folder) {
   struct statx status{};
-  return ::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) == 0 &&
-         (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+  if (::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) != 0) return std::nullopt;
+  return (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
 mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 : 0700; }
 
 // A container engine finds the folder by its path. Where the agent's mounts are its own, as those of an agent in a
 // container or of a service with PrivateTmp are, the engine would find the empty folder beneath.
-bool is_seen_by_others(const Fd& folder, const fs::path& path) {
+std::optional<bool> is_seen_by_others(const Fd& folder, const fs::path& path) {
   const std::string text = mountinfo_as_far_as(folder.get());
+  if (text.empty()) return std::nullopt;
   std::error_code error;
   const std::string real = fs::canonical(path, error).string();
-  if (error) return false;
+  if (error) return errno = error.value(), std::nullopt;
   const Mount* holds = nullptr;
   const auto mounts = parse_mountinfo(text);
   std::size_t longest = 0;
@@ -58,7 +60,7 @@ bool put_memory(const Fd& folder, const SecretsFolder& wanted) {
   constexpr std::uint64_t attributes = MOUNT_ATTR_NOEXEC | MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
   // Linux 6.4 and later can keep it from being swapped to a disk.
   Fd memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}, {"noswap", nullptr}}, attributes);
-  if (!memory) memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}}, attributes);
+  if (!memory && errno == EINVAL) memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}}, attributes);
   return memory && put_mount(memory, folder);
 }
 
@@ -66,19 +68,14 @@ std::string text_of(const SecretsFolder& wanted) {
   return std::to_string(wanted.size_mb) + (wanted.for_any_user ? " any user\n" : "\n");
 }
 
-// Nothing: it is no folder of this kind. Tasks have no part in it, but could put such a file into one of their own.
-std::optional<SecretsFolder> wanted_by(const Fd& folder) {
-  const Fd file(::openat(folder.get(), size_file, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+// A task could put such a file into an ordinary folder.
+bool has_marker(const Folder& folder) {
   struct stat status{};
-  if (!file || ::fstat(file.get(), &status) != 0 || status.st_uid != ::geteuid()) return std::nullopt;
-  const auto text = read_small_file(link_to(file), 64);
-  if (!text) return std::nullopt;
-  SecretsFolder out;
-  const auto read = std::from_chars(text->data(), text->data() + text->size(), out.size_mb);
-  if (read.ec != std::errc{} || out.size_mb <= 0) return std::nullopt;
-  out.for_any_user = text->ends_with(" any user\n");
-  return out;
+  if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) != 0) return errno != ENOENT;
+  return status.st_uid == ::geteuid();
 }
+
+bool is_forbidden(int error) { return error == EPERM || error == EACCES || error == ENOSYS || error == ENODEV; }
 
 template <class Visit>
 void each_secrets_folder(const fs::path& alloc, Visit visit) {
@@ -91,35 +88,38 @@ void each_secrets_folder(const fs::path& alloc, Visit visit) {
 
 }  // namespace
 
-std::string make_secrets_folder(const Folder& task, const fs::path& path, const SecretsFolder& wanted) {
+std::string make_secrets_folder(const Folder& task, const fs::path& path, const SecretsFolder& wanted, Mode mode) {
+  const auto failed = [&](const char* what) { return errno_text(what + (' ' + path.string()), errno); };
+  if (!task) return failed("mkdir");
   const bool is_new = ::mkdirat(task.get(), "secrets", 0700) == 0;
-  if (!is_new && errno != EEXIST) return errno_text("mkdir " + path.string(), errno);
-  const Folder opened = task.exact_folder("secrets");
-  const Fd& folder = opened.fd();
-  if (!folder) return errno_text("open " + path.string(), errno);
-  if (!is_new) return "";
-  if (::geteuid() == 0 && is_seen_by_others(folder, path)) {
-    if (!replace_file(link_to(folder) + '/' + size_file, text_of(wanted), false))
-      return errno_text("write " + path.string(), errno);
-    if (put_memory(folder, wanted)) return "";
+  if (!is_new && errno != EEXIST) return failed("mkdir");
+  const Folder folder = task.exact_folder("secrets");
+  if (!folder) return failed("open");
+  const auto mounted = is_mount(folder.fd());
+  if (!mounted) return failed("stat");
+  if (*mounted || (mode == Mode::restore && !is_new && !has_marker(folder))) return "";
+  const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(folder.fd(), path) : std::optional(false);
+  if (!may_mount) return failed("find the mount of");
+  if (*may_mount) {
+    const bool is_marked = has_marker(folder);
+    if (!is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
+      return failed("write");
+    if (put_memory(folder.fd(), wanted)) {
+      // `folder` is still the one beneath.
+      for (const std::string& name : folder.names())
+        if (name != size_file && !folder.remove(name)) return failed("empty");
+      return "";
+    }
+    if (!is_forbidden(errno)) return failed("mount");
     ::unlinkat(folder.get(), size_file, 0);
   }
   // Not in mkdir, where the umask would take rights away.
-  return ::fchmod(folder.get(), mode_of(wanted)) == 0 ? "" : errno_text("chmod " + path.string(), errno);
-}
-
-void restore_secrets_folders(const fs::path& alloc_dir) {
-  if (::geteuid() != 0) return;
-  for (const fs::path& alloc : paths_in(alloc_dir))
-    each_secrets_folder(alloc, [](const Fd& folder) {
-      if (is_mount(folder)) return;
-      if (const auto wanted = wanted_by(folder)) put_memory(folder, *wanted);
-    });
+  return ::fchmod(folder.get(), mode_of(wanted)) == 0 ? "" : failed("chmod");
 }
 
 void unmount_secrets(const fs::path& alloc) {
   each_secrets_folder(alloc, [](const Fd& folder) {
-    if (is_mount(folder)) ::umount2(link_to(folder).c_str(), MNT_DETACH);
+    if (is_mount(folder).value_or(true)) ::umount2(link_to(folder).c_str(), MNT_DETACH);
   });
 }
 

@@ -1,8 +1,7 @@
 // A task's folder for secrets: in memory where the agent may mount that, so that they reach no disk.
 //
-// Beneath the mount lies a file that says how much it holds. By that the folder is known after the machine was started
-// anew, when the mount is gone. A folder without it is an ordinary one, and stays so: an earlier release made it, or
-// the agent may not mount.
+// Beneath the mount lies a marker. A folder in use without it is an ordinary one until the next reboot: release 0.2.0
+// made it, or the agent may not mount. Only release 0.3.0 reads the marker's text, which a power loss may cut short.
 #pragma once
 
 #include <filesystem>
@@ -13,12 +12,10 @@
 
 namespace io_real::host {
 
-/// Makes the folder where it is not there yet. "" or the error, which names it by `path`.
+/// Makes and mounts the folder where it is not yet. "" or the error, which names it by `path`. A mount that is allowed
+/// and fails is an error.
 std::string make_secrets_folder(const Folder& task, const std::filesystem::path& path,
-                                const core::world::SecretsFolder& wanted);
-
-/// Mounts anew what a start of the machine has taken from the allocations' folders for secrets, which are empty then.
-void restore_secrets_folders(const std::filesystem::path& alloc_dir);
+                                const core::world::SecretsFolder& wanted, core::world::MakeAllocDir::Mode mode);
 
 /// Takes the mounts of one allocation away, so that its folders can be removed.
 void unmount_secrets(const std::filesystem::path& alloc);

@@ -23,6 +23,7 @@
 #include "io-real/host/cgroup.hpp"
 #include "io-real/host/fd.hpp"
 #include "io-real/host/files.hpp"
+#include "io-real/host/guardian.hpp"
 #include "io-real/host/process.hpp"
 #include "io-real/host/rotated_log.hpp"
 #include "io-real/host/supervisor_spec.hpp"
@@ -68,7 +69,7 @@ class Supervisor {
   std::optional<Failure> let_go(Fd gate, const Fd& words);
   bool agent_listens() const;
   void report(const std::optional<Failure>& failure) const;
-  bool write_record(bool durable) const;
+  void record_end() const;
 
   void watch();
   bool pump(Output& output);
@@ -79,6 +80,7 @@ class Supervisor {
   void sweep();
 
   SupervisorSpec spec_;
+  ShutdownWatch shutdown_{spec_.stop, !spec_.own_cgroup.empty()};
   std::vector<std::string> warnings_;
   TaskRecord record_;
   Fd signals_;
@@ -99,6 +101,7 @@ int Supervisor::run() {
   ::sigemptyset(&heard);
   ::sigaddset(&heard, SIGCHLD);
   ::sigaddset(&heard, SIGRTMIN);
+  ShutdownWatch::add_signals(heard);
   signals_.reset(::signalfd(-1, &heard, SFD_CLOEXEC | SFD_NONBLOCK));
   // What the task's processes leave behind becomes our child, so that we can find and end it.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -124,7 +127,7 @@ int Supervisor::run() {
   watch();
   // Unless another run has taken its place, and has a record there of its own.
   const auto there = read_record(spec_.record_path);
-  if (!there || !*there || (*there)->supervisor == record_.supervisor) write_record(true);
+  if (!there || !*there || (*there)->supervisor == record_.supervisor) record_end();
   remove_cgroups(record_.groups());
   return 0;
 }
@@ -146,6 +149,9 @@ std::optional<Failure> Supervisor::open_outputs(ChildPipes& pipes) {
 }
 
 std::optional<Failure> Supervisor::start() {
+  if (!signals_) return Failure{"signalfd"};
+  if (!spec_.own_cgroup.empty() && !join_cgroup(spec_.own_cgroup))
+    return Failure{"join " + spec_.own_cgroup, errno == ENOENT ? EAGAIN : errno};
   ChildPipes pipes;
   if (!open_pipe(pipes.gate) || !open_pipe(pipes.words)) return Failure{"pipe"};
   if (auto failed = open_outputs(pipes)) return failed;
@@ -163,6 +169,7 @@ std::optional<Failure> Supervisor::start() {
   if (task_ == 0) become_task(spec_, record_.cgroup, pipes);
   ::setpgid(task_, task_);  // also done by the child: whoever comes first
   warnings_ = enter_limit_groups(spec_.limits, task_);
+  if (spec_.may_lack_limits && record_.cgroup.empty()) warnings_.clear();
   for (const ControlGroup& group : spec_.limits)
     if (!group.shared && !group.folder.empty() && group.folder != record_.cgroup)
       record_.limit_groups.push_back(group.folder);
@@ -176,7 +183,7 @@ std::optional<Failure> Supervisor::start() {
 // nobody knows of.
 std::optional<Failure> Supervisor::let_go(Fd gate, const Fd& words) {
   record_.task = {task_, start_ticks(task_).value_or(0)};
-  if (!write_record(false)) return Failure{"record"};
+  if (!replace_file(spec_.record_path, format_record(record_), false)) return Failure{"record"};
   if (!agent_listens()) return Failure{"the agent has gone", 0};
   write_all(gate.get(), "go");
   gate.reset();
@@ -200,14 +207,25 @@ void Supervisor::report(const std::optional<Failure>& failure) const {
   write_all(report_fd, format_report(report));  // the record stands, so it does not matter if nobody hears
 }
 
-bool Supervisor::write_record(bool durable) const {
-  return replace_file(spec_.record_path, format_record(record_), durable);
+// An end that is not recorded makes the task run again. A full disk has no room for a new file, but the old record's
+// block has room for the longer text. The wait is short, because the agent hears of the end only after it.
+void Supervisor::record_end() const {
+  constexpr int max_tries = 8;
+  constexpr int pause_ms = 500;
+  const std::string text = format_record(record_);
+  for (int tries = 0; tries < max_tries; ++tries) {
+    if (replace_file(spec_.record_path, text, true) || errno == ENOENT) return;
+    const Fd old(::open(spec_.record_path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+    if (old && write_all(old.get(), text) && ::fsync(old.get()) == 0) return;
+    ::poll(nullptr, 0, pause_ms);
+  }
 }
 
 void Supervisor::watch() {
   while (!task_reaped_) {
     pollfd waiting[3] = {{signals_.get(), POLLIN, 0}, {stdout_.pipe.get(), POLLIN, 0}, {stderr_.pipe.get(), POLLIN, 0}};
-    const int ready = ::poll(waiting, 3, record_look_ms);
+    const int ready = ::poll(waiting, 3, shutdown_.sleep_ms(ShutdownWatch::now(), record_look_ms));
+    if (shutdown_.take_kill(ShutdownWatch::now())) obey(SIGKILL);
     if (clock_ns(CLOCK_MONOTONIC) >= next_look_ns_) end_if_unknown();
     if (ready <= 0) continue;
     if (waiting[1].revents != 0) pump(stdout_);
@@ -233,8 +251,10 @@ bool Supervisor::pump(Output& output) {
 
 void Supervisor::take_signals() {
   signalfd_siginfo info{};
-  while (::read(signals_.get(), &info, sizeof info) == static_cast<ssize_t>(sizeof info))
+  while (::read(signals_.get(), &info, sizeof info) == static_cast<ssize_t>(sizeof info)) {
     if (static_cast<int>(info.ssi_signo) == SIGRTMIN && info.ssi_code == SI_QUEUE) obey(info.ssi_int);
+    if (const auto signal = shutdown_.hear(info, ShutdownWatch::now())) obey(*signal);
+  }
   reap_children();
 }
 
@@ -274,6 +294,7 @@ bool Supervisor::reap_children() {
     end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
     // A task that ends well has got over the loss of a child.
     end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
+    if (shutdown_.explains_end(ShutdownWatch::now())) end.exit_code = TaskEnd::interrupted;
     record_.end = end;
   }
   return child == 0 || errno != ECHILD;
@@ -305,6 +326,7 @@ void supervise_task() {
     bytes.append(buffer, static_cast<std::size_t>(count));
   auto spec = decode_spec(bytes);
   if (!spec) ::_exit(2);
+  if (spec->guards) guard_supervisor(*spec);
   bytes = {};
   const int code = Supervisor(std::move(*spec)).run();
   // Not by way of exit(): nothing of the agent's program was set up, so nothing of it must be torn down.

@@ -11,8 +11,16 @@
 
 #include "core/world/host.hpp"
 #include "io-real/host/limits.hpp"
+#include "io-real/host/shutdown_watch.hpp"
 
 namespace io_real::host {
+
+/// A process, told apart from a later one with the same number.
+struct ProcessName {
+  std::int64_t pid = 0;
+  std::uint64_t start_ticks = 0;
+  friend bool operator==(const ProcessName&, const ProcessName&) = default;
+};
 
 /// Who the task runs as.
 struct TaskUser {
@@ -49,6 +57,10 @@ struct SupervisorSpec {
   std::string boot_id;
   std::vector<std::string> cgroups;  // folders to try, best first
   std::vector<ControlGroup> limits;
+  bool may_lack_limits = false;  // on a host that gives it no group at all, that is no warning
+  std::string own_cgroup;        // TaskScope::Place::supervisors
+  StopSpec stop;
+  std::optional<ProcessName> guards;  // it starts no task, and is the guardian of this supervisor (guardian.hpp)
   std::int64_t oom_score_adj = 0;
   std::uint64_t open_files = 0;  // the task's soft limit of descriptors; 0: the agent's
   std::optional<TaskUser> user;  // nothing: the agent's
@@ -80,13 +92,14 @@ struct StartReport {
 std::string format_report(const StartReport& report);
 std::optional<StartReport> parse_report(std::string_view text);
 
+BOOST_DESCRIBE_STRUCT(ProcessName, (), (pid, start_ticks))
 BOOST_DESCRIBE_STRUCT(TaskUser, (), (uid, gid, groups))
 BOOST_DESCRIBE_STRUCT(HostPath, (), (source, target))
 BOOST_DESCRIBE_STRUCT(IsolationSpec, (), (task_dir, shared_dir, host_paths, mounts, capabilities, host_pid, host_ipc))
 BOOST_DESCRIBE_STRUCT(SupervisorSpec, (),
-                      (command, args, env, directory, record_path, boot_id, cgroups, limits, oom_score_adj, open_files,
-                       user, isolation, network_namespace, hostname, logs_disabled, log_folder, log_name, log_max_files,
-                       log_max_file_bytes))
+                      (command, args, env, directory, record_path, boot_id, cgroups, limits, may_lack_limits,
+                       own_cgroup, stop, guards, oom_score_adj, open_files, user, isolation, network_namespace,
+                       hostname, logs_disabled, log_folder, log_name, log_max_files, log_max_file_bytes))
 BOOST_DESCRIBE_STRUCT(StartReport, (), (pid, start_ticks, failed, error, warnings))
 
 }  // namespace io_real::host

@@ -15,14 +15,10 @@
 
 namespace io_real::host {
 
-/// A process, told apart from a later one with the same number.
-struct ProcessName {
-  std::int64_t pid = 0;
-  std::uint64_t start_ticks = 0;
-  friend bool operator==(const ProcessName&, const ProcessName&) = default;
-};
-
 struct TaskEnd {
+  /// The exit code of a task that a shutdown has ended. Release 0.3.0 reads it as a failure.
+  static constexpr std::int32_t interrupted = -1;
+
   std::int32_t exit_code = 0;  // 128 + signal when a signal ended it, as shells and Nomad count
   std::int32_t signal = 0;
   bool oom_killed = false;

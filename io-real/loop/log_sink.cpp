@@ -3,12 +3,14 @@
 #include "io-real/loop/log_sink.hpp"
 
 #include <poll.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <future>
 #include <string_view>
 #include <thread>
@@ -59,12 +61,14 @@ class StdoutSink final : public spdlog::sinks::base_sink<std::mutex> {
  private:
   void sink_it_(const spdlog::details::log_msg& message) override {
     std::string line(message.level == raw ? std::string_view{} : prefix_);
+    if (to_journal_ && message.level != raw) line = journal_priority(static_cast<world::LogLevel>(message.level));
     line.append(message.payload.data(), message.payload.size()).push_back('\n');
     write_out(line);
   }
   void flush_() override {}
 
   std::string_view prefix_;
+  bool to_journal_ = is_journal(STDOUT_FILENO);
 };
 
 class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
@@ -105,6 +109,18 @@ class SyslogSink final : public spdlog::sinks::base_sink<std::mutex> {
 static_assert(static_cast<int>(world::LogLevel::error) == spdlog::level::err, "both count from TRACE on");
 
 }  // namespace
+
+bool is_journal(int descriptor) {
+  const char* const stream = std::getenv("JOURNAL_STREAM");
+  struct stat status{};
+  return stream != nullptr && ::fstat(descriptor, &status) == 0 &&
+         stream == std::to_string(status.st_dev) + ':' + std::to_string(status.st_ino);
+}
+
+std::string_view journal_priority(world::LogLevel level) {
+  using enum world::LogLevel;
+  return level == error ? "<3>" : level == warn ? "<4>" : level == info ? "<6>" : "<7>";
+}
 
 struct LogSink::Impl {
   explicit Impl(std::vector<spdlog::sink_ptr> sinks)

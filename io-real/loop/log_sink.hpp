@@ -21,6 +21,11 @@ struct LogConfig {
   std::optional<int> syslog_facility;  // LOG_LOCAL0 and its like; nothing: no syslog
 };
 
+/// Whether systemd's journal reads this descriptor (JOURNAL_STREAM of systemd.exec(5)).
+bool is_journal(int descriptor);
+/// "<3>": what a line for the journal begins with.
+std::string_view journal_priority(core::world::LogLevel level);
+
 class LogSink {
  public:
   /// The error is a sentence for the operator.

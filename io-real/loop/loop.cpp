@@ -64,6 +64,7 @@ struct Loop::Impl {
   void set_timer();
   void timer_fired();
   void wait_for_signal();
+  void beat();
   void signalled(int number);
   std::string reload();
   void begin_end();
@@ -126,6 +127,8 @@ struct Loop::Impl {
   asio::io_context context{1};
   asio::steady_timer timer{context};
   asio::signal_set signals{context};
+  ServiceNotifier service{config.service};
+  asio::steady_timer beat_timer{context};
 
   std::mutex mutex;
   std::deque<world::Event> inbox;  // guarded by mutex
@@ -222,6 +225,7 @@ std::int32_t Loop::Impl::run(world::Machine& driven, HostCarrier* host_carrier, 
     if (datagrams) datagrams->start();
     http->start();
     set_timer();
+    if (service.is_heard()) beat();
     context.run();
   }
   work.reset();
@@ -292,6 +296,7 @@ void Loop::Impl::tell(const world::Event& event) {
   effects.clear();
   machine->handle(now, event, effects);
   if (observer) observer->on_effects(now, effects);
+  if (service.is_heard()) service.follow(machine->phase());
   for (auto& effect : effects) {
     std::visit([this](auto& each) { on(each); }, effect);
     if (exit_code) return;
@@ -306,6 +311,7 @@ void Loop::Impl::take_up(const world::Reloaded& reloaded) {
   if (read_again.empty()) return;  // it was posted by another than us
   use(read_again.front());
   read_again.pop_front();
+  service.reloaded("");
 }
 
 void Loop::Impl::use(const net::AgentTls& tls) {
@@ -332,6 +338,15 @@ void Loop::Impl::timer_fired() {
   if (!exit_code) set_timer();
 }
 
+void Loop::Impl::beat() {
+  service.follow(machine->phase());
+  service.beat();
+  beat_timer.expires_after(service.beat_interval());
+  beat_timer.async_wait([this](boost::system::error_code stopped) {
+    if (!stopped && !exit_code) beat();
+  });
+}
+
 void Loop::Impl::wait_for_signal() {
   signals.async_wait([this](boost::system::error_code stopped, int number) {
     if (stopped || exit_code) return;
@@ -352,8 +367,10 @@ void Loop::Impl::signalled(int number) {
 // Gives why the configuration is not fit for use; empty: it is.
 std::string Loop::Impl::reload() {
   if (!config.reload) return "";
+  service.reloading();
   auto reread = config.reload();
   if (!reread) {
+    service.reloaded(without_arrow(reread.error()));
     asio::post(context, [this, why = reread.error()] { log->say(why); });  // after what is said of a signal itself
     return std::string(without_arrow(reread.error()));
   }
@@ -372,6 +389,7 @@ void Loop::Impl::begin_end() {
   signals.remove(SIGINT, ignored);
   signals.remove(SIGTERM, ignored);
   signals.cancel(ignored);
+  beat_timer.cancel();
   timer.cancel();
   if (datagrams) datagrams->stop();
   streams->stop();

@@ -19,6 +19,7 @@
 #include "core/world/machine.hpp"
 #include "io-real/loop/carrier.hpp"
 #include "io-real/loop/log_sink.hpp"
+#include "io-real/loop/service_notifier.hpp"
 #include "io-real/net/http/http_server.hpp"
 #include "io-real/net/streams.hpp"
 
@@ -36,6 +37,7 @@ struct LoopConfig {
   std::vector<core::Address> http;
   std::string data_dir;  // empty: in memory (dev mode)
   LogConfig log;
+  ServiceConfig service;
   net::StreamLimits stream_limits;
   net::http::HttpLimits http_limits;
   std::map<std::string, std::string> http_headers;  // of all answers

@@ -44,6 +44,7 @@ Launch launch_of(const std::string& name, const json::object& configuration) {
         launch.published[std::stoll(text_of(one.as_object(), "HostPort"))] = std::stoll(std::string(inside));
   if (const auto* const memory = host.if_contains("Memory"))
     launch.limits.memory_mb = memory->to_number<std::int64_t>() / (std::int64_t{1024} * 1024);
+  launch.limits.shared_cores = text_of(host, "CpusetCpus");
   if (const auto* const mounts = host.if_contains("Mounts"))
     for (const json::value& mount : mounts->as_array())
       launch.mounts.push_back({text_of(mount.as_object(), "Source"), text_of(mount.as_object(), "Target")});
@@ -65,6 +66,11 @@ Container::Container(std::string its_name, json::object asked_for, TrueTime now)
   constexpr std::string_view shared = "container:";
   const std::string mode = text_of(configuration.at("HostConfig").as_object(), "NetworkMode");
   if (mode.starts_with(shared)) network_of = mode.substr(shared.size());
+  stop_signal = signal_number(text_of(configuration, "StopSignal")).value_or(sigterm);
+}
+
+void Container::set_cores(const std::string& cores) {
+  configuration.at("HostConfig").as_object()["CpusetCpus"] = launch.limits.shared_cores = cores;
 }
 
 json::object Container::listed(const std::string& id) const {

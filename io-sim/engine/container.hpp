@@ -23,6 +23,8 @@ struct Container {
   enum class State { created, running, exited } state = State::created;
   std::int32_t exit_code = 0;
   bool oom_killed = false;
+  bool interrupted = false;  // by the end of the engine or the machine; the API does not tell
+  std::int32_t stop_signal = sigterm;
   std::int64_t created = 0;  // seconds since 1970
   std::int64_t pid = 0;
   TrueTime started_at{};
@@ -33,6 +35,7 @@ struct Container {
   std::vector<core::world::EngineCallId> collecting;  // its output; they get over a restart of the engine
 
   bool runs() const { return state == State::running; }
+  void set_cores(const std::string& cores);
   /// The engine's network that it has an address in: "bridge", or any name. Empty: none.
   std::string network() const;
   std::string address() const;

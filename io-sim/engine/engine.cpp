@@ -72,7 +72,8 @@ Engine::Reply Engine::answer(const Request& request) {
     return {200,
             R"({"Version":"20.10.24","ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"Engine"}]})"};
   if (path == "/info") return {200, R"({"OSType":"linux","Runtimes":{"runc":{"path":"runc"}}})"};
-  if (path == "/networks/bridge") return {200, R"({"IPAM":{"Config":[{"Gateway":"172.17.0.1"}]}})"};
+  if (path == "/networks/bridge")
+    return {200, R"({"Id":")" + std::to_string(runs_) + R"(","IPAM":{"Config":[{"Gateway":"172.17.0.1"}]}})"};
   if (path == "/events") {
     watching_.insert(request.call.call);
     return {Reply::later};
@@ -149,6 +150,14 @@ Engine::Reply Engine::answer_container(const Request& request, const std::string
   if (what == "/start") return start_container(request, id);
   if (what == "/kill") return kill_container(request, container);
   if (what == "/json") return {200, json::serialize(container.inspected(id))};
+  if (what == "/update") {
+    if (!container.runs()) return refusal(409, "Container " + id + " is not running");
+    const json::value wanted = json::parse(request.call.body);
+    container.set_cores(
+        std::string((engine::is_libpod(request) ? wanted.at("cpu").at("cpus") : wanted.at("CpusetCpus")).as_string()));
+    if (hooks.moved) hooks.moved(container);
+    return {200, "{}"};
+  }
   if (what == "/stats") return {200, json::serialize(container.statistics(request.now))};
   if (what == "/exec") {
     if (!container.runs()) return refusal(409, "Container " + id + " is not running");
@@ -171,6 +180,7 @@ Engine::Reply Engine::start_container(const Request& request, const std::string&
   container.life = script_ ? script_(container.launch) : TaskLife{};
   if (container.life.fails_to_start) return refusal(400, "OCI runtime create failed: the script says that it fails");
   container.state = Container::State::running;
+  container.interrupted = false;
   container.started_at = request.now;
   container.ends_with = container.life.oom_killed ? ended_by_signal + sigkill : container.life.exit_code;
   const core::Duration starts_in = container.life.starts_in;
@@ -242,6 +252,9 @@ void Engine::hang_up() {
 
 void Engine::stop(TrueTime now, Ending how) {
   up_ = false;
+  if (how != Ending::live_restore) ++runs_;
+  const bool ends_machine = how == Ending::power_loss || how == Ending::machine_shut_down;
+  const bool is_orderly = how == Ending::shut_down || how == Ending::machine_shut_down;
   images_.cancel_all();
   std::set<world::EngineCallId> cut = std::exchange(watching_, {});
   for (const world::EngineCallId call : execs_.cancel_all()) cut.insert(call);
@@ -249,11 +262,15 @@ void Engine::stop(TrueTime now, Ending how) {
   for (auto& [id, container] : containers_) {
     for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
     // Each of Podman's containers has a process of its own that watches it, and needs no service.
-    if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && how != Ending::power_loss))
-      continue;
+    if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && !ends_machine)) continue;
     for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
-    const std::int32_t signal = how == Ending::shut_down && container.life.is_ended_by(sigterm) ? sigterm : sigkill;
-    end_container(now, container, how == Ending::power_loss ? ended_unseen : ended_by_signal + signal, false);
+    const bool ends_well = is_orderly && container.life.is_ended_by(container.stop_signal);
+    container.interrupted = true;
+    end_container(now, container,
+                  ends_well                   ? 0
+                  : how == Ending::power_loss ? ended_unseen
+                                              : ended_by_signal + sigkill,
+                  false);
   }
   for (const world::EngineCallId call : cut) answers_.emplace(now, world::EngineAnswered{call, 0, "", false, "EOF"});
 }

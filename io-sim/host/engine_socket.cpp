@@ -51,7 +51,13 @@ Engine& EngineSocket::install(Engine::Traits traits) {
                     .ended =
                         [this](const Engine::Container& container) {
                           if (is_task(container.launch))
-                            tasks_.note_end({container.launch.key, container.exit_code, 0, container.oom_killed});
+                            tasks_.note_end({container.launch.key, container.exit_code, 0, container.oom_killed,
+                                             container.interrupted});
+                        },
+                    .moved =
+                        [this](const Engine::Container& container) {
+                          if (const auto task = tasks_.all().find(container.launch.key); task != tasks_.all().end())
+                            task->second.cores = container.launch.limits.shared_cores;
                         }};
   return *engine_;
 }

@@ -59,7 +59,11 @@ std::string AllocFiles::why_not_writable(const FileName& name) const {
 void AllocFiles::on(const world::MakeAllocDir& wanted) {
   link_.call({.service = Service("files"),
               .takes = link_.file_time(),
-              .serve = [this, wanted] { return world::AllocDirMade{wanted.alloc_id, make(wanted)}; },
+              .serve =
+                  [this, wanted] {
+                    const bool was_missing = !folders_.contains(wanted.alloc_id);
+                    return world::AllocDirMade{wanted.alloc_id, make(wanted), was_missing};
+                  },
               .fail = [id = wanted.alloc_id](
                           const CallFailure&) { return world::AllocDirMade{id, input_output_error("mkdir " + id)}; }});
 }

@@ -34,8 +34,8 @@ void Host::lose_data() {
 }
 
 void Host::lose_power(Engine::Ending containers) {
-  engine_.stop(containers);
-  if (containers != Engine::Ending::power_loss) engine_.stop(Engine::Ending::power_loss);  // for those of Podman
+  engine_.stop(containers == Engine::Ending::shut_down ? Engine::Ending::machine_shut_down : containers);
+  if (containers == Engine::Ending::shut_down) tasks_.shut_down();
   tasks_.lose_power();
   networks_.all().clear();
   volumes_.lose_power();
@@ -45,7 +45,7 @@ void Host::lose_power(Engine::Ending containers) {
 void Host::replace() {
   lose_power();
   engine_.replace();
-  tasks_.forget_starts();
+  tasks_.forget_all();
   files_.clear();
 }
 

@@ -14,6 +14,7 @@ void Instruments::on(const world::FingerprintHost& wanted) const {
   const World& all = link_.world();
   world::HostFingerprinted host =
       fingerprint_of(machinery_, all.name(link_.node()), all.address(link_.node(), 0).ip_text(), wanted);
+  host.boot_id = tasks_.boot_id();
   for (const auto& [alloc_id, network] : networks_.all())
     if (network.has_namespace) host.network_namespaces.push_back(alloc_id);
   link_.tell(std::move(host), link_.program_time());

@@ -10,6 +10,7 @@
 
 #include "core/base/time.hpp"
 #include "core/world/host.hpp"
+#include "core/world/signals.hpp"
 
 namespace io_sim {
 
@@ -17,10 +18,8 @@ namespace io_sim {
 inline constexpr std::int32_t sigint = 2;
 inline constexpr std::int32_t sigkill = 9;
 inline constexpr std::int32_t sigterm = 15;
-/// Of "SIGHUP"; nothing for a name that Nomad does not know.
-std::optional<std::int32_t> signal_number(std::string_view name);
-/// The attribute os.signals.
-const std::string& signal_names();
+using core::world::signal_names;
+using core::world::signal_number;
 constexpr std::uint32_t signal_bit(std::int32_t signal) { return 1U << static_cast<std::uint32_t>(signal); }
 
 /// A task that is about to start: as a process, or with `image` in a container.

@@ -58,13 +58,16 @@ TaskLife Tasks::draw_life(const Launch& launch) {
 }
 
 HostTask& Tasks::add(const Launch& launch, const TaskLife& life, world::TaskHandle handle) {
-  HostTask& task = tasks_[launch.key] = {.handle = std::move(handle),
-                                         .life = life,
-                                         .incarnation = ++last_incarnation_,
-                                         .runs_since = link_.now(),
-                                         .ports = ports_of(launch, "NOMAD_HOST_PORT_"),
-                                         .own_ports = ports_of(launch, "NOMAD_PORT_"),
-                                         .logs = !launch.logs_disabled};
+  HostTask& task =
+      tasks_[launch.key] = {.handle = std::move(handle),
+                            .life = life,
+                            .incarnation = ++last_incarnation_,
+                            .runs_since = link_.now(),
+                            .ports = ports_of(launch, "NOMAD_HOST_PORT_"),
+                            .own_ports = ports_of(launch, "NOMAD_PORT_"),
+                            .stop_signal = signal_number(launch.stop.signal).value_or(sigterm),
+                            .logs = !launch.logs_disabled,
+                            .cores = launch.limits.cores.empty() ? launch.limits.shared_cores : launch.limits.cores};
   if (!files_.folders().contains(launch.key.alloc_id)) return task;
   for (const auto& [path, text] : life.writes) files_.contents()[{launch.key.alloc_id, path}] = text;
   if (task.logs)
@@ -83,7 +86,11 @@ void Tasks::on(const world::StartTask& start) {
   if (running(start.key) != nullptr) return refuse("the task is running already", false);
   if (life.fails_to_start) return refuse("the script says that it fails to start", true);
   // A real host would refuse one whose network namespace is not there. Here it starts, so that NETWORK finds it.
-  const HostTask& task = add(launch, life, {++last_pid_, static_cast<std::uint64_t>(link_.now().ns), boot_id()});
+  const HostTask& task = add(launch, life,
+                             {.pid = ++last_pid_,
+                              .start_ticks = static_cast<std::uint64_t>(link_.now().ns),
+                              .boot_id = boot_id(),
+                              .reports_shutdown = true});
   if (life.runs) end_after(takes + *life.runs, start.key, 0);
   link_.tell(world::TaskStarted{start.key, task.handle}, takes);
 }
@@ -99,6 +106,12 @@ void Tasks::on(const world::RecoverTask& recover) {
     link_.tell(*found->second.ended, takes);
   else
     link_.tell(world::TaskStarted{recover.key, found->second.handle}, takes);
+}
+
+void Tasks::on(const world::AdjustTask& adjust) {
+  if (running(adjust.key) != nullptr)
+    tasks_.at(adjust.key).cores = adjust.limits.cores.empty() ? adjust.limits.shared_cores : adjust.limits.cores;
+  link_.tell(world::TaskAdjusted{adjust.key, {}}, link_.program_time());
 }
 
 void Tasks::on(const world::SignalTask& signal) {
@@ -196,8 +209,16 @@ void Tasks::lose_records() {
   }
 }
 
+void Tasks::shut_down() {
+  for (const auto& [key, task] : tasks_) {
+    if (task.ended || task.is_container()) continue;
+    const std::int32_t signal = task.life.is_ended_by(task.stop_signal) ? 0 : sigkill;
+    note_end({key, signal == 0 ? 0 : killed_by + signal, signal, false, true});
+  }
+}
+
 void Tasks::lose_power() {
-  tasks_.clear();
+  std::erase_if(tasks_, [](const auto& each) { return !each.second.ended || each.second.is_container(); });
   ++boot_;
 }
 

@@ -23,8 +23,10 @@ struct HostTask {
   std::set<std::uint16_t> ports{};      // of the host, which it listens on
   std::set<std::uint16_t> own_ports{};  // the same within its network
   bool recorded = true;                 // in the agent's state folder
+  std::int32_t stop_signal = sigterm;
   bool logs = true;
   std::uint64_t printed = 0;  // lines that are in its log
+  std::string cores{};        // that it may run on; empty: all
 
   bool is_container() const { return !handle.container.empty(); }
   bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
@@ -41,6 +43,7 @@ class Tasks {
   void on(const core::world::RecoverTask& recover);
   void on(const core::world::SignalTask& signal);
   void on(const core::world::KillTask& kill) { send_signal(kill.key, sigkill); }
+  void on(const core::world::AdjustTask& adjust);
   void on(const core::world::FindTasks& find) const;
   void on(const core::world::KillFoundTasks& kill);
   void on(const core::world::MeasureTask& measure) const;
@@ -58,9 +61,14 @@ class Tasks {
   void kill_for_memory(const Key& key);
   /// The state folder is gone. The supervisors notice that, and end their tasks.
   void lose_records();
-  /// A new boot: tasks are gone, and what was recorded of them is too.
+  /// The machine shuts down. A task that its stop signal ends does so in good order, with 0.
+  void shut_down();
+  /// A new boot: tasks are gone. Only the recorded ends of processes stay.
   void lose_power();
-  void forget_starts() { starts_.clear(); }
+  void forget_all() {
+    tasks_.clear();
+    starts_.clear();
+  }
 
   std::map<Key, HostTask>& all() { return tasks_; }
   const std::map<Key, HostTask>& all() const { return tasks_; }

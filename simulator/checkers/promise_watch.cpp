@@ -65,7 +65,8 @@ void PromiseWatch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& tas
   promises::Process process = process_of(node, task.ended->key);
   process.exit_code = task.ended->exit_code;
   process.signal = task.ended->signal;
-  promises_.ended(wall(), process, process.exit_code == 0 && process.signal == 0);
+  process.interrupted = task.ended->interrupted;
+  promises_.ended(wall(), process, process.exit_code == 0 && process.signal == 0 && !process.interrupted);
 }
 
 bool PromiseWatch::works(const core::model::Node& node) const {
@@ -78,7 +79,7 @@ std::optional<std::vector<promises::Process>> PromiseWatch::processes() const {
   std::vector<promises::Process> out;
   for (auto node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node)
     for (const auto& [key, task] : cluster_.world().host(node).tasks())
-      if (!task.ended) out.push_back(process_of(node, key));
+      if (!task.ended) out.emplace_back(process_of(node, key)).cores = task.cores;
   return out;
 }
 

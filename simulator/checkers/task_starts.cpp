@@ -64,7 +64,7 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
   if (const auto* written = std::get_if<world::TaskFileWritten>(&event)) done(written->token, written->error);
   if (const auto* started = std::get_if<world::TaskStarted>(&event)) node.started.insert(started->key);
   const auto* exited = std::get_if<world::TaskExited>(&event);
-  if (exited != nullptr && exited->exit_code == 0) node.ended_well.insert(exited->key);
+  if (exited != nullptr && exited->exit_code == 0 && !exited->interrupted) node.ended_well.insert(exited->key);
 }
 
 void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effect) {
@@ -98,7 +98,8 @@ std::optional<Violation> TaskStarts::launching(NodeId id, TrueTime at, const mod
 }
 
 void TaskStarts::ended(NodeId id, const io_sim::HostTask& task) {
-  if (task.is_container() && task.ended && task.ended->exit_code == 0) nodes_[id].ended_well.insert(task.ended->key);
+  if (task.is_container() && task.ended && task.ended->exit_code == 0 && !task.ended->interrupted)
+    nodes_[id].ended_well.insert(task.ended->key);
 }
 
 void TaskStarts::note_order(const model::TaskGroup& group, const model::Task& task) {

@@ -224,7 +224,11 @@ Drawn send_away(Scene& scene, NodeEvent::Kind kind, const char* what) {
   scene.desk.away.insert(node->name);
   return Step{fmt::format("{} {}", node->name, what), NodeEvent{kind, node->name}};
 }
-Drawn power_loss(Scene& scene) { return send_away(scene, NodeEvent::Kind::power_loss, "loses power"); }
+// By turns, and not by a draw, which would change all later steps of the seeds that are on record.
+Drawn power_loss(Scene& scene) {
+  if (scene.desk.power_offs++ % 2 == 1) return send_away(scene, NodeEvent::Kind::shut_down, "shuts down");
+  return send_away(scene, NodeEvent::Kind::power_loss, "loses power");
+}
 Drawn cut(Scene& scene) { return send_away(scene, NodeEvent::Kind::cut, "is cut off"); }
 Drawn leave(Scene& scene) { return send_away(scene, NodeEvent::Kind::leave, "is asked to leave"); }
 

@@ -32,10 +32,11 @@ using Requests = std::vector<Request>;
 struct NodeEvent {
   enum class Kind {
     power_loss,
-    cut,      // from the network; its tasks go on
-    leave,    // its agent is told to end gracefully
-    back,     // from any of these
-    replace,  // it is back as a new node, with an empty disk
+    cut,        // from the network; its tasks go on
+    leave,      // its agent is told to end gracefully
+    back,       // from any of these
+    replace,    // it is back as a new node, with an empty disk
+    shut_down,  // in good order, with its tasks
   };
   Kind kind = Kind::power_loss;
   std::string name;
@@ -64,6 +65,7 @@ struct Desk {
   std::map<std::string, boost::json::object> files;  // by job
   std::set<std::string> away;                        // names of nodes
   std::uint64_t locks_taken = 0;
+  std::uint64_t power_offs = 0;
 };
 
 /// A step without an action where the cluster has no node yet.

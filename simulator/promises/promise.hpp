@@ -68,8 +68,10 @@ struct Process {
   std::string task;
   std::uint32_t host = 0;
   std::uint64_t agent_life = 0;  // of the host's agent: another number after each start
-  std::int32_t exit_code = 0;    // these two are set when it has ended
+  std::int32_t exit_code = 0;    // these three are set when it has ended
   std::int32_t signal = 0;
+  bool interrupted = false;  // by a shutdown of its machine or its engine
+  std::string cores{};       // that it may run on: "0-2,5". Empty: all
 };
 
 /// The machines as they really are, which the servers may not know yet.

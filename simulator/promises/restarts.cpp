@@ -39,6 +39,7 @@ class Restarts final : public Promise {
     if (runs == runs_.end()) return;
     runs->second.ended_at = active_at_[process.alloc_id] = moment.now;
     runs->second.ended_well = well;
+    if (process.interrupted) runs->second.is_plain = false;  // INTERRUPTED judges that
   }
 
   Wrong changed(const Change& change) override {

@@ -195,7 +195,7 @@ class Play final : private promises::Hosts {
   void carry_out(const generated::NodeEvent& event) {
     using Kind = generated::NodeEvent::Kind;
     ModelClient& client = client_named(event.name);
-    if (event.kind == Kind::power_loss) client.lose_power();
+    if (event.kind == Kind::power_loss || event.kind == Kind::shut_down) client.lose_power();
     if (event.kind == Kind::cut) client.cut_off();
     if (event.kind == Kind::back) client.come_back();
     if (event.kind == Kind::replace) client.become_new_node();

@@ -66,7 +66,8 @@ std::string plain_words(std::uint8_t kind) {
                                           "is asked to print its metrics",
                                           "has finished a reload",
                                           "hears that its event loop was slow",
-                                          "has looked for running tasks"};
+                                          "has looked for running tasks",
+                                          "a task's limits are changed"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }

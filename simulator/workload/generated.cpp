@@ -72,6 +72,7 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
   if (event.kind == Kind::back || event.kind == Kind::replace) return bring_back(*node);
   if (!world.is_up(*node)) return;
   if (event.kind == Kind::power_loss) world.lose_power(*node);
+  if (event.kind == Kind::shut_down) world.shut_down(*node);
   if (event.kind == Kind::leave) {
     cluster_.note_left(*node);
     world.signal(*node, core::world::Signal::interrupt);

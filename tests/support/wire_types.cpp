@@ -123,7 +123,7 @@ void add_world_disk(std::vector<ValueType>& out) {
 void add_world_host(std::vector<ValueType>& out) {
   using namespace core::world;
   add<NetworkInterface, ProbeResult, HostFingerprinted, TaskKey, TaskHandle, AllocDirMade, TaskStarted, TaskStartFailed,
-      TaskLost, TaskExited, AllocFileRead, AllocFile, AllocDirListed>(out);
+      TaskLost, TaskExited, TaskAdjusted, AllocFileRead, AllocFile, AllocDirListed>(out);
 }
 void add_world_work(std::vector<ValueType>& out) {
   using namespace core::world;

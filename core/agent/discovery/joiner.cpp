@@ -84,7 +84,9 @@ void Joiner::wake(Turn& turn) {
 }
 
 void Joiner::start_join(Turn& turn) {
-  join(turn, config_.start_join, [](Turn& later, int count, const std::string& error) {
+  is_starting_ = true;
+  join(turn, config_.start_join, [this](Turn& later, int count, const std::string& error) {
+    is_starting_ = false;
     if (count == 0) return later.notify(ExitWanted{1, "failed to join: " + error});
     later.log(world::LogLevel::info, "agent", fmt::format("Join completed. Synced with {} initial agents", count));
   });

@@ -34,6 +34,8 @@ class Joiner {
   void use_servers(Turn& turn, const std::vector<std::string>& servers, Then then);
   /// Logs once that the client has nobody to talk to, unless servers are configured.
   void warn_of_no_servers(Turn& turn);
+  /// `start_join` is under way.
+  bool is_starting() const { return is_starting_; }
 
   void on(Turn& turn, const Started& event);
   void on(Turn&, const Stopping&) { is_stopping_ = true; }
@@ -63,6 +65,7 @@ class Joiner {
   Instant find_servers_at_ = Instant::never();
   std::optional<Instant> last_lookup_;  // of the client's servers
   bool has_warned_ = false;
+  bool is_starting_ = false;
   bool is_stopping_ = false;
 };
 

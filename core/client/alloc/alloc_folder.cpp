@@ -3,10 +3,58 @@
 #include "core/client/task/task_event.hpp"
 
 namespace core::client {
+namespace {
 
-AllocFolder::AllocFolder(const Facilities& facilities, const Placement& placement, AllocTasks& tasks, bool exists)
-    : facilities_(facilities), placement_(placement), tasks_(tasks) {
-  if (exists) state_ = Present{};
+constexpr Duration restore_retry = 5s;
+
+}  // namespace
+
+AllocFolder::AllocFolder(Turn& turn, const Facilities& facilities, const Placement& placement, AllocTasks& tasks,
+                         const StoredTasks* stored)
+    : facilities_(facilities), placement_(placement), tasks_(tasks), boot_id_(facilities.boot_id) {
+  if (placement.group == nullptr || stored == nullptr || !stored->dir_made) return;
+  state_ = Present{};
+  boot_id_ = stored->boot_id;
+  if (tasks.have_ended()) return;
+  using Mode = world::MakeAllocDir::Mode;
+  restoring_.emplace(Restoring{is_of_earlier_boot(*stored, facilities.boot_id) ? Mode::reboot : Mode::restore});
+  restore(turn);
+}
+
+world::MakeAllocDir AllocFolder::order() const {
+  world::MakeAllocDir effect{.alloc_id = placement_.alloc.id, .tasks = {}, .data_from = ""};
+  for (const auto& [name, task] : tasks_.all()) {
+    effect.tasks.push_back(name);
+    if (const auto& wanted = task.spec().resources; wanted && wanted->secrets_mb > 0)
+      effect.secrets[name].size_mb = wanted->secrets_mb;
+    const drivers::Row* const driver = drivers::find_row(task.spec().driver);
+    if (driver != nullptr && driver->abilities.files == drivers::Files::image) effect.secrets[name].for_any_user = true;
+  }
+  return effect;
+}
+
+void AllocFolder::restore(Turn& turn) {
+  world::MakeAllocDir effect = order();
+  effect.mode = restoring_->mode;
+  turn.out.emplace_back(std::move(effect));
+  restoring_->retry_at = Instant::never();
+  restoring_->answer.emplace(turn, facilities_.calls,
+                             "the host to restore the folder of allocation " + placement_.alloc.id);
+}
+
+void AllocFolder::restored(Turn& turn, const world::AllocDirMade& answer) {
+  if (answer.was_missing)
+    for (auto& [name, task] : tasks_.all()) task.forget_files();
+  if (answer.error.empty()) {
+    restoring_.reset();
+    boot_id_ = facilities_.boot_id;
+    return;
+  }
+  restoring_->answer.reset();
+  restoring_->retry_at = turn.now.instant + restore_retry;
+  if (!std::exchange(restoring_->has_failed, true))
+    tasks_.note(turn,
+                task_event::of_source("Task Setup", "Failed to restore the task directory, retrying: " + answer.error));
 }
 
 bool AllocFolder::is_inherited() const {
@@ -19,25 +67,20 @@ void AllocFolder::make(Turn& turn, const Predecessor& predecessor) {
   // On this node the host moves the predecessor's folders; from another they are copied afterwards.
   const bool moves = is_inherited() && predecessor.is_here;
   const bool copies = is_inherited() && !moves && placement_.group->ephemeral_disk->migrate;
-  world::MakeAllocDir effect{.alloc_id = placement_.alloc.id, .tasks = {}, .data_from = moves ? predecessor.id : ""};
-  for (const auto& [name, task] : tasks_.all()) {
-    effect.tasks.push_back(name);
-    if (const auto& wanted = task.spec().resources; wanted && wanted->secrets_mb > 0)
-      effect.secrets[name].size_mb = wanted->secrets_mb;
-    const drivers::Row* const driver = drivers::find_row(task.spec().driver);
-    if (driver != nullptr && driver->abilities.files == drivers::Files::image) effect.secrets[name].for_any_user = true;
-  }
+  world::MakeAllocDir effect = order();
+  if (moves) effect.data_from = predecessor.id;
   turn.out.emplace_back(std::move(effect));
   state_ = Making{{turn, facilities_.calls, "the host to make the folder of allocation " + placement_.alloc.id},
                   copies ? predecessor.id : ""};
 }
 
-void AllocFolder::made(Turn& turn, const std::string& error) {
+void AllocFolder::made(Turn& turn, const world::AllocDirMade& answer) {
+  if (restoring_) return restored(turn, answer);
   if (!std::holds_alternative<Making>(state_)) return;
   const std::string from = std::get<Making>(state_).migrate_from;
-  if (!error.empty()) {
+  if (!answer.error.empty()) {
     state_ = Failed{};
-    tasks_.fail_setup(turn, error);
+    tasks_.fail_setup(turn, answer.error);
   } else if (!from.empty() && !tasks_.have_ended()) {
     migrate(turn, from);
   } else {
@@ -58,10 +101,12 @@ void AllocFolder::migrate(Turn& turn, const std::string& from) {
 }
 
 void AllocFolder::wake(Turn& turn) {
+  if (restoring_ && restoring_->retry_at <= turn.now.instant) restore(turn);
   if (auto* const migration = std::get_if<DataMigration>(&state_)) migration->wake(turn);
 }
 
 Instant AllocFolder::deadline() const {
+  if (restoring_) return restoring_->retry_at;
   const auto* const migration = std::get_if<DataMigration>(&state_);
   return migration == nullptr ? Instant::never() : migration->deadline();
 }
@@ -71,7 +116,8 @@ void AllocFolder::become_present(Turn& turn) {
   tasks_.note(turn, task_event::building_task_dir());
 }
 
-void AllocFolder::stop_migration() {
+void AllocFolder::stop() {
+  restoring_.reset();
   if (is_migrating()) state_ = Failed{};
 }
 

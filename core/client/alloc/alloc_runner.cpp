@@ -44,7 +44,7 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
       record_(facilities.calls, facilities.store, stored != nullptr),
       network_(turn, facilities, placement_, stored == nullptr ? std::nullopt : stored->network),
       tasks_(turn, facilities, placement_, network_, stored),
-      folder_(facilities, placement_, tasks_, placement_.group != nullptr && stored != nullptr && stored->dir_made) {
+      folder_(turn, facilities, placement_, tasks_, stored) {
   model::Allocation& own = placement_.alloc;
   if (folder_.is_present()) life_ = Running{};
   if (placement_.group == nullptr) life_ = Refused{};
@@ -116,9 +116,15 @@ void AllocRunner::servers_contacted(Turn& turn) {
   advance(turn);
 }
 
-void AllocRunner::folder_made(Turn& turn, const std::string& error) {
-  folder_.made(turn, error);
+void AllocRunner::folder_made(Turn& turn, const world::AllocDirMade& answer) {
+  const std::string boot_before = folder_.boot_id();
+  folder_.made(turn, answer);
+  if (folder_.boot_id() != boot_before) record_.tasks_changed();
   advance(turn);
+}
+
+void AllocRunner::shared_cores_changed(Turn& turn) {
+  for (auto& [name, task] : tasks_.all()) task.follow_shared_cores(turn);
 }
 
 void AllocRunner::network_held(Turn& turn, const drivers::NetworkHeld& held) {
@@ -250,7 +256,7 @@ bool AllocRunner::advance_life(Turn& turn) {
     if (!tasks_.have_ended())
       return tasks_.kill_next(turn, is_destroyed_ || stopping->ran_too_long || !tasks_.has_any_started(),
                               skips_shutdown_delay());
-    folder_.stop_migration();
+    folder_.stop();
     if (!network_.is_gone()) return false;
     life_ = Ended{stopping->ran_too_long};
     return true;
@@ -313,15 +319,14 @@ bool AllocRunner::advance_network(Turn& turn) {
     tasks_.fail_setup(turn, "pre-run hook \"network\" failed: " + *failure);
     return true;
   }
-  if (!network_.is_ready()) return network_.is_gone() && !was_gone;
-  bool moved = false;
-  for (auto& [name, task] : tasks_.all()) moved = task.network_ready(turn) || moved;
-  return moved;
+  return !network_.is_ready() && network_.is_gone() && !was_gone;
 }
 
 bool AllocRunner::start_tasks(Turn& turn) {
-  if (ended() || !folder_.is_present() || !has_network()) return false;
-  return tasks_.start_next(turn, is<Stopping>());
+  if (ended() || !folder_.is_whole() || !network_.is_ready()) return false;
+  bool moved = false;
+  for (auto& [name, task] : tasks_.all()) moved = task.prepare_if_possible(turn) || moved;
+  return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
 }
 
 // The last thing that advance() does. True where nothing is kept, so that nothing has to be waited for.
@@ -331,7 +336,8 @@ bool AllocRunner::write(Turn& turn) {
   if (!record_.wants_write()) return false;
   const bool keeps = facilities_.store.keeps();
   if (keeps) {
-    StoredTasks stored{.dir_made = folder_.was_made(), .tasks = {}, .network = network_.stored()};
+    StoredTasks stored{
+        .dir_made = folder_.was_made(), .tasks = {}, .network = network_.stored(), .boot_id = folder_.boot_id()};
     for (const auto& [name, task] : tasks_.all()) stored.tasks.emplace(name, task.stored());
     record_.write(turn, alloc(), stored);
   } else {

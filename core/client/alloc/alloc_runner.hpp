@@ -40,7 +40,8 @@ class AllocRunner {
   /// The same for `stop_on_client_after`. Batch work fails by it: as `complete` it would count as done.
   void stop_for_disconnect(Turn& turn);
   void servers_contacted(Turn& turn);
-  void folder_made(Turn& turn, const std::string& error);
+  void folder_made(Turn& turn, const world::AllocDirMade& answer);
+  void shared_cores_changed(Turn& turn);
   void network_held(Turn& turn, const drivers::NetworkHeld& held);
   void task_event(Turn& turn, const std::string& task, const TaskRunner::Event& event);
   void task_data_changed(Turn& turn, const std::string& task);

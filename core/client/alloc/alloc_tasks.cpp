@@ -43,7 +43,7 @@ void AllocTasks::fail_setup(Turn& turn, const std::string& why) {
 
 void AllocTasks::leave_lost_network(Turn& turn, bool at_once) {
   const auto needs_it = [&](const auto& entry) {
-    return entry.second.waits_for_network() || may_start(entry.second, false);
+    return entry.second.waits_to_prepare() || may_start(entry.second, false);
   };
   if (!at_once && std::ranges::none_of(tasks_, needs_it)) return;
   for (auto& [name, task] : tasks_)

@@ -55,6 +55,8 @@ Allocations::Allocations(const Config& config, Calls& calls, const Store& store,
                   volumes,
                   step_counts_,
                   host_env_,
+                  boot_id_,
+                  shared_cores_,
                   [this](const std::string& id) {
                     return is_closed_ || find(id) == nullptr || find(id)->alloc().terminal();
                   }},
@@ -83,12 +85,19 @@ bool Allocations::have_all_ended(bool but_system_jobs) const {
 
 // ---- coming and going
 
+void Allocations::on(Turn&, const HostKnown& known) {
+  host_env_ = known.host->environment;
+  boot_id_ = known.host->boot_id;
+  shared_cores_.set_host(known.host->usable_cores, facilities_.node.get());
+}
+
 void Allocations::on(Turn& turn, const ClientStarted& started) {
   for (const auto& [id, stored] : started.stored->allocs) {
     const auto found = started.stored->tasks.find(id);
     StoredTasks tasks = found == started.stored->tasks.end() ? StoredTasks{} : found->second;
     // After a reboot nothing of its network is there.
-    if (tasks.network && std::ranges::find(started.network_namespaces, id) == started.network_namespaces.end())
+    if (tasks.network &&
+        (is_of_earlier_boot(tasks, boot_id_) || std::ranges::count(started.network_namespaces, id) == 0))
       tasks.network->is_up = false;
     model::Allocation alloc = stored.alloc;
     alloc.task_states.clear();  // as they were when the servers last said something
@@ -236,6 +245,12 @@ void Allocations::on(Turn& turn, const AllocProgressed& progressed) {
   if (AllocRunner* const runner = find(progressed.alloc_id)) runner->advance(turn);
 }
 
+void Allocations::on(Turn& turn, const AllocChanged& changed) {
+  const AllocRunner* const runner = find(changed.alloc_id);
+  if (runner == nullptr || !shared_cores_.update(runner->alloc(), !runner->is_waiting() && !runner->ended())) return;
+  for (const auto& [id, other] : runners_) other->shared_cores_changed(turn);
+}
+
 void Allocations::on(Turn& turn, const TaskDataChanged& changed) {
   if (AllocRunner* const runner = find(changed.key.alloc_id)) runner->task_data_changed(turn, changed.key.task);
 }
@@ -245,7 +260,7 @@ void Allocations::on(Turn& turn, const TasksTold& request) {
 }
 
 void Allocations::on(Turn& turn, const world::AllocDirMade& made) {
-  if (AllocRunner* const runner = find(made.alloc_id)) runner->folder_made(turn, made.error);
+  if (AllocRunner* const runner = find(made.alloc_id)) runner->folder_made(turn, made);
 }
 
 void Allocations::on(Turn& turn, const drivers::NetworkHeld& held) {
@@ -266,7 +281,12 @@ void Allocations::on(Turn& turn, const world::TaskStartFailed& failed) {
 }
 
 void Allocations::on(Turn& turn, const world::TaskExited& exited) {
-  tell_task(turn, exited.key, TaskRunner::Exited{exited.exit_code, exited.signal, exited.oom_killed});
+  tell_task(turn, exited.key,
+            TaskRunner::Exited{exited.exit_code, exited.signal, exited.oom_killed, exited.interrupted});
+}
+
+void Allocations::on(Turn& turn, const world::TaskAdjusted& adjusted) {
+  for (const std::string& warning : adjusted.warnings) on(turn, drivers::Said{adjusted.key, warning, {}});
 }
 
 void Allocations::on(Turn& turn, const world::TaskLost& lost) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/alloc/shared_cores.hpp"
 #include "core/client/network/cni_host.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/servers/queries.hpp"
@@ -38,7 +39,7 @@ class Allocations {
   /// The agent ends and takes its tasks along: all are killed, and no allocation is added any more.
   void close(Turn& turn);
 
-  void on(Turn&, const HostKnown& known) { host_env_ = known.host->environment; }
+  void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const NodeIdsInUse&);
   void on(Turn& turn, const AllocsListed&);
@@ -47,12 +48,14 @@ class Allocations {
   void on(Turn& turn, const CniPluginsDetected&) { advance_all(turn); }
   void on(Turn& turn, const VolumesChanged& changed);
   void on(Turn& turn, const AllocProgressed& progressed);
+  void on(Turn& turn, const AllocChanged& changed);
   void on(Turn& turn, const TaskDataChanged& changed);
   void on(Turn& turn, const TasksTold& request);
   void on(Turn& turn, const world::AllocDirMade& made);
   void on(Turn& turn, const world::TaskStarted& started);
   void on(Turn& turn, const world::TaskStartFailed& failed);
   void on(Turn& turn, const world::TaskExited& exited);
+  void on(Turn& turn, const world::TaskAdjusted& adjusted);
   void on(Turn& turn, const world::TaskLost& lost);
   void on(Turn& turn, const world::TaskSocketFailed& failed);
   void on(Turn& turn, const drivers::Said& said);
@@ -81,6 +84,8 @@ class Allocations {
   void forget_removed(Turn& turn);
 
   std::map<std::string, std::string> host_env_;
+  std::string boot_id_;
+  SharedCores shared_cores_;
   StepCounts step_counts_;
   Facilities facilities_;
   Calls::Owner calls_;

@@ -61,7 +61,7 @@ AllocNetwork::AllocNetwork(Calls& calls, CniHost& cni, std::string alloc_id, con
   phase_ = stored->is_up ? Phase::up : Phase::left;
   wanted_ = stored->is_up;
   is_clean_ = false;  // the earlier life may have begun to remove it
-  hold_ = stored->is_up;
+  hold_ = awaits_holder_ = stored->is_up;
 }
 
 std::optional<StoredNetwork> AllocNetwork::stored() const {
@@ -154,6 +154,7 @@ void AllocNetwork::lose(Turn& turn, const std::string& why) {
 }
 
 void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
+  awaits_holder_ = false;
   if (phase_ == Phase::up && (held.is_new || !held.error.empty())) lose(turn, held.error);
   if (phase_ != Phase::holding) return;
   if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);

@@ -55,6 +55,8 @@ class AllocNetwork {
   Instant deadline() const { return retry_at_; }
 
   bool is_up() const { return phase_ == Phase::up; }
+  /// One that was up in an earlier life of the agent, until held() says that its holder is still there.
+  bool awaits_holder() const { return awaits_holder_; }
   bool is_gone() const { return phase_ == Phase::none; }
   /// A newer stored() is to be written.
   bool has_changes() const { return changed_; }
@@ -122,6 +124,7 @@ class AllocNetwork {
   std::optional<std::string> failure_;
   bool changed_ = false;
   bool hold_ = false;
+  bool awaits_holder_ = false;
   bool release_ = false;
   Instant retry_at_ = Instant::never();
 };

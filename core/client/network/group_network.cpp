@@ -60,6 +60,15 @@ void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
 
 const model::NetworkResource* GroupNetwork::wanted() const { return own_network(*placement_.group); }
 
+bool GroupNetwork::admits_tasks() const {
+  if (!is_ready()) return false;
+  if (!is_restored_) return true;
+  const bool is_held = std::ranges::any_of(placement_.group->tasks, [&](const model::Task& task) {
+    return has_holding_driver(task) && facilities_.drivers.has(task.driver);
+  });
+  return check_ && check_->has_passed() && !(is_held && network_->awaits_holder());
+}
+
 bool GroupNetwork::waits_for_plugins() const {
   if (wanted() == nullptr) return false;
   const bool is_up = network_ && network_->is_up();

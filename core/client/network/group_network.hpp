@@ -40,6 +40,8 @@ class GroupNetwork {
 
   /// It is whole, or the allocation needs none from the host.
   bool is_ready() const { return !network_ || network_->is_up(); }
+  /// A task may start in it. What an earlier life of the agent has made is first checked against the host.
+  bool admits_tasks() const;
   bool is_gone() const { return !network_ || network_->is_gone(); }
   /// Its plugins have found that it does not work. Tasks that run in it have to start again in a new one.
   bool is_broken() const { return is_broken_; }

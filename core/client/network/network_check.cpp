@@ -38,8 +38,10 @@ void NetworkCheck::ask(Turn& turn, std::size_t plugin) {
   send<world::ProgramRan>(turn, calls_, std::move(program),
                           file + " to check the network of allocation " + attachment_.alloc_id,
                           [this, plugin](Turn& next, const world::ProgramRan& ran) {
-                            if (!reports_fault(ran)) return ask(next, plugin + 1);
-                            fault_ = cni_answer(CniCommand::check, network_.type(plugin), ran).error();
+                            if (!reports_fault(ran))
+                              ask(next, plugin + 1);
+                            else
+                              fault_ = cni_answer(CniCommand::check, network_.type(plugin), ran).error();
                             next.tell(AllocProgressed{attachment_.alloc_id});
                           });
 }

@@ -16,7 +16,7 @@ class CniHost;
 
 class NetworkCheck {
  public:
-  /// Begins at once. Destroying it cancels the call. It tells AllocProgressed when it has found a fault.
+  /// Begins at once. Destroying it cancels the call. It tells AllocProgressed when it has ended.
   NetworkCheck(Turn& turn, Calls& calls, const CniHost& cni, CniNetwork network, CniAttachment attachment);
   NetworkCheck(const NetworkCheck&) = delete;
   NetworkCheck& operator=(const NetworkCheck&) = delete;
@@ -24,6 +24,7 @@ class NetworkCheck {
 
   /// What a plugin has found wrong. One that cannot run or asks to be called later has found nothing.
   const std::optional<std::string>& fault() const { return fault_; }
+  bool has_passed() const { return !fault_ && !calls_.has_open(); }
 
  private:
   void ask(Turn& turn, std::size_t plugin);

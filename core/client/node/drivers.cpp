@@ -63,7 +63,8 @@ void Drivers::on(Turn& turn, const ClientStarted&) {
 
 void Drivers::on(Turn& turn, const drivers::Found& found) {
   node_.change(turn, [&](model::Node& node) { set_driver(node, found, turn.now.wall); });
-  if (!std::exchange(drivers_.at(found.driver).is_detected, true)) turn.tell(DriverDetected{});
+  drivers_.at(found.driver).is_detected = true;
+  turn.tell(DriverDetected{});
 }
 
 void Drivers::wake(Turn& turn) {
@@ -85,6 +86,11 @@ bool Drivers::are_all_detected() const {
 bool Drivers::is_detected(const std::string& name) const {
   const auto found = drivers_.find(name);
   return found == drivers_.end() || found->second.is_detected;
+}
+
+bool Drivers::is_away(const model::Task& task) const {
+  const auto found = drivers_.find(task.driver);
+  return found != drivers_.end() && found->second.driver->is_away(task.config);
 }
 
 bool Drivers::use(Turn& turn, const std::string& name, Use what) {

@@ -28,8 +28,9 @@ class Drivers {
   bool has(const std::string& name) const { return drivers_.contains(name); }
   /// It has told what it can do here. One that does not exist has nothing to tell.
   bool is_detected(const std::string& name) const;
-
   bool are_all_detected() const;
+  /// Driver::is_away
+  bool is_away(const model::Task& task) const;
 
   using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
   /// Calls the driver, and passes on its effects and news. False: there is no such driver.

@@ -25,6 +25,7 @@ class Startup {
   /// done. Until then ClientStarted is not told: no allocation is taken up, and the node does not register.
   void hold() { ++holds_; }
   void release();
+  bool is_done() const { return std::holds_alternative<Done>(state_); }
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -16,6 +16,7 @@ class CniHost;
 class ConsulLink;
 class Drivers;
 class LocalNode;
+class SharedCores;
 class Store;
 class Volumes;
 
@@ -32,6 +33,8 @@ struct Facilities {
   Volumes& volumes;
   StepCounts& step_counts;
   const std::map<std::string, std::string>& host_env;  // the agent's own environment
+  const std::string& boot_id;
+  const SharedCores& shared_cores;
   /// Whether another allocation's tasks have ended or are to end.
   std::function<bool(const std::string& alloc_id)> is_ending;
 };

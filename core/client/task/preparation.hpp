@@ -33,6 +33,8 @@ class Preparation {
 
   /// Of all steps, each entry with its step's name: "artifacts:0123...".
   StoredStep stored() const;
+  /// The steps that have not begun yet do all their work again.
+  void forget_stored() { stored_.clear(); }
 
  private:
   struct Entry {

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/client/alloc/shared_cores.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/options.hpp"
@@ -12,6 +13,7 @@
 #include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/core_ranges.hpp"
 
 namespace core::client {
 namespace {
@@ -19,6 +21,7 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
+constexpr Duration driver_timeout = 5min;             // then the start fails, and the restart policy decides
 constexpr Duration slow_start = 5min;                 // it may have to pull an image
 constexpr std::string_view stored_variable = "env:";  // in StoredTask::steps, before "NAME=value"
 
@@ -56,18 +59,6 @@ std::optional<drivers::LogLimits> log_limits_of(const model::Task& task) {
   out.disabled = task.log_config->disabled;
   out.max_files = static_cast<std::uint32_t>(task.log_config->max_files);
   out.max_file_bytes = static_cast<std::uint64_t>(task.log_config->max_file_size_mb) * 1024 * 1024;
-  return out;
-}
-
-world::TaskLimits limits_of(const model::Allocation& alloc, const model::Task& task, const TaskEnv& env) {
-  world::TaskLimits out;
-  const auto found = alloc.allocated_resources.tasks.find(task.name);
-  if (found == alloc.allocated_resources.tasks.end()) return out;
-  out.cpu_mhz = found->second.cpu.cpu_shares;
-  out.memory_mb = found->second.memory.memory_mb;
-  out.memory_max_mb = found->second.memory.memory_max_mb;
-  const auto cores = env.variables().find("NOMAD_CPU_CORES");
-  if (cores != env.variables().end()) out.cores = cores->second;
   return out;
 }
 
@@ -114,14 +105,55 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
     runner_.handle(turn.now,
                    TaskRunner::PrepareFailed{without_secret_values(prepared_->env, step->event), step->recoverable},
                    effects);
+  } else if (const auto* const exited = std::get_if<TaskRunner::Exited>(&event)) {
+    runner_.handle(turn.now,
+                   TaskRunner::Exited{exited->exit_code, exited->signal, exited->oom_killed, was_interrupted(*exited)},
+                   effects);
   } else {
     runner_.handle(turn.now, event, effects);
   }
   carry_out(turn, effects);
-  if (!was_dead && is_dead())
+  if (!was_dead && is_dead()) {
     carry_out(turn, TaskRunner::StopPreparing{});  // nothing is watched for a task that has ended
-  else if (std::holds_alternative<TaskRunner::Started>(event) && !is_dead())
+  } else if (std::holds_alternative<TaskRunner::Started>(event) && !is_dead()) {
+    follow_shared_cores(turn);
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
+  }
+}
+
+// A supervisor that does not report shutdowns may have recorded any end of an earlier boot during one.
+bool Task::was_interrupted(const TaskRunner::Exited& exited) const {
+  const bool is_unsure =
+      runner_.awaited() == TaskRunner::Awaited::recovery && handle_.pid != 0 && !handle_.reports_shutdown;
+  return exited.interrupted || (is_unsure && !facilities_.boot_id.empty() && handle_.boot_id != facilities_.boot_id);
+}
+
+world::TaskLimits Task::limits() const {
+  const auto& tasks = placement_.alloc.allocated_resources.tasks;
+  const auto found = tasks.find(spec_->name);
+  world::TaskLimits out;
+  if (found != tasks.end()) {
+    out.cpu_mhz = found->second.cpu.cpu_shares;
+    out.cores = model::core_ranges(found->second.cpu.reserved_cores);
+    out.memory_mb = found->second.memory.memory_mb;
+    out.memory_max_mb = found->second.memory.memory_max_mb;
+  }
+  if (out.cores.empty()) out.shared_cores = facilities_.shared_cores.get();
+  return out;
+}
+
+world::TaskStop Task::stop() const { return {runner_.config().kill_signal, runner_.config().kill_timeout}; }
+
+// A task of an earlier life of the agent gets all its limits again, because anybody may have changed them.
+void Task::follow_shared_cores(Turn& turn) {
+  if (!runner_.has_process()) return;
+  world::AdjustTask wanted{key(), limits()};
+  const std::optional<std::string> had = std::exchange(shared_cores_, wanted.limits.shared_cores);
+  if (had == shared_cores_) return;
+  if (!had && handle_.pid != 0 && !handle_.reports_shutdown) wanted.stop = stop();
+  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.adjust(turn.now, std::move(wanted), out);
+  });
 }
 
 void Task::signal(Turn& turn, const std::string& signal, model::TaskEvent why) {
@@ -133,10 +165,24 @@ void Task::input_changed(Turn& turn, StepInput input) {
   with_steps(turn, [&](StepTurn& steps) { preparation_.input_changed(steps, input); });
 }
 
-bool Task::network_ready(Turn& turn) {
-  check(network_.is_ready(), "a task resumes only when its network is ready");
-  if (!waits_for_network_) return false;
-  carry_out(turn, TaskRunner::Prepare{});
+bool Task::waits_for_driver() const {
+  const bool is_time_over = driver_awaited_until_ == Instant::never();
+  return !facilities_.drivers.is_detected(spec_->driver) || (!is_time_over && facilities_.drivers.is_away(*spec_));
+}
+
+bool Task::prepare_if_possible(Turn& turn) {
+  if (!waits_to_prepare_) return false;
+  if (waits_for_driver()) {
+    if (driver_awaited_until_ || !facilities_.drivers.is_detected(spec_->driver)) return false;
+    driver_awaited_until_ = turn.now.instant + driver_timeout;
+    note(turn, task_event::driver_message("Waiting for the container engine to answer", {}));
+    return true;
+  }
+  if (driver_awaited_until_ != Instant::never()) driver_awaited_until_.reset();
+  if (!network_.admits_tasks()) return false;
+  waits_to_prepare_ = false;
+  prepared_.reset();
+  with_steps(turn, [&](StepTurn& steps) { preparation_.begin(steps); });
   return true;
 }
 
@@ -153,12 +199,15 @@ void Task::wake(Turn& turn) {
     serve_unfound_at_ = Instant::never();
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
+  if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
   if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
   if (runner_.deadline() <= turn.now.instant) feed(turn, TaskRunner::Woken{});
 }
 
 Instant Task::deadline() const {
-  return is_dead() ? Instant::never() : std::min({runner_.deadline(), preparation_.deadline(), serve_unfound_at_});
+  return is_dead() ? Instant::never()
+                   : std::min({runner_.deadline(), preparation_.deadline(), serve_unfound_at_,
+                               driver_awaited_until_.value_or(Instant::never())});
 }
 
 StoredTask Task::stored() const {
@@ -266,16 +315,11 @@ void Task::follow_wait(Turn& turn) {
                    awaited_ == start ? slow_start : first_wait_warning);
 }
 
-void Task::carry_out(Turn& turn, const TaskRunner::Prepare&) {
-  // After a reboot the network has to be made again first.
-  waits_for_network_ = !network_.is_ready();
-  if (waits_for_network_) return;
-  prepared_.reset();
-  with_steps(turn, [&](StepTurn& steps) { preparation_.begin(steps); });
-}
+void Task::carry_out(Turn&, const TaskRunner::Prepare&) { waits_to_prepare_ = true; }
 
 void Task::carry_out(Turn& turn, const TaskRunner::StopPreparing&) {
-  waits_for_network_ = false;
+  waits_to_prepare_ = false;
+  driver_awaited_until_.reset();
   with_steps(turn, [&](StepTurn& steps) { preparation_.stop(steps); });
 }
 
@@ -284,11 +328,17 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   const auto fail = [&](std::string error, bool recoverable, bool invalid) {
     feed(turn, TaskRunner::StartFailed{std::move(error), recoverable, invalid});
   };
+  // Either may have gone while the task was prepared.
+  if (!network_.admits_tasks() || waits_for_driver()) return feed(turn, TaskRunner::Postponed{});
+  driver_awaited_until_.reset();
   const model::Node& node = facilities_.node.get();
   const auto found = node.drivers.find(spec_->driver);
-  if (!facilities_.drivers.has(spec_->driver) || found == node.drivers.end() || !found->second.detected)
+  const bool is_away = facilities_.drivers.is_away(*spec_);
+  if (!facilities_.drivers.has(spec_->driver) || found == node.drivers.end() || (!found->second.detected && !is_away))
     return fail(fmt::format("driver \"{}\" not found on this node", spec_->driver), false, false);
-  if (!found->second.healthy)
+  // A driver with several engines is not healthy while one is away, which may not be this task's.
+  const bool has_engine = drivers::find_row(spec_->driver)->abilities.files == drivers::Files::image;
+  if (has_engine ? is_away : !found->second.healthy)
     return fail(fmt::format("driver \"{}\" is not healthy: {}", spec_->driver, found->second.health_description), true,
                 false);
   const auto logs = log_limits_of(*spec_);
@@ -304,6 +354,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                 false, true);
   if (!may_run_as(facilities_.config.options, spec_->driver, spec_->user))
     return fail(fmt::format("running as user \"{}\" is disallowed", spec_->user), false, true);
+  shared_cores_ = limits().shared_cores;
   facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
     driver.start(turn.now,
                  {.key = key(),
@@ -315,11 +366,12 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                   .alloc_dir = fmt::format("{}/{}", facilities_.config.alloc_dir, placement_.alloc.id),
                   .mounts = prepared_->mounts,
                   .selinux_labels = selinux_labels_of(*spec_, env),
-                  .limits = limits_of(placement_.alloc, *spec_, env),
+                  .limits = limits(),
                   .logs = *logs,
                   .network_namespace = network_.path(),
                   .hostname = hostname_of(place()),
-                  .dns = dns},
+                  .dns = dns,
+                  .stop = stop()},
                  out);
   });
 }

@@ -26,8 +26,13 @@ class Task final : StepHost {
   /// The placement has a newer job, with this task in it.
   void update(const model::Task& spec);
   void input_changed(Turn& turn, StepInput input);
-  /// The allocation's network is whole: a start that waited for it goes on. False: none did.
-  bool network_ready(Turn& turn);
+  /// Only while the allocation's folder is whole. If it waits_to_prepare(), and network and driver can take it, its
+  /// steps begin. False: nothing has changed.
+  bool prepare_if_possible(Turn& turn);
+  /// What its steps have put into its folder is gone.
+  void forget_files() { preparation_.forget_stored(); }
+  /// If it runs without cores of its own, it is moved to the shared ones.
+  void follow_shared_cores(Turn& turn);
   /// It will not run again, and that is on the disk: its driver may remove what it has kept.
   void release_driver(Turn& turn);
   void wake(Turn& turn);
@@ -44,8 +49,8 @@ class Task final : StepHost {
   bool is_dead() const { return runner_.dead(); }
   bool is_running() const { return runner_.state().state == model::TaskRunState::running; }
   /// It has no process, and is not about to get one.
-  bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_for_network_; }
-  bool waits_for_network() const { return waits_for_network_; }
+  bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_to_prepare_; }
+  bool waits_to_prepare() const { return waits_to_prepare_; }
   /// With all that its steps and its driver have added: what its services and checks are interpolated with.
   TaskPlace place() const;
 
@@ -54,6 +59,10 @@ class Task final : StepHost {
   void with_steps(Turn& turn, Work work);
   void carry_out(Turn& turn, const TaskRunner::Effects& effects);
   void follow_wait(Turn& turn);
+  bool waits_for_driver() const;
+  bool was_interrupted(const TaskRunner::Exited& exited) const;
+  world::TaskLimits limits() const;
+  world::TaskStop stop() const;
   world::TaskKey key() const { return {placement_.alloc.id, spec_->name}; }
   void log(Turn& turn, std::string message, std::vector<world::LogField> fields) const;
 
@@ -79,7 +88,9 @@ class Task final : StepHost {
   Variables remembered_;                         // TaskPlace::remembered
   world::TaskHandle handle_;                     // of its last run
   Instant serve_unfound_at_ = Instant::never();  // from then on it is taken to run, until its driver knows
-  bool waits_for_network_ = false;               // before its steps begin
+  bool waits_to_prepare_ = false;                // before its steps begin
+  std::optional<Instant> driver_awaited_until_;  // for this start; never(): the time is over
+  std::optional<std::string> shared_cores_;      // that this run has; nothing: an earlier life of the agent knew
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
   std::optional<PendingEvent> pending_;  // tells operators of `awaited_`

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/client/task/connect_env.hpp"
+#include "core/model/core_ranges.hpp"
 
 namespace core::client {
 namespace {
@@ -34,20 +35,6 @@ std::string clean_name(std::string name) {
 
 bool has_token_in_env(const model::Task& task) {
   return (task.identity && task.identity->env) || std::ranges::any_of(task.identities, &model::WorkloadIdentity::env);
-}
-
-// "3-5,7"
-std::string core_ranges(std::vector<std::uint16_t> cores) {
-  std::sort(cores.begin(), cores.end());
-  std::string out;
-  for (std::size_t i = 0; i < cores.size();) {
-    std::size_t last = i;
-    while (last + 1 < cores.size() && cores[last + 1] == cores[last] + 1) ++last;
-    if (!out.empty()) out += ',';
-    out += last == i ? std::to_string(cores[i]) : fmt::format("{}-{}", cores[i], cores[last]);
-    i = last + 1;
-  }
-  return out;
 }
 
 std::string host_and_port(const std::string& ip, std::int32_t port) {
@@ -217,7 +204,7 @@ void TaskEnv::add_limits(const TaskPlace& place) {
   if (had.memory.memory_mb > 0) variables_["NOMAD_MEMORY_LIMIT"] = std::to_string(had.memory.memory_mb);
   if (had.memory.memory_max_mb > 0) variables_["NOMAD_MEMORY_MAX_LIMIT"] = std::to_string(had.memory.memory_max_mb);
   if (had.cpu.cpu_shares > 0) variables_["NOMAD_CPU_LIMIT"] = std::to_string(had.cpu.cpu_shares);
-  if (!had.cpu.reserved_cores.empty()) variables_["NOMAD_CPU_CORES"] = core_ranges(had.cpu.reserved_cores);
+  if (!had.cpu.reserved_cores.empty()) variables_["NOMAD_CPU_CORES"] = model::core_ranges(had.cpu.reserved_cores);
 }
 
 void TaskEnv::add_group_ports(const model::Allocation& alloc) {

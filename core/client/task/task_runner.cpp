@@ -157,11 +157,28 @@ void TaskRunner::on(Now now, const StartFailed& event, Effects& effects) {
   decide(now, {.start_failed = true, .recoverable = event.recoverable && !event.invalid}, effects);
 }
 
+void TaskRunner::on(Now now, const Postponed&, Effects& effects) {
+  check(is<Starting>(), "only a start is postponed");
+  if (being_killed()) return die_killed(now, effects);
+  life_ = Preparing{};
+  effects.push_back(Persist{});
+  effects.push_back(Prepare{});
+}
+
 void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
   if (!may_have_process()) return;
+  if (event.interrupted && !is_ending()) {
+    emit(now,
+         task_event::terminated({-1, 0, false, "Interrupted by a shutdown of the machine or the container engine"}),
+         effects);
+    if (!is<Recovering>()) return start_again(now, "Restart after an interruption", config_.restart.delay, effects);
+    state_.state = TaskRunState::pending;
+    life_ = Waiting{};
+    return emit(now, task_event::restore_failed(), effects);
+  }
   if (event.oom_killed) ++counts_.oom_kills;
   ended(now, {event.exit_code, event.signal, event.oom_killed, event.oom_killed ? "OOM Killed" : ""},
-        event.exit_code == 0 && event.signal == 0 && !event.oom_killed, effects);
+        event.exit_code == 0 && event.signal == 0 && !event.oom_killed && !event.interrupted, effects);
 }
 
 void TaskRunner::on(Now now, const Lost& event, Effects& effects) {

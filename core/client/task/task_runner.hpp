@@ -63,7 +63,10 @@ class TaskRunner {
     std::int32_t exit_code = 0;
     std::int32_t signal = 0;
     bool oom_killed = false;
+    bool interrupted = false;  // by a shutdown: the task starts again, and its restart policy does not count that
   };
+  /// In answer to Start: nothing was started, and the task is prepared again.
+  struct Postponed {};
   struct Lost {
     std::string error;
   };
@@ -98,7 +101,7 @@ class TaskRunner {
   struct Woken {};
   struct EventKinds : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost,
                                          KillRequested, SetupFailed, Noted, ServersContacted, Woken, Prepared,
-                                         PrepareFailed, RestartRequested, FailRequested> {};
+                                         PrepareFailed, RestartRequested, FailRequested, Postponed> {};
   using Event = base::Variant<EventKinds, base::Copies::yes>;
 
   /// Write stored() to the disk; Persisted comes back.
@@ -141,10 +144,12 @@ class TaskRunner {
   /// A newer version of the job that changes no process.
   void update(Config config);
 
+  const Config& config() const { return config_; }
   const model::TaskState& state() const { return state_; }
   const TaskCounts& counts() const { return counts_; }
   StoredTask stored() const;
   bool dead() const { return is<Dead>(); }
+  bool has_process() const { return is<Running>() || is<Stopping>(); }
   /// It is ready for Begin.
   bool waiting() const { return is<Waiting>() && !waits_for_servers(); }
   bool waits_for_servers() const { return waits_for_servers_; }
@@ -233,6 +238,7 @@ class TaskRunner {
   void on(Now now, const PrepareFailed& event, Effects& effects);
   void on(Now now, const RestartRequested& event, Effects& effects);
   void on(Now now, const FailRequested& event, Effects& effects);
+  void on(Now now, const Postponed&, Effects& effects);
 
   void launch(Effects& effects);
   void start_again(Now now, const std::string& reason, Duration delay, Effects& effects);

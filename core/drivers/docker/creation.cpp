@@ -45,6 +45,9 @@ std::string set_plain(Parts& parts) {
   body["OpenStdin"] = config.interactive;
   if (!config.work_dir.empty()) body["WorkingDir"] = config.work_dir;
   if (config.healthchecks.disable) body["Healthcheck"] = {{"Test", {"NONE"}}};
+  // For the engine's own shutdown.
+  if (!parts.order.stop.signal.empty()) body["StopSignal"] = parts.order.stop.signal;
+  body["StopTimeout"] = engine::stop_seconds(parts.order);
 
   json::object& host = parts.host_config;
   host["CgroupnsMode"] = config.cgroupns;

@@ -64,6 +64,13 @@ class DockerDialect final : public engine::Dialect {
     if (image.fetched) body["Labels"].get_object()[engine::fetched_label] = "true";
     return api.request("POST", "/containers/create?name=" + escaped(name), body);
   }
+  // Docker creates its default network again at each start. With live restore it stops no container.
+  std::string engine_run(const std::vector<boost::json::value>& facts) const override {
+    constexpr std::size_t id_length = 12;
+    const bool is_podman = text_at(facts[0], "/Components/0/Name").starts_with("Podman");
+    if (is_podman || engine::flag_at(facts[1], "/LiveRestoreEnabled")) return "";
+    return text_at(facts[2], "/Id").substr(0, id_length);
+  }
   bool has_address(const boost::json::object& body) const override {
     const std::string mode = text_at(body, "/HostConfig/NetworkMode");
     return mode != "host" && mode != "none" && !mode.starts_with("container:");
@@ -103,7 +110,6 @@ class Docker final : public engine::EngineDriver {
 
   PluginConfig config_;
   std::string config_error_;
-  HostFacts host_;
   std::string infra_image_;
 };
 
@@ -145,14 +151,13 @@ void Docker::begin(Now now, const world::HostFingerprinted& host, Out& out) {
                                 .attributes = {}});
     return;
   }
-  host_ = engine::facts_of(host);
   const auto arch = host.attributes.find("cpu.arch");
   infra_image_ = config_.infra_image;
   if (infra_image_.starts_with("https://")) infra_image_.erase(0, 8);
   if (infra_image_.empty())
     infra_image_ = fmt::format("registry.k8s.io/pause-{}:3.3", arch == host.attributes.end() ? "amd64" : arch->second);
   const auto environment = host.environment.find("DOCKER_HOST");
-  connect(now,
+  connect(now, host,
           !config_.endpoint.empty()               ? config_.endpoint
           : environment != host.environment.end() ? environment->second
                                                   : std::string(usual_endpoint),
@@ -175,7 +180,7 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
     return refuse(
         fmt::format("unable to create local docker image \"{}\": does not match registry specification", written));
 
-  auto creation = make_creation(order, *config, config_, host_);
+  auto creation = make_creation(order, *config, config_, host_facts());
   if (!creation)
     return refuse(
         fmt::format("Failed to create container configuration for image \"{}\": {}", written, creation.error()));
@@ -200,6 +205,7 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
   plan.creation = std::move(*creation);
   plan.logs = order.logs;
   plan.tty = config->tty;
+  plan.cores = engine::cores_of(order.limits);
   plan.exists_attempts =
       config->container_exists_attempts > 0 ? config->container_exists_attempts : config_.container_exists_attempts;
   return plan;

@@ -58,11 +58,10 @@ json::array as_array(const std::set<std::string>& names) {
 
 std::string add_limits(Parts& parts) {
   if (std::string why = set_memory(parts); !why.empty()) return why;
-  const world::TaskLimits& limits = parts.order.limits;
   const TaskConfig& config = parts.config;
   json::object& host = parts.host_config;
   host["CpuShares"] = engine::cpu_shares(parts.order, parts.host);
-  host["CpusetCpus"] = limits.cores;
+  host["CpusetCpus"] = engine::cores_of(parts.order.limits);
   if (config.cpu_hard_limit) {
     if (config.cpu_cfs_period < 0 || config.cpu_cfs_period > longest_period) return "invalid value for cpu_cfs_period";
     const std::int64_t period = config.cpu_cfs_period == 0 ? 100'000 : config.cpu_cfs_period;

@@ -89,6 +89,8 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
     life.id = text_at(container, "/Id");
     life.image.stop_signal = text_at(container, "/Config/StopSignal");
     life.plan.tty = flag_at(container, "/Config/Tty");
+    life.plan.cores = text_at(container, "/HostConfig/CpusetCpus");
+    life.epoch = Epoch::parse(text_at(container, fmt::format("/Config/Labels/{}", epoch_label)));
     const bool fetched = value_at(container, fmt::format("/Config/Labels/{}", fetched_label)) != nullptr;
     images_.hold(life.plan.key, text_at(container, "/Image"), fetched);
     life.joins_network = text_at(container, "/HostConfig/NetworkMode").starts_with("container:");
@@ -100,9 +102,11 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
   }
   if (!runs && is_network(life) && !life.told) return begin_network(turn, life);
   if (!runs)
-    return end(turn, life,
-               world::TaskExited{life.plan.key, static_cast<std::int32_t>(number_at(container, "/State/ExitCode")), 0,
-                                 flag_at(container, "/State/OOMKilled")});
+    return on_found_ended(
+        turn, life,
+        world::TaskExited{life.plan.key, static_cast<std::int32_t>(number_at(container, "/State/ExitCode")), 0,
+                          flag_at(container, "/State/OOMKilled")});
+  if (watch_.is_current()) life.epoch = epoch();
   if (life.stage == Stage::adrift) return run(turn, life);
   if (life.killed) kill_now(turn, life);
   again(turn, life, wait_pause, &Containers::wait);
@@ -122,6 +126,7 @@ void Containers::drift(Turn& turn, Life& life, const std::string& why) {
 void Containers::on_engine_up(Turn& turn) {
   removals_.on_engine_up(turn);
   for (auto& [key, life] : lives_) {
+    if (life.stage == Stage::runs && life.epoch.boot.empty()) life.epoch = epoch();  // release 0.3.0 gave it no label
     if (life.stage != Stage::adrift) continue;
     life.due = Instant::never();
     look(turn, life);
@@ -170,6 +175,26 @@ void Containers::on_signalled(Turn& turn, Life& life, const Answer&) {
   --life.unanswered_signals;
   life.signal_delay = turn.now.instant - life.signalled_at;
   if (life.killed) kill_now(turn, life);
+}
+
+Epoch Containers::epoch() const {
+  return {host_.boot_id, watch_.is_current() ? dialect_.engine_run(watch_.facts()) : ""};
+}
+
+void Containers::on_found_ended(Turn& turn, Life& life, world::TaskExited exit) {
+  if (life.killed || is_network(life)) return end(turn, life, std::move(exit));
+  exit.interrupted = life.epoch.is_over(epoch());
+  if (exit.interrupted) return end(turn, life, std::move(exit));
+  if (!life.epoch.engine.empty() && !watch_.is_current()) return again(turn, life, wait_pause, &Containers::look);
+  if (!api_.is_podman() || !host_.has_systemd) return end(turn, life, std::move(exit));
+  // Each of Podman's containers is a unit, which systemd may stop before it stops the agent.
+  programs_.run(turn, {"systemctl", "is-system-running"}, "",
+                [this, exit, number = life.number](Turn& now, const world::ProgramRan& ran) mutable {
+                  Life* const found = find(exit.key);
+                  if (found == nullptr || found->number != number || found->stage == Stage::ended) return;
+                  exit.interrupted = ran.output.starts_with("stopping");
+                  end(now, *found, std::move(exit));
+                });
 }
 
 void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {

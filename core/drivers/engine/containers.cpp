@@ -102,6 +102,8 @@ void Containers::create(Turn& turn, Life& life) {
   if (!life.predecessor.empty())
     return ask(turn, life, api_.remove_request(std::exchange(life.predecessor, {}), true),
                &Containers::on_predecessor_gone);
+  life.epoch = epoch();
+  life.plan.creation.body[dialect_.labels_key()].as_object()[epoch_label] = life.epoch.text();
   world::CallEngine call = dialect_.create(api_, container_name(life.plan.key), life.plan.creation.body, life.image);
   ask(turn, life, with_paths(std::move(call), life), &Containers::on_created);
 }
@@ -159,6 +161,7 @@ void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   constexpr std::uint16_t runs_already = 304;
   if (succeeded(answer) || answer.status == runs_already) {
     life.attempts = 0;
+    if (watch_.is_current()) life.epoch = epoch();
     return find_address(turn, life);
   }
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
@@ -264,6 +267,12 @@ Instant Containers::deadline() const {
 std::string Containers::running(const world::TaskKey& key) const {
   const auto found = lives_.find(key);
   return found != lives_.end() && found->second.stage == Stage::runs ? found->second.id : "";
+}
+
+std::optional<Containers::Started> Containers::started(const world::TaskKey& key) const {
+  const auto found = lives_.find(key);
+  if (found == lives_.end() || !found->second.told || found->second.stage == Stage::ended) return std::nullopt;
+  return Started{found->second.id, found->second.plan.cores};
 }
 
 std::set<std::string> Containers::known() const {

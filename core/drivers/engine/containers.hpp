@@ -12,6 +12,8 @@
 
 #include "core/drivers/engine/api.hpp"
 #include "core/drivers/engine/creation.hpp"
+#include "core/drivers/engine/engine_watch.hpp"
+#include "core/drivers/engine/epoch.hpp"
 #include "core/drivers/engine/images.hpp"
 #include "core/drivers/engine/removals.hpp"
 
@@ -29,11 +31,19 @@ class Containers {
     unsigned exists_attempts = 5;
     std::optional<ImageWish> network_image;  // of the container that has the group's network, where there is one
     bool holds_network = false;              // it is that one, and stays until it is released
+    std::string cores;                       // that it is created on; empty: all
   };
 
-  Containers(Api& api, const Dialect& dialect, const Settings& settings, Images& images, Removals& removals,
-             Programs& programs)
-      : api_(api), dialect_(dialect), settings_(settings), images_(images), removals_(removals), programs_(programs) {}
+  Containers(Api& api, const Dialect& dialect, const Settings& settings, const HostFacts& host,
+             const EngineWatch& watch, Images& images, Removals& removals, Programs& programs)
+      : api_(api),
+        dialect_(dialect),
+        settings_(settings),
+        host_(host),
+        watch_(watch),
+        images_(images),
+        removals_(removals),
+        programs_(programs) {}
 
   void start(Turn& turn, Plan plan);
   void recover(Turn& turn, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs);
@@ -54,6 +64,12 @@ class Containers {
 
   /// The container of a task that runs; "" where none does.
   std::string running(const world::TaskKey& key) const;
+  struct Started {
+    std::string container;
+    std::string cores;  // Plan::cores
+  };
+  /// Of a task that runs, or ran when the engine last answered.
+  std::optional<Started> started(const world::TaskKey& key) const;
   /// The ids, or names, of all that are known.
   std::set<std::string> known() const;
 
@@ -76,6 +92,7 @@ class Containers {
     std::string predecessor;      // the container of the task's last run
     world::TaskHandle addresses;  // as the engine has told them
     Image image;
+    Epoch epoch;        // in which it was last known to run
     bool told = false;  // that it runs
     bool killed = false;
     Instant killed_at;
@@ -153,6 +170,8 @@ class Containers {
   void on_signalled(Turn& turn, Life& life, const Answer& answer);
 
   // after it
+  Epoch epoch() const;
+  void on_found_ended(Turn& turn, Life& life, world::TaskExited exit);
   void end(Turn& turn, Life& life, world::TaskExited exit);
   void lose(Turn& turn, Life& life, const std::string& why);
   void tell_end(Turn& turn, Life& life);
@@ -161,6 +180,8 @@ class Containers {
   Api& api_;
   const Dialect& dialect_;
   const Settings& settings_;
+  const HostFacts& host_;
+  const EngineWatch& watch_;
   Images& images_;
   Removals& removals_;
   Programs& programs_;

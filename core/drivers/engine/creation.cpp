@@ -12,6 +12,7 @@
 
 #include "core/base/address.hpp"
 #include "core/drivers/config.hpp"
+#include "core/model/core_ranges.hpp"
 
 namespace core::drivers::engine {
 
@@ -21,7 +22,10 @@ HostFacts facts_of(const world::HostFingerprinted& host) {
   const auto cgroups = host.attributes.find("unique.cgroup.version");
   return {.cpu_mhz = host.cpu_mhz,
           .cpu_cores = host.cpu_cores,
-          .cgroup_v1 = cgroups != host.attributes.end() && cgroups->second == "v1"};
+          .cgroup_v1 = cgroups != host.attributes.end() && cgroups->second == "v1",
+          .all_cores = model::core_ranges(host.usable_cores),
+          .boot_id = host.boot_id,
+          .has_systemd = host.has_systemd};
 }
 
 json::object as_object(const Pairs& pairs) {
@@ -122,6 +126,14 @@ std::expected<std::vector<PublishedPort>, std::string> published_ports(const Tas
     return not_found(labels.front());
   }
   return out;
+}
+
+const std::string& cores_of(const world::TaskLimits& limits) {
+  return limits.cores.empty() ? limits.shared_cores : limits.cores;
+}
+
+std::int64_t stop_seconds(const TaskOrder& order) {
+  return std::chrono::ceil<std::chrono::seconds>(order.stop.timeout).count();
 }
 
 // All of the node's MHz fit into the kernel's range, scaled down if need be.

@@ -32,6 +32,9 @@ struct HostFacts {
   std::uint64_t cpu_mhz = 0;
   std::uint32_t cpu_cores = 1;
   bool cgroup_v1 = false;
+  std::string all_cores{};  // "0-3"
+  std::string boot_id{};
+  bool has_systemd = false;
 };
 HostFacts facts_of(const world::HostFingerprinted& host);
 
@@ -68,6 +71,10 @@ PublishedPort published(const model::AllocatedPort& port);
 std::expected<std::vector<PublishedPort>, std::string> published_ports(const TaskOrder& order, const Words& labels,
                                                                        const PortMap& port_map, bool shares_network);
 
+/// Its own cores, or the shared ones. Empty: all.
+const std::string& cores_of(const world::TaskLimits& limits);
+/// TaskStop::timeout in whole seconds, rounded up.
+std::int64_t stop_seconds(const TaskOrder& order);
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host);
 /// The microseconds of each `period` that the task may compute.
 std::int64_t cpu_quota(const TaskOrder& order, const HostFacts& host, std::int64_t period);

@@ -50,6 +50,14 @@ class Dialect {
   /// `body` is Creation::body.
   virtual world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
                                    const Image& image) const = 0;
+  /// Where the labels are in Creation::body.
+  virtual std::string_view labels_key() const { return "Labels"; }
+  virtual world::CallEngine set_cores(const Api& api, const std::string& container, const std::string& cores) const {
+    return api.request("POST", "/containers/" + container + "/update", boost::json::object{{"CpusetCpus", cores}});
+  }
+  /// From the engine's version and the answers to questions(): something that changes whenever the engine has restarted
+  /// and stopped its containers. Empty: it does not stop them, or does not tell.
+  virtual std::string engine_run(const std::vector<boost::json::value>& /*facts*/) const { return ""; }
   /// Whether such a container gets an address of its own when it starts.
   virtual bool has_address(const boost::json::object& body) const = 0;
 };

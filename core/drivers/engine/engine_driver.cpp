@@ -12,12 +12,15 @@ EngineDriver::EngineDriver(std::unique_ptr<Dialect> dialect, Settings settings, 
       programs_(number),
       images_(api_, *dialect_, settings_, programs_),
       removals_(api_, settings_),
-      containers_(api_, *dialect_, settings_, images_, removals_, programs_),
       watch_(api_, *dialect_),
+      containers_(api_, *dialect_, settings_, host_, watch_, images_, removals_, programs_),
+      pins_(api_, *dialect_),
       execs_(api_),
       sessions_(api_) {}
 
-void EngineDriver::connect(Now now, std::string endpoint, bool is_podman, Out& out) {
+void EngineDriver::connect(Now now, const world::HostFingerprinted& host, std::string endpoint, bool is_podman,
+                           Out& out) {
+  host_ = facts_of(host);
   api_.set_endpoint(std::move(endpoint));
   api_.set_podman(is_podman);
   Turn turn{now, out};
@@ -47,6 +50,15 @@ void EngineDriver::signal(Now now, const world::TaskKey& key, const std::string&
 void EngineDriver::kill(Now now, const world::TaskKey& key, Out& out) {
   Turn turn{now, out};
   containers_.kill(turn, key);
+}
+
+// The engine keeps the other limits itself. It takes an empty list of cores for no change.
+void EngineDriver::adjust(Now now, world::AdjustTask wanted, Out& out) {
+  Turn turn{now, out};
+  const auto started = containers_.started(wanted.key);
+  if (!started) return;
+  const auto or_all = [this](const std::string& cores) { return cores.empty() ? host_.all_cores : cores; };
+  pins_.pin(turn, wanted.key, started->container, or_all(started->cores), or_all(cores_of(wanted.limits)));
 }
 
 void EngineDriver::run(Now now, world::RunProgram program, Out& out) {
@@ -84,6 +96,7 @@ void EngineDriver::measure(Now now, const world::MeasureTask& what, Out& out) {
 void EngineDriver::forget(Now now, const world::TaskKey& key, Out& out) {
   Turn turn{now, out};
   containers_.forget(turn, key);
+  pins_.forget(key);
 }
 
 void EngineDriver::abandon(Now now, const world::TaskKey& key, Out& out) {
@@ -104,7 +117,7 @@ void EngineDriver::handle(Now now, const world::EngineAnswered& event, Out& out)
     if (watch_.take_change()) out.news.emplace_back(found());
     if (watch_.is_up() && !was_up) containers_.on_engine_up(turn);
   } else if (!images_.handle(turn, event) && !containers_.handle(turn, event) && !execs_.handle(turn, event) &&
-             !sessions_.handle(turn, event)) {
+             !sessions_.handle(turn, event) && !pins_.handle(turn, event)) {
     removals_.handle(turn, event, [this] { return tracked_containers(); });
   }
   settle(turn);
@@ -122,13 +135,14 @@ void EngineDriver::wake(Now now, Out& out) {
   images_.wake(turn);
   containers_.wake(turn);
   execs_.wake(turn);
+  pins_.wake(turn);
   removals_.wake(turn, watch_.is_up());
   settle(turn);
 }
 
 Instant EngineDriver::deadline() const {
-  return std::min(
-      {images_.deadline(), containers_.deadline(), removals_.deadline(), watch_.deadline(), execs_.deadline()});
+  return std::min({images_.deadline(), containers_.deadline(), removals_.deadline(), watch_.deadline(),
+                   execs_.deadline(), pins_.deadline()});
 }
 
 void EngineDriver::settle(Turn& turn) {

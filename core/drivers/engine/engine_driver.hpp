@@ -11,6 +11,7 @@
 
 #include "core/drivers/driver.hpp"
 #include "core/drivers/engine/containers.hpp"
+#include "core/drivers/engine/core_pins.hpp"
 #include "core/drivers/engine/engine_watch.hpp"
 #include "core/drivers/engine/execs.hpp"
 #include "core/drivers/engine/sessions.hpp"
@@ -19,10 +20,12 @@ namespace core::drivers::engine {
 
 class EngineDriver : public Driver {
  public:
+  bool is_away(const boost::json::value&) const override { return !api_.endpoint().empty() && !watch_.is_up(); }
   void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                Out& out) override;
   void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) override;
   void kill(Now now, const world::TaskKey& key, Out& out) override;
+  void adjust(Now now, world::AdjustTask wanted, Out& out) override;
   void run(Now now, world::RunProgram program, Out& out) override;
   void open_session(Now now, const world::OpenSession& session, Out& out) override;
   void tell_session(Now now, const SessionWord& word, Out& out) override;
@@ -43,10 +46,11 @@ class EngineDriver : public Driver {
   EngineDriver(std::unique_ptr<Dialect> dialect, Settings settings, std::size_t number);
 
   /// `is_podman` is the guess until the engine has told.
-  void connect(Now now, std::string endpoint, bool is_podman, Out& out);
+  void connect(Now now, const world::HostFingerprinted& host, std::string endpoint, bool is_podman, Out& out);
   /// A plan whose key has no task is that of a group's network.
   void launch(Now now, Containers::Plan plan, Out& out);
   const EngineWatch& watch() const { return watch_; }
+  const HostFacts& host_facts() const { return host_; }
 
   /// Asked whenever the engine has come up or gone.
   virtual Found found() const = 0;
@@ -63,8 +67,10 @@ class EngineDriver : public Driver {
   Programs programs_;
   Images images_;
   Removals removals_;
-  Containers containers_;
+  HostFacts host_;
   EngineWatch watch_;
+  Containers containers_;
+  CorePins pins_;
   Execs execs_;
   Sessions sessions_;
 };

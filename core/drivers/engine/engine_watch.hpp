@@ -25,6 +25,8 @@ class EngineWatch {
   bool is_up() const { return state_ == State::up; }
   /// What it said when it last came up: its version, then the answers to Dialect::questions. Empty: it never was up.
   const std::vector<boost::json::value>& facts() const { return facts_; }
+  /// Whether facts() are those of the engine that answers now.
+  bool is_current() const { return is_up() && then_ == &EngineWatch::on_event; }
   /// Whether it has gone, or has told its facts, since the last call.
   bool take_change() { return std::exchange(changed_, false); }
 

@@ -42,6 +42,11 @@ std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   return config;
 }
 
+// A `config` that cannot be read is refused by the default socket.
+std::string socket_name(const boost::json::value& config) {
+  return read_config<TaskConfig>(config).value_or(TaskConfig{}).socket;
+}
+
 class Podman final : public Driver {
  public:
   explicit Podman(const Setup& setup) : config_(read_plugin(setup)) {
@@ -53,6 +58,10 @@ class Podman final : public Driver {
 
   std::vector<world::Probe> probes() const override;
   void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
+  bool is_away(const boost::json::value& config) const override {
+    const auto named = find_socket(config);
+    return named != sockets_.end() && (*named)->is_away(config);
+  }
   void start(Now now, TaskOrder order, Out& out) override;
   void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                Out& out) override;
@@ -61,6 +70,9 @@ class Podman final : public Driver {
   }
   void kill(Now now, const world::TaskKey& key, Out& out) override {
     use_each(now, places_of(key), out, [&](Socket& socket, Out& own) { socket.kill(now, key, own); });
+  }
+  void adjust(Now now, world::AdjustTask wanted, Out& out) override {
+    use_each(now, places_of(wanted.key), out, [&](Socket& socket, Out& own) { socket.adjust(now, wanted, own); });
   }
   void forget(Now now, const world::TaskKey& key, Out& out) override {
     use_each(now, places_of(key), out, [&](Socket& socket, Out& own) { socket.forget(now, key, own); });
@@ -104,6 +116,7 @@ class Podman final : public Driver {
   using Use = base::FunctionRef<void(Socket&, Out&)>;
 
   bool needs_usual_path() const { return config_ && config_->socket.front().socket_path.empty(); }
+  Socket::All::const_iterator find_socket(const boost::json::value& config) const;
   Places everywhere() const;
   Places places_of(const world::TaskKey& key) const;
   Socket& socket_of(const world::TaskKey& key) { return *sockets_[*places_of(key).begin()]; }
@@ -147,17 +160,21 @@ void Podman::begin(Now now, const world::HostFingerprinted& host, Out& out) {
   use_each(now, everywhere(), out, [&](Socket& socket, Out& own) { socket.begin(now, host, own); });
 }
 
+Socket::All::const_iterator Podman::find_socket(const boost::json::value& config) const {
+  const std::string name = socket_name(config);
+  return name == "default" ? sockets_.begin() : std::ranges::find(sockets_, name, &Socket::name);
+}
+
 void Podman::start(Now now, TaskOrder order, Out& out) {
-  // A `config` that cannot be read is refused by the default socket.
-  const std::string name = read_config<TaskConfig>(order.config).value_or(TaskConfig{}).socket;
-  const auto named = name == "default" ? sockets_.begin() : std::ranges::find(sockets_, name, &Socket::name);
+  const auto named = find_socket(order.config);
   if (named == sockets_.end()) {
     const std::string why =
-        config_ ? fmt::format("the podman plugin of this client has no socket named \"{}\"", name) : config_.error();
+        config_ ? fmt::format("the podman plugin of this client has no socket named \"{}\"", socket_name(order.config))
+                : config_.error();
     out.news.emplace_back(NotStarted{order.key, {.error = why}});
     return;
   }
-  places_[order.key] = {static_cast<std::size_t>(named - sockets_.begin())};
+  places_[order.key] = {static_cast<std::size_t>(named - sockets_.cbegin())};
   (*named)->start(now, std::move(order), out);
 }
 

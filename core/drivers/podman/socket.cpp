@@ -18,6 +18,13 @@ using engine::Api;
 using engine::flag_at;
 using engine::text_at;
 
+world::CallEngine posted(const Api& api, std::string_view target, const boost::json::object& body) {
+  world::CallEngine call = api.libpod_request("POST", target);
+  call.headers["Content-Type"] = "application/json";
+  call.body = boost::json::serialize(body);
+  return call;
+}
+
 // Through Docker's API, Podman takes every short name for one of Docker Hub, and lacks several options of containers.
 class LibpodDialect final : public engine::Dialect {
  public:
@@ -43,10 +50,12 @@ class LibpodDialect final : public engine::Dialect {
                            const engine::Image& image) const override {
     body["name"] = name;
     body["image"] = image.id;
-    world::CallEngine call = api.libpod_request("POST", "/containers/create");
-    call.headers["Content-Type"] = "application/json";
-    call.body = boost::json::serialize(body);
-    return call;
+    return posted(api, "/containers/create", body);
+  }
+  std::string_view labels_key() const override { return "labels"; }
+  world::CallEngine set_cores(const Api& api, const std::string& container, const std::string& cores) const override {
+    return posted(api, fmt::format("/containers/{}/update", container),
+                  {{"cpu", boost::json::object{{"cpus", cores}}}});
   }
   bool has_address(const boost::json::object& body) const override { return body.contains("Networks"); }
 };
@@ -81,8 +90,7 @@ Socket::Socket(SocketConfig config, const PluginConfig& plugin, std::string allo
       is_default_(all.empty()) {}
 
 void Socket::begin(Now now, const world::HostFingerprinted& host, Out& out) {
-  host_ = engine::facts_of(host);
-  connect(now, endpoint_of(config_.socket_path), true, out);
+  connect(now, host, endpoint_of(config_.socket_path), true, out);
 }
 
 Found Socket::found() const {
@@ -139,17 +147,26 @@ std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& o
   if (watch().facts().empty())
     return std::unexpected(
         Refused{.error = "the podman service at " + config_.socket_path + " has not answered", .recoverable = true});
-  auto creation = make_spec(order, *config, plugin_, host_, service());
+  auto creation = make_spec(order, *config, plugin_, host_facts(), service());
   if (!creation) return std::unexpected(Refused{.error = creation.error()});
   plan.key = order.key;
   plan.image = std::move(*image);
   plan.creation = std::move(*creation);
   plan.logs = order.logs;
   plan.tty = config->tty;
+  plan.cores = engine::cores_of(order.limits);
   return plan;
 }
 
+// Users are seldom allowed to choose cores, so a rootless service's containers are not kept off the reserved ones.
+bool Socket::is_rootless() const { return !watch().facts().empty() && service().rootless; }
+
+void Socket::adjust(Now now, world::AdjustTask wanted, Out& out) {
+  if (!is_rootless()) EngineDriver::adjust(now, std::move(wanted), out);
+}
+
 void Socket::start(Now now, TaskOrder order, Out& out) {
+  if (is_rootless()) order.limits.shared_cores.clear();
   if (auto ready = plan(order))
     launch(now, std::move(*ready), out);
   else

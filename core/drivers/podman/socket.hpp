@@ -27,18 +27,19 @@ class Socket final : public engine::EngineDriver {
 
   void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
   void start(Now now, TaskOrder order, Out& out) override;
+  void adjust(Now now, world::AdjustTask wanted, Out& out) override;
 
  private:
   Found found() const override;
   std::set<std::string> tracked_containers() const override;
   ServiceFacts service() const;
+  bool is_rootless() const;
   std::expected<engine::Containers::Plan, Refused> plan(const TaskOrder& order) const;
 
   SocketConfig config_;
   const PluginConfig& plugin_;
   const All& all_;
   bool is_default_;
-  engine::HostFacts host_;
 };
 
 }  // namespace core::drivers::podman

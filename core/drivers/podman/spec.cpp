@@ -1,4 +1,5 @@
 #include "core/drivers/podman/spec.hpp"
+#include "core/world/signals.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -34,6 +35,9 @@ std::string add_program(Spec& spec) {
   spec.body["user"] = spec.order.task.user;
   spec.body["work_dir"] = config.working_dir;
   spec.body["terminal"] = config.tty;
+  // Podman passes these on to systemd, which stops the container when the machine shuts down.
+  if (const auto signal = world::signal_number(spec.order.stop.signal)) spec.body["stop_signal"] = *signal;
+  spec.body["stop_timeout"] = engine::stop_seconds(spec.order);
   spec.body["init"] = config.init;
   spec.body["init_path"] = config.init_path;
   json::object labels = engine::labels_of(spec.order, config.labels, spec.plugin.extra_labels);
@@ -143,7 +147,7 @@ std::expected<json::object, std::string> memory_limits(const Spec& spec) {
 std::expected<json::object, std::string> cpu_limits(const Spec& spec) {
   constexpr std::int64_t shortest = 1000;  // microseconds: the kernel's bounds
   constexpr std::int64_t longest = 1'000'000;
-  json::object out{{"cpus", spec.order.limits.cores}};
+  json::object out{{"cpus", engine::cores_of(spec.order.limits)}};
   // Users are seldom allowed to set shares.
   if (!spec.service.rootless) out["shares"] = engine::cpu_shares(spec.order, spec.host);
   if (!spec.config.cpu_hard_limit) return out;

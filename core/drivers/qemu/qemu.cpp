@@ -228,9 +228,6 @@ std::expected<void, Refused> Qemu::prepare(const TaskOrder& order, world::StartT
   start.args.insert(start.args.end(), config->args.begin(), config->args.end());
   if (auto added = add_network(*config, order, start.args); !added) return added;
   if (accelerator == "kvm") start.args.push_back("-enable-kvm");
-  // The machine has the memory that it was given; what emulating it takes comes on top.
-  start.limits.memory_mb = 0;
-  start.limits.memory_max_mb = 0;
   return {};
 }
 

@@ -39,7 +39,7 @@ class RawExec final : public ProcessDriver {
     start.command = std::move(*config->command);
     start.args = std::move(config->args);
     start.work_dir = std::move(config->work_dir);
-    start.limits = {.oom_score_adj = config->oom_score_adj};  // it may use what the host has
+    start.limits.oom_score_adj = config->oom_score_adj;
     start.denied_uids = plugin_.denied_host_uids;
     start.denied_gids = plugin_.denied_host_gids;
     return {};

@@ -120,6 +120,7 @@ world::HostFingerprinted Rig::fingerprint() const {
   host.attributes = {{"cpu.arch", "amd64"}, {"kernel.name", "linux"}, {"unique.hostname", "worker"}};
   host.cpu_mhz = 4000;
   host.cpu_cores = 2;
+  host.boot_id = boot_id_;
   host.memory_mb = 8000;
   host.disk_mb = 50000;
   host.interfaces = {{"lo", "", 0, {"127.0.0.1/8", "::1/128"}},
@@ -198,7 +199,8 @@ void Rig::carry_out(const world::Effect& effect) {
             to_tell_.push_back(world::TaskStartFailed{what.key, start_error_, true});
             return;
           }
-          Process process{{next_pid_, static_cast<std::uint64_t>(next_pid_), "boot"}, true, {}, false};
+          Process process{{next_pid_, static_cast<std::uint64_t>(next_pid_), boot_id_}, true, {}, false};
+          process.handle.reports_shutdown = reports_shutdown_;
           ++next_pid_;
           processes_[{what.key.alloc_id, what.key.task}].push_back(process);
           if (!host_holds_starts_) to_tell_.push_back(world::TaskStarted{what.key, process.handle});

@@ -71,9 +71,11 @@ class Rig {
   core::Now now_{{1000000000}, {1700000000000000000}};
   std::optional<core::client::Client> client_;
   bool left_ = false;
-  std::string broken_;          // why this life could not begin
-  std::string server_failure_;  // what every call is answered with
-  std::string api_body_;        // of the servers' answers to API requests; empty: they have no API
+  std::string boot_id_ = "boot";
+  bool reports_shutdown_ = true;  // of the supervisors that start from now on
+  std::string broken_;            // why this life could not begin
+  std::string server_failure_;    // what every call is answered with
+  std::string api_body_;          // of the servers' answers to API requests; empty: they have no API
   bool server_silent_ = false;
   bool engine_silent_ = false;
   bool probes_silent_ = false;  // programs have not said their versions yet

@@ -5,10 +5,10 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "core/world/signals.hpp"
 #include "io-real/host/files.hpp"
 #include "io-real/host/launch.hpp"
 #include "io-real/host/rotated_log.hpp"
-#include "io-real/host/signals.hpp"
 #include "io-real/host/supervisor_spec.hpp"
 #include "io-real/host/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
@@ -192,9 +192,9 @@ TEST(Environment, LeavesOutWhatIsPrivateToTheAgent) {
 }
 
 TEST(Signals, HaveTheNamesOfJobFiles) {
-  EXPECT_EQ(signal_number("SIGTERM"), 15);
-  EXPECT_EQ(signal_number("TERM"), std::nullopt);
-  EXPECT_TRUE(signal_names().starts_with("SIGABRT,SIGALRM,"));
+  EXPECT_EQ(core::world::signal_number("SIGTERM"), 15);
+  EXPECT_EQ(core::world::signal_number("TERM"), std::nullopt);
+  EXPECT_TRUE(core::world::signal_names().starts_with("SIGABRT,SIGALRM,"));
 }
 
 TEST(Prepare, NamesTheFolderThatCannotBeMade) {

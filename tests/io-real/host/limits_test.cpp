@@ -49,11 +49,18 @@ TEST(LimitGroups, AreTheTasksOwnGroupOfV2) {
             "/cg/nomad.slice/a.web.scope/memory.max=2097152\n"
             "/cg/nomad.slice/a.web.scope/memory.swap.max=0\n"
             "/cg/nomad.slice/a.web.scope/memory.low=1048576\n"
-            "/cg/nomad.slice/a.web.scope/cpu.weight=19\n");
+            "/cg/nomad.slice/a.web.scope/cpu.weight=58\n");
   EXPECT_EQ(limit_groups(mounts, "", web_of_a, {.memory_mb = 1, .memory_max_mb = -1}, false).back().settings.size(), 1u)
       << "no limit at all, only what is reserved";
   EXPECT_TRUE(text(limit_groups(mounts, "", web_of_a, {}, false)).ends_with("a.web.scope/memory.max=max\n"))
       << "the controller counts kills for a task without limits, too";
+}
+
+TEST(LimitGroups, HaveNomadsWeights) {
+  const CgroupMounts mounts{.unified = "/cg", .freezer = "", .controllers = {}};
+  for (const auto& [mhz, weight] :
+       {std::pair{1, "1"}, {100, "17"}, {1024, "100"}, {262'144, "10000"}, {300'000, "10000"}})
+    EXPECT_EQ(limit_groups(mounts, "", web_of_a, {.cpu_mhz = mhz}, false).back().settings.back().value, weight) << mhz;
 }
 
 TEST(LimitGroups, AreWarnedOfWhereThereAreNone) {

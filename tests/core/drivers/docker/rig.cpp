@@ -63,6 +63,9 @@ void DockerRig::restart_agent() {
   host.cpu_mhz = 4000;
   host.cpu_cores = 4;
   host.is_root = true;
+  host.usable_cores = {0, 1, 2, 3};
+  host.boot_id = boot_id;
+  host.has_systemd = has_systemd;
   with_driver([&](drivers::Driver& driver, core::Now at, drivers::Out& out) { driver.begin(at, host, out); });
 }
 

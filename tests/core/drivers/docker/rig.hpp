@@ -48,7 +48,9 @@ class DockerRig {
   }
   core::Now now() const;
 
-  std::string driver_name;  // from the next restart_agent() on
+  std::string driver_name;        // from the next restart_agent() on
+  std::string boot_id = "first";  // the same
+  bool has_systemd = false;       // the same
   io_sim::Engine engine;
   std::map<std::string, io_sim::TaskLife> lives;  // by task
   std::vector<core::drivers::News> news;

@@ -1,0 +1,13 @@
+// A list of cores as the kernel and container engines write it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace core::model {
+
+/// "0-2,5"
+std::string core_ranges(std::vector<std::uint16_t> cores);
+
+}  // namespace core::model

@@ -1,0 +1,45 @@
+// How a supervisor hears that the machine shuts down, and what follows for its task.
+#pragma once
+
+#include <sys/signalfd.h>
+
+#include <csignal>
+#include <cstdint>
+#include <optional>
+
+#include <boost/describe/class.hpp>
+
+namespace io_real::host {
+
+/// core::world::TaskStop in numbers.
+struct StopSpec {
+  std::int64_t signal = SIGTERM;
+  std::int64_t timeout_ms = 0;
+};
+BOOST_DESCRIBE_STRUCT(StopSpec, (), (signal, timeout_ms))
+
+/// Times are milliseconds of the monotonic clock.
+class ShutdownWatch {
+ public:
+  ShutdownWatch(StopSpec stop, bool is_in_scope) : stop_(stop), is_in_scope_(is_in_scope) {}
+
+  static void add_signals(sigset_t& set);
+  static std::int64_t now();
+  /// Returns the signal that the task is to get now, if any.
+  std::optional<int> hear(const signalfd_siginfo& signal, std::int64_t now);
+  /// Whether the task is to be killed now. It is true once.
+  bool take_kill(std::int64_t now);
+  /// How long the supervisor may sleep, at most `longest`.
+  int sleep_ms(std::int64_t now, int longest) const;
+  /// Whether a shutdown may have caused an end at this time.
+  bool explains_end(std::int64_t now) const;
+
+ private:
+  StopSpec stop_;
+  bool is_in_scope_;
+  bool is_stopping_ = false;
+  std::optional<std::int64_t> kill_at_;
+  std::optional<std::int64_t> sigterm_at_;
+};
+
+}  // namespace io_real::host

@@ -1,0 +1,24 @@
+# Machines and engines shut down under batch work that ends with 0 when it is asked to, while cores are reserved and given back.
+name: shutdowns
+about: >
+  An end that a shutdown has caused is not a task's result: the work runs again, and uses up no attempt (INTERRUPTED). Tasks
+  of all drivers stay off reserved cores, also across restarts of their agent (CORES).
+cluster:
+  servers: 1
+  clients:
+    - count: 2
+      machine: {engine_starts_in: 0s..20s}
+      config: {plugin: {nomad-driver-podman: {config: {socket_path: "unix:///run/podman/podman.sock"}}}}
+tasks:
+  fragile/work: {runs: 3m}
+  pinned/work: {runs: 1m}
+workload: {steps: 0, rest: 0s}
+timeline:
+  - {at: 25s, run: jobs/fragile-batch.nomad}
+  - {at: 35s, run: jobs/pinned-batch.nomad}
+  - {at: 70s..80s, engine_restart: 1 random client, for: 100ms..20s}
+  - {at: 150s..160s, reboot: 1 random client, for: 1s..5s}
+nemeses:
+  - {rate: 1/m, crash: 1 random client, for: 100ms..5s, from: 30s}
+until: 3m
+settle: 30m

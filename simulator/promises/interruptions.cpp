@@ -1,0 +1,57 @@
+// INTERRUPTED: an end that a shutdown of the machine or of the container engine has caused is not the task's result.
+// The task is neither complete nor failed by it.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "simulator/promises/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Interruptions final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong starting(const Moment&, const Process& process) override {
+    interrupted_.erase({process.alloc_id, process.task});
+    return std::nullopt;
+  }
+
+  void ended(const Moment&, const Process& process, bool) override {
+    if (process.interrupted) interrupted_.insert({process.alloc_id, process.task});
+  }
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (after == nullptr) continue;
+      for (const auto& [name, state] : after->task_states)
+        if (interrupted_.contains({after->id, name}) && has_died_of_its_exit(state))
+          return fmt::format("task {} of {} was interrupted by a shutdown, and counts as {}", name, title_of(*after),
+                             state.failed ? "failed" : "complete");
+    }
+    return std::nullopt;
+  }
+
+ private:
+  static bool has_died_of_its_exit(const model::TaskState& state) {
+    if (state.state != model::TaskRunState::dead) return false;
+    auto last = state.events.rbegin();
+    if (last != state.events.rend() && last->type == "Not Restarting") ++last;
+    // Exit code -1: the client does not claim to know how it ended.
+    return last != state.events.rend() && last->type == "Terminated" && last->exit_code != -1 &&
+           std::ranges::count(state.events, "Restart Signaled", &model::TaskEvent::type) == 0;
+  }
+
+  std::set<std::pair<std::string, std::string>> interrupted_;  // allocation and task: in its last run
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_interruptions(const Terms& terms, const Past& past) {
+  return std::make_unique<Interruptions>(terms, past);
+}
+
+}  // namespace simulator::promises
