@@ -8,7 +8,7 @@
 #include "core/world/work.hpp"
 #include "io-real/engine/collect.hpp"
 #include "io-real/fetch/fetch.hpp"
-#include "io-real/host/supervise.hpp"
+#include "io-real/host/supervisor/supervise.hpp"
 #include "io-real/volumes/volumes.hpp"
 
 int main(int argc, char** argv) {

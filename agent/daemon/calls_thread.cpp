@@ -11,8 +11,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
-#include "io-real/host/programs.hpp"
-#include "io-real/host/task_files.hpp"
+#include "io-real/host/alloc/task_files.hpp"
+#include "io-real/host/programs/programs.hpp"
 #include "io-real/outgoing/calls.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 

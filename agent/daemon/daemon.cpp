@@ -45,9 +45,9 @@
 #include "core/base/check.hpp"
 #include "core/base/discovery_query.hpp"
 #include "core/client/options.hpp"
-#include "io-real/host/mounts.hpp"
-#include "io-real/host/secrets_folder.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/system/mounts.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "io-real/loop/loop.hpp"
 
 namespace agent::daemon {

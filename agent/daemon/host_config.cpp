@@ -17,7 +17,7 @@
 #include "agent/config/core_config.hpp"
 #include "agent/config/host_values.hpp"
 #include "agent/config/tls.hpp"
-#include "io-real/host/fingerprint.hpp"
+#include "io-real/host/fingerprint/fingerprint.hpp"
 
 namespace agent::daemon {
 

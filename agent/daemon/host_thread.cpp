@@ -9,8 +9,8 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "io-real/engine/engine.hpp"
-#include "io-real/host/sessions.hpp"
-#include "io-real/host/task_socket.hpp"
+#include "io-real/host/alloc/task_socket.hpp"
+#include "io-real/host/programs/sessions.hpp"
 #include "io-real/outgoing/calls.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 

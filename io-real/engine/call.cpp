@@ -19,7 +19,7 @@
 #include "io-real/engine/endpoint.hpp"
 #include "io-real/engine/given_paths.hpp"
 #include "io-real/engine/socket_watch.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/http/response_reader.hpp"
 

@@ -20,7 +20,7 @@
 #include "io-real/engine/endpoint.hpp"
 #include "io-real/engine/journal.hpp"
 #include "io-real/engine/output.hpp"
-#include "io-real/host/process.hpp"
+#include "io-real/host/system/process.hpp"
 #include "io-real/net/http/http_client.hpp"
 
 namespace io_real::engine {

@@ -16,10 +16,10 @@
 
 #include "io-real/engine/collect.hpp"
 #include "io-real/engine/journal.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/process.hpp"
-#include "io-real/host/spawn.hpp"
-#include "io-real/host/watched.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/spawn.hpp"
+#include "io-real/host/system/watched.hpp"
 
 namespace io_real::engine {
 namespace {

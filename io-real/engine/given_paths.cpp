@@ -4,7 +4,7 @@
 
 #include <cerrno>
 
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::engine {
 namespace {

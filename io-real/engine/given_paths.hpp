@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/world/engine.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::engine {
 

@@ -4,8 +4,8 @@
 
 #include <sstream>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 
 namespace io_real::engine {
 namespace {

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "core/world/host.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::engine {
 

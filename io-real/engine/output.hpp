@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "io-real/engine/journal.hpp"
-#include "io-real/host/rotated_log.hpp"
+#include "io-real/host/supervisor/rotated_log.hpp"
 
 namespace io_real::engine {
 

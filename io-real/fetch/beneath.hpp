@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 

@@ -17,8 +17,8 @@
 
 #include "io-real/fetch/landlock.hpp"
 #include "io-real/fetch/system_calls.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -8,9 +8,9 @@
 #include <cerrno>
 #include <climits>
 
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "core/base/release.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -20,10 +20,10 @@
 #include <boost/asio/post.hpp>
 
 #include "io-real/fetch/order.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/process.hpp"
-#include "io-real/host/spawn.hpp"
-#include "io-real/host/watched.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/spawn.hpp"
+#include "io-real/host/system/watched.hpp"
 
 namespace io_real::fetch {
 namespace {

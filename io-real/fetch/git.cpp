@@ -13,8 +13,8 @@
 
 #include "core/describe/json.hpp"
 #include "io-real/fetch/program.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -12,8 +12,8 @@
 #include "io-real/fetch/beneath.hpp"
 #include "io-real/fetch/copy_tree.hpp"
 #include "io-real/fetch/worker.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::fetch {
 namespace {

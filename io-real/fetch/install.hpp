@@ -8,8 +8,8 @@
 #include "core/artifact/source.hpp"
 #include "io-real/fetch/order.hpp"
 #include "io-real/fetch/take_over.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::fetch {
 

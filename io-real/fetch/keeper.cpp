@@ -26,8 +26,8 @@
 #include "io-real/fetch/order.hpp"
 #include "io-real/fetch/worker.hpp"
 #include "io-real/fetch/workplace.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

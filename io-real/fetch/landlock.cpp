@@ -8,7 +8,7 @@
 
 #include <cerrno>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::fetch {
 

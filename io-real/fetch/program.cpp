@@ -8,8 +8,8 @@
 #include <cerrno>
 #include <csignal>
 
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

@@ -11,9 +11,9 @@
 #include <string_view>
 
 #include "io-real/fetch/beneath.hpp"
-#include "io-real/host/fd.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::fetch {
 namespace {

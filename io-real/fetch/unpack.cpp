@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "io-real/fetch/beneath.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

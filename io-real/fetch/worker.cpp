@@ -20,7 +20,7 @@
 #include "io-real/fetch/download.hpp"
 #include "io-real/fetch/git.hpp"
 #include "io-real/fetch/unpack.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

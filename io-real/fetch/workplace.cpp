@@ -12,7 +12,7 @@
 
 #include "io-real/fetch/confine.hpp"
 #include "io-real/fetch/worker.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {

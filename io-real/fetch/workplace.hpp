@@ -8,7 +8,7 @@
 
 #include "core/artifact/source.hpp"
 #include "io-real/fetch/order.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::fetch {
 

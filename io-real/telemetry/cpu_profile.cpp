@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 #include "io-real/telemetry/own_process.hpp"
 #include "io-real/telemetry/symbols.hpp"
 

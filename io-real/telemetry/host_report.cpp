@@ -18,7 +18,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::telemetry {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/world/telemetry.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::telemetry {
 

@@ -16,7 +16,7 @@
 
 #include <fmt/format.h>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 #include "io-real/thread/signals_blocked.hpp"
 
 namespace io_real::telemetry {

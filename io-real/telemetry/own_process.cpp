@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::telemetry {
 namespace {

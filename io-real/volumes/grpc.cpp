@@ -8,7 +8,7 @@
 #include <charconv>
 #include <cstring>
 #include "io-real/fetch/libraries.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::volumes {
 namespace {

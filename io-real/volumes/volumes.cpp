@@ -11,7 +11,7 @@
 #include <iterator>
 #include <span>
 #include <vector>
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/folder.hpp"
 #include "io-real/volumes/grpc.hpp"
 
 namespace io_real::volumes {

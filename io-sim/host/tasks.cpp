@@ -196,8 +196,8 @@ void Tasks::on(const world::RemoveAllocDir& remove) {
   std::erase_if(starts_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id; });
 }
 
-// As the supervisors of the real host do (io-real/host/supervise_task.cpp): they look every five seconds, ask at
-// the second look in vain, and kill at the third.
+// As the supervisors of the real host do (io-real/host/supervisor/supervise_task.cpp): they look every five seconds,
+// ask at the second look in vain, and kill at the third.
 void Tasks::lose_records() {
   constexpr core::Duration look = 5s;
   for (auto& [key, task] : tasks_) {

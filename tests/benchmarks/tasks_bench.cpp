@@ -11,9 +11,9 @@
 
 #include <fmt/format.h>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/supervise.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/supervisor/supervise.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 namespace {

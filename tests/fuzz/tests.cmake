@@ -78,7 +78,7 @@ nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
   INSTRUMENT core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp
   BELOW core_consul core_crypto core_jobspec OPTIONS -O0)
 nomad_fuzzer(record input/record_fuzz.cpp LIBRARIES io_real_host
-  INSTRUMENT io-real/host/task_record.cpp)
+  INSTRUMENT io-real/host/tasks/task_record.cpp)
 nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB
   INSTRUMENT core/server/archive.cpp core/server/archive_files.cpp core/server/entries.cpp core/server/snapshots.cpp
     core/server/tar.cpp core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp

@@ -2,7 +2,7 @@
 //
 // Nothing runs ahead of its reader. Each message of the caller is acknowledged by an empty one when it has gone to the
 // command, and each of the command's by an empty one of the caller's. The two ends know how many they may send
-// meanwhile (io-real/host/sessions.hpp, io-real/net/http/websocket.hpp); here they are only passed on.
+// meanwhile (io-real/host/programs/sessions.hpp, io-real/net/http/websocket.hpp); here they are only passed on.
 //
 // A session is a stream and no call: it has no deadline, and ends with its command or its caller.
 #pragma once

@@ -1,7 +1,7 @@
 // Commands in a task's container that operators talk to, and what a container uses.
 //
-// The engine's stream is paced like the session (io-real/host/sessions.hpp): an empty piece of it says that one of ours
-// has been taken, and each of its pieces is answered by an empty one when all that came of it was taken.
+// The engine's stream is paced like the session (io-real/host/programs/sessions.hpp): an empty piece of it says that
+// one of ours has been taken, and each of its pieces is answered by an empty one when all that came of it was taken.
 #pragma once
 
 #include <deque>

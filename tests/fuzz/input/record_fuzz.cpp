@@ -7,7 +7,7 @@
 
 #include <fuzzer/FuzzedDataProvider.h>
 
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 
 namespace {
 

@@ -15,7 +15,7 @@
 #include "io-real/engine/collect.hpp"
 #include "io-real/engine/collector.hpp"
 #include "io-real/engine/endpoint.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::engine {
 namespace {

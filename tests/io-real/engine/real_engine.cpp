@@ -15,8 +15,8 @@
 
 #include "core/drivers/docker/docker.hpp"
 #include "io-real/engine/engine.hpp"
-#include "io-real/host/alloc_dir.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/alloc/alloc_dir.hpp"
+#include "io-real/host/system/files.hpp"
 #include "tests/support/paths.hpp"
 
 namespace tests {

@@ -10,7 +10,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/drivers/driver.hpp"
-#include "io-real/host/fd.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace tests {
 

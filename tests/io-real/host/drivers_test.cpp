@@ -9,7 +9,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/drivers/driver.hpp"
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

@@ -1,4 +1,4 @@
-#include "io-real/host/fingerprint.hpp"
+#include "io-real/host/fingerprint/fingerprint.hpp"
 
 #include <sched.h>
 #include <sys/mount.h>
@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "io-real/host/cgroup.hpp"
+#include "io-real/host/cgroups/cgroup.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

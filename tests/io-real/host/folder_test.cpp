@@ -1,5 +1,5 @@
 // File work below a folder that tasks can write to.
-#include "io-real/host/folder.hpp"
+#include "io-real/host/system/folder.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -6,11 +6,11 @@
 #include <rapidcheck/gtest.h>
 
 #include "core/world/signals.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/launch.hpp"
-#include "io-real/host/rotated_log.hpp"
-#include "io-real/host/supervisor_spec.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/supervisor/rotated_log.hpp"
+#include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/tasks/launch.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 namespace io_real::host {

@@ -11,10 +11,10 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "io-real/host/cgroup.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/recover.hpp"
-#include "io-real/host/secrets_folder.hpp"
+#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/tasks/recover.hpp"
 
 namespace io_real::host {
 

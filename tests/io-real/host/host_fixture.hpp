@@ -13,8 +13,8 @@
 
 #include <gtest/gtest.h>
 
-#include "io-real/host/fd.hpp"
 #include "io-real/host/host.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::host {
 

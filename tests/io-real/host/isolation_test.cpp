@@ -10,10 +10,10 @@
 #include <fstream>
 #include <thread>
 
-#include "io-real/host/cgroup.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/process.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

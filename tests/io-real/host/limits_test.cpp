@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/limits.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/cgroups/limits.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

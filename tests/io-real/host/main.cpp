@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "io-real/host/supervise.hpp"
+#include "io-real/host/supervisor/supervise.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 int main(int argc, char** argv) {

@@ -7,8 +7,8 @@
 
 #include <fstream>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/secrets_folder.hpp"
+#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/system/files.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

@@ -10,7 +10,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "io-real/host/sessions.hpp"
+#include "io-real/host/programs/sessions.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 namespace io_real::host {

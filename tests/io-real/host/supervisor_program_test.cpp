@@ -1,12 +1,12 @@
 // The small program that supervises a task, and the agent's own in its place.
-#include "io-real/host/supervisor_program.hpp"
+#include "io-real/host/supervisor/supervisor_program.hpp"
 
 #include <fcntl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "io-real/host/spawn.hpp"
-#include "io-real/host/supervise.hpp"
+#include "io-real/host/supervisor/supervise.hpp"
+#include "io-real/host/system/spawn.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 namespace io_real::host {

@@ -7,11 +7,11 @@
 #include <csignal>
 #include <cstdio>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/process.hpp"
-#include "io-real/host/recover.hpp"
-#include "io-real/host/supervisors.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/tasks/recover.hpp"
+#include "io-real/host/tasks/supervisors.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 
 namespace io_real::host {

@@ -1,5 +1,5 @@
 // The socket at which a task finds the API, whatever the task has put into its folders.
-#include "io-real/host/task_socket.hpp"
+#include "io-real/host/alloc/task_socket.hpp"
 
 #include <fcntl.h>
 #include <sys/socket.h>

@@ -6,11 +6,11 @@
 #include <csignal>
 #include <cstdlib>
 
-#include "io-real/host/cgroup.hpp"
-#include "io-real/host/files.hpp"
-#include "io-real/host/launch.hpp"
-#include "io-real/host/process.hpp"
-#include "io-real/host/task_record.hpp"
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/tasks/launch.hpp"
+#include "io-real/host/tasks/task_record.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 
@@ -193,13 +193,14 @@ TEST_F(TaskTest, StartsWhollyOrNotAtAllWhenDescriptorsRunOut) {
   make_alloc_dir(agent);
   const auto task = shell_task("exec sleep 1000");
   const LaunchPad pad{.alloc_dir = sandbox.config().alloc_dir, .state_dir = sandbox.config().state_dir};
+  TaskScope scope({});
   const auto before = children_of(::getpid());
   rlim_t left = 1;  // with none it cannot see whether an earlier run of the task has to be ended first
   for (bool launched = false; !launched; ++left) {
     ASSERT_LT(left, 32u);
     const auto result = [&] {
       const DescriptorsLeft few(left);
-      return launch(pad, task);
+      return launch(pad, scope, task);
     }();
     launched = result.has_value();
     if (launched) {

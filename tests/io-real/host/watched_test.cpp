@@ -1,5 +1,5 @@
 // Waiting for a descriptor while others are closed.
-#include "io-real/host/watched.hpp"
+#include "io-real/host/system/watched.hpp"
 
 #include <fcntl.h>
 
@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
-#include "io-real/host/files.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::host {
 namespace {

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <fstream>
 
-#include "io-real/host/files.hpp"
-#include "io-real/host/process.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
 #include "tests/io-real/machine.hpp"
 

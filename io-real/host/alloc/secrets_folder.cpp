@@ -1,0 +1,130 @@
+#include "io-real/host/alloc/secrets_folder.hpp"
+
+#include <fcntl.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <optional>
+
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/mounting.hpp"
+#include "io-real/host/system/mounts.hpp"
+
+namespace io_real::host {
+namespace {
+
+namespace fs = std::filesystem;
+using core::world::SecretsFolder;
+using Mode = core::world::MakeAllocDir::Mode;
+
+constexpr const char* size_file = ".in-memory";
+
+// Nothing, with errno set: it is not known. The same holds for is_seen_by_others.
+std::optional<bool> is_mount(const Fd& folder) {
+  struct statx status{};
+  if (::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) != 0) return std::nullopt;
+  return (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 : 0700; }
+
+// A container engine finds the folder by its path. Where the agent's mounts are its own, as those of an agent in a
+// container or of a service with PrivateTmp are, the engine would find the empty folder beneath.
+std::optional<bool> is_seen_by_others(const Fd& folder, const fs::path& path) {
+  const std::string text = mountinfo_as_far_as(folder.get());
+  if (text.empty()) return std::nullopt;
+  std::error_code error;
+  const std::string real = fs::canonical(path, error).string();
+  if (error) return errno = error.value(), std::nullopt;
+  const Mount* holds = nullptr;
+  const auto mounts = parse_mountinfo(text);
+  std::size_t longest = 0;
+  for (const Mount& mount : mounts) {
+    const std::string point = unescape_mount_path(mount.point);
+    const bool is_in = point == "/" || real == point || real.starts_with(point + '/');
+    if (!is_in || point.size() < longest) continue;
+    longest = point.size();
+    holds = &mount;
+  }
+  if (holds == nullptr) return false;
+  return holds->is_shared || (!holds->is_slave && holds->root == "/");
+}
+
+// A task may be reading the list of what is there: it finds the folder whole or not at all.
+bool put_memory(const Fd& folder, const SecretsFolder& wanted) {
+  const std::string size = std::to_string(wanted.size_mb) + 'm';
+  const char* const mode = wanted.for_any_user ? "0777" : "0700";
+  constexpr std::uint64_t attributes = MOUNT_ATTR_NOEXEC | MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
+  // Linux 6.4 and later can keep it from being swapped to a disk.
+  Fd memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}, {"noswap", nullptr}}, attributes);
+  if (!memory && errno == EINVAL) memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}}, attributes);
+  return memory && put_mount(memory, folder);
+}
+
+std::string text_of(const SecretsFolder& wanted) {
+  return std::to_string(wanted.size_mb) + (wanted.for_any_user ? " any user\n" : "\n");
+}
+
+// A task could put such a file into an ordinary folder.
+bool has_marker(const Folder& folder) {
+  struct stat status{};
+  if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) != 0) return errno != ENOENT;
+  return status.st_uid == ::geteuid();
+}
+
+bool is_forbidden(int error) { return error == EPERM || error == EACCES || error == ENOSYS || error == ENODEV; }
+
+template <class Visit>
+void each_secrets_folder(const fs::path& alloc, Visit visit) {
+  const Folder root = Folder::at(alloc.parent_path()).exact_folder(alloc.filename());
+  for (const std::string& name : root.names()) {
+    if (name == "alloc") continue;  // what tasks share
+    if (const Folder folder = root.exact_folder(name + "/secrets")) visit(folder.fd());
+  }
+}
+
+}  // namespace
+
+std::string make_secrets_folder(const Folder& task, const fs::path& path, const SecretsFolder& wanted, Mode mode) {
+  const auto failed = [&](const char* what) { return errno_text(what + (' ' + path.string()), errno); };
+  if (!task) return failed("mkdir");
+  const bool is_new = ::mkdirat(task.get(), "secrets", 0700) == 0;
+  if (!is_new && errno != EEXIST) return failed("mkdir");
+  const Folder folder = task.exact_folder("secrets");
+  if (!folder) return failed("open");
+  const auto mounted = is_mount(folder.fd());
+  if (!mounted) return failed("stat");
+  if (*mounted || (mode == Mode::restore && !is_new && !has_marker(folder))) return "";
+  const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(folder.fd(), path) : std::optional(false);
+  if (!may_mount) return failed("find the mount of");
+  if (*may_mount) {
+    const bool is_marked = has_marker(folder);
+    if (!is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
+      return failed("write");
+    if (put_memory(folder.fd(), wanted)) {
+      // `folder` is still the one beneath.
+      for (const std::string& name : folder.names())
+        if (name != size_file && !folder.remove(name)) return failed("empty");
+      return "";
+    }
+    if (!is_forbidden(errno)) return failed("mount");
+    ::unlinkat(folder.get(), size_file, 0);
+  }
+  // Not in mkdir, where the umask would take rights away.
+  return ::fchmod(folder.get(), mode_of(wanted)) == 0 ? "" : failed("chmod");
+}
+
+void unmount_secrets(const fs::path& alloc) {
+  each_secrets_folder(alloc, [](const Fd& folder) {
+    if (is_mount(folder).value_or(true)) ::umount2(link_to(folder).c_str(), MNT_DETACH);
+  });
+}
+
+void unmount_all_secrets(const fs::path& alloc_dir) {
+  for (const fs::path& alloc : paths_in(alloc_dir)) unmount_secrets(alloc);
+}
+
+}  // namespace io_real::host

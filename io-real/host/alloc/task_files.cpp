@@ -1,0 +1,166 @@
+#include "io-real/host/alloc/task_files.hpp"
+
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/users.hpp"
+#include "io-real/host/tasks/task_record.hpp"
+
+namespace io_real::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string why(const std::string& what, const std::string& path, int error) {
+  return error == EXDEV ? "Path escapes the alloc directory: " + path : errno_text(what + ' ' + path, error);
+}
+
+Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
+  return Folder::of_task(alloc_dir, key.alloc_id, key.task);
+}
+
+// False: there is no such user here, or the agent may not give files away. A closed folder that is not the agent's was
+// handed to the task's user, whose number in the task's own root may differ from that on the host.
+bool give_to(const Fd& file, const Folder& folder, const std::string& name) {
+  if (name.empty()) return false;
+  struct stat status{};
+  if (::fstat(folder.get(), &status) == 0 && (status.st_mode & 077) == 0 && status.st_uid != ::geteuid())
+    return ::fchown(file.get(), status.st_uid, status.st_gid) == 0;
+  const auto user = find_user(name);
+  return user && ::fchown(file.get(), static_cast<uid_t>(user->ids.uid), static_cast<gid_t>(-1)) == 0;
+}
+
+std::string temporary_name(const std::string& name, const core::world::WriteTaskFile& write) {
+  return '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
+}
+
+// The folder `parent` of a running task's root, if that is on an overlay.
+Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& key, const fs::path& parent) {
+  const fs::path within = parent.lexically_relative(key.task);
+  if (within.empty() || *within.begin() == "..") return {};
+  const auto record = read_record(record_path(state_dir, key)).value_or(std::nullopt);
+  if (!record || record->end || !record->capabilities || record->boot_id != boot_id()) return {};
+  const Folder root = Folder::at("/proc/" + std::to_string(record->task.pid) + "/root");
+  if (!open_process(static_cast<pid_t>(record->task.pid), record->task.start_ticks)) return {};
+  Folder folder = root.exact_folder(within);
+  struct statfs system{};
+  return folder && ::fstatfs(folder.get(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder)
+                                                                                                   : Folder();
+}
+
+// Whether what is written to `overlay` arrives in `upper`. A volume that is mounted there is not written to.
+bool writes_through_to(const Folder& overlay, const Folder& upper, const std::string& probe) {
+  struct stat status{};
+  const auto is_in_upper = [&] { return ::fstatat(upper.get(), probe.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0; };
+  if (is_in_upper()) return false;
+  if (!Fd(::openat(overlay.get(), probe.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600)))
+    return false;
+  const bool has_arrived = is_in_upper();
+  ::unlinkat(overlay.get(), probe.c_str(), 0);
+  return has_arrived;
+}
+
+// Under another name first, so that nobody ever reads half of it.
+bool replace(const Folder& folder, const std::string& name, const core::world::WriteTaskFile& write) {
+  const std::string fresh = temporary_name(name, write);
+  ::unlinkat(folder.get(), fresh.c_str(), 0);
+  const Fd file(::openat(folder.get(), fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (!file) return false;
+  const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
+  // Never setuid or setgid: the file is root's, in folders that all users of the host can enter.
+  const mode_t mode = write.mode & (give_to(file, folder, write.owner) ? 0700 : 01777);
+  const bool written = write_all(file.get(), write.bytes) &&
+                       ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
+                       ::fchmod(file.get(), mode) == 0 &&
+                       ::renameat(folder.get(), fresh.c_str(), folder.get(), name.c_str()) == 0;
+  if (written) return true;
+  const int error = errno;
+  ::unlinkat(folder.get(), fresh.c_str(), 0);
+  return errno = error, false;
+}
+
+}  // namespace
+
+core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const fs::path& state_dir,
+                                             const core::world::WriteTaskFile& write) {
+  core::world::TaskFileWritten answer{.token = write.token, .error = ""};
+  const auto path = fs::path(write.path).lexically_normal();
+  Folder folder = folder_of(alloc_dir, write.key).make_folders(path.parent_path());
+  const std::string name = path.filename().string();
+  // A mounted overlay does not notice changes to its upper folder: the task would go on reading the old file.
+  if (Folder overlay = folder ? overlay_in_root(state_dir, write.key, path.parent_path()) : Folder();
+      overlay && writes_through_to(overlay, folder, temporary_name(name, write)))
+    folder = std::move(overlay);
+  if (folder && !is_plain_name(name))
+    answer.error = errno_text("write " + write.path, EISDIR);
+  else if (!folder || !replace(folder, name, write))
+    answer.error = why("write", write.path, errno);
+  return answer;
+}
+
+core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::world::ReadTaskFile& read) {
+  core::world::TaskFileRead answer{.token = read.token, .bytes = "", .error = ""};
+  const Fd file = read.on_host ? Fd(::open(read.path.c_str(), O_PATH | O_CLOEXEC))
+                               : folder_of(alloc_dir, read.key).open(read.path, O_PATH);
+  struct stat status{};
+  if (!file || ::fstat(file.get(), &status) != 0)
+    answer.error = why("open", read.path, errno);
+  else if (!S_ISREG(status.st_mode))
+    answer.error = "read " + read.path + ": not a regular file";
+  if (!answer.error.empty()) return answer;
+  // One byte more than wanted tells a file that is too large, whatever its size was said to be.
+  auto bytes = read_small_file("/proc/self/fd/" + std::to_string(file.get()), read.limit + 1);
+  if (!bytes)
+    answer.error = errno_text("read " + read.path, errno);
+  else if (bytes->size() > read.limit)
+    answer.error = "read " + read.path + ": the file is larger than " + std::to_string(read.limit) + " bytes";
+  else
+    answer.bytes = std::move(*bytes);
+  return answer;
+}
+
+namespace {
+
+// Who closes a socket with something unread in it may take back what was written (qemu's monitor greets first).
+void wait_until_read(const Fd& socket) {
+  constexpr int patience_ms = 500;
+  ::shutdown(socket.get(), SHUT_WR);
+  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+  pollfd wait{.fd = socket.get(), .events = POLLIN, .revents = 0};
+  char ignored[1024];
+  while (std::chrono::steady_clock::now() < until && ::poll(&wait, 1, patience_ms) > 0)
+    if (::read(socket.get(), ignored, sizeof ignored) <= 0) return;
+}
+
+}  // namespace
+
+bool write_to_task_socket(const fs::path& alloc_dir, const core::world::SignalTask& signal) {
+  const Fd place =
+      folder_of(alloc_dir, signal.key).exact_folder(signal.key.task).open_as_root(signal.socket, O_PATH | O_NOFOLLOW);
+  const Fd socket(place ? ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1);
+  // Not by its own path, which may be too long for an address.
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = ""};
+  ("/proc/self/fd/" + std::to_string(place.get())).copy(address.sun_path, sizeof address.sun_path - 1);
+  if (!socket || ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+    return false;
+  if (!write_all(socket.get(), signal.message)) return false;
+  wait_until_read(socket);
+  return true;
+}
+
+}  // namespace io_real::host

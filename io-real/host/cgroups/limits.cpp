@@ -1,0 +1,181 @@
+#include "io-real/host/cgroups/limits.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cmath>
+#include <cstdint>
+#include <filesystem>
+#include <utility>
+
+#include "io-real/host/system/files.hpp"
+
+namespace io_real::host {
+namespace {
+
+using core::world::TaskLimits;
+
+constexpr const char* subtree_control = "cgroup.subtree_control";
+constexpr std::int64_t bytes_in_mb = 1024 * 1024;
+constexpr std::int64_t min_shares = 2;  // the kernel's bounds of cpu.shares
+constexpr std::int64_t max_shares = 262'144;
+
+struct Memory {
+  std::int64_t hard = 0;  // 0: none
+  std::int64_t reserved = 0;
+};
+Memory memory_of(const TaskLimits& limits) {
+  if (limits.memory_max_mb == 0) return {limits.memory_mb * bytes_in_mb, 0};
+  return {std::max<std::int64_t>(limits.memory_max_mb, 0) * bytes_in_mb, limits.memory_mb * bytes_in_mb};
+}
+
+// What cgroup2 wants in place of shares. The curve is that of Nomad and the OCI runtimes: it maps the least, the
+// default and the most shares (2; 1,024; 262,144) to the least, the default and the most weight (1; 100; 10,000).
+std::int64_t weight_of(std::int64_t shares) {
+  if (shares == min_shares) return 1;
+  if (shares == max_shares) return 10'000;
+  const double log = std::log2(static_cast<double>(shares));
+  return static_cast<std::int64_t>(std::ceil(std::pow(10.0, (log * log + 125 * log) / 612 - 7.0 / 34)));
+}
+
+// The devices that every program may need and nobody can do harm with, as container engines allow them.
+const std::vector<std::string> harmless_devices{"c *:* m",   "b *:* m",   "c 1:3 rwm", "c 1:5 rwm", "c 1:7 rwm",
+                                                "c 1:8 rwm", "c 1:9 rwm", "c 5:0 rwm", "c 5:2 rwm", "c 136:* rwm"};
+
+class Groups {
+ public:
+  Groups(const CgroupMounts& mounts, const std::string& parent, const core::world::TaskKey& key)
+      : mounts_(mounts), parent_(parent), name_(cgroup_name(key)) {}
+
+  /// The settings of one controller, for whichever hierarchy has it.
+  void add(const std::string& controller, std::vector<GroupSetting> v1, std::vector<GroupSetting> v2) {
+    if (v1.empty() && v2.empty()) return;
+    if (const auto mount = mounts_.controllers.find(controller); mount != mounts_.controllers.end())
+      groups_.push_back({.folder = v1_parent(mount->second) + '/' + name_, .settings = std::move(v1)});
+    else if (!mounts_.unified.empty())
+      add_v2(controller, std::move(v2));
+    else
+      missing(std::move(v1));
+  }
+  void add_v1_parent(const std::string& controller, std::vector<GroupSetting> settings) {
+    if (const auto mount = mounts_.controllers.find(controller); mount != mounts_.controllers.end())
+      groups_.push_back({.folder = v1_parent(mount->second), .settings = std::move(settings), .shared = true});
+  }
+  bool has_v1(const std::string& controller) const { return mounts_.controllers.contains(controller); }
+  std::vector<ControlGroup> take() {
+    if (!unified_.settings.empty()) groups_.push_back(std::move(unified_));
+    return std::move(groups_);
+  }
+
+ private:
+  std::string v1_parent(const std::string& mount) const { return mount + '/' + (parent_.empty() ? "nomad" : parent_); }
+  void add_v2(const std::string& controller, std::vector<GroupSetting> settings) {
+    // A group has a controller when all above it hand it down.
+    std::string above = mounts_.unified;
+    const auto hand_down = [&] {
+      groups_.push_back({.folder = above, .settings = {{subtree_control, '+' + controller, ""}}, .shared = true});
+    };
+    hand_down();
+    for (const auto& name : std::filesystem::path(parent_.empty() ? "nomad.slice" : parent_).relative_path()) {
+      above += '/' + name.string();
+      hand_down();
+    }
+    unified_.folder = above + '/' + name_;
+    for (auto& setting : settings) unified_.settings.push_back(std::move(setting));
+  }
+  // No group at all: what is not enforced is told as if it could not be written.
+  void missing(std::vector<GroupSetting> settings) {
+    groups_.push_back({.folder = "", .settings = std::move(settings)});
+  }
+
+  const CgroupMounts& mounts_;
+  const std::string& parent_;
+  std::string name_;
+  std::vector<ControlGroup> groups_;
+  ControlGroup unified_;
+};
+
+void limit_memory(Groups& groups, const TaskLimits& limits) {
+  const auto [hard, reserved] = memory_of(limits);
+  std::vector<GroupSetting> v1;
+  std::vector<GroupSetting> v2;
+  if (hard > 0) {
+    v1.push_back({"memory.limit_in_bytes", std::to_string(hard), "memory limit"});
+    v2.push_back({"memory.max", std::to_string(hard), "memory limit"});
+    // Else a task would go on in the swap space where it is to end.
+    v1.push_back({"memory.swappiness", "0", ""});
+    v2.push_back({"memory.swap.max", "0", ""});
+  }
+  if (reserved > 0) {
+    v1.push_back({"memory.soft_limit_in_bytes", std::to_string(reserved), "memory reservation"});
+    v2.push_back({"memory.low", std::to_string(reserved), "memory reservation"});
+  }
+  groups.add("memory", std::move(v1), std::move(v2));
+}
+
+bool write_setting(const ControlGroup& group, const GroupSetting& setting) {
+  std::string value = setting.value;
+  // The groups above a delegated one are systemd's, and hand all controllers down already.
+  if (setting.file == subtree_control &&
+      (' ' + read_line(group.folder + '/' + setting.file) + ' ').contains(' ' + value.substr(1) + ' '))
+    return true;
+  if (value.empty()) value = read_line(std::filesystem::path(group.folder).parent_path() / setting.file);
+  return write_control(group.folder + '/' + setting.file, value);
+}
+
+}  // namespace
+
+std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::string& parent,
+                                       const core::world::TaskKey& key, const TaskLimits& limits, bool isolated) {
+  Groups groups(mounts, parent, key);
+  if (limits.memory_mb > 0 || limits.memory_max_mb > 0) {
+    limit_memory(groups, limits);
+  } else if (!groups.has_v1("memory") && !mounts.unified.empty()) {
+    // No limit, but the kernel then tells when it has killed the task because the machine is out of memory. With v1
+    // that takes one more group for each task, which lies outside the agent's own limit.
+    groups.add("memory", {}, {{"memory.max", "max", ""}});
+  }
+  if (limits.cpu_mhz > 0) {
+    const auto shares = std::clamp(limits.cpu_mhz, min_shares, max_shares);
+    groups.add("cpu", {{"cpu.shares", std::to_string(shares), "CPU share"}},
+               {{"cpu.weight", std::to_string(weight_of(shares)), "CPU share"}});
+  }
+  if (const std::string& cores = limits.cores.empty() ? limits.shared_cores : limits.cores; !cores.empty()) {
+    // A new v1 group has neither cores nor memory, and takes no process before it has.
+    groups.add_v1_parent("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", "", ""}});
+    groups.add("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", cores, "choice of CPU cores"}},
+               {{"cpuset.cpus", cores, "choice of CPU cores"}});
+  }
+  if (isolated && groups.has_v1("devices")) {
+    std::vector<GroupSetting> settings{{"devices.deny", "a", "ban on devices"}};
+    for (const auto& device : harmless_devices) settings.push_back({"devices.allow", device, ""});
+    groups.add("devices", std::move(settings), {});
+  }
+  return groups.take();
+}
+
+std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid) {
+  return apply_limit_groups(groups, [pid](const std::string& folder) { return join_cgroup(folder, pid); });
+}
+
+std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& groups,
+                                            core::base::FunctionRef<bool(const std::string& folder)> join) {
+  std::vector<std::string> warnings;
+  const auto warn = [&](const GroupSetting& setting, const std::string& why) {
+    if (!setting.enforces.empty()) warnings.push_back("The task's " + setting.enforces + " is not enforced: " + why);
+  };
+  for (const ControlGroup& group : groups) {
+    std::error_code ignored;  // the settings tell
+    if (!group.folder.empty()) std::filesystem::create_directories(group.folder, ignored);
+    for (const GroupSetting& setting : group.settings)
+      if (group.folder.empty())
+        warn(setting, "the host has no control groups for it");
+      else if (!write_setting(group, setting))
+        warn(setting, errno_text("write " + group.folder + '/' + setting.file, errno));
+    if (group.shared || group.folder.empty() || join(group.folder)) continue;
+    const std::string why = errno_text("write " + group.folder + "/cgroup.procs", errno);
+    for (const GroupSetting& setting : group.settings) warn(setting, why);
+  }
+  return warnings;
+}
+
+}  // namespace io_real::host

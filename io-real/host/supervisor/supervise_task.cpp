@@ -1,0 +1,336 @@
+#include "io-real/host/supervisor/supervise_task.hpp"
+
+#include <fcntl.h>
+#include <malloc.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdint>
+#include <ctime>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/supervisor/guardian.hpp"
+#include "io-real/host/supervisor/rotated_log.hpp"
+#include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/supervisor/task_process.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/tasks/task_record.hpp"
+
+namespace io_real::host {
+namespace {
+
+constexpr int spec_fd = 0;
+constexpr int report_fd = 1;
+constexpr std::size_t read_bytes = 64 * 1024;  // a pipe's capacity
+constexpr std::int64_t sweep_limit_ns = 5'000'000'000;
+constexpr int sweep_pause_ms = 20;
+constexpr int record_look_ms = 5000;
+
+std::int64_t clock_ns(clockid_t clock) {
+  timespec now{};
+  ::clock_gettime(clock, &now);
+  return now.tv_sec * 1'000'000'000LL + now.tv_nsec;
+}
+
+// A step of starting the task that failed. Without an errno, its words say it all.
+struct StartFailure {
+  std::string what;
+  int error = errno;
+};
+
+// One of the task's two outputs: our end of the pipe that it writes to, and the files that it ends up in.
+struct Output {
+  Fd pipe;
+  std::optional<RotatedLog> log;
+};
+
+class Supervisor {
+ public:
+  explicit Supervisor(SupervisorSpec spec) : spec_(std::move(spec)) {}
+  int run();
+
+ private:
+  std::optional<StartFailure> start();
+  std::optional<StartFailure> open_outputs(ChildPipes& pipes);
+  std::optional<StartFailure> let_go(Fd gate, const Fd& words);
+  bool agent_listens() const;
+  void report(const std::optional<StartFailure>& failure) const;
+  void record_end() const;
+
+  void watch();
+  bool pump(Output& output);
+  void take_signals();
+  void end_if_unknown();
+  void obey(int signal) const;
+  bool reap_children();
+  void sweep();
+
+  SupervisorSpec spec_;
+  ShutdownWatch shutdown_{spec_.stop, !spec_.own_cgroup.empty()};
+  std::vector<std::string> warnings_;
+  TaskRecord record_;
+  Fd signals_;
+  Output stdout_;
+  Output stderr_;
+  pid_t task_ = 0;
+  bool task_reaped_ = false;
+  pid_t agent_ = ::getppid();
+  int looks_without_record_ = 0;
+  std::int64_t next_look_ns_ = 0;
+};
+
+int Supervisor::run() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_SETMASK, &all, nullptr);
+  sigset_t heard;
+  ::sigemptyset(&heard);
+  ::sigaddset(&heard, SIGCHLD);
+  ::sigaddset(&heard, SIGRTMIN);
+  ShutdownWatch::add_signals(heard);
+  signals_.reset(::signalfd(-1, &heard, SFD_CLOEXEC | SFD_NONBLOCK));
+  // What the task's processes leave behind becomes our child, so that we can find and end it.
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  ::prctl(PR_SET_NAME, "nomad-supervise");
+
+  const auto failure = start();
+  if (failure && task_ > 0) {
+    ::kill(task_, SIGKILL);
+    sweep();
+  }
+  if (failure) ::unlink(spec_.record_path.c_str());
+  if (failure) remove_cgroups(record_.groups());
+  report(failure);
+  if (failure) return 1;
+
+  const Fd null(::open("/dev/null", O_RDWR | O_CLOEXEC));
+  ::dup2(null.get(), spec_fd);
+  ::dup2(null.get(), report_fd);
+  const std::string record_path = std::move(spec_.record_path);
+  spec_ = {};
+  spec_.record_path = record_path;
+  ::malloc_trim(0);
+  watch();
+  // Unless another run has taken its place, and has a record there of its own.
+  const auto there = read_record(spec_.record_path);
+  if (!there || !*there || (*there)->supervisor == record_.supervisor) record_end();
+  remove_cgroups(record_.groups());
+  return 0;
+}
+
+std::optional<StartFailure> Supervisor::open_outputs(ChildPipes& pipes) {
+  if (spec_.logs_disabled) return std::nullopt;
+  const RotatedLog::Limits limits{static_cast<std::uint32_t>(spec_.log_max_files), spec_.log_max_file_bytes};
+  const auto open = [&](Output& output, const char* name, Fd& end) {
+    Pipe pipe;
+    if (!open_pipe(pipe)) return false;
+    ::fcntl(pipe.read.get(), F_SETFL, O_NONBLOCK);
+    output.pipe = std::move(pipe.read);
+    end = std::move(pipe.write);
+    output.log.emplace(spec_.log_folder, spec_.log_name + name, limits);
+    return true;
+  };
+  if (!open(stdout_, ".stdout", pipes.output) || !open(stderr_, ".stderr", pipes.errors)) return StartFailure{"pipe"};
+  return std::nullopt;
+}
+
+std::optional<StartFailure> Supervisor::start() {
+  if (!signals_) return StartFailure{"signalfd"};
+  if (!spec_.own_cgroup.empty() && !join_cgroup(spec_.own_cgroup))
+    return StartFailure{"join " + spec_.own_cgroup, errno == ENOENT ? EAGAIN : errno};
+  ChildPipes pipes;
+  if (!open_pipe(pipes.gate) || !open_pipe(pipes.words)) return StartFailure{"pipe"};
+  if (auto failed = open_outputs(pipes)) return failed;
+  record_.boot_id = spec_.boot_id;
+  record_.supervisor = {::getpid(), start_ticks(::getpid()).value_or(0)};
+  record_.cgroup = make_cgroup(spec_.cgroups);
+  record_.directory = spec_.directory;
+  record_.user = spec_.user;
+  if (spec_.isolation) record_.capabilities = spec_.isolation->capabilities;
+
+  // It holds for the next child, which is the first process there: all others end with it.
+  if (spec_.isolation && !spec_.isolation->host_pid && ::unshare(CLONE_NEWPID) != 0) return StartFailure{"unshare"};
+  task_ = ::fork();
+  if (task_ < 0) return StartFailure{"fork"};
+  if (task_ == 0) become_task(spec_, record_.cgroup, pipes);
+  ::setpgid(task_, task_);  // also done by the child: whoever comes first
+  warnings_ = enter_limit_groups(spec_.limits, task_);
+  if (spec_.may_lack_limits && record_.cgroup.empty()) warnings_.clear();
+  for (const ControlGroup& group : spec_.limits)
+    if (!group.shared && !group.folder.empty() && group.folder != record_.cgroup)
+      record_.limit_groups.push_back(group.folder);
+  Fd gate = std::move(pipes.gate.write);
+  const Fd words = std::move(pipes.words.read);
+  pipes = {};  // those left are the child's
+  return let_go(std::move(gate), words);
+}
+
+// The record before the task: were it the other way round, an agent killed in between would leave a task behind that
+// nobody knows of.
+std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
+  record_.task = {task_, start_ticks(task_).value_or(0)};
+  if (!replace_file(spec_.record_path, format_record(record_), false)) return StartFailure{"record"};
+  if (!agent_listens()) return StartFailure{"the agent has gone", 0};
+  write_all(gate.get(), "go");
+  gate.reset();
+  // The pipe closes when the task's program executes.
+  while (const auto word = hear_child(words)) {
+    if (word->failed) return StartFailure{word->what, word->error};
+    warnings_.push_back(word->what);
+  }
+  return std::nullopt;
+}
+
+bool Supervisor::agent_listens() const {
+  pollfd agent{.fd = report_fd, .events = 0, .revents = 0};
+  return ::poll(&agent, 1, 0) == 0;  // POLLERR: nobody reads any more
+}
+
+void Supervisor::report(const std::optional<StartFailure>& failure) const {
+  StartReport report{.pid = record_.task.pid, .start_ticks = record_.task.start_ticks, .warnings = warnings_};
+  if (failure) report.failed = failure->what;
+  if (failure) report.error = failure->error;
+  write_all(report_fd, format_report(report));  // the record stands, so it does not matter if nobody hears
+}
+
+// An end that is not recorded makes the task run again. A full disk has no room for a new file, but the old record's
+// block has room for the longer text. The wait is short, because the agent hears of the end only after it.
+void Supervisor::record_end() const {
+  constexpr int max_tries = 8;
+  constexpr int pause_ms = 500;
+  const std::string text = format_record(record_);
+  for (int tries = 0; tries < max_tries; ++tries) {
+    if (replace_file(spec_.record_path, text, true) || errno == ENOENT) return;
+    const Fd old(::open(spec_.record_path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+    if (old && write_all(old.get(), text) && ::fsync(old.get()) == 0) return;
+    ::poll(nullptr, 0, pause_ms);
+  }
+}
+
+void Supervisor::watch() {
+  while (!task_reaped_) {
+    pollfd waiting[3] = {{signals_.get(), POLLIN, 0}, {stdout_.pipe.get(), POLLIN, 0}, {stderr_.pipe.get(), POLLIN, 0}};
+    const int ready = ::poll(waiting, 3, shutdown_.sleep_ms(ShutdownWatch::now(), record_look_ms));
+    if (shutdown_.take_kill(ShutdownWatch::now())) obey(SIGKILL);
+    if (clock_ns(CLOCK_MONOTONIC) >= next_look_ns_) end_if_unknown();
+    if (ready <= 0) continue;
+    if (waiting[1].revents != 0) pump(stdout_);
+    if (waiting[2].revents != 0) pump(stderr_);
+    if (waiting[0].revents != 0) take_signals();
+  }
+  sweep();
+  // What the pipes still hold. Bounded, should something that could not be killed go on writing.
+  constexpr int last_reads = 32;
+  for (Output* output : {&stdout_, &stderr_})
+    for (int i = 0; i < last_reads && pump(*output); ++i) continue;
+}
+
+// Moves what has come to the files; false when nothing more is there to be moved.
+bool Supervisor::pump(Output& output) {
+  if (!output.pipe) return false;
+  char buffer[read_bytes];  // only the pages that a task has ever filled take memory
+  const auto count = ::read(output.pipe.get(), buffer, sizeof buffer);
+  if (count > 0) output.log->write({buffer, static_cast<std::size_t>(count)});
+  if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) output.pipe.reset();
+  return count > 0;
+}
+
+void Supervisor::take_signals() {
+  signalfd_siginfo info{};
+  while (::read(signals_.get(), &info, sizeof info) == static_cast<ssize_t>(sizeof info)) {
+    if (static_cast<int>(info.ssi_signo) == SIGRTMIN && info.ssi_code == SI_QUEUE) obey(info.ssi_int);
+    if (const auto signal = shutdown_.hear(info, ShutdownWatch::now())) obey(*signal);
+  }
+  reap_children();
+}
+
+// The folders of its agent were removed or moved, and the agent that started it has ended: nobody can find this task
+// any more, and another may have taken its place. Where the record cannot be read for another reason, that is not
+// known.
+void Supervisor::end_if_unknown() {
+  next_look_ns_ = clock_ns(CLOCK_MONOTONIC) + std::int64_t{record_look_ms} * 1'000'000;
+  struct stat record{};
+  const bool there = ::stat(spec_.record_path.c_str(), &record) == 0 || (errno != ENOENT && errno != ENOTDIR);
+  if (there || ::getppid() == agent_) {
+    looks_without_record_ = 0;
+  } else if (++looks_without_record_ > 1) {
+    obey(looks_without_record_ == 2 ? SIGTERM : SIGKILL);
+  }
+}
+
+void Supervisor::obey(int signal) const {
+  // Until it is waited for, the task's number is its own.
+  if (task_reaped_ || signal <= 0 || signal >= NSIG) return;
+  ::kill(task_, signal);
+  if (signal != SIGKILL) return;
+  kill_cgroup(record_.cgroup);
+  ::kill(-task_, signal);
+}
+
+// False when no child is left at all.
+bool Supervisor::reap_children() {
+  int status = 0;
+  pid_t child = 0;
+  while ((child = ::waitpid(-1, &status, WNOHANG)) > 0) {
+    if (child != task_) continue;
+    task_reaped_ = true;
+    TaskEnd end;
+    end.unix_ns = clock_ns(CLOCK_REALTIME);
+    end.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+    end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
+    // A task that ends well has got over the loss of a child.
+    end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
+    if (shutdown_.explains_end(ShutdownWatch::now())) end.exit_code = TaskEnd::interrupted;
+    record_.end = end;
+  }
+  return child == 0 || errno != ECHILD;
+}
+
+// Ends what the task left behind: first its group, then whatever has become our child, again and again, because the
+// children of those become ours in turn.
+void Supervisor::sweep() {
+  const auto give_up = clock_ns(CLOCK_MONOTONIC) + sweep_limit_ns;
+  kill_cgroup(record_.cgroup);
+  while (reap_children() && clock_ns(CLOCK_MONOTONIC) < give_up) {
+    for (const pid_t child : children_of(::getpid())) ::kill(child, SIGKILL);
+    pollfd signal{signals_.get(), POLLIN, 0};
+    ::poll(&signal, 1, sweep_pause_ms);
+    take_signals();
+    pump(stdout_);
+    pump(stderr_);
+  }
+}
+
+}  // namespace
+
+void supervise_task() {
+  std::string bytes;
+  char buffer[4096];
+  ssize_t count = 0;
+  ::lseek(spec_fd, 0, SEEK_SET);
+  while (bytes.size() < max_spec_bytes && (count = ::read(spec_fd, buffer, sizeof buffer)) > 0)
+    bytes.append(buffer, static_cast<std::size_t>(count));
+  auto spec = decode_spec(bytes);
+  if (!spec) ::_exit(2);
+  if (spec->guards) guard_supervisor(*spec);
+  bytes = {};
+  const int code = Supervisor(std::move(*spec)).run();
+  // Not by way of exit(): nothing of the agent's program was set up, so nothing of it must be torn down.
+  ::_exit(code);
+}
+
+}  // namespace io_real::host

@@ -1,0 +1,189 @@
+#include "io-real/host/supervisor/task_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <utility>
+#include <vector>
+
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/supervisor/task_root.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/privileges.hpp"
+
+namespace io_real::host {
+namespace {
+
+// A word as it goes through the pipe: whole, for it is shorter than what a pipe takes at once.
+struct Sent {
+  int error = 0;
+  bool failed = false;
+  char what[500] = "";
+};
+
+class Child {
+ public:
+  Child(const SupervisorSpec& spec, Fd words) : spec_(spec), words_(std::move(words)) {}
+
+  [[noreturn]] void fail(const std::string& what) {
+    say({.error = errno, .failed = true, .what = what});
+    ::_exit(127);
+  }
+  void take_output(const Fd& output, const Fd& errors) const;
+  void take_network();
+  void take_root();
+  void take_user();
+  void tie_to_supervisor() const;
+  [[noreturn]] void execute();
+
+ private:
+  void say(const ChildWord& word) const;
+
+  const SupervisorSpec& spec_;
+  std::string command_ = spec_.command;
+  Fd words_;
+};
+
+void Child::say(const ChildWord& word) const {
+  Sent sent{.error = word.error, .failed = word.failed};
+  word.what.copy(sent.what, sizeof sent.what - 1);
+  write_all(words_.get(), {reinterpret_cast<const char*>(&sent), sizeof sent});
+}
+
+void Child::take_output(const Fd& output, const Fd& errors) const {
+  const Fd null(::open("/dev/null", O_RDWR | O_CLOEXEC));
+  ::dup2(null.get(), STDIN_FILENO);
+  ::dup2(output ? output.get() : null.get(), STDOUT_FILENO);
+  ::dup2(errors ? errors.get() : null.get(), STDERR_FILENO);
+  // A program that opens /dev/stdout again needs the right to.
+  for (const Fd* each : {&output, &errors})
+    if (*each && spec_.user) [[maybe_unused]]
+      const int done = ::fchown(each->get(), static_cast<uid_t>(spec_.user->uid), static_cast<gid_t>(spec_.user->gid));
+}
+
+// Before its root, whose /sys shows the network that it is mounted in.
+void Child::take_network() {
+  if (!spec_.network_namespace.empty()) {
+    const Fd network(::open(spec_.network_namespace.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!network || ::setns(network.get(), CLONE_NEWNET) != 0) fail("network namespace " + spec_.network_namespace);
+  }
+  if (spec_.hostname.empty()) return;
+  if (::unshare(CLONE_NEWUTS) != 0 || ::sethostname(spec_.hostname.data(), spec_.hostname.size()) != 0)
+    fail("hostname " + spec_.hostname);
+}
+
+void Child::take_root() {
+  if (!spec_.isolation) return;
+  std::vector<std::string> warnings;
+  if (const auto failed = enter_task_root(*spec_.isolation, spec_.user, warnings); !failed.empty()) fail(failed);
+  for (const auto& warning : warnings) say({.error = 0, .failed = false, .what = warning});
+  command_ = find_command_in_root(spec_.command);
+  errno = 0;
+  if (command_.empty()) fail("file " + spec_.command + " not found under path");
+}
+
+void Child::take_user() {
+  if (spec_.isolation) {
+    if (!become_confined_user(spec_.user.value_or(TaskUser{}), spec_.isolation->capabilities)) fail("setuid");
+  } else if (spec_.user && !become_user(*spec_.user)) {
+    fail("setuid");
+  }
+  const bool entered = spec_.isolation ? enter_folder_in_root(spec_.directory) : ::chdir(spec_.directory.c_str()) == 0;
+  if (!entered) fail("chdir " + spec_.directory);
+}
+
+// A task whose supervisor was killed has nobody left to tell how it ends. After the change of user, which clears it.
+void Child::tie_to_supervisor() const {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  pollfd supervisor{.fd = words_.get(), .events = 0, .revents = 0};
+  if (::poll(&supervisor, 1, 0) != 0) ::_exit(127);  // it was killed before: nobody listens
+}
+
+// The agent raised its own limit, which the supervisor and the task have from it; but a program that still waits with
+// select() fails at descriptors above 1024, so more is the task's to ask for.
+void limit_open_files(std::uint64_t count) {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = std::min<rlim_t>(count, limit.rlim_max);
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+std::vector<char*> pointers(std::vector<std::string>& texts) {
+  std::vector<char*> list;
+  list.reserve(texts.size() + 1);
+  for (auto& text : texts) list.push_back(text.data());
+  list.push_back(nullptr);
+  return list;
+}
+
+// Every signal does what it does by default. The C library ignores two, which it keeps to itself, in what posix_spawn
+// starts, and its own calls refuse to change them: they would be ignored in the task as well.
+void forget_signal_handlers() {
+  constexpr std::size_t mask_bytes = NSIG / 8;
+  const char by_default[64] = {};  // the kernel's sigaction, which has no type here
+  for (int signal = 1; signal < NSIG; ++signal) ::syscall(SYS_rt_sigaction, signal, by_default, nullptr, mask_bytes);
+}
+
+void Child::execute() {
+  std::vector<std::string> argv{command_};
+  argv.insert(argv.end(), spec_.args.begin(), spec_.args.end());
+  execute_file(command_, std::move(argv), spec_.env);
+  fail("fork/exec " + spec_.command);
+}
+
+}  // namespace
+
+bool open_pipe(Pipe& pipe) {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) return false;
+  pipe.read.reset(ends[0]);
+  pipe.write.reset(ends[1]);
+  return true;
+}
+
+std::optional<ChildWord> hear_child(const Fd& words) {
+  Sent sent;
+  ssize_t count = 0;
+  do count = ::read(words.get(), &sent, sizeof sent);
+  while (count < 0 && errno == EINTR);
+  if (count != static_cast<ssize_t>(sizeof sent)) return std::nullopt;
+  return ChildWord{sent.error, sent.failed, sent.what};
+}
+
+void execute_file(const std::string& path, std::vector<std::string> argv, std::vector<std::string> env) {
+  forget_signal_handlers();
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::execve(path.c_str(), pointers(argv).data(), pointers(env).data());
+}
+
+void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPipes& pipes) {
+  pipes.gate.write.reset();
+  pipes.words.read.reset();
+  Child child(spec, std::move(pipes.words.write));
+  ::setpgid(0, 0);
+  if (!cgroup.empty()) join_cgroup(cgroup);  // an empty group does no harm
+  char go[2];
+  if (::read(pipes.gate.read.get(), go, sizeof go) <= 0) ::_exit(127);
+  child.take_output(pipes.output, pipes.errors);
+  // Not the agent's, which may be spared at all costs.
+  write_control("/proc/self/oom_score_adj", std::to_string(spec.oom_score_adj));
+  child.take_network();
+  child.take_root();
+  if (spec.open_files != 0) limit_open_files(spec.open_files);
+  child.take_user();
+  child.tie_to_supervisor();
+  child.execute();
+}
+
+}  // namespace io_real::host

@@ -1,0 +1,444 @@
+#include "io-real/host/supervisor/task_root.hpp"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <optional>
+#include <utility>
+
+#include "io-real/host/supervisor/host_view.hpp"
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
+#include "io-real/host/system/mounting.hpp"
+#include "io-real/host/system/mounts.hpp"
+
+namespace io_real::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t plain = MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
+constexpr std::uint64_t inert = plain | MOUNT_ATTR_NOEXEC;
+// Of the task's folder, closed to it. Overlayfs works there; it must be empty when a mount begins.
+constexpr const char* private_folder = "private";
+constexpr const char* work_name = "overlay";
+
+Fd open_path(const std::string& path, int flags = 0) { return Fd(::open(path.c_str(), O_PATH | O_CLOEXEC | flags)); }
+std::string within_root(const fs::path& target) { return target.lexically_normal().relative_path().string(); }
+
+// Whether `path` is `folder` or lies in it.
+bool lies_in(const fs::path& path, const fs::path& folder) {
+  const auto way = path.lexically_relative(folder);
+  return !way.empty() && *way.begin() != "..";
+}
+
+class TaskRoot {
+ public:
+  TaskRoot(const IsolationSpec& spec, const std::optional<TaskUser>& user, std::vector<std::string>& warnings)
+      : spec_(spec), view_(user), warnings_(warnings) {}
+
+  bool enter() {
+    return take_volumes() && leave_host() && make_root() && add_host_paths() && add_own_folders() && add_devices() &&
+           add_kernel_files() && add_volumes() && change_root();
+  }
+  const std::string& step() const { return step_; }
+
+ private:
+  struct Volume {
+    Fd mount;
+    bool is_folder = false;
+  };
+
+  bool begin(std::string step) { return step_ = std::move(step), true; }
+  bool take_volumes();
+  bool leave_host();
+  bool make_root();
+  bool add_host_paths();
+  bool add_host_path(const HostPath& path);
+  std::optional<std::string> link_within(const HostPath& path) const;
+  bool add_link(const std::string& target, const std::string& text);
+  bool add_file(const std::string& target, const Fd& source);
+  bool add_folder(const HostPath& path, const Fd& source, const struct stat& status);
+  Folder make_work_folder();
+  Fd make_view(const Fd& source);
+  Fd make_overlay(const std::string& target, const Fd& source);
+  bool add_read_only(const std::string& target, const Fd& source, const Fd& view);
+  bool cover_closed(const std::string& target, const Fd& source) const;
+  Fd open_source(const std::string& source) const;
+  bool add_submounts(const HostPath& path);
+  bool hide_allocations(const HostPath& path) const;
+  bool add_own_folders();
+  bool add_secrets();
+  bool add_devices();
+  bool add_kernel_files();
+  bool add_volumes();
+  bool change_root();
+
+  Fd point(const fs::path& target, bool folder) const;
+  bool put(const Fd& mount, const std::string& target, bool folder = true) const;
+  bool cover(const std::string& target) const;
+  bool protect(const std::string& target) const;
+
+  const IsolationSpec& spec_;
+  HostView view_;
+  std::vector<std::string>& warnings_;
+  std::string step_;
+  std::vector<Volume> volumes_;
+  std::size_t work_folders_ = 0;
+  Folder task_;  // the task's folder as the host has it
+  Folder root_;  // the same, mounted: what the task will see
+};
+
+// What lies at `target` in the root, made if it is not there.
+Fd TaskRoot::point(const fs::path& target, bool folder) const {
+  Fd found = root_.open_as_root(target.empty() ? "." : target.string(), O_PATH);
+  if (found || errno != ENOENT || target.empty()) return found;
+  const Fd parent = point(target.parent_path(), true);
+  if (!parent) return {};
+  const std::string name = target.filename().string();
+  if (folder)
+    ::mkdirat(parent.get(), name.c_str(), 0755);
+  else
+    Fd(::openat(parent.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
+  return root_.open_as_root(target.string(), O_PATH);
+}
+
+bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) const {
+  if (!mount) return false;
+  const Fd at = point(target, folder);
+  return at && put_mount(mount, at);
+}
+
+// Files that the agent wrote into the allocation's folder, such as resolv.conf, lie where a task or an artifact can put
+// a link in their place. Other sources are the operator's.
+Fd TaskRoot::open_source(const std::string& source) const {
+  const fs::path allocation = fs::path(spec_.task_dir).parent_path().lexically_normal();
+  const fs::path path = fs::path(source).lexically_normal();
+  if (!lies_in(path, allocation)) return open_path(source);
+  return Folder::at(allocation).open_exact(path.lexically_relative(allocation));
+}
+
+// Volumes are taken before the namespace is cut off from the host's, so that those that are to share mounts with it do.
+bool TaskRoot::take_volumes() {
+  begin("unshare");
+  if (::unshare(CLONE_NEWNS | CLONE_NEWCGROUP | (spec_.host_ipc ? 0 : CLONE_NEWIPC)) != 0) return false;
+  for (const auto& mount : spec_.mounts) {
+    begin("mount " + mount.source + " at " + mount.target);
+    const Fd source = open_source(mount.source);
+    struct stat status{};
+    if (!source || ::fstat(source.get(), &status) != 0) return false;
+    Volume volume{clone_mount(source, true), S_ISDIR(status.st_mode)};
+    const std::uint64_t propagation = mount.propagation == "bidirectional"  ? MS_SHARED
+                                      : mount.propagation == "host-to-task" ? MS_SLAVE
+                                                                            : MS_PRIVATE;
+    // A task may make device files: none of them opens a device.
+    const std::uint64_t attributes = MOUNT_ATTR_NODEV | (mount.read_only ? MOUNT_ATTR_RDONLY : 0);
+    if (!volume.mount || !change_mount(volume.mount, attributes, propagation, true)) return false;
+    volumes_.push_back(std::move(volume));
+  }
+  return true;
+}
+
+bool TaskRoot::leave_host() {
+  begin("mount /");
+  return ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+}
+
+bool TaskRoot::make_root() {
+  begin("mount " + spec_.task_dir);
+  task_ = Folder(open_path(spec_.task_dir, O_DIRECTORY | O_NOFOLLOW));
+  if (!task_) return false;
+  ::mkdirat(task_.get(), private_folder, 0700);
+  if (const Folder own = task_.exact_folder(private_folder)) {
+    own.remove(work_name);
+    ::mkdirat(own.get(), work_name, 0700);
+  }
+  root_ = Folder(clone_mount(task_.fd(), false));
+  return root_ && change_mount(root_.fd(), plain, MS_PRIVATE, false) && put_mount(root_.fd(), task_.fd());
+}
+
+bool TaskRoot::add_host_paths() {
+  return std::ranges::all_of(spec_.host_paths, [&](const HostPath& path) {
+    begin("mount " + path.source + " at " + path.target);
+    return add_host_path(path);
+  });
+}
+
+bool TaskRoot::add_host_path(const HostPath& path) {
+  struct stat status{};
+  if (::lstat(path.source.c_str(), &status) != 0) return errno == ENOENT;  // what the host lacks, the task lacks
+  if (S_ISLNK(status.st_mode))
+    if (const auto text = link_within(path); text && add_link(within_root(path.target), *text)) return true;
+  const Fd source = open_path(path.source);
+  if (!source) return errno == ENOENT;
+  if (::fstat(source.get(), &status) != 0) return false;
+  if (!view_.may_read(status)) return true;
+  return S_ISDIR(status.st_mode) ? add_folder(path, source, status) : add_file(within_root(path.target), source);
+}
+
+// A link of the host's to something that the task has, too: /bin is usr/bin on most systems.
+std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
+  std::error_code error;
+  const auto real = fs::canonical(path.source, error);
+  if (error) return std::nullopt;
+  for (const HostPath& other : spec_.host_paths) {
+    if (other.source == path.source || !lies_in(real, other.source) || fs::is_symlink(other.source, error)) continue;
+    const auto there = (fs::path(other.target) / real.lexically_relative(other.source)).lexically_normal();
+    return there.lexically_relative(fs::path(path.target).parent_path()).string();
+  }
+  return std::nullopt;
+}
+
+// False when the task has a folder of that name already: then the host's is mounted over it.
+bool TaskRoot::add_link(const std::string& target, const std::string& text) {
+  const Fd parent = point(fs::path(target).parent_path(), true);
+  const std::string name = fs::path(target).filename().string();
+  if (!parent) return false;
+  if (::symlinkat(text.c_str(), parent.get(), name.c_str()) == 0) return true;
+  struct stat status{};
+  return ::fstatat(parent.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISDIR(status.st_mode);
+}
+
+// Overlayfs has folders only, so a single file cannot be written to.
+bool TaskRoot::add_file(const std::string& target, const Fd& source) {
+  const Fd bound = clone_mount(source, false);
+  return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target, false);
+}
+
+bool TaskRoot::add_folder(const HostPath& path, const Fd& source, const struct stat& status) {
+  const std::string target = within_root(path.target);
+  const bool is_new = !root_.open_as_root(target, O_PATH);
+  const Fd at = point(target, true);
+  if (!at) return false;
+  // The upper folder's owner and rights are what the task sees.
+  if (is_new && (::fchownat(at.get(), "", status.st_uid, status.st_gid, AT_EMPTY_PATH) != 0 ||
+                 ::chmod(link_to(at).c_str(), status.st_mode & 07777) != 0))
+    return false;
+  const Fd view = make_view(source);
+  Fd overlay = view ? make_overlay(target, view) : Fd();
+  const bool is_over_view = static_cast<bool>(overlay);
+  // The kernel stacks two overlays at the most, and the host's own files may lie on one.
+  if (!overlay) overlay = make_overlay(target, source);
+  if (!overlay) warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));
+  const bool added = overlay ? put_mount(overlay, at) && (is_over_view || cover_closed(target, source))
+                             : add_read_only(target, source, view);
+  return added && add_submounts(path) && hide_allocations(path);
+}
+
+bool TaskRoot::add_read_only(const std::string& target, const Fd& source, const Fd& view) {
+  const Fd bound = clone_mount(view ? view : source, false);
+  return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target) &&
+         (view || cover_closed(target, source));
+}
+
+bool TaskRoot::cover_closed(const std::string& target, const Fd& source) const {
+  return std::ranges::all_of(view_.closed_below(source), [&](const fs::path& path) { return cover(target / path); });
+}
+
+Folder TaskRoot::make_work_folder() {
+  const Folder all = task_.exact_folder(fs::path(private_folder) / work_name);
+  const std::string name = std::to_string(++work_folders_);
+  if (all) ::mkdirat(all.get(), name.c_str(), 0755);
+  return all.exact_folder(name);
+}
+
+// It is attached in the task's private folder: older kernels take no detached mount as a layer.
+Fd TaskRoot::make_view(const Fd& source) {
+  const Folder empty = make_work_folder();
+  const Folder place = make_work_folder();
+  Fd view = empty && place ? view_.mount_of(source, empty.fd()) : Fd();
+  return view && put_mount(view, place.fd()) ? std::move(view) : Fd();
+}
+
+// Where the folders of all allocations lie in what the task sees of the host, it does not see them.
+bool TaskRoot::hide_allocations(const HostPath& path) const {
+  const auto allocs = fs::path(spec_.shared_dir).parent_path().parent_path();
+  return !lies_in(allocs, path.source) ||
+         cover(within_root(fs::path(path.target) / allocs.lexically_relative(path.source)));
+}
+
+Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
+  const auto above = std::ranges::find_if(spec_.host_paths, [&](const HostPath& other) {
+    return within_root(other.target) != target && lies_in(target, within_root(other.target));
+  });
+  // An upper folder within another one's would be written to by both.
+  if (above != spec_.host_paths.end()) return errno = ENOTSUP, Fd();
+  const Folder work = make_work_folder();
+  const Folder upper = task_.exact_folder(target);
+  if (!work || !upper) return {};
+  // Volatile: the end of a task would otherwise wait until all that anybody wrote to the disk is synced.
+  return make_mount("overlay",
+                    {{"lowerdir", link_to(source).c_str()},
+                     {"upperdir", link_to(upper.fd()).c_str()},
+                     {"workdir", link_to(work.fd()).c_str()},
+                     {"volatile", nullptr}},
+                    plain);
+}
+
+// Overlayfs shows what lies beneath the host's mounts, not what is mounted: an agent in a container has files of its
+// engine's mounted in /etc.
+bool TaskRoot::add_submounts(const HostPath& path) {
+  const auto text = read_small_file("/proc/self/mountinfo").value_or("");
+  std::error_code error;
+  const auto real = fs::canonical(path.source, error);
+  for (const Mount& mount : parse_mountinfo(text)) {
+    const fs::path point = unescape_mount_path(mount.point);
+    if (error || point == real || !lies_in(point, real) || lies_in(point, spec_.task_dir)) continue;
+    const Fd source = open_path(point);
+    struct stat status{};
+    if (!source || ::fstat(source.get(), &status) != 0) continue;
+    const auto target = within_root(fs::path(path.target) / point.lexically_relative(real));
+    // Nothing is mounted on or below what the task cannot read.
+    if (!view_.may_read(status) || !root_.open_as_root(target, O_PATH)) continue;
+    if (!(S_ISDIR(status.st_mode) ? add_read_only(target, source, make_view(source)) : add_file(target, source)))
+      return false;
+  }
+  return true;
+}
+
+bool TaskRoot::add_own_folders() {
+  begin("mount /alloc");
+  const Fd shared = open_path(spec_.shared_dir, O_DIRECTORY | O_NOFOLLOW);
+  if (!shared) return false;
+  const Fd bound = clone_mount(shared, false);
+  return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "alloc") && begin("mount /secrets") &&
+         add_secrets() && begin("mount /private") && cover(private_folder);
+}
+
+// They lie in memory, which is mounted in the host's folder and not in its clone.
+bool TaskRoot::add_secrets() {
+  const Folder secrets = task_.exact_folder("secrets");
+  if (!secrets) return true;  // the task has put something else there
+  const Fd bound = clone_mount(secrets.fd(), false);
+  return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "secrets");
+}
+
+bool TaskRoot::add_devices() {
+  begin("mount /dev");
+  if (!put(make_mount("tmpfs", {{"mode", "755"}, {"size", "65536k"}}, plain | MOUNT_ATTR_STRICTATIME), "dev"))
+    return false;
+  for (const std::string name : {"null", "zero", "full", "random", "urandom", "tty"}) {
+    const Fd device = open_path("/dev/" + name);
+    if (!device) continue;
+    begin("mount /dev/" + name);
+    if (!put(clone_mount(device, false), "dev/" + name, false)) return false;
+  }
+  const Fd folder = point("dev", true);
+  for (const auto& [name, text] :
+       {std::pair{"fd", "/proc/self/fd"}, std::pair{"stdin", "/proc/self/fd/0"}, std::pair{"stdout", "/proc/self/fd/1"},
+        std::pair{"stderr", "/proc/self/fd/2"}, std::pair{"ptmx", "pts/ptmx"}})
+    if (::symlinkat(text, folder.get(), name) != 0) return false;
+  begin("mount /dev/pts");
+  if (!put(make_mount("devpts", {{"newinstance", nullptr}, {"ptmxmode", "0666"}, {"mode", "0620"}, {"gid", "5"}},
+                      MOUNT_ATTR_NOSUID | MOUNT_ATTR_NOEXEC),
+           "dev/pts"))
+    return false;
+  begin("mount /dev/shm");
+  if (!put(make_mount("tmpfs", {{"mode", "1777"}, {"size", "65536k"}}, inert), "dev/shm")) return false;
+  begin("mount /dev/mqueue");
+  return put(make_mount("mqueue", {}, inert), "dev/mqueue");
+}
+
+// Hides a file or folder that is there.
+bool TaskRoot::cover(const std::string& target) const {
+  const Fd at = root_.open_as_root(target, O_PATH);
+  struct stat status{};
+  if (!at || ::fstat(at.get(), &status) != 0) return errno == ENOENT || errno == EACCES;
+  const Fd nothing = S_ISDIR(status.st_mode)
+                         ? make_mount("tmpfs", {{"mode", "755"}, {"size", "4k"}}, inert | MOUNT_ATTR_RDONLY)
+                         : clone_mount(open_path("/dev/null"), false);
+  return nothing && put_mount(nothing, at);
+}
+
+bool TaskRoot::protect(const std::string& target) const {
+  const Fd at = root_.open_as_root(target, O_PATH);
+  if (!at) return errno == ENOENT;
+  const Fd bound = clone_mount(at, true);
+  return bound && change_mount(bound, inert | MOUNT_ATTR_RDONLY, 0, true) && put_mount(bound, at);
+}
+
+bool TaskRoot::add_kernel_files() {
+  begin("mount /proc");
+  if (!put(make_mount("proc", {}, inert), "proc")) return false;
+  begin("mount /sys");
+  if (!put(make_mount("sysfs", {}, inert | MOUNT_ATTR_RDONLY), "sys")) return false;
+  for (const char* hidden : {"proc/kcore", "proc/keys", "proc/latency_stats", "proc/timer_list", "proc/sched_debug",
+                             "proc/scsi", "sys/firmware"})
+    if (begin("hide /" + std::string(hidden)); !cover(hidden)) return false;
+  for (const char* fixed : {"proc/sys", "proc/sysrq-trigger", "proc/irq", "proc/bus"})
+    if (begin("protect /" + std::string(fixed)); !protect(fixed)) return false;
+  return true;
+}
+
+bool TaskRoot::add_volumes() {
+  for (std::size_t i = 0; i < volumes_.size(); ++i) {
+    begin("mount " + spec_.mounts[i].source + " at " + spec_.mounts[i].target);
+    const std::string target = within_root(spec_.mounts[i].target);
+    if (target.empty() || target == ".") return errno = EINVAL, false;
+    if (!put(volumes_[i].mount, target, volumes_[i].is_folder)) return false;
+  }
+  return true;
+}
+
+bool TaskRoot::change_root() {
+  begin("pivot_root");
+  if (::fchdir(root_.get()) != 0) return false;
+  // The old root comes to lie on the new one, from where it is taken away (pivot_root(2)).
+  if (::syscall(SYS_pivot_root, ".", ".") == 0) return ::umount2(".", MNT_DETACH) == 0 && ::chdir("/") == 0;
+  // A host that runs from its initial RAM disk has a root that cannot be exchanged, only covered.
+  return errno == EINVAL && ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0 &&
+         ::chdir("/") == 0;
+}
+
+// A path of the job's: links like /proc/self/fd/3, which lead to whatever this process still holds of the host, are not
+// followed.
+Fd open_in_own_root(const std::string& path, int flags) { return Folder::at("/").open_as_root(path, flags); }
+
+}  // namespace
+
+std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                            std::vector<std::string>& warnings) {
+  const mode_t before = ::umask(0);
+  TaskRoot root(spec, user, warnings);
+  const bool entered = root.enter();
+  const int error = errno;
+  ::umask(before);
+  errno = error;
+  return entered ? "" : root.step();
+}
+
+bool enter_folder_in_root(const std::string& path) {
+  const Fd folder = open_in_own_root(path, O_PATH | O_DIRECTORY);
+  return folder && ::fchdir(folder.get()) == 0;
+}
+
+std::vector<std::string> places_of_command(const std::string& command) {
+  const std::string relative = fs::path(command).relative_path().string();
+  return {"/local/" + relative, '/' + relative};
+}
+
+std::string find_command_in_root(const std::string& command) {
+  std::vector<std::string> places = places_of_command(command);
+  if (!command.contains('/'))
+    for (const char* const folder : {"/usr/local/bin/", "/usr/bin/", "/bin/"}) places.push_back(folder + command);
+  for (const std::string& place : places) {
+    const auto path = fs::path(place).lexically_normal().string();
+    const Fd file = open_in_own_root(path, O_RDONLY | O_NONBLOCK);
+    struct stat status{};
+    if (!file || ::fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
+    // Artifacts often lose their x bit on the way.
+    if ((status.st_mode & 0111) != 0111) ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
+    return path;
+  }
+  return "";
+}
+
+}  // namespace io_real::host

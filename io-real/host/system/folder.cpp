@@ -1,0 +1,183 @@
+#include "io-real/host/system/folder.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <linux/openat2.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <cstdint>
+#include <cstdio>
+#include <utility>
+
+#include "io-real/host/system/files.hpp"
+
+namespace io_real::host {
+namespace {
+
+constexpr int folder_flags = O_RDONLY | O_DIRECTORY;
+
+std::string where_is(const Fd& file) {
+  std::array<char, PATH_MAX> target{};
+  const auto length = ::readlink(link_to(file).c_str(), target.data(), target.size());
+  return length < 0 ? "" : std::string(target.data(), static_cast<std::size_t>(length));
+}
+
+const std::string& or_here(const std::string& path) {
+  static const std::string here = ".";
+  return path.empty() ? here : path;
+}
+
+// Removes one tree. Each level costs a descriptor and a stack frame, and a task can make any number of levels. So a
+// folder that lies too deep is moved to the top of the tree, and removed from there.
+class Removal {
+ public:
+  bool remove(int parent, const std::string& name, std::size_t depth = 0) {
+    if (::unlinkat(parent, name.c_str(), 0) == 0 || errno == ENOENT) return true;
+    if (errno != EISDIR) return false;
+    if (depth > deepest) return move_to_top(parent, name);
+    const Fd place = open_within(parent, name, O_PATH | O_DIRECTORY, 0, RESOLVE_NO_XDEV | RESOLVE_NO_SYMLINKS);
+    if (!place) return failed(errno == EXDEV ? EBUSY : errno);
+    // An agent that is not root cannot empty a read-only folder.
+    if (::geteuid() != 0) ::chmod(link_to(place).c_str(), S_IRWXU);
+    if (depth == 0) top_ = place.get();
+    int error = 0;
+    for (std::vector<std::string> left = names_in(place.get()); !left.empty();) {
+      for (const std::string& one : left)
+        if (!remove(place.get(), one, depth + 1)) error = errno;
+      left = depth == 0 ? std::exchange(moved_, {}) : std::vector<std::string>{};
+    }
+    return error != 0 ? failed(error) : ::unlinkat(parent, name.c_str(), AT_REMOVEDIR) == 0;
+  }
+
+ private:
+  static constexpr std::size_t deepest = 64;
+
+  static bool failed(int error) {
+    errno = error;
+    return false;
+  }
+
+  bool move_to_top(int parent, const std::string& name) {
+    for (;;) {
+      std::string fresh = ".deep-" + std::to_string(++count_);
+      if (::renameat2(parent, name.c_str(), top_, fresh.c_str(), RENAME_NOREPLACE) == 0) {
+        moved_.push_back(std::move(fresh));
+        return true;
+      }
+      if (errno != EEXIST) return false;
+    }
+  }
+
+  int top_ = -1;
+  std::uint64_t count_ = 0;
+  std::vector<std::string> moved_;
+};
+
+}  // namespace
+
+std::vector<std::string> names_in(int folder) {
+  std::vector<std::string> names;
+  // Opened again: a copied descriptor would share its position in the list.
+  Fd fresh(::openat(folder, ".", folder_flags | O_CLOEXEC));
+  DIR* const list = fresh ? ::fdopendir(fresh.get()) : nullptr;
+  if (list == nullptr) return names;
+  fresh.release();
+  while (const dirent* const entry = ::readdir(list)) {
+    const std::string_view name = entry->d_name;
+    if (name != "." && name != "..") names.emplace_back(name);
+  }
+  ::closedir(list);
+  std::ranges::sort(names);
+  return names;
+}
+
+Folder Folder::at(const std::filesystem::path& trusted) {
+  return Folder(Fd(::open(trusted.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)));
+}
+
+Folder Folder::of_allocation(const std::filesystem::path& alloc_dir, const std::string& alloc_id) {
+  if (is_plain_name(alloc_id)) return at(alloc_dir / alloc_id);
+  errno = EINVAL;
+  return {};
+}
+
+Folder Folder::of_task(const std::filesystem::path& alloc_dir, const std::string& alloc_id, const std::string& task) {
+  Folder out = of_allocation(alloc_dir, is_plain_name(task) ? alloc_id : "");
+  out.task_ = task;
+  return out;
+}
+
+std::string Folder::path_of(const Fd& opened) const {
+  const std::string top = where_is(fd_) + '/';
+  const std::string whole = where_is(opened);
+  return whole.starts_with(top) ? whole.substr(top.size()) : "";
+}
+
+// The kernel has kept the walk within the allocation. Where it arrived says whose file it is.
+Fd Folder::within_bounds(Fd opened) const {
+  if (!opened || task_.empty()) return opened;
+  const std::string path = path_of(opened);
+  const std::string_view first = std::string_view(path).substr(0, path.find('/'));
+  if (first == task_ || first == "alloc") return opened;
+  opened.reset();
+  errno = EXDEV;
+  return opened;
+}
+
+Fd Folder::open(const std::string& path, int flags) const {
+  if (!fd_) return {};
+  // By O_PATH first: opening a device or a pipe of another task must have no effect.
+  Fd place = within_bounds(open_below(get(), or_here(path), O_PATH | (flags & (O_DIRECTORY | O_NOFOLLOW))));
+  if (!place || (flags & O_PATH) != 0) return place;
+  struct stat status{};
+  if (::fstat(place.get(), &status) != 0) return {};
+  // A task may create device files. The agent never opens one.
+  if (S_ISBLK(status.st_mode) || S_ISCHR(status.st_mode)) return place;
+  return Fd(::open(link_to(place).c_str(), (flags & ~O_NOFOLLOW) | O_CLOEXEC));
+}
+
+Fd Folder::open_to_read(const std::string& path) const { return open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY); }
+
+Fd Folder::open_exact(const std::string& path) const {
+  if (!fd_) return {};
+  return within_bounds(open_within(get(), or_here(path), O_PATH, 0, RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS));
+}
+
+Fd Folder::open_as_root(const std::string& path, int flags) const {
+  return fd_ ? open_within(get(), or_here(path), flags, 0, RESOLVE_IN_ROOT) : Fd();
+}
+
+Folder Folder::folder(const std::string& path) const { return Folder(open(path, folder_flags)); }
+
+Folder Folder::exact_folder(const std::string& path) const {
+  const Fd place = open_exact(path);
+  return Folder(place ? Fd(::openat(place.get(), ".", folder_flags | O_CLOEXEC)) : Fd());
+}
+
+Folder Folder::make_folders(const std::filesystem::path& path, std::vector<std::string>* made) const {
+  Folder found = folder(path);
+  if (found || errno != ENOENT || path.empty()) return found;
+  const Folder parent = make_folders(path.parent_path(), made);
+  if (!parent) return {};
+  const bool is_new = ::mkdirat(parent.get(), path.filename().c_str(), 0755) == 0;
+  if (!is_new && errno != EEXIST) return {};
+  if (is_new && made != nullptr) made->push_back(path);
+  return folder(path);
+}
+
+std::vector<std::string> Folder::names() const { return names_in(get()); }
+
+bool Folder::remove(const std::string& name) const {
+  if (name.empty() || name == "." || name == ".." || name.contains('/')) {
+    errno = EINVAL;
+    return false;
+  }
+  return fd_ && Removal().remove(get(), name);
+}
+
+}  // namespace io_real::host

@@ -1,0 +1,280 @@
+#include "io-real/host/tasks/launch.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/world/signals.hpp"
+#include "io-real/host/cgroups/limits.hpp"
+#include "io-real/host/supervisor/supervise.hpp"
+#include "io-real/host/supervisor/supervisor_program.hpp"
+#include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/supervisor/task_root.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
+#include "io-real/host/system/privileges.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/spawn.hpp"
+#include "io-real/host/system/users.hpp"
+#include "io-real/host/tasks/recover.hpp"
+#include "io-real/host/tasks/task_record.hpp"
+
+namespace io_real::host {
+namespace {
+
+namespace fs = std::filesystem;
+using core::world::StartTask;
+using Env = std::map<std::string, std::string>;
+
+constexpr std::string_view failed_to_launch = "failed to launch command with executor: ";
+constexpr const char* default_path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+std::unexpected<LaunchError> refuse(std::string text, bool recoverable = false) {
+  return std::unexpected(LaunchError{std::string(failed_to_launch) + std::move(text), recoverable});
+}
+
+// Shortages pass; a missing file or right does not come by itself.
+bool may_pass(int error) {
+  return is_shortage(error) || error == EAGAIN || error == ENOSPC || error == EINTR || error == EIO || error == ETXTBSY;
+}
+
+bool is_file(const fs::path& path) {
+  struct stat status{};
+  return ::stat(path.c_str(), &status) == 0 && !S_ISDIR(status.st_mode);
+}
+bool is_executable_file(const fs::path& path) { return is_file(path) && ::access(path.c_str(), X_OK) == 0; }
+
+}  // namespace
+
+std::optional<std::string> find_program(const std::string& command, std::string_view path) {
+  if (command.find('/') != std::string::npos) return command;
+  while (true) {
+    const auto colon = path.find(':');
+    const auto folder = path.substr(0, colon);
+    // As Go, and unlike a shell, an empty entry does not mean the working directory.
+    if (!folder.empty())
+      if (const auto candidate = fs::path(folder) / command; is_executable_file(candidate)) return candidate.string();
+    if (colon == std::string_view::npos) return std::nullopt;
+    path.remove_prefix(colon + 1);
+  }
+}
+
+namespace {
+
+// Artifacts often lose their x bit on the way; Nomad gives it back to what a task executes from its own folder. There
+// the task can put links, and swap them at any time, so the rights are those of a file that was opened beneath it.
+std::string made_executable(const fs::path& task_dir, const fs::path& path) {
+  const Fd file = Folder::at(task_dir).open_to_read(path.lexically_relative(task_dir));
+  struct stat status{};
+  if (file && ::fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0111)
+    ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
+  return path.string();
+}
+
+// The secrets folder is closed to all but its owner, who therefore has to be the one the task runs as. So is the token
+// for Vault in it. What an earlier run of the task has put in its place, a link to another file say, stays as it is.
+void hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
+  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
+  if (!secrets) return;
+  const auto hand_over = [&](const Fd& what) {
+    [[maybe_unused]] const int done = ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid));
+  };
+  hand_over(secrets.fd());
+  const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  struct stat status{};
+  if (!token || ::fstat(token.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink != 1) return;
+  const auto on_host = find_user(name);
+  if (status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid)) hand_over(token);
+}
+
+// The list of users in the task's root, if that has one of its own. Not what the task has made of it since: it could
+// write itself another number there.
+std::string own_passwd(const StartTask& start) {
+  if (!start.isolation) return "";
+  for (const auto& [source, target] : start.isolation->root)
+    if (source != target && (target == "/etc" || target == "/etc/passwd"))
+      return target == "/etc" ? source + "/passwd" : source;
+  return "";
+}
+
+std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path& task_dir, SupervisorSpec& spec) {
+  if (start.user.empty()) return {};
+  const auto user = find_user(start.user, own_passwd(start));
+  if (!user) return refuse(user.error().text, may_pass(user.error().error));
+  if (const auto id = find_denied_id(user->ids, start.denied_uids, start.denied_gids); !id.empty())
+    return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
+  hand_over_secrets(task_dir, start.user, user->ids);
+  // An agent that is not root can start tasks as the user it is itself.
+  if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
+  (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
+  return {};
+}
+
+std::expected<IsolationSpec, LaunchError> isolate(const StartTask& start, const fs::path& alloc_dir) {
+  const auto& wanted = *start.isolation;
+  IsolationSpec spec;
+  spec.task_dir = (alloc_dir / start.key.task).string();
+  spec.shared_dir = (alloc_dir / "alloc").string();
+  for (const auto& [source, target] : wanted.root) spec.host_paths.push_back({source, target});
+  std::ranges::sort(spec.host_paths, {}, &HostPath::target);
+  spec.mounts = start.mounts;
+  for (const auto& name : wanted.capabilities) {
+    const auto number = capability_number(name);
+    if (!number) return refuse("unknown capability " + name);
+    spec.capabilities.push_back(*number);
+  }
+  spec.host_pid = wanted.host_pid;
+  spec.host_ipc = wanted.host_ipc;
+  return spec;
+}
+
+std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const TaskScope::Place& place,
+                                                     const StartTask& start) {
+  const auto alloc_dir = pad.alloc_dir / start.key.alloc_id;
+  const auto task_dir = alloc_dir / start.key.task;
+  Env env = start.env;
+  env.try_emplace("PATH", default_path);
+
+  SupervisorSpec spec;
+  spec.args = start.args;
+  for (const auto& [name, value] : env) spec.env.push_back(name + '=' + value);
+  spec.directory = !start.work_dir.empty() ? start.work_dir : start.isolation ? "/" : task_dir.string();
+  spec.record_path = record_path(pad.state_dir, start.key).string();
+  spec.boot_id = boot_id();
+  if (pad.use_cgroups) {
+    spec.cgroups = cgroup_candidates(pad.cgroup_mounts, place.parent, start.key);
+    spec.limits = limit_groups(pad.cgroup_mounts, place.parent, start.key, start.limits, start.isolation.has_value());
+  }
+  spec.may_lack_limits = !start.isolation && start.limits.memory_mb == 0 && start.limits.cores.empty();
+  spec.own_cgroup = place.supervisors;
+  spec.stop = stop_spec(start.stop);
+  spec.oom_score_adj = start.limits.oom_score_adj;
+  spec.open_files = pad.open_files;
+  spec.network_namespace = start.network_namespace;
+  spec.hostname = start.hostname;
+  spec.logs_disabled = start.logs_disabled;
+  spec.log_folder = (alloc_dir / "alloc" / "logs").string();
+  spec.log_name = start.key.task;
+  spec.log_max_files = start.log_max_files;
+  spec.log_max_file_bytes = start.log_max_file_bytes;
+  if (start.isolation) {
+    auto isolation = isolate(start, alloc_dir);
+    if (!isolation) return std::unexpected(isolation.error());
+    spec.isolation = std::move(*isolation);
+    spec.command = start.command;
+  } else {
+    auto command = find_command(start.command, task_dir, pad.path);
+    if (!command) return std::unexpected(command.error());
+    spec.command = std::move(*command);
+  }
+  if (auto user = set_user(start, task_dir, spec); !user) return std::unexpected(user.error());
+  return spec;
+}
+
+// For the agent alone, whatever the umask is that it was started with.
+bool make_own_folders(const fs::path& path) {
+  const auto made = [&] { return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST; };
+  return made() || (errno == ENOENT && path.has_relative_path() && make_own_folders(path.parent_path()) && made());
+}
+
+// Nobody could tell it anything or hear of its end. Its task dies with it; what that left behind is found by its
+// record.
+void abandon(pid_t supervisor, const fs::path& record) {
+  ::kill(supervisor, SIGKILL);
+  ::waitpid(supervisor, nullptr, 0);
+  end_leftover(record);
+}
+
+}  // namespace
+
+std::map<std::string, std::string> shareable_env(char** env, const std::vector<std::string>& denylist) {
+  Env shared;
+  for (; env != nullptr && *env != nullptr; ++env) {
+    const std::string_view pair = *env;
+    const auto equals = pair.find('=');
+    if (equals == std::string_view::npos || equals == 0) continue;
+    const std::string name(pair.substr(0, equals));
+    if (std::ranges::find(denylist, name) == denylist.end()) shared.emplace(name, pair.substr(equals + 1));
+  }
+  return shared;
+}
+
+std::expected<std::string, LaunchError> find_command(const std::string& command, const fs::path& task_dir,
+                                                     std::string_view path) {
+  if (command.empty()) return refuse("the task names no command");
+  if (command.find('\0') != std::string::npos) return refuse("the command's name holds a NUL");
+  // Unlike in Nomad, a file of the task never takes the place of one that the host has at an absolute path: all users
+  // of the host can write to the task's folder, and the job of a virtual machine could replace the emulator.
+  const bool is_absolute = command.front() == '/';
+  if (is_absolute && is_file(command)) {
+    const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
+    return own ? made_executable(task_dir, command) : command;
+  }
+  for (const std::string& place : places_of_command(command))
+    if (const fs::path candidate = task_dir.string() + place; is_file(candidate))
+      return made_executable(task_dir, candidate);
+  if (is_absolute) {
+    const int error = ::access(command.c_str(), F_OK) == 0 ? EISDIR : errno;
+    return refuse(fmt::format("exec: \"{}\": {}", command, errno_text("stat " + command, error)));
+  }
+  if (const auto found = find_program(command, path); found && found->front() == '/') return *found;
+  return refuse(fmt::format("exec: \"{}\": executable file not found in $PATH", command));
+}
+
+std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& scope, const StartTask& start) {
+  const TaskScope::Place place = scope.place();
+  auto spec = make_spec(pad, place, start);
+  if (!spec) return std::unexpected(spec.error());
+  const std::string bytes = encode_spec(*spec);
+  if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec->command, E2BIG));
+
+  if (!end_leftover(spec->record_path))
+    return refuse("the task's processes from before the agent restarted could not be ended", true);
+  if (!make_own_folders(fs::path(spec->record_path).parent_path())) return refuse(errno_text("record", errno), true);
+
+  const auto refuse_for_now = [] { return refuse(errno_text("supervisor", errno), true); };
+  const Fd memory = memory_file(bytes);
+  int ends[2];
+  if (!memory || ::pipe2(ends, O_CLOEXEC) != 0) return refuse_for_now();
+  Launched launched;
+  launched.warning = place.warning;
+  launched.report.reset(ends[0]);
+  const Fd report_end = lifted(Fd(ends[1]));
+  if (!report_end) return refuse_for_now();
+  pid_t pid = 0;
+  // Its allocation and task are for those who look at the list of processes, its record for those who ask whose it is.
+  if (const int failed =
+          spawn_supervisor(pad.supervisor, {supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
+                           memory, report_end, pid);
+      failed != 0)
+    return refuse(errno_text("supervisor", failed), may_pass(failed));
+  launched.process = open_child(pid);
+  if (!launched.process) {
+    const auto refused = refuse_for_now();
+    abandon(pid, spec->record_path);
+    return refused;
+  }
+  return launched;
+}
+
+StopSpec stop_spec(const core::world::TaskStop& stop) {
+  return {core::world::signal_number(stop.signal).value_or(SIGTERM),
+          std::chrono::ceil<std::chrono::milliseconds>(stop.timeout).count()};
+}
+
+LaunchError explain(const StartReport& report) {
+  const int error = static_cast<int>(report.error);
+  return {std::string(failed_to_launch) + (error == 0 ? report.failed : errno_text(report.failed, error)),
+          may_pass(error)};
+}
+
+}  // namespace io_real::host

@@ -1,0 +1,69 @@
+// From a StartTask to a supervisor process that is about to start it. Blocks for a few milliseconds: for a worker
+// thread.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/world/host.hpp"
+#include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/cgroups/task_scope.hpp"
+#include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/system/fd.hpp"
+
+namespace io_real::host {
+
+/// What tasks are started with that is the same for all of them.
+struct LaunchPad {
+  std::filesystem::path alloc_dir;
+  std::filesystem::path state_dir;
+  std::map<std::string, std::string> host_env;  // what of the agent's environment tasks may see: for core to tell
+  std::string path;                             // the agent's PATH
+  bool use_cgroups = true;
+  std::string cgroup_parent;
+  CgroupMounts cgroup_mounts;
+  std::uint64_t open_files = 0;  // Host::Config::task_open_files
+  Fd supervisor{};               // open_supervisor_program()
+};
+
+struct LaunchError {
+  std::string text;
+  bool recoverable = false;  // whether trying again later may help
+};
+
+/// A supervisor that has been started: both descriptors are open. Nothing of it ends with them.
+struct Launched {
+  Fd process;           // readable once it has ended
+  Fd report;            // readable once it has said how the start went
+  std::string warning;  // of TaskScope
+};
+
+/// The agent's environment without what is private to it (client-internals.md §10).
+std::map<std::string, std::string> shareable_env(char** env, const std::vector<std::string>& denylist);
+
+/// The program that a name means: itself if it is a path, else a file that can be executed in one of the folders of
+/// `path` ("/usr/bin:/bin").
+std::optional<std::string> find_program(const std::string& command, std::string_view path);
+
+/// The file of the host that a command means: an absolute path that exists, one of places_of_command (task_root.hpp),
+/// or a program in `path` ("/usr/bin:/bin").
+std::expected<std::string, LaunchError> find_command(const std::string& command, const std::filesystem::path& task_dir,
+                                                     std::string_view path);
+
+/// Starts a supervisor for the task. One that an earlier life of this agent left running for the same task is ended
+/// first, with its task.
+std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& scope,
+                                            const core::world::StartTask& start);
+
+StopSpec stop_spec(const core::world::TaskStop& stop);
+
+/// What to say to core of a report that tells of a failure.
+LaunchError explain(const StartReport& report);
+
+}  // namespace io_real::host

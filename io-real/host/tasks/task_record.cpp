@@ -1,0 +1,222 @@
+#include "io-real/host/tasks/task_record.hpp"
+
+#include <cerrno>
+#include <charconv>
+#include <system_error>
+#include <vector>
+
+#include "io-real/host/system/fd.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/tasks/supervisors.hpp"
+
+namespace io_real::host {
+namespace {
+
+constexpr std::string_view heading = "nomad task 1";
+constexpr std::string_view last_line = "whole";
+constexpr std::size_t max_record_bytes = 1024 * 1024;
+
+std::vector<std::string_view> split(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  while (true) {
+    const auto at = text.find(separator);
+    parts.push_back(text.substr(0, at));
+    if (at == std::string_view::npos) return parts;
+    text.remove_prefix(at + 1);
+  }
+}
+
+template <class Number>
+bool parse_number(std::string_view text, Number& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size();
+}
+
+bool parse_process(std::string_view text, ProcessName& process) {
+  const auto parts = split(text, ' ');
+  return parts.size() == 2 && parse_number(parts[0], process.pid) && parse_number(parts[1], process.start_ticks);
+}
+
+// "3 5 7"; nothing at all is an empty list.
+bool parse_numbers(std::string_view text, std::vector<std::uint64_t>& numbers) {
+  if (text.empty()) return true;
+  for (const auto part : split(text, ' '))
+    if (!parse_number(part, numbers.emplace_back())) return false;
+  return true;
+}
+
+bool parse_user(std::string_view text, TaskUser& user) {
+  std::vector<std::uint64_t> numbers;
+  if (!parse_numbers(text, numbers) || numbers.size() < 2) return false;
+  user = {numbers[0], numbers[1], {numbers.begin() + 2, numbers.end()}};
+  return true;
+}
+
+bool parse_end(std::string_view text, std::optional<TaskEnd>& end) {
+  const auto parts = split(text, ' ');
+  TaskEnd found;
+  int oom_killed = 0;
+  if (parts.size() != 4 || !parse_number(parts[0], found.exit_code) || !parse_number(parts[1], found.signal) ||
+      !parse_number(parts[2], oom_killed) || !parse_number(parts[3], found.unix_ns))
+    return false;
+  found.oom_killed = oom_killed != 0;
+  end = found;
+  return true;
+}
+
+// Undoes add_text(). Nothing if an escape is incomplete.
+std::optional<std::string> unescaped(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '\\') {
+      out += text[i];
+      continue;
+    }
+    if (++i == text.size() || (text[i] != 'n' && text[i] != '\\')) return std::nullopt;
+    out += text[i] == 'n' ? '\n' : '\\';
+  }
+  return out;
+}
+
+// The one writer of lines with text. Text with a line break is escaped, under a name that ends in a backslash. Other
+// text stands as it is, so earlier releases read the record.
+void add_text(std::string& record, std::string_view name, std::string_view text) {
+  const bool escapes = text.contains('\n');
+  record.append("\n").append(name).append(escapes ? "\\ " : " ");
+  for (const char c : text) {
+    if (escapes && (c == '\n' || c == '\\')) record += '\\';
+    record += c == '\n' ? 'n' : c;
+  }
+}
+
+bool parse_line(std::string_view line, TaskRecord& record) {
+  const auto space = line.find(' ');
+  if (space == std::string_view::npos) return false;
+  auto name = line.substr(0, space);
+  std::optional<std::string> text(line.substr(space + 1));
+  if (name.ends_with('\\')) {
+    name.remove_suffix(1);
+    text = unescaped(*text);
+  }
+  if (!text) return false;
+  const std::string& value = *text;
+  if (name == "user") return parse_user(value, record.user.emplace());
+  if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
+  if (name == "end") return parse_end(value, record.end);
+  // Release 0.2.0 wrote the job's `work_dir` unescaped. The lines below stand before it, so here they are the job's
+  // text.
+  if (!record.directory.empty()) return record.directory += '\n' + std::string(line), true;
+  if (name == "boot") return record.boot_id = value, !value.empty();
+  if (name == "supervisor") return parse_process(value, record.supervisor);
+  if (name == "task") return parse_process(value, record.task);
+  if (name == "cgroup") return record.cgroup = value, true;
+  if (name == "limits") return record.limit_groups.emplace_back(value), true;
+  if (name == "directory") return record.directory = value, true;
+  return false;
+}
+
+// Neither there nor ever made: what else keeps a file from being read leaves open what it says.
+bool says_nothing_is_there(int error) { return error == ENOENT || error == ENOTDIR; }
+
+/// What `look` says first of all that is in `folder`, or why nobody can list it.
+template <class Look>
+std::string first_error_in(const std::filesystem::path& folder, Look look) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    if (std::string wrong = look(at->path()); !wrong.empty()) return wrong;
+  if (!error || says_nothing_is_there(error.value())) return "";
+  return errno_text("list " + folder.string(), error.value());
+}
+
+/// The record that the task's supervisor keeps, if that is another file than the one at `path`: then somebody copied
+/// the data folder of a client whose tasks run here, and they are not for a second client to take up or to end.
+std::string original_of(const std::filesystem::path& path, const TaskRecord& record) {
+  if (record.end || record.boot_id != boot_id()) return "";
+  const Fd supervisor = open_process(static_cast<pid_t>(record.supervisor.pid), record.supervisor.start_ticks);
+  const std::filesystem::path kept = supervisor ? record_kept_by(record.supervisor.pid) : "";
+  std::error_code error;
+  // A folder that was moved is not where it was. One that is reached by two ways has the same file at both.
+  const bool same = kept.empty() || kept == path || !std::filesystem::exists(kept, error) ||
+                    std::filesystem::equivalent(kept, path, error) || error;
+  return same ? "" : kept.string();
+}
+
+std::string describe(const ProcessName& process) {
+  return std::to_string(process.pid) + ' ' + std::to_string(process.start_ticks);
+}
+
+std::string describe(const std::vector<std::uint64_t>& numbers) {
+  std::string text;
+  for (const auto number : numbers) text += (text.empty() ? "" : " ") + std::to_string(number);
+  return text;
+}
+
+}  // namespace
+
+std::vector<std::string> TaskRecord::groups() const {
+  auto folders = limit_groups;
+  if (!cgroup.empty()) folders.push_back(cgroup);
+  return folders;
+}
+
+std::filesystem::path record_path(const std::filesystem::path& state_dir, const core::world::TaskKey& key) {
+  return state_dir / "tasks" / key.alloc_id / key.task / "record";
+}
+
+std::string format_record(const TaskRecord& record) {
+  std::string text(heading);
+  add_text(text, "boot", record.boot_id);
+  text += "\nsupervisor " + describe(record.supervisor);
+  text += "\ntask " + describe(record.task);
+  add_text(text, "cgroup", record.cgroup);
+  for (const auto& folder : record.limit_groups) add_text(text, "limits", folder);
+  if (!record.directory.empty()) add_text(text, "directory", record.directory);
+  if (const auto& user = record.user) {
+    std::vector<std::uint64_t> numbers{user->uid, user->gid};
+    numbers.insert(numbers.end(), user->groups.begin(), user->groups.end());
+    text += "\nuser " + describe(numbers);
+  }
+  if (record.capabilities) text += "\ncapabilities " + describe(*record.capabilities);
+  if (const auto& end = record.end)
+    text += "\nend " + std::to_string(end->exit_code) + ' ' + std::to_string(end->signal) + ' ' +
+            std::to_string(end->oom_killed ? 1 : 0) + ' ' + std::to_string(end->unix_ns);
+  return text + '\n' + std::string(last_line) + '\n';
+}
+
+std::optional<TaskRecord> parse_record(std::string_view text) {
+  const auto lines = split(text, '\n');
+  // The last part is what follows the last line break: nothing.
+  if (lines.size() < 3 || lines.front() != heading || !lines.back().empty() || lines[lines.size() - 2] != last_line)
+    return std::nullopt;
+  TaskRecord record;
+  for (std::size_t i = 1; i + 2 < lines.size(); ++i)
+    if (!parse_line(lines[i], record)) return std::nullopt;
+  if (record.boot_id.empty() || record.task.pid <= 0 || record.supervisor.pid <= 0) return std::nullopt;
+  return record;
+}
+
+std::expected<std::optional<TaskRecord>, int> read_record(const std::filesystem::path& path) {
+  errno = 0;
+  const auto text = read_small_file(path.string(), max_record_bytes);
+  if (text) return parse_record(*text);
+  if (says_nothing_is_there(errno)) return std::nullopt;
+  return std::unexpected(errno);
+}
+
+std::string check_records(const std::filesystem::path& state_dir) {
+  const auto look = [](const std::filesystem::path& task) -> std::string {
+    const auto path = task / "record";
+    const auto read = read_record(path);
+    if (!read) return errno_text("read " + path.string(), read.error());
+    const std::string original = *read ? original_of(path, **read) : "";
+    if (original.empty()) return "";
+    return path.string() + " is a copy of " + original +
+           ", whose task runs: this data folder was copied from another one of this machine. Give this client an empty "
+           "one";
+  };
+  return first_error_in(state_dir / "tasks",
+                        [&](const std::filesystem::path& alloc) { return first_error_in(alloc, look); });
+}
+
+}  // namespace io_real::host
