@@ -107,7 +107,8 @@ TEST_F(HostTest, ContainersOutliveTheirEngineOnlyWithLiveRestore) {
   engine.traits().live_restore = false;
   world_.stop_engine(0);
   EXPECT_EQ(world_.host(0).running(), 0U);
-  EXPECT_EQ(engine.containers().begin()->second.exit_code, 143);
+  EXPECT_EQ(engine.containers().begin()->second.exit_code, 0) << "it has shut down gracefully";
+  EXPECT_TRUE(engine.containers().begin()->second.interrupted);
 }
 
 TEST_F(HostTest, AFrozenEngineLetsCallsTimeOutAndCarriesThemOutLater) {

@@ -40,8 +40,6 @@ int ShutdownWatch::sleep_ms(std::int64_t now, int longest) const {
   return kill_at_ ? static_cast<int>(std::clamp<std::int64_t>(*kill_at_ - now, 0, longest)) : longest;
 }
 
-bool ShutdownWatch::explains_end(std::int64_t now) const {
-  return is_stopping_ || (sigterm_at_ && now - *sigterm_at_ <= last_phase_ms);
-}
+bool ShutdownWatch::had_sigterm(std::int64_t now) const { return sigterm_at_ && now - *sigterm_at_ <= last_phase_ms; }
 
 }  // namespace io_real::host

@@ -31,8 +31,10 @@ class ShutdownWatch {
   bool take_kill(std::int64_t now);
   /// How long the supervisor may sleep, at most `longest`.
   int sleep_ms(std::int64_t now, int longest) const;
-  /// Whether a shutdown may have caused an end at this time.
-  bool explains_end(std::int64_t now) const;
+  /// Whether systemd is stopping the scope of the tasks.
+  bool is_stopping() const { return is_stopping_; }
+  /// Whether a SIGTERM came so recently that it may belong to the last phase of a shutdown.
+  bool had_sigterm(std::int64_t now) const;
 
  private:
   StopSpec stop_;

@@ -294,7 +294,8 @@ bool Supervisor::reap_children() {
     end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
     // A task that ends well has got over the loss of a child.
     end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
-    if (shutdown_.explains_end(ShutdownWatch::now())) end.exit_code = TaskEnd::interrupted;
+    if (shutdown_.is_stopping()) end.exit_code = TaskEnd::interrupted;
+    end.after_sigterm = shutdown_.had_sigterm(ShutdownWatch::now());
     record_.end = end;
   }
   return child == 0 || errno != ECHILD;

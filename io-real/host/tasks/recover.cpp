@@ -59,8 +59,11 @@ TaskLost lost_without_record(const TaskKey& key, const RecordRead& read) {
 Recovered ending_of(const TaskKey& key, const RecordRead& read) {
   if (!read || !*read) return lost_without_record(key, read);
   const std::optional<TaskRecord>& record = *read;
-  if (const auto& end = record->end)
-    return TaskExited{key, end->exit_code, end->signal, end->oom_killed, end->exit_code == TaskEnd::interrupted};
+  if (const auto& end = record->end) {
+    const bool was_shutdown =
+        end->exit_code == TaskEnd::interrupted || (end->after_sigterm && record->boot_id != boot_id());
+    return TaskExited{key, end->exit_code, end->signal, end->oom_killed, was_shutdown};
+  }
   kill_orphans(*record);
   if (record->boot_id != boot_id()) return TaskLost{key, "the machine was started anew"};
   return TaskLost{key, "the task's supervisor ended without a word"};

@@ -104,6 +104,7 @@ bool parse_line(std::string_view line, TaskRecord& record) {
   if (name == "user") return parse_user(value, record.user.emplace());
   if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
   if (name == "end") return parse_end(value, record.end);
+  if (name == "after" && value == "SIGTERM" && record.end) return record.end->after_sigterm = true;
   // Release 0.2.0 wrote the job's `work_dir` unescaped. The lines below stand before it, so here they are the job's
   // text.
   if (!record.directory.empty()) return record.directory += '\n' + std::string(line), true;
@@ -181,6 +182,7 @@ std::string format_record(const TaskRecord& record) {
   if (const auto& end = record.end)
     text += "\nend " + std::to_string(end->exit_code) + ' ' + std::to_string(end->signal) + ' ' +
             std::to_string(end->oom_killed ? 1 : 0) + ' ' + std::to_string(end->unix_ns);
+  if (record.end && record.end->after_sigterm) text += "\nafter SIGTERM";
   return text + '\n' + std::string(last_line) + '\n';
 }
 

@@ -23,6 +23,8 @@ struct TaskEnd {
   std::int32_t signal = 0;
   bool oom_killed = false;
   std::int64_t unix_ns = 0;
+  /// The supervisor had got SIGTERM. That was a shutdown only if the record is read in another boot.
+  bool after_sigterm = false;
   friend bool operator==(const TaskEnd&, const TaskEnd&) = default;
 };
 

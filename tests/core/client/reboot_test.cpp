@@ -17,6 +17,7 @@ class Reboot : public testing::Test {
   void SetUp() override {
     core::model::Task work = Rig::task("t");
     work.restart_policy = core::model::RestartPolicy{.attempts = 0, .interval = 1h, .delay = 3s, .mode = "fail"};
+    rig.run(1s);
     rig.place("a1", Rig::job_of({work}, "batch"));
   }
   Process& process() { return rig.processes_.at({"a1", "t"}).back(); }

@@ -81,12 +81,12 @@ TEST(ExecDriver, SaysWhatIsWrongWithAJob) {
             "failed driver config validation: work_dir must be absolute but got relative path \"local\"");
 }
 
-TEST(RawExecDriver, LimitsNothingButWhoMayRun) {
+TEST(RawExecDriver, LimitsTheCpuAndWhoMayRunButNotTheMemory) {
   const auto start = ProcessRig("raw_exec", R"({"enabled": true, "denied_host_uids": "0"})")
                          .started(R"({"command": "a", "oom_score_adj": 7})");
   EXPECT_FALSE(start.isolation.has_value());
   EXPECT_EQ(start.limits.memory_mb, 0);
-  EXPECT_EQ(start.limits.cpu_mhz, 0);
+  EXPECT_EQ(start.limits.cpu_mhz, 500);
   EXPECT_EQ(start.limits.oom_score_adj, 7);
   EXPECT_EQ(start.denied_uids, "0");
 }

@@ -32,8 +32,9 @@ class SecretsFolderTest : public HostTest {
   bool set_propagation(unsigned long kind) const {
     return ::mount(nullptr, sandbox.root.c_str(), nullptr, kind, nullptr) == 0;
   }
-  void make(Agent& agent, const std::map<std::string, SecretsFolder>& wanted = {}) const {
-    agent.carry_out(MakeAllocDir{alloc_id, {"web"}, "", wanted});
+  void make(Agent& agent, const std::map<std::string, SecretsFolder>& wanted = {},
+            MakeAllocDir::Mode mode = MakeAllocDir::Mode::create) const {
+    agent.carry_out(MakeAllocDir{alloc_id, {"web"}, "", wanted, mode});
     EXPECT_EQ(agent.wait_for<AllocDirMade>().error, "");
   }
   fs::path secrets() const { return alloc_root() / "web/secrets"; }
@@ -80,11 +81,12 @@ TEST_F(SecretsFolderTest, IsFoundAgainByTheNextAgentAndEmptyAfterTheMachineWasSt
     write("secret");
   }
   Agent next(sandbox.config());
-  make(next, {{"web", {2, false}}});
+  make(next, {{"web", {2, false}}}, MakeAllocDir::Mode::restore);
   EXPECT_EQ(read(), "secret");
   ASSERT_EQ(::umount2(secrets().c_str(), MNT_DETACH), 0);  // as at a boot
   EXPECT_EQ(megabytes_of_memory(), 0u);
   Agent last(sandbox.config());
+  make(last, {{"web", {2, false}}}, MakeAllocDir::Mode::reboot);
   EXPECT_EQ(megabytes_of_memory(), 2u);
   EXPECT_EQ(read(), "none");
 }
@@ -94,9 +96,24 @@ TEST_F(SecretsFolderTest, OfAnEarlierReleaseStaysOnTheDisk) {
   fs::permissions(secrets(), fs::perms(0700));
   write("secret");
   Agent agent(sandbox.config());
-  make(agent);
+  make(agent, {}, MakeAllocDir::Mode::restore);
   EXPECT_EQ(megabytes_of_memory(), 0u);
   EXPECT_EQ(read(), "secret");
+}
+
+TEST_F(SecretsFolderTest, IsInMemoryAfterAPowerLossWhateverHasReachedTheDisk) {
+  for (const bool has_empty_marker : {true, false}) {
+    ::umount2(secrets().c_str(), MNT_DETACH);
+    fs::remove_all(secrets());
+    fs::create_directories(secrets());
+    if (has_empty_marker) std::ofstream(secrets() / ".in-memory") << "";
+    write("old secret");
+    Agent agent(sandbox.config());
+    make(agent, {}, MakeAllocDir::Mode::reboot);
+    EXPECT_EQ(megabytes_of_memory(), 1u);
+    ASSERT_EQ(::umount2(secrets().c_str(), MNT_DETACH), 0);
+    EXPECT_EQ(read(), "none") << "the disk keeps no secret";
+  }
 }
 
 // As in many containers. A container engine outside would find the empty folder beneath the tmpfs.

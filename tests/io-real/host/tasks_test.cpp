@@ -6,6 +6,8 @@
 #include <csignal>
 #include <cstdlib>
 
+#include <fstream>
+
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
@@ -300,7 +302,17 @@ TEST_F(TaskTest, IsNotEndedByTheSignalsThatStopItsAgent) {
   for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGPIPE})
     ::kill(static_cast<pid_t>(record->supervisor.pid), signal);
   agent.carry_out(SignalTask{task.key, "SIGUSR1"});
-  EXPECT_EQ(agent.wait_for<TaskExited>().exit_code, 5);
+  const auto exited = agent.wait_for<TaskExited>();
+  EXPECT_EQ(exited.exit_code, 5);
+  EXPECT_FALSE(exited.interrupted);
+
+  // If the machine has booted since, that SIGTERM came from its shutdown.
+  const auto path = record_path(sandbox.config().state_dir, task.key);
+  TaskRecord ended = read_record(path).value().value();
+  ended.boot_id = "an-earlier-boot";
+  std::ofstream(path) << format_record(ended);
+  agent.carry_out(RecoverTask{task.key, {}});
+  EXPECT_TRUE(agent.wait_for<TaskExited>().interrupted);
 }
 
 // With a control group, and without one by their parents.
