@@ -46,7 +46,9 @@ for name in sh sleep; do ln -sf /usr/bin/busybox /tmp/box/bin/$name; done
 tar -C /tmp/box -c . | $engine import -c 'CMD ["/bin/sh", "-c", "trap exit TERM; sleep 99999 & wait"]' - {IMAGE}
 """
 FOR_EVER = "sleep 99999 & wait"
-SECRET = 'template {\n data = "hunter2"\n destination = "secrets/key"\n}\nresources { memory = 32 }'
+# The template puts the text together, because the job itself is stored on the disk.
+SECRET_TEXT = "hunter2"
+SECRET = 'template {\n data = "hunter{{ add 1 1 }}"\n destination = "secrets/key"\n}\nresources { memory = 32 }'
 
 
 def make_package() -> pathlib.Path:
