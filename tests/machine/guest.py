@@ -25,6 +25,8 @@ HANGS_AFTER = 1500
 END_MARK = "\n--- exit code "
 KERNEL_OPTIONS = ("root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off nowatchdog no_timer_check tsc=reliable "
                   "cryptomgr.notests init_on_alloc=0 norandmaps")
+# Without CMPXCHG16B: under QEMU 7.2 the guest's kernel has crashed right after that instruction, with garbage in its flags.
+CPU = "Nehalem,-cx16"
 # A command's first line is its length, because QEMU does not pass on that one direction of a connection has ended.
 SHELL = f"""#!/bin/sh
 read -r length
@@ -78,7 +80,7 @@ class Guest:
         # With -icount the guest's clock follows the work that it has done, so a busy host trips none of its timeouts.
         self._qemu = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-nodefaults", "-display", "none", "-machine", "q35",
-             "-accel", "tcg", "-cpu", "Nehalem", "-icount", "shift=1", "-rtc", "clock=vm", "-smp", "2", "-m", "1024",
+             "-accel", "tcg", "-cpu", CPU, "-icount", "shift=1", "-rtc", "clock=vm", "-smp", "2", "-m", "1024",
              "-kernel", disk / "vmlinuz", "-append", KERNEL_OPTIONS,
              "-drive", f"file={disk}/disk.img,format=raw,if=none,id=root,snapshot=on", "-device", "nvme,drive=root,serial=root",
              "-drive", f"file={self._work}/payload.img,format=raw,if=virtio,readonly=on",
@@ -105,10 +107,15 @@ class Guest:
         self._qemu.communicate()
         shutil.rmtree(self._work)
 
+    def _check_is_alive(self) -> None:
+        console = self._work / "console"
+        said = console.read_text(errors="replace") if console.exists() else ""
+        if self._qemu.poll() is not None or "Kernel panic" in said:
+            raise GuestError("the guest has crashed:\n" + said[-4000:])
+
     def _ask(self, script: str, timeout: float) -> tuple[int, str] | None:
         """Nothing if no shell has answered."""
-        if self._qemu.poll() is not None:
-            raise GuestError("QEMU has ended:\n" + (self._work / "console").read_text(errors="replace")[-2000:])
+        self._check_is_alive()
         said = b""
         try:
             with socket.create_connection(("127.0.0.1", self._shell_port), timeout) as shell:

@@ -69,9 +69,11 @@ class Groups {
  private:
   std::string v1_parent(const std::string& mount) const { return mount + '/' + (parent_.empty() ? "nomad" : parent_); }
   void add_v2(const std::string& controller, std::vector<GroupSetting> settings) {
-    // A group has a controller when all above it hand it down.
+    // A group has a controller when all above it hand it down. Those above a delegated scope are systemd's, and do.
     std::string above = mounts_.unified;
+    const bool is_delegated = parent_.ends_with(".scope");
     const auto hand_down = [&] {
+      if (is_delegated && !above.ends_with(".scope")) return;
       groups_.push_back({.folder = above, .settings = {{subtree_control, '+' + controller, ""}}, .shared = true});
     };
     hand_down();
@@ -114,10 +116,6 @@ void limit_memory(Groups& groups, const TaskLimits& limits) {
 
 bool write_setting(const ControlGroup& group, const GroupSetting& setting) {
   std::string value = setting.value;
-  // The groups above a delegated one are systemd's, and hand all controllers down already.
-  if (setting.file == subtree_control &&
-      (' ' + read_line(group.folder + '/' + setting.file) + ' ').contains(' ' + value.substr(1) + ' '))
-    return true;
   if (value.empty()) value = read_line(std::filesystem::path(group.folder).parent_path() / setting.file);
   return write_control(group.folder + '/' + setting.file, value);
 }
