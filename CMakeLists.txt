@@ -38,8 +38,10 @@ if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/scripts/compile-cached ${PROJECT_SOURCE_DIR} ${CCACHE})
 endif()
 
-if(NOMAD_TESTS)
-  set(warnings_are_errors -Werror)  # for those who work on it; others have compilers and flags that warn of more
+# Warnings are errors with the compilers that CI has. Another compiler may warn of more, which must not stop a user's build.
+# .ci/run sets NOMAD_WERROR, so that warnings stop CI with any compiler.
+if(NOMAD_TESTS AND ("$ENV{NOMAD_WERROR}" OR "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\."))
+  set(warnings_are_errors -Werror)
 endif()
 add_compile_options(-Wall -Wextra -Wpedantic ${warnings_are_errors} -Wnon-virtual-dtor -Woverloaded-virtual
   -fno-math-errno -ffp-contract=off)
