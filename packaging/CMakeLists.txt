@@ -1,6 +1,7 @@
 # What `cmake --install` brings besides the libraries (simulator/package): the programs, their manual pages and completion,
 # scenarios to begin with, a dashboard and alerts. Everything else that the programs need is compiled into them.
 include(GNUInstallDirs)
+add_subdirectory(single-file)
 install(TARGETS nomad nomad-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT nomad)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios monitoring DESTINATION ${CMAKE_INSTALL_DATADIR}/nomad COMPONENT nomad)
 install(FILES completions/nomad completions/nomad-sim

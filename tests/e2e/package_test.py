@@ -223,12 +223,12 @@ class PackageTest(unittest.TestCase):
                    "the end of the task, whose records are gone")
 
     def test_8_runs_from_the_tarball(self) -> None:
-        tarball = next(self.package.parent.glob("*.tar.gz"))
+        tarball = next(self.package.parent.glob("*-amd64.tar.gz"))
         subprocess.run(["tar", "--extract", "--file", str(tarball), "--directory", str(self.machine.root / "opt")], check=True)
         run = "cd /opt/nomad-* && bin/nomad-sim --quiet share/nomad/scenarios/first-election.yaml"
         self.assertIn("HELD", self.run_there(run))
-        # All but the C library's own are its own.
-        libraries = self.run_there("ldd /opt/nomad-*/bin/nomad | grep '=>' | grep -v '=> /opt/'")
+        # It needs no library but glibc.
+        libraries = self.run_there("ldd /opt/nomad-*/bin/nomad | grep '=>'")
         self.assertLessEqual(set(re.findall(r"(\S+) =>", libraries)), {"libc.so.6", "libm.so.6", "libresolv.so.2"})
 
 
