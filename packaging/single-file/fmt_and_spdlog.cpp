@@ -1,5 +1,5 @@
-// Debian has no static libraries of fmt and spdlog, but their headers have all the code. This unit compiles the parts that the
-// programs call. If one is missing, the link fails and names it.
+// Debian has no static libraries of fmt and spdlog, but their headers have all the code. This unit compiles the parts
+// that the programs call. If one is missing, the link fails and names it.
 #include <fmt/format-inl.h>
 #include <spdlog/spdlog.h>
 // The definitions need the declarations above.

@@ -1,5 +1,6 @@
-// The functions of glibc 2.35 and 2.36 that the programs and their libraries call. With these definitions a program that is
-// built on Debian 12 also starts with glibc 2.34. They are hidden, so a library that is loaded later uses glibc's own.
+// The functions of glibc 2.35 and 2.36 that the programs and their libraries call. With these definitions a program
+// that is built on Debian 12 also starts with glibc 2.34. They are hidden, so a library that is loaded later uses
+// glibc's own.
 #include <dlfcn.h>
 #include <link.h>
 #include <sys/mount.h>
@@ -13,7 +14,8 @@
 #include <cstdlib>
 #include <span>
 
-asm(".hidden fsopen, fsconfig, fsmount, move_mount, open_tree, mount_setattr, arc4random, arc4random_buf, _dl_find_object");
+asm(".hidden fsopen, fsconfig, fsmount, move_mount, open_tree, mount_setattr, arc4random, arc4random_buf, "
+    "_dl_find_object");
 
 namespace {
 

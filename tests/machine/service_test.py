@@ -69,7 +69,7 @@ class ServiceTest(machine.TestCase):
         self.machine.stop("held", "raw")
         self.machine.run("systemctl stop nomad")
         wait_until(lambda: self.machine.attempt(f"test -e {SLICE}/nomad-tasks.scope")[0], "the scope has ended")
-        self.assertEqual(self.machine.run("systemctl --failed --no-legend --plain 'nomad*'"), "")
+        self.assertEqual(self.machine.run("systemctl list-units --failed --no-legend --plain 'nomad*'"), "")
 
 
 if __name__ == "__main__":

@@ -34,16 +34,17 @@ allow iptables "$3"
 }
 
 // The namespace that a driver holds gets the name of ours, by which other drivers' tasks find it. Ours has nothing in
-// it.
+// it. If the holder has ended, the name goes, because plugins refuse to clean up beside a file that is no namespace.
 world::RunProgram take_over(std::int64_t pid, const std::string& path) {
-  return {
-      .token = {},
-      .argv = {"sh", "-c", "umount \"$2\" && mount --bind \"/proc/$1/ns/net\" \"$2\"", "sh", std::to_string(pid), path},
-      .env = {},
-      .input = {},
-      .inside = {},
-      .timeout = rules_patience,
-      .output_limit = rules_output};
+  constexpr const char* script = R"(umount "$2" || exit
+mount --bind "/proc/$1/ns/net" "$2" || { rm -f "$2"; exit 1; })";
+  return {.token = {},
+          .argv = {"sh", "-c", script, "sh", std::to_string(pid), path},
+          .env = {},
+          .input = {},
+          .inside = {},
+          .timeout = rules_patience,
+          .output_limit = rules_output};
 }
 
 }  // namespace
@@ -155,7 +156,8 @@ void AllocNetwork::lose(Turn& turn, const std::string& why) {
 
 void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
   awaits_holder_ = false;
-  if (phase_ == Phase::up && (held.is_new || !held.error.empty())) lose(turn, held.error);
+  if (phase_ == Phase::up && (held.is_new || !held.error.empty()))
+    lose(turn, held.error.empty() ? "the container that held it has ended" : held.error);
   if (phase_ != Phase::holding) return;
   if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);
   run(turn, take_over(held.pid, attachment_.network_namespace), Phase::joining);

@@ -72,6 +72,9 @@ void Containers::on_waited(Turn& turn, Life& life, const Answer& answer) {
 }
 
 void Containers::look(Turn& turn, Life& life) {
+  // The holder of the group's last network runs until it is removed, and must not be taken for that of the next.
+  if (is_network(life) && !life.told && removals_.is_removing(container_name(life.plan.key)))
+    return again(turn, life, wait_pause, &Containers::look);
   ask(turn, life, api_.request("GET", target(life, "/json")), &Containers::on_looked);
 }
 
@@ -255,7 +258,7 @@ void Containers::remove(Turn& turn, Life& life) {
   if (may_exist && life.id.empty())  // a create may be on its way: its name is known in any case
     removals_.remove_pending(turn, container_name(key));
   else if (may_exist || (!life.id.empty() && settings_.gc.container))
-    removals_.remove(turn, life.id);
+    removals_.remove(turn, life.id, container_name(key));
   const bool joined = life.joins_network;
   images_.release(turn, key);
   lives_.erase(key);

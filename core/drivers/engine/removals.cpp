@@ -26,10 +26,18 @@ bool is_of(const boost::json::value& container, const Settings& settings) {
 
 }  // namespace
 
-void Removals::remove(Turn& turn, const std::string& container) { send(turn, container, removals_[container]); }
+void Removals::remove(Turn& turn, const std::string& container, const std::string& name) {
+  removals_[container].name = name;
+  send(turn, container, removals_[container]);
+}
+
+bool Removals::is_removing(const std::string& name) const {
+  return std::ranges::any_of(
+      removals_, [&](const auto& each) { return each.second.name == name && each.second.again == Instant::never(); });
+}
 
 void Removals::remove_pending(Turn& turn, const std::string& name) {
-  remove(turn, name);
+  remove(turn, name, name);
   removals_.at(name).later_tries = tries_for_pending;
 }
 

@@ -16,8 +16,10 @@ class Removals {
  public:
   Removals(Api& api, const Settings& settings) : api_(api), settings_(settings), config_(settings.gc) {}
 
-  /// `container` is an id or a name. It is ended first where it runs.
-  void remove(Turn& turn, const std::string& container);
+  /// `container` is an id or a name. It is ended first where it runs. `name` is for is_removing().
+  void remove(Turn& turn, const std::string& container, const std::string& name = "");
+  /// The engine has been asked to remove the container of this name, and has not answered yet.
+  bool is_removing(const std::string& name) const;
   /// The same for a container that the engine may still be creating: if it is not there, it is tried again later.
   void remove_pending(Turn& turn, const std::string& name);
   /// A new container is to have this name, and no such later try may hit it.
@@ -35,6 +37,7 @@ class Removals {
  private:
   struct Removal {
     world::EngineCallId call;
+    std::string name;
     unsigned attempts = 0;
     unsigned later_tries = 0;  // that are left, after the engine has said that there is no such container
     bool was_absent = false;   // at the last try

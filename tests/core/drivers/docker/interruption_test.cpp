@@ -50,6 +50,27 @@ TEST_F(Interruption, ByARestartOfDockerThatNoCallHasNoticed) {
   EXPECT_EQ(end(), "0 interrupted");
 }
 
+// A real engine takes a second or more to remove a container, which runs meanwhile.
+TEST_F(Interruption, ANewNetworkDoesNotTakeTheHolderThatIsBeingRemoved) {
+  const core::drivers::NetworkOrder order{job.alloc, "", "/allocs/one"};
+  rig.pass(1s);
+  rig.with_driver([&](auto& driver, auto now, auto& out) { driver.hold_network(now, order, out); });
+  rig.pass(30s);
+  ASSERT_EQ(rig.engine.running(), 1U);
+  rig.news.clear();
+  rig.with_driver([&](auto& driver, auto now, auto& out) {
+    driver.release_network(now, job.alloc.id, out);
+    driver.hold_network(now, order, out);
+    std::ranges::reverse(out.world);  // so that the removal comes last
+  });
+  rig.pass(30s);
+  ASSERT_EQ(rig.news.size(), 1U);
+  const auto& held = std::get<core::drivers::NetworkHeld>(rig.news.front());
+  EXPECT_EQ(held.error, "");
+  EXPECT_TRUE(held.is_new);
+  EXPECT_EQ(rig.engine.running(), 1U);
+}
+
 TEST_F(Interruption, ByARestartOfDockerTogetherWithTheAgent) {
   start("docker", std::nullopt);
   restart_engine(EngineEnding::shut_down);
