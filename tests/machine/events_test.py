@@ -31,9 +31,9 @@ for pid in $(pgrep -f '^busybox httpd' || true); do
   echo task $(tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^NOMAD_ALLOC_ID=//p') $(cat memory.max cpu.weight || true)
 done 2>/dev/null
 cd /sys/fs/cgroup
-for group in nomad.slice/*/*/*.*.scope; do [ ! -d $group ] || echo cgroup $group; done
+for group in nomad.slice/*.*.scope nomad.slice/*/*.*.scope; do [ ! -d $group ] || echo cgroup $group; done
 for group in */docker-*.scope */libpod-[0-9a-f][0-9a-f][0-9a-f]*.scope; do [ ! -d $group ] || echo container $group; done
-sed -n 's,^[^ ]* \\(/run/netns/[^ ]*\\) .*,namespace \\1,p; s,^tmpfs \\([^ ]*/secrets\\) .*,memory \\1,p' /proc/mounts
+sed -n 's,^[^ ]* \\(/run/netns/[^ ]*\\) .*,namespace \\1,p; s,^[^ ]* \\([^ ]*/secrets\\) tmpfs .*,memory \\1,p' /proc/mounts
 iptables-save -t nat | sed -n 's/^-A CNI-HOSTPORT-DNAT /rule /p'
 for port in {" ".join(map(str, PORTS.values()))}; do echo port $port $(wget -q -T 5 -O - http://10.0.2.15:$port/ 2>&1); done
 """
@@ -49,12 +49,12 @@ def work(driver: str) -> Job:
     mode = "host" if driver == "raw_exec" else "bridge"
     return Job(driver, driver, f"trap 'exit 0' TERM INT; cd $NOMAD_TASK_DIR; busybox httpd -f -p {port} & wait", type="batch",
                task='template {\n data = "{{ env \\"NOMAD_ALLOC_ID\\" }}"\n destination = "local/index.html"\n}\n' + SECRET,
-               group=f'restart {{\n attempts = 3\n delay = "1s"\n}}\n'
+               group=f'restart {{\n attempts = 100\n delay = "2s"\n}}\n'
                      f'network {{\n mode = "{mode}"\n port "http" {{ static = {port} }}\n}}')
 
 
 def alloc_ids(lines: list[str]) -> list[str]:
-    return sorted(re.findall(r"[0-9a-f]{8}-[0-9a-f-]{27}", "\n".join(lines)))
+    return sorted(set(re.findall(r"[0-9a-f]{8}-[0-9a-f-]{27}", "\n".join(lines))))
 
 
 class EventsTest(machine.TestCase):
@@ -118,14 +118,14 @@ class EventsTest(machine.TestCase):
                           for driver, alloc in self.allocs.items())
         bridged = ids("exec", "docker", "podman")
         holds = {
-            "each task runs once": alloc_ids(of("task")) == ids(*PORTS),
+            "each task runs once": alloc_ids(of("task")) == ids(*PORTS) and len(of("task")) == len(PORTS),
             "limits hold": limits_hold,
             "ports answer": of("port") == [f"{PORTS[driver]} {self.allocs[driver]}" for driver in PORTS],
             "secrets are in memory": set(ids(*PORTS)) <= set(alloc_ids(of("memory"))),
             "no cgroup is left": alloc_ids(of("cgroup")) == ids("raw_exec", "exec"),
             "no container is left": len(of("container")) == 3,  # two tasks, and the holder of Docker's network
             "no namespace is left": alloc_ids(of("namespace")) == bridged,
-            "no packet rule is left": sorted(set(alloc_ids(of("rule")))) == bridged,
+            "no packet rule is left": alloc_ids(of("rule")) == bridged,
         }
         wrong = [f"not true: {rule}" for rule, does in holds.items() if not does]
         return wrong and [*wrong, f"allocations: {self.allocs}", *lines]

@@ -202,7 +202,7 @@ class Machine(Guest):
 
     def cgroup(self, job: str) -> str:
         """The folder of the task's control group, for any driver. Empty if it has no process."""
-        marker = f"NOMAD_ALLOC_ID={self.alloc(job)['ID']}"
+        marker = f"NOMAD_ALLOC_NAME={job}.g"
         found = self.run(f"for file in $(grep -ls {marker} /proc/[0-9]*/environ); do cat ${{file%environ}}cgroup; break; done")
         return found and "/sys/fs/cgroup" + found.removeprefix("0::")
 

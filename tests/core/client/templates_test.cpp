@@ -86,6 +86,21 @@ TEST(Templates, ThatAreWrongFailTheTaskWithTheirPlace) {
       << rig.events("a1").at(2);
 }
 
+TEST(Templates, ThatMeetAFullDiskAreTriedAgainByTheRestartPolicy) {
+  Templated rig({made_of("text", "local/a.txt")});
+  int failures = 1;
+  rig.intercept_ = [&](const world::Effect& effect) {
+    const auto* const write = std::get_if<world::WriteTaskFile>(&effect);
+    if (write == nullptr || failures-- <= 0) return false;
+    rig.tell(world::TaskFileWritten{write->token, "no space left on device"});
+    return true;
+  };
+  rig.run(seconds(60));
+  EXPECT_TRUE(rig.had_event("no space left on device"));
+  EXPECT_EQ(rig.running("a1"), 1);
+  EXPECT_EQ(rig.file("t/local/a.txt"), "text");
+}
+
 TEST(Templates, WaitForWhatTheyReadAndSaySo) {
   Templated rig({made_of("{{ file \"local/token\" }}", "local/a.txt")});
   rig.run(seconds(10));

@@ -313,7 +313,9 @@ class Templates final : public Step {
   }
 
   void written(StepTurn& turn, One& one, const std::string& error) {
-    if (!error.empty()) return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error));
+    // A full disk may pass, so the restart policy decides.
+    if (!error.empty())
+      return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error), true);
     one.state.written(turn.now.instant, turn.rng);
     advance(turn);
   }
@@ -373,11 +375,13 @@ class Templates final : public Step {
       turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
   }
 
-  void fail(StepTurn& turn, const std::string& why) {
+  void fail(StepTurn& turn, const std::string& why, bool may_pass = false) {
     const bool waited = task_waits_;
     stop(turn);
     auto event = task_event::killing_failed("Template failed: " + why);
-    if (waited)
+    if (waited && may_pass)
+      turn.news.emplace_back(StepFailed{task_event::setup_failure("Template failed: " + why, false), true});
+    else if (waited)
       turn.news.emplace_back(StepFailed{std::move(event), false});
     else
       turn.news.emplace_back(FailWanted{std::move(event)});
