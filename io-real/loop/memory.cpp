@@ -1,6 +1,7 @@
 #include "io-real/loop/memory.hpp"
 
 #include <link.h>
+#include <malloc.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -10,7 +11,7 @@
 #include <span>
 #include <string>
 
-// Null in programs that have another allocator.
+// Null in programs that have another allocator: the single files have that of glibc.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
 namespace io_real::loop {
@@ -40,7 +41,10 @@ int unmap_unwritable_segments(dl_phdr_info* object, std::size_t /*size*/, void* 
 }  // namespace
 
 void return_free_memory() {
-  if (mi_collect != nullptr) mi_collect(true);
+  if (mi_collect != nullptr)
+    mi_collect(true);
+  else
+    ::malloc_trim(0);
 }
 
 void unmap_startup_pages() {
