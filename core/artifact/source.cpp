@@ -10,7 +10,7 @@ namespace {
 
 using Error = std::unexpected<std::string>;
 
-std::string quoted(std::string_view text) { return '"' + std::string(text) + '"'; }
+std::string in_quotes(std::string_view text) { return '"' + std::string(text) + '"'; }
 
 constexpr std::array archives{"bz2",     "gz",   "xz",  "tar", "tar.bz2", "tar.gz", "tar.xz",
                               "tar.zst", "tbz2", "tgz", "txz", "tzst",    "zip",    "zst"};
@@ -55,7 +55,7 @@ Written take_apart(std::string_view text) {
 std::expected<void, std::string> detect_forge(Written& written, std::string_view forge) {
   const auto user_end = written.place.find('/', forge.size());
   if (user_end == std::string::npos || user_end + 1 == written.place.size())
-    return Error("source " + quoted(written.place) + ": a repository is named " + std::string(forge) +
+    return Error("source " + in_quotes(written.place) + ": a repository is named " + std::string(forge) +
                  "USER/REPOSITORY");
   const auto end = std::min(written.place.find('/', user_end + 1), written.place.size());
   std::string folder = end < written.place.size() ? written.place.substr(end + 1) : "";
@@ -95,7 +95,7 @@ std::expected<void, std::string> detect(Written& written) {
     return {};
   }
   if (written.place.starts_with('/')) return Error("download not supported for scheme 'file'");
-  return Error("invalid source string: " + quoted(written.place) + " is neither a URL nor a short form of one");
+  return Error("invalid source string: " + in_quotes(written.place) + " is neither a URL nor a short form of one");
 }
 
 // Removes an option from the query and gives its value.
@@ -129,7 +129,7 @@ std::optional<std::string> refuse_scheme(std::string_view forced, const Url& url
       return "download not supported for scheme '" + url.scheme + "' of a git repository";
     const std::string port = url.port();
     if (!std::ranges::all_of(port, [](char c) { return c >= '0' && c <= '9'; }))
-      return "invalid port number " + quoted(port) +
+      return "invalid port number " + in_quotes(port) +
              "; a path after a colon is written without ssh://: git::git@host:path";
     return std::nullopt;
   }
@@ -161,7 +161,7 @@ std::expected<void, std::string> set_git(Source& source) {
     depth = std::min<std::uint64_t>(depth * 10 + static_cast<std::uint64_t>(c - '0'), deepest);
   }
   source.depth = static_cast<std::uint32_t>(depth);
-  if (source.ref.starts_with('-')) return Error("invalid ref: " + quoted(source.ref));
+  if (source.ref.starts_with('-')) return Error("invalid ref: " + in_quotes(source.ref));
   return {};
 }
 
@@ -169,8 +169,9 @@ std::expected<void, std::string> set_git(Source& source) {
 std::expected<void, std::string> check_file(Source& source, std::string_view mode, const std::string& path) {
   if (!source.archive.empty()) return {};
   if (!source.subdir.empty())
-    return Error("\"//\" names the folder " + quoted(source.subdir) + " within an archive or a git repository, and " +
-                 quoted(redacted(source.url.text())) + " is neither");
+    return Error("\"//\" names the folder " + in_quotes(source.subdir) +
+                 " within an archive or a git repository, and " + in_quotes(redacted(source.url.text())) +
+                 " is neither");
   if (mode == "file") return {};
   if (mode == "dir" || path.ends_with('/'))
     return Error("a directory cannot be downloaded over HTTP, only a file or an archive");
@@ -192,7 +193,7 @@ std::expected<Source, std::string> parse_source(std::string_view text,
   text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
   text = text.substr(0, text.find_last_not_of(white) + 1);
   if (text.empty()) return Error("the artifact names no source");
-  if (mode != "any" && mode != "file" && mode != "dir") return Error("unknown artifact mode " + quoted(mode));
+  if (mode != "any" && mode != "file" && mode != "dir") return Error("unknown artifact mode " + in_quotes(mode));
 
   Written written = take_apart(text);
   if (auto detected = detect(written); !detected) return Error(detected.error());

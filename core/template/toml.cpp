@@ -21,7 +21,7 @@ bool is_table_list(const Value& value) {
   return value.is_list() && !value.list().empty() && std::ranges::all_of(value.list(), is_table);
 }
 
-std::string quoted(std::string_view text) {
+std::string toml_string(std::string_view text) {
   std::string out = "\"";
   for (const char c : text) {
     constexpr std::string_view characters = "\"\\\b\t\n\f\r";
@@ -43,7 +43,7 @@ std::string key_text(const std::string& key) {
   const bool bare = !key.empty() && std::ranges::all_of(key, [](char c) {
     return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
   });
-  return bare ? key : quoted(key);
+  return bare ? key : toml_string(key);
 }
 
 class TomlWriter {
@@ -139,7 +139,7 @@ class TomlWriter {
         write_real(value.real());
         break;
       case Type::Kind::text:
-        out_ += quoted(value.text());
+        out_ += toml_string(value.text());
         break;
       case Type::Kind::list:
         write_list(value.list(), depth);

@@ -21,7 +21,7 @@ std::string submatch(const re2::RE2& pattern, const std::vector<re2::StringPiece
     const auto found = names.find(std::string(name));
     number = found == names.end() ? groups.size() : static_cast<std::size_t>(found->second);
   }
-  return number < groups.size() ? groups[number].as_string() : std::string();
+  return number < groups.size() ? std::string(groups[number]) : std::string();
 }
 
 std::string expand(const re2::RE2& pattern, const std::vector<re2::StringPiece>& groups, std::string_view with) {
