@@ -130,9 +130,9 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
     core/jobspec core/migration core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
     io-real/net/http io-real/outgoing simulator/debug simulator/generated simulator/report simulator/shards)
   list(APPEND targets simulator_scenario)
-  # Since GCC 13, -O2 turns this option on, and a unit without it cannot use the precompiled header.
+  # Since GCC 13, -O2 turns these options on, and a unit without them cannot use the precompiled header.
   if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_SYSTEM_PROCESSOR}" STREQUAL "GNU x86_64" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    set(like_the_header -munroll-only-small-loops)
+    set(like_the_header -munroll-only-small-loops -mvzeroupper)
   endif()
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O1 ${like_the_header})
