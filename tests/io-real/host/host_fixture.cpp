@@ -7,6 +7,7 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -62,13 +63,28 @@ Sandbox::~Sandbox() {
   fs::remove_all(root, ignored);
 }
 
-Host::Config Sandbox::config() const {
+Host::Config Sandbox::unprepared_config() const {
   Host::Config config;
   config.alloc_dir = root / "allocs";
   config.state_dir = root / "state";
   config.cgroup_parent = cgroup_parent_;
+  return config;
+}
+
+Host::Config Sandbox::config() const {
+  Host::Config config = unprepared_config();
   EXPECT_EQ(Host::prepare(config), "");
   return config;
+}
+
+std::vector<std::string> Sandbox::cgroups() const {
+  std::vector<fs::path> hierarchies = paths_in("/sys/fs/cgroup");
+  hierarchies.emplace_back("/sys/fs/cgroup");
+  std::vector<std::string> groups;
+  for (const fs::path& hierarchy : hierarchies)
+    for (const fs::path& entry : paths_in(hierarchy / cgroup_parent_))
+      if (entry.extension() == ".scope") groups.push_back(entry);
+  return groups;
 }
 
 struct Agent::Parts {
@@ -98,6 +114,12 @@ bool Agent::run_until(const std::function<bool(const world::Event&)>& wanted) {
   }
 }
 
+std::optional<world::Event> Agent::next_event() {
+  std::optional<world::Event> next;
+  run_until([&](const world::Event& event) { return next = event, true; });
+  return next;
+}
+
 std::string Agent::told() const {
   std::string text;
   for (const auto& event : parts_->events) {
@@ -119,6 +141,20 @@ DescriptorsLeft::DescriptorsLeft(rlim_t count) {
   rlimit tight = before_;
   tight.rlim_cur = static_cast<rlim_t>(fillers_.back().get()) + 1 + count;
   ::setrlimit(RLIMIT_NOFILE, &tight);
+}
+
+std::string cgroup_setting(std::int64_t pid, const std::string& controller, const std::string& v1,
+                           const std::string& v2) {
+  std::ifstream lines("/proc/" + std::to_string(pid) + "/cgroup");
+  std::string unified;
+  // "4:cpu,cpuacct:/path"; cgroup2's line names no controller.
+  for (std::string id, names, path;
+       std::getline(lines, id, ':') && std::getline(lines, names, ':') && std::getline(lines, path);) {
+    if ((',' + names + ',').contains(',' + controller + ','))
+      return read_line("/sys/fs/cgroup/" + controller + path + '/' + v1);
+    if (names.empty()) unified = path;
+  }
+  return read_line("/sys/fs/cgroup" + unified + '/' + v2);
 }
 
 world::StartTask shell_task(const std::string& script, const std::string& name) {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,7 +43,11 @@ class Sandbox {
   Sandbox(const Sandbox&) = delete;
   Sandbox& operator=(const Sandbox&) = delete;
 
+  /// With its folders created.
   Host::Config config() const;
+  Host::Config unprepared_config() const;
+  /// The control groups of tasks that exist now, in all hierarchies.
+  std::vector<std::string> cgroups() const;
   std::filesystem::path root;
 
  private:
@@ -72,6 +77,8 @@ class Agent {
     EXPECT_TRUE(came) << "the event did not come; what came: " << told();
     return found;
   }
+  /// The next event of any kind; nothing when none comes in time.
+  std::optional<core::world::Event> next_event();
 
  private:
   bool run_until(const std::function<bool(const core::world::Event&)>& wanted);
@@ -93,6 +100,10 @@ class DescriptorsLeft {
   rlimit before_{};
   std::vector<Fd> fillers_;
 };
+
+/// What the kernel applies to a process: the file `v1` or `v2` of its group, in the hierarchy that has the controller.
+std::string cgroup_setting(std::int64_t pid, const std::string& controller, const std::string& v1,
+                           const std::string& v2);
 
 inline const std::string alloc_id = "8a7f1c2e-0000-4000-8000-000000000001";
 
