@@ -17,7 +17,7 @@ target_sources(io_real_supervisor
                supervisor/supervise_task.hpp supervisor/supervisor_spec.hpp supervisor/task_process.hpp
                supervisor/task_root.hpp
                system/fd.hpp system/files.hpp system/folder.hpp system/mounting.hpp system/mounts.hpp system/packed.hpp
-               system/privileges.hpp system/process.hpp
+               system/privileges.hpp system/process.hpp system/retry.hpp
                tasks/supervisors.hpp tasks/task_record.hpp)
 target_compile_options(io_real_supervisor PRIVATE -ffunction-sections -fdata-sections)
 

@@ -368,10 +368,15 @@ std::string Host::prepare(const Config& config) {
     std::error_code error;
     const bool made = std::filesystem::create_directories(path, error);
     if (error) return "mkdir " + path.string() + ": " + error.message();
-    if (made && ::chmod(path.c_str(), mode) != 0) return errno_text("chmod " + path.string(), errno);
+    if (made && ::chmod(path.c_str(), mode) != 0) {
+      std::string failed = errno_text("chmod " + path.string(), errno);
+      ::rmdir(path.c_str());  // or the next start would take its mode for the operator's choice
+      return failed;
+    }
     if (::access(path.c_str(), W_OK | X_OK) != 0) return errno_text("access " + path.string(), errno);
   }
-  return "";
+  // Without it, each task that runs would seem to be of an earlier boot.
+  return boot_id().empty() ? errno_text(std::string("read ") + boot_id_file, errno) : "";
 }
 
 Host::Host(asio::io_context& loop, Config config, Deliver deliver)

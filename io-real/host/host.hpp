@@ -56,7 +56,8 @@ class Host {
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;
 
-  /// Makes the two folders where they are not there yet (modes 0711 and 0700). "" or the error, which names the folder.
+  /// Makes the two folders where they are not there yet (modes 0711 and 0700), and reads the boot ID. "" or the
+  /// error, which names the folder or file.
   static std::string prepare(const Config& config);
 
   /// `loop` must outlive the host; all calls are made on its thread.

@@ -13,6 +13,7 @@
 
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/mounts.hpp"
+#include "io-real/host/system/retry.hpp"
 
 namespace io_real::host {
 namespace {
@@ -85,7 +86,9 @@ CgroupMounts parse_cgroup_mounts(std::string_view mountinfo) {
   return mounts;
 }
 
-CgroupMounts find_cgroup_mounts() { return parse_cgroup_mounts(read_small_file("/proc/self/mountinfo").value_or("")); }
+CgroupMounts find_cgroup_mounts() {
+  return parse_cgroup_mounts(with_retries([] { return read_small_file("/proc/self/mountinfo"); }).value_or(""));
+}
 
 std::string cgroup_name(const core::world::TaskKey& key) { return key.alloc_id + '.' + key.task + ".scope"; }
 
@@ -139,7 +142,7 @@ void kill_cgroup(const std::string& folder) {
 bool cgroup_was_oom_killed(const std::string& folder) {
   if (folder.empty()) return false;
   for (const char* file : {"/memory.events", "/memory.oom_control"}) {
-    const auto events = read_small_file(folder + file).value_or("");
+    const auto events = with_retries([&] { return read_small_file(folder + file); }).value_or("");
     const auto at = events.find("oom_kill ");
     if (at != std::string::npos && events.compare(at, 10, "oom_kill 0") != 0) return true;
   }

@@ -156,7 +156,9 @@ std::optional<StartFailure> Supervisor::start() {
   if (!open_pipe(pipes.gate) || !open_pipe(pipes.words)) return StartFailure{"pipe"};
   if (auto failed = open_outputs(pipes)) return failed;
   record_.boot_id = spec_.boot_id;
-  record_.supervisor = {::getpid(), start_ticks(::getpid()).value_or(0)};
+  const auto own_start = start_ticks(::getpid());
+  if (!own_start) return StartFailure{"read the supervisor's start time"};
+  record_.supervisor = {::getpid(), *own_start};
   record_.cgroup = make_cgroup(spec_.cgroups);
   record_.directory = spec_.directory;
   record_.user = spec_.user;
@@ -182,7 +184,9 @@ std::optional<StartFailure> Supervisor::start() {
 // The record before the task: were it the other way round, an agent killed in between would leave a task behind that
 // nobody knows of.
 std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
-  record_.task = {task_, start_ticks(task_).value_or(0)};
+  const auto started = start_ticks(task_);
+  if (!started && may_pass(errno)) return StartFailure{"read the task's start time"};
+  record_.task = {task_, started.value_or(0)};  // a child that was killed at once has none, and its end is recorded
   if (!replace_file(spec_.record_path, format_record(record_), false)) return StartFailure{"record"};
   if (!agent_listens()) return StartFailure{"the agent has gone", 0};
   write_all(gate.get(), "go");

@@ -95,7 +95,10 @@ bool is_plain_name(std::string_view name) {
          name.find('/') == std::string_view::npos && name.find('\0') == std::string_view::npos;
 }
 
-bool is_shortage(int error) { return error == EMFILE || error == ENFILE || error == ENOMEM; }
+bool may_pass(int error) {
+  return error == EMFILE || error == ENFILE || error == ENOMEM || error == EAGAIN || error == ENOSPC ||
+         error == EDQUOT || error == EINTR || error == EIO || error == ETXTBSY;
+}
 
 std::string errno_text(std::string_view prefix, int error) {
   // Go's wording, which operators know from Nomad: no capital at the start.

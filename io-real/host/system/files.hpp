@@ -48,8 +48,10 @@ std::vector<std::filesystem::path> paths_in(const std::filesystem::path& folder)
 /// Whether `name` can be one component of a path: not empty, "." or "..", no '/' or NUL, at most 200 bytes.
 bool is_plain_name(std::string_view name);
 
-/// Whether an errno tells of too little memory or too few descriptors, not of what was asked for.
-bool is_shortage(int error);
+/// Whether an errno may be gone at the next attempt: a shortage, a full disk, an I/O error. Such an error says nothing
+/// about the file or process that was asked for, so it must never be taken for "it is not there" or "it is not
+/// allowed".
+bool may_pass(int error);
 
 /// `prefix: what errno says`.
 std::string errno_text(std::string_view prefix, int error);

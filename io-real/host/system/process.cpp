@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <mutex>
 #include <string_view>
 
 #include "io-real/host/system/files.hpp"
@@ -28,14 +29,14 @@ std::optional<Stat> read_stat(pid_t pid) {
   const auto text = read_small_file("/proc/" + std::to_string(pid) + "/stat", 4096);
   if (!text) return std::nullopt;
   const auto name_end = text->rfind(')');
-  if (name_end == std::string::npos) return std::nullopt;
+  if (name_end == std::string::npos) return errno = ESRCH, std::nullopt;
   constexpr int parent_field = 4;
   constexpr int start_field = 22;
   Stat stat;
   const char* at = text->c_str() + name_end + 1;
   for (int field = 3; field <= start_field; ++field) {
     while (*at == ' ') ++at;
-    if (*at == '\0') return std::nullopt;
+    if (*at == '\0') return errno = ESRCH, std::nullopt;
     if (field == 3) stat.state = *at;
     if (field == parent_field) stat.parent = static_cast<pid_t>(std::strtol(at, nullptr, 10));
     if (field == start_field) stat.start_ticks = std::strtoull(at, nullptr, 10);
@@ -46,11 +47,18 @@ std::optional<Stat> read_stat(pid_t pid) {
 
 }  // namespace
 
-std::string boot_id() { return read_line("/proc/sys/kernel/random/boot_id"); }
+std::string boot_id() {
+  static std::mutex mutex;
+  static std::string known;
+  const std::lock_guard lock(mutex);
+  if (known.empty()) known = read_line(boot_id_file);
+  return known;
+}
 
 std::optional<std::uint64_t> start_ticks(pid_t pid) {
   const auto stat = read_stat(pid);
-  if (!stat || stat->state == 'Z' || stat->state == 'X') return std::nullopt;
+  if (!stat) return std::nullopt;
+  if (stat->state == 'Z' || stat->state == 'X') return errno = ESRCH, std::nullopt;
   return stat->start_ticks;
 }
 
@@ -71,10 +79,12 @@ std::vector<pid_t> children_of(pid_t parent) {
 Fd open_child(pid_t pid) { return Fd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))); }
 
 Fd open_process(pid_t pid, std::uint64_t ticks) {
-  if (pid <= 0) return {};
+  if (pid <= 0) return errno = ESRCH, Fd();
   Fd process = open_child(pid);
   // The descriptor first: what holds for the number now holds for the descriptor from here on.
-  if (!process || start_ticks(pid) != ticks) return {};
+  const auto started = process ? start_ticks(pid) : std::nullopt;
+  if (!started) return {};
+  if (*started != ticks) return errno = ESRCH, Fd();
   return process;
 }
 

@@ -12,17 +12,21 @@
 
 namespace io_real::host {
 
-/// The id the kernel drew for this boot.
+inline constexpr const char* boot_id_file = "/proc/sys/kernel/random/boot_id";
+/// The id the kernel drew for this boot. It is kept once it has been read, which Host::prepare makes sure of. Before
+/// that it may be empty, with errno set.
 std::string boot_id();
 
-/// When the process started, in clock ticks since boot; nothing when there is none, or only its zombie.
+/// When the process started, in clock ticks since boot; nothing when there is none, or only its zombie, or when
+/// that is not known. In the last case errno is one that may pass (files.hpp).
 std::optional<std::uint64_t> start_ticks(pid_t pid);
 
 /// The processes whose parent is `parent`, zombies included.
 std::vector<pid_t> children_of(pid_t parent);
 
 /// A descriptor that means this very process for ever, and is readable once it has ended. Empty when there is no
-/// such process, or when it did not start at `ticks` and so is another one that was given its number.
+/// such process, or when it did not start at `ticks` and so is another one that was given its number. Also empty, with
+/// an errno that may pass, when that is not known.
 Fd open_process(pid_t pid, std::uint64_t ticks);
 
 /// The same for a child not waited for yet, whose number therefore cannot have been given away.

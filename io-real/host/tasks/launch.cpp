@@ -42,11 +42,6 @@ std::unexpected<LaunchError> refuse(std::string text, bool recoverable = false) 
   return std::unexpected(LaunchError{std::string(failed_to_launch) + std::move(text), recoverable});
 }
 
-// Shortages pass; a missing file or right does not come by itself.
-bool may_pass(int error) {
-  return is_shortage(error) || error == EAGAIN || error == ENOSPC || error == EINTR || error == EIO || error == ETXTBSY;
-}
-
 bool is_file(const fs::path& path) {
   struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && !S_ISDIR(status.st_mode);
@@ -238,7 +233,7 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec->command, E2BIG));
 
   if (!end_leftover(spec->record_path))
-    return refuse("the task's processes from before the agent restarted could not be ended", true);
+    return refuse(errno_text("the task's processes from before the agent restarted could not be ended", errno), true);
   if (!make_own_folders(fs::path(spec->record_path).parent_path())) return refuse(errno_text("record", errno), true);
 
   const auto refuse_for_now = [] { return refuse(errno_text("supervisor", errno), true); };

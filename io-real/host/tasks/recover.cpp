@@ -1,16 +1,17 @@
 #include "io-real/host/tasks/recover.hpp"
 
+#include <unistd.h>
+
 #include <cerrno>
-#include <chrono>
 #include <csignal>
 #include <expected>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
+#include "io-real/host/system/retry.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 
 namespace io_real::host {
@@ -22,32 +23,30 @@ using core::world::TaskLost;
 
 constexpr int end_patience_ms = 10'000;  // twice what a supervisor takes at most to end its task's processes
 
+Fd open_named(const ProcessName& name) { return open_process(static_cast<pid_t>(name.pid), name.start_ticks); }
+
+bool await_end(const Fd& process) { return wait_for_end(process, end_patience_ms) || (errno = ETIMEDOUT, false); }
+
 // For when the supervisor is gone. Groups are named for their allocation, so they are killed in any boot; processes
-// only by name, number and start. False when the task's process does not end.
+// only by name, number and start. False with errno set when the task's process may still be there.
 bool kill_orphans(const TaskRecord& record) {
-  bool ended = true;
+  int error = 0;
   kill_cgroup(record.cgroup);
-  if (record.boot_id == boot_id())
-    if (const Fd task = open_process(static_cast<pid_t>(record.task.pid), record.task.start_ticks)) {
-      ::kill(-static_cast<pid_t>(record.task.pid), SIGKILL);
-      ended = wait_for_end(task, end_patience_ms);
-    }
+  if (record.boot_id == boot_id()) {
+    const Fd task = open_named(record.task);
+    if (task) ::kill(-static_cast<pid_t>(record.task.pid), SIGKILL);
+    if (task ? !await_end(task) : may_pass(errno)) error = errno;
+  }
   remove_cgroups(record.groups());
-  return ended;
+  errno = error;
+  return error == 0;
 }
 
 using RecordRead = std::expected<std::optional<TaskRecord>, int>;
 
-// An ending that nobody reads is a task that runs twice: a shortage is given some seconds to pass.
+// An end that nobody reads makes the task run twice.
 RecordRead read_patiently(const std::filesystem::path& path) {
-  constexpr int max_tries = 50;
-  constexpr std::chrono::milliseconds between_tries{100};
-  RecordRead read = read_record(path);
-  for (int tries = 1; !read && is_shortage(read.error()) && tries < max_tries; ++tries) {
-    std::this_thread::sleep_for(between_tries);
-    read = read_record(path);
-  }
-  return read;
+  return with_retries([&] { return read_record(path); });
 }
 
 // What runs is left alone: the task's next start ends it first, or fails as long as the record cannot be read.
@@ -81,7 +80,9 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   if (task.handle.pid != 0 && task.handle != handle)
     return TaskLost{task.key, "the task's record tells of another process"};
   if (record->end || record->boot_id != boot_id()) return ending_of(task.key, read);
-  Fd supervisor = open_process(static_cast<pid_t>(record->supervisor.pid), record->supervisor.start_ticks);
+  Fd supervisor = with_retries([&] { return open_named(record->supervisor); });
+  if (!supervisor && may_pass(errno))
+    return TaskLost{task.key, errno_text("the task's supervisor cannot be found", errno)};
   // It may have ended, and recorded the end, just after we read the record.
   if (!supervisor) return ending_of(task.key, read_patiently(path));
   return StillRuns{std::move(handle), std::move(supervisor)};
@@ -94,23 +95,19 @@ Recovered ending(const std::filesystem::path& state_dir, const TaskKey& key) {
 bool end_leftover(const std::filesystem::path& path) {
   // Who cannot look must not take the task for gone: it would be started a second time beside the first.
   const RecordRead read = read_record(path);
-  if (!read) return false;
+  if (!read) return errno = read.error(), false;
   const std::optional<TaskRecord>& record = *read;
-  std::error_code ignored;
   if (record && !record->end && record->boot_id == boot_id()) {
-    errno = 0;
-    const Fd supervisor = open_process(static_cast<pid_t>(record->supervisor.pid), record->supervisor.start_ticks);
-    if (!supervisor && is_shortage(errno)) return false;
+    const Fd supervisor = open_named(record->supervisor);
     if (!supervisor) {
-      if (!kill_orphans(*record)) return false;
+      if (may_pass(errno) || !kill_orphans(*record)) return false;
     } else {
       queue_order(supervisor.get(), SIGKILL);
-      if (!wait_for_end(supervisor, end_patience_ms)) return false;
+      if (!await_end(supervisor)) return false;
       reap(supervisor);
     }
   }
-  std::filesystem::remove(path, ignored);
-  return true;
+  return ::unlink(path.c_str()) == 0 || errno == ENOENT || errno == ENOTDIR;
 }
 
 }  // namespace io_real::host

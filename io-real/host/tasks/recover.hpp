@@ -25,7 +25,8 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
 /// is left of the task has been killed.
 Recovered ending(const std::filesystem::path& state_dir, const core::world::TaskKey& key);
 
-/// Ends the processes of a record, if there are any. False when they do not go, or the record cannot be read.
+/// Ends the processes of a record, if there are any, and removes the record. False with errno set when that failed;
+/// ETIMEDOUT: they do not go.
 bool end_leftover(const std::filesystem::path& record);
 
 }  // namespace io_real::host
