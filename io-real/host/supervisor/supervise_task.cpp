@@ -28,6 +28,7 @@
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
+#include "io-real/host/system/retry.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 
 namespace io_real::host {
@@ -69,7 +70,6 @@ class Supervisor {
   std::optional<StartFailure> let_go(Fd gate, const Fd& words);
   bool agent_listens() const;
   void report(const std::optional<StartFailure>& failure) const;
-  void record_end() const;
 
   void watch();
   bool pump(Output& output);
@@ -127,7 +127,9 @@ int Supervisor::run() {
   watch();
   // Unless another run has taken its place, and has a record there of its own.
   const auto there = read_record(spec_.record_path);
-  if (!there || !*there || (*there)->supervisor == record_.supervisor) record_end();
+  // An end that is not recorded makes the task run again. The agent hears of the end only after these attempts.
+  if (!there || !*there || (*there)->supervisor == record_.supervisor)
+    with_retries([this] { return store_end(spec_.record_path, record_); });
   remove_cgroups(record_.groups());
   return 0;
 }
@@ -209,20 +211,6 @@ void Supervisor::report(const std::optional<StartFailure>& failure) const {
   if (failure) report.failed = failure->what;
   if (failure) report.error = failure->error;
   write_all(report_fd, format_report(report));  // the record stands, so it does not matter if nobody hears
-}
-
-// An end that is not recorded makes the task run again. A full disk has no room for a new file, but the old record's
-// block has room for the longer text. The wait is short, because the agent hears of the end only after it.
-void Supervisor::record_end() const {
-  constexpr int max_tries = 8;
-  constexpr int pause_ms = 500;
-  const std::string text = format_record(record_);
-  for (int tries = 0; tries < max_tries; ++tries) {
-    if (replace_file(spec_.record_path, text, true) || errno == ENOENT) return;
-    const Fd old(::open(spec_.record_path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
-    if (old && write_all(old.get(), text) && ::fsync(old.get()) == 0) return;
-    ::poll(nullptr, 0, pause_ms);
-  }
 }
 
 void Supervisor::watch() {

@@ -56,10 +56,12 @@ bool replace_file(const std::string& path, std::string_view bytes, bool durable)
     if (durable && ::fsync(file.get()) != 0) return false;
   }
   if (::rename(fresh.c_str(), path.c_str()) != 0) return false;
-  if (!durable) return true;
-  const auto folder = std::filesystem::path(path).parent_path();
-  const Fd directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  return directory && (::fsync(directory.get()) == 0 || disk::cannot_sync_folders(errno));
+  return !durable || sync_folder(std::filesystem::path(path).parent_path());
+}
+
+bool sync_folder(const std::filesystem::path& path) {
+  const Fd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return folder && (::fsync(folder.get()) == 0 || disk::cannot_sync_folders(errno));
 }
 
 Fd open_within(int root, const std::string& path, int flags, mode_t mode, std::uint64_t resolve) {

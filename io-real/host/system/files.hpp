@@ -34,6 +34,9 @@ bool write_all(int fd, std::string_view bytes);
 /// ones. With `durable` the new ones are on the disk when it returns. False with errno set when it failed.
 bool replace_file(const std::string& path, std::string_view bytes, bool durable);
 
+/// Makes the entries of a folder survive a power loss. False with errno set when it failed.
+bool sync_folder(const std::filesystem::path& path);
+
 /// Opens `path`, which is relative, below the folder `root`. The kernel keeps the walk inside (RESOLVE_BENEATH, Linux
 /// 5.6), links and races included. Empty with errno set when refused; EXDEV: it leads out. `mode` is for a file that is
 /// made.

@@ -234,7 +234,10 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
 
   if (!end_leftover(spec->record_path))
     return refuse(errno_text("the task's processes from before the agent restarted could not be ended", errno), true);
-  if (!make_own_folders(fs::path(spec->record_path).parent_path())) return refuse(errno_text("record", errno), true);
+  // A power loss must not bring the record of the run before back: its end would be taken for the end of this run.
+  const fs::path records = fs::path(spec->record_path).parent_path();
+  if (!sync_folder(records) && (errno != ENOENT || !make_own_folders(records)))
+    return refuse(errno_text("record", errno), true);
 
   const auto refuse_for_now = [] { return refuse(errno_text("supervisor", errno), true); };
   const Fd memory = memory_file(bytes);

@@ -1,5 +1,8 @@
 #include "io-real/host/tasks/task_record.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <cerrno>
 #include <charconv>
 #include <system_error>
@@ -204,6 +207,21 @@ std::expected<std::optional<TaskRecord>, int> read_record(const std::filesystem:
   if (text) return parse_record(*text);
   if (says_nothing_is_there(errno)) return std::nullopt;
   return std::unexpected(errno);
+}
+
+bool store_end(const std::filesystem::path& path, const TaskRecord& record) {
+  const std::string text = format_record(record);
+  const std::filesystem::path task = path.parent_path();
+  if (!replace_file(path, text, true)) {
+    // A full disk has no room for a new file, but the old record's block has room for the longer text.
+    const int error = errno;
+    const Fd old(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+    if (!old) return errno = error, false;
+    if (!write_all(old.get(), text) || ::fsync(old.get()) != 0 || !sync_folder(task)) return false;
+  }
+  // A start does not wait for the disk, so the folders that lead to the record are not synced yet.
+  const std::filesystem::path alloc = task.parent_path();
+  return sync_folder(alloc) && sync_folder(alloc.parent_path()) && sync_folder(alloc.parent_path().parent_path());
 }
 
 std::string check_records(const std::filesystem::path& state_dir) {

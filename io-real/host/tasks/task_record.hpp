@@ -55,6 +55,9 @@ std::optional<TaskRecord> parse_record(std::string_view text);
 /// read, so that nobody knows whether the task runs.
 std::expected<std::optional<TaskRecord>, int> read_record(const std::filesystem::path& path);
 
+/// Replaces the record by one that has the task's end, such that it survives a power loss. False with errno set.
+bool store_end(const std::filesystem::path& path, const TaskRecord& record);
+
 /// Reads the records of all tasks, for an agent that is about to take them up. Empty, or why it must not: what cannot
 /// be read, or whose copy they are.
 std::string check_records(const std::filesystem::path& state_dir);
