@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 
 #include "io-real/host/programs/program.hpp"
 #include "io-real/host/supervisor/supervise.hpp"
@@ -28,13 +29,20 @@ std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, con
       .lexically_relative(is_unified ? mounts.unified : mounts.freezer);
 }
 
-// The kernel takes no empty list from a group that has processes. Empty: the task has never been limited.
-std::string cores_to_release_to(const CgroupMounts& mounts, const std::string& parent,
-                                const core::world::TaskKey& key) {
+// The kernel takes no empty list from a group that has processes. Empty: the task has never been limited. Nothing, with
+// errno set: it is not known.
+std::optional<std::string> cores_to_release_to(const CgroupMounts& mounts, const std::string& parent,
+                                               const core::world::TaskKey& key) {
+  const auto read_cores = [](const std::filesystem::path& file) -> std::optional<std::string> {
+    const auto text = read_small_file(file);
+    if (!text && may_pass(errno)) return std::nullopt;
+    return text ? text->substr(0, text->find('\n')) : "";
+  };
   const std::filesystem::path group = limit_groups(mounts, parent, key, {.cores = "0"}, false).back().folder;
-  if (group.empty() || read_line(group / "cpuset.cpus").empty()) return "";
-  return read_line(group.parent_path() /
-                   (mounts.controllers.contains("cpuset") ? "cpuset.cpus" : "cpuset.cpus.effective"));
+  auto own = group.empty() ? "" : read_cores(group / "cpuset.cpus");
+  if (!own || own->empty()) return own;
+  return read_cores(group.parent_path() /
+                    (mounts.controllers.contains("cpuset") ? "cpuset.cpus" : "cpuset.cpus.effective"));
 }
 
 // Returns 0 or an errno.
@@ -59,8 +67,11 @@ core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, co
 
   const std::string parent = parent_of(pad, wanted.key, record);
   core::world::TaskLimits limits = wanted.limits;
-  if (limits.cores.empty() && limits.shared_cores.empty())
-    limits.shared_cores = cores_to_release_to(pad.cgroup_mounts, parent, wanted.key);
+  if (limits.cores.empty() && limits.shared_cores.empty()) {
+    const auto all = cores_to_release_to(pad.cgroup_mounts, parent, wanted.key);
+    if (!all) return {wanted.key, {errno_text("The task's limits were not updated: read cpuset.cpus", errno)}};
+    limits.shared_cores = *all;
+  }
   const std::vector<std::string> own = record.groups();
   auto warnings = apply_limit_groups(
       limit_groups(pad.cgroup_mounts, parent, wanted.key, limits, false), [&](const std::string& folder) {

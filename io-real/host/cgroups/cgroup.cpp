@@ -9,6 +9,7 @@
 #include <charconv>
 #include <csignal>
 #include <filesystem>
+#include <optional>
 #include <utility>
 
 #include "io-real/host/system/files.hpp"
@@ -25,27 +26,22 @@ bool can_kill(const std::string& folder) {
   return exists(folder + "/cgroup.kill") || exists(folder + "/freezer.state");
 }
 
-bool make_folders(const std::string& folder) {
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  return !error;
-}
-
 // A group and those that its processes have made in it, the deepest first.
-std::vector<std::string> tree_of(const std::string& folder) {
+std::vector<std::string> tree_of(const std::string& folder, std::error_code& error) {
   std::vector<std::string> groups{folder};
-  std::error_code error;
   for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
     if (at->is_directory(error) && !at->is_symlink(error)) groups.push_back(at->path().string());
   std::ranges::reverse(groups);
   return groups;
 }
 
-std::vector<pid_t> members_of(const std::string& folder) {
+// A group that is gone has none. Nothing, with errno set: they are not known.
+std::optional<std::vector<pid_t>> members_of(const std::string& folder) {
   std::vector<pid_t> pids;
-  const auto members = read_small_file(folder + "/cgroup.procs").value_or("");
-  const char* at = members.data();
-  const char* const end = at + members.size();
+  const auto members = read_small_file(folder + "/cgroup.procs");
+  if (!members) return may_pass(errno) ? std::nullopt : std::optional(pids);
+  const char* at = members->data();
+  const char* const end = at + members->size();
   while (at < end) {
     pid_t pid = 0;
     const auto parsed = std::from_chars(at, end, pid);
@@ -56,8 +52,13 @@ std::vector<pid_t> members_of(const std::string& folder) {
   return pids;
 }
 
-void kill_members(const std::string& folder) {
-  for (const pid_t pid : members_of(folder)) ::kill(pid, SIGKILL);
+// Returns the groups of the tree, as far as they can be listed.
+std::vector<std::string> kill_members_of_tree(const std::string& folder) {
+  std::error_code ignored;
+  std::vector<std::string> groups = tree_of(folder, ignored);
+  for (const auto& group : groups)
+    for (const pid_t pid : members_of(group).value_or(std::vector<pid_t>{})) ::kill(pid, SIGKILL);
+  return groups;
 }
 
 void kill_frozen(const std::string& folder) {
@@ -66,8 +67,8 @@ void kill_frozen(const std::string& folder) {
   constexpr int pause_ms = 2;
   write_control(state, "FROZEN");
   for (int i = 0; i < tries && read_line(state) != "FROZEN"; ++i) ::poll(nullptr, 0, pause_ms);
-  for (const auto& group : tree_of(folder)) kill_members(group);
-  write_control(state, "THAWED");
+  kill_members_of_tree(folder);
+  with_retries([&] { return write_control(state, "THAWED"); });  // a frozen process does not even die
 }
 
 }  // namespace
@@ -103,11 +104,16 @@ std::vector<std::string> cgroup_candidates(const CgroupMounts& mounts, const std
 }
 
 std::string make_cgroup(const std::vector<std::string>& candidates) {
+  int passing = 0;
   for (const auto& folder : candidates) {
-    if (!make_folders(folder)) continue;
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (may_pass(error.value())) passing = error.value();
+    if (error) continue;
     if (can_kill(folder)) return folder;
     ::rmdir(folder.c_str());
   }
+  errno = passing;
   return "";
 }
 
@@ -120,13 +126,20 @@ bool join_cgroup_with_all(const std::string& folder, const std::string& others) 
   constexpr int max_rounds = 8;
   bool has_moved = true;
   for (int round = 0; round < max_rounds && std::exchange(has_moved, false); ++round) {
-    const std::vector<pid_t> there = members_of(folder);
-    for (const std::string& group : tree_of(others))
-      for (const pid_t pid : members_of(group)) {
-        if (std::ranges::count(there, pid) != 0) continue;
+    const auto there = members_of(folder);
+    if (!there) return false;
+    std::error_code error;
+    const auto groups = tree_of(others, error);
+    if (may_pass(error.value())) return errno = error.value(), false;
+    for (const std::string& group : groups) {
+      const auto members = members_of(group);
+      if (!members) return false;
+      for (const pid_t pid : *members) {
+        if (std::ranges::count(*there, pid) != 0) continue;
         if (!join_cgroup(folder, pid) && errno != ESRCH) return false;
         has_moved = true;
       }
+    }
   }
   return true;
 }
@@ -155,8 +168,7 @@ void remove_cgroups(const std::vector<std::string>& folders) {
   for (const auto& folder : folders) {
     for (int i = 0; i < tries && ::rmdir(folder.c_str()) != 0 && errno == EBUSY; ++i) {
       // One that has just been waited for can keep its group busy for a moment, and so do groups within it.
-      const auto groups = tree_of(folder);
-      for (const auto& group : groups) kill_members(group);
+      const auto groups = kill_members_of_tree(folder);
       for (const auto& group : groups)
         if (group != folder) ::rmdir(group.c_str());
       if (groups.size() == 1 || i > 0) ::poll(nullptr, 0, pause_ms);

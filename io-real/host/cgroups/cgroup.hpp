@@ -30,7 +30,8 @@ std::string cgroup_name(const core::world::TaskKey& key);
 std::vector<std::string> cgroup_candidates(const CgroupMounts& mounts, const std::string& parent,
                                            const core::world::TaskKey& key);
 
-/// Makes the first group that can be made and can kill; "" when none can.
+/// Makes the first group that can be made and can kill; "" when none can. Then errno is 0 if this host has no groups
+/// for the agent, or else an error that may pass.
 std::string make_cgroup(const std::vector<std::string>& candidates);
 
 /// Moves a process into the group; 0 is the calling one.

@@ -116,7 +116,11 @@ void limit_memory(Groups& groups, const TaskLimits& limits) {
 
 bool write_setting(const ControlGroup& group, const GroupSetting& setting) {
   std::string value = setting.value;
-  if (value.empty()) value = read_line(std::filesystem::path(group.folder).parent_path() / setting.file);
+  if (value.empty()) {
+    const auto above = read_small_file(std::filesystem::path(group.folder).parent_path() / setting.file);
+    if (!above) return false;
+    value = *above;
+  }
   return write_control(group.folder + '/' + setting.file, value);
 }
 
@@ -161,15 +165,23 @@ std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& gro
   const auto warn = [&](const GroupSetting& setting, const std::string& why) {
     if (!setting.enforces.empty()) warnings.push_back("The task's " + setting.enforces + " is not enforced: " + why);
   };
+  // A host may lack a setting that enforces nothing by itself. An error that may pass is not such a lack.
+  const auto warn_of_error = [&](const GroupSetting& setting, const std::string& what, int error) {
+    if (setting.enforces.empty() && may_pass(error))
+      warnings.push_back(errno_text("The task's control group is not fully set up: " + what, error));
+    warn(setting, errno_text(what, error));
+  };
   for (const ControlGroup& group : groups) {
-    std::error_code ignored;  // the settings tell
-    if (!group.folder.empty()) std::filesystem::create_directories(group.folder, ignored);
+    std::error_code error;
+    if (!group.folder.empty()) std::filesystem::create_directories(group.folder, error);
     for (const GroupSetting& setting : group.settings)
       if (group.folder.empty())
         warn(setting, "the host has no control groups for it");
+      else if (error)
+        warn_of_error(setting, "mkdir " + group.folder, error.value());
       else if (!write_setting(group, setting))
-        warn(setting, errno_text("write " + group.folder + '/' + setting.file, errno));
-    if (group.shared || group.folder.empty() || join(group.folder)) continue;
+        warn_of_error(setting, "write " + group.folder + '/' + setting.file, errno);
+    if (error || group.shared || group.folder.empty() || join(group.folder)) continue;
     const std::string why = errno_text("write " + group.folder + "/cgroup.procs", errno);
     for (const GroupSetting& setting : group.settings) warn(setting, why);
   }

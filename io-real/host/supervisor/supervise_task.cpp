@@ -162,6 +162,7 @@ std::optional<StartFailure> Supervisor::start() {
   if (!own_start) return StartFailure{"read the supervisor's start time"};
   record_.supervisor = {::getpid(), *own_start};
   record_.cgroup = make_cgroup(spec_.cgroups);
+  const int cgroup_error = record_.cgroup.empty() ? errno : 0;
   record_.directory = spec_.directory;
   record_.user = spec_.user;
   if (spec_.isolation) record_.capabilities = spec_.isolation->capabilities;
@@ -174,6 +175,7 @@ std::optional<StartFailure> Supervisor::start() {
   ::setpgid(task_, task_);  // also done by the child: whoever comes first
   warnings_ = enter_limit_groups(spec_.limits, task_);
   if (spec_.may_lack_limits && record_.cgroup.empty()) warnings_.clear();
+  if (cgroup_error != 0) warnings_.push_back(errno_text("The task has no control group: mkdir", cgroup_error));
   for (const ControlGroup& group : spec_.limits)
     if (!group.shared && !group.folder.empty() && group.folder != record_.cgroup)
       record_.limit_groups.push_back(group.folder);

@@ -38,6 +38,7 @@ class Child {
     say({.error = errno, .failed = true, .what = what});
     ::_exit(127);
   }
+  void warn(const std::string& what) const { say({.error = 0, .failed = false, .what = what}); }
   void take_output(const Fd& output, const Fd& errors) const;
   void take_network();
   void take_root();
@@ -85,7 +86,7 @@ void Child::take_root() {
   if (!spec_.isolation) return;
   std::vector<std::string> warnings;
   if (const auto failed = enter_task_root(*spec_.isolation, spec_.user, warnings); !failed.empty()) fail(failed);
-  for (const auto& warning : warnings) say({.error = 0, .failed = false, .what = warning});
+  for (const auto& warning : warnings) warn(warning);
   command_ = find_command_in_root(spec_.command);
   errno = 0;
   if (command_.empty()) fail("file " + spec_.command + " not found under path");
@@ -172,12 +173,15 @@ void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPip
   pipes.words.read.reset();
   Child child(spec, std::move(pipes.words.write));
   ::setpgid(0, 0);
-  if (!cgroup.empty()) join_cgroup(cgroup);  // an empty group does no harm
+  if (!cgroup.empty() && !join_cgroup(cgroup))
+    child.warn(errno_text("The task is not in its control group: write " + cgroup + "/cgroup.procs", errno));
   char go[2];
   if (::read(pipes.gate.read.get(), go, sizeof go) <= 0) ::_exit(127);
   child.take_output(pipes.output, pipes.errors);
-  // Not the agent's, which may be spared at all costs.
-  write_control("/proc/self/oom_score_adj", std::to_string(spec.oom_score_adj));
+  // Not the agent's, which may be spared at all costs. An unprivileged agent cannot go below its own, even to 0.
+  if (!write_control("/proc/self/oom_score_adj", std::to_string(spec.oom_score_adj)) &&
+      (spec.oom_score_adj != 0 || may_pass(errno)))
+    child.warn(errno_text("The task's oom_score_adj is not set", errno));
   child.take_network();
   child.take_root();
   if (spec.open_files != 0) limit_open_files(spec.open_files);
