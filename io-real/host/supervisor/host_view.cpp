@@ -64,25 +64,29 @@ bool HostView::may_read(const struct stat& status) const {
   return ((status.st_mode >> shift) & needed) != 0;
 }
 
-std::vector<std::filesystem::path> HostView::closed_below(const Fd& source) const {
+std::optional<std::vector<std::filesystem::path>> HostView::closed_below(const Fd& source) const {
   std::vector<std::filesystem::path> out;
-  find_closed(source, "", out);
+  if (!find_closed(source, "", out)) return std::nullopt;
   return out;
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): as deep as the host's own system folders
-void HostView::find_closed(const Fd& folder, const std::filesystem::path& path,
+bool HostView::find_closed(const Fd& folder, const std::filesystem::path& path,
                            std::vector<std::filesystem::path>& out) const {
-  for (const std::string& name : names_in(folder.get())) {
+  const auto names = list_folder(folder.get());
+  if (!names) return !may_pass(errno);
+  for (const std::string& name : *names) {
     struct stat status{};
-    if (::fstatat(folder.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 || S_ISLNK(status.st_mode)) continue;
-    if (!may_read(status)) {
+    if (::fstatat(folder.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
+      if (may_pass(errno)) return false;
+    } else if (!S_ISLNK(status.st_mode) && !may_read(status)) {
       out.push_back(path / name);
     } else if (S_ISDIR(status.st_mode)) {
       const Fd inner = open_within(folder.get(), name, O_PATH | O_DIRECTORY, 0, RESOLVE_NO_XDEV | RESOLVE_NO_SYMLINKS);
-      if (inner) find_closed(inner, path / name, out);
+      if (inner ? !find_closed(inner, path / name, out) : may_pass(errno)) return false;
     }
   }
+  return true;
 }
 
 }  // namespace io_real::host

@@ -28,10 +28,11 @@ class HostView {
 
   bool may_read(const struct stat& status) const;
   /// What the user cannot read below `source`, as relative paths. For where mount_of() fails: it walks the whole tree.
-  std::vector<std::filesystem::path> closed_below(const Fd& source) const;
+  /// Nothing, with errno set, when an error has kept a part of it from view.
+  std::optional<std::vector<std::filesystem::path>> closed_below(const Fd& source) const;
 
  private:
-  void find_closed(const Fd& folder, const std::filesystem::path& path, std::vector<std::filesystem::path>& out) const;
+  bool find_closed(const Fd& folder, const std::filesystem::path& path, std::vector<std::filesystem::path>& out) const;
 
   TaskUser reader_;
 };

@@ -88,7 +88,7 @@ void Child::take_root() {
   if (const auto failed = enter_task_root(*spec_.isolation, spec_.user, warnings); !failed.empty()) fail(failed);
   for (const auto& warning : warnings) warn(warning);
   command_ = find_command_in_root(spec_.command);
-  errno = 0;
+  if (command_.empty() && errno != 0) fail("open " + spec_.command);
   if (command_.empty()) fail("file " + spec_.command + " not found under path");
 }
 

@@ -40,6 +40,13 @@ bool lies_in(const fs::path& path, const fs::path& folder) {
   return !way.empty() && *way.begin() != "..";
 }
 
+// The name is empty if a path ends with a slash.
+bool make_folder_at(int parent, const char* name, mode_t mode) {
+  return *name == '\0' || ::mkdirat(parent, name, mode) == 0 || errno == EEXIST;
+}
+
+// Several steps have a second way for hosts that lack something. An error that may pass is no such lack: it fails the
+// start, which core then tries again.
 class TaskRoot {
  public:
   TaskRoot(const IsolationSpec& spec, const std::optional<TaskUser>& user, std::vector<std::string>& warnings)
@@ -66,6 +73,7 @@ class TaskRoot {
   std::optional<std::string> link_within(const HostPath& path) const;
   bool add_link(const std::string& target, const std::string& text);
   bool add_file(const std::string& target, const Fd& source);
+  Fd upper_folder(const fs::path& target, const struct stat& host) const;
   bool add_folder(const HostPath& path, const Fd& source, const struct stat& status);
   Folder make_work_folder();
   Fd make_view(const Fd& source);
@@ -74,6 +82,7 @@ class TaskRoot {
   bool cover_closed(const std::string& target, const Fd& source) const;
   Fd open_source(const std::string& source) const;
   bool add_submounts(const HostPath& path);
+  bool add_submount(const fs::path& point, const std::string& target);
   bool hide_allocations(const HostPath& path) const;
   bool add_own_folders();
   bool add_secrets();
@@ -104,10 +113,10 @@ Fd TaskRoot::point(const fs::path& target, bool folder) const {
   const Fd parent = point(target.parent_path(), true);
   if (!parent) return {};
   const std::string name = target.filename().string();
-  if (folder)
-    ::mkdirat(parent.get(), name.c_str(), 0755);
-  else
-    Fd(::openat(parent.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
+  constexpr int new_file = O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
+  const bool is_made = folder ? make_folder_at(parent.get(), name.c_str(), 0755)
+                              : Fd(::openat(parent.get(), name.c_str(), new_file, 0644)) || errno == EEXIST;
+  if (!is_made) return {};
   return root_.open_as_root(target.string(), O_PATH);
 }
 
@@ -156,11 +165,9 @@ bool TaskRoot::make_root() {
   begin("mount " + spec_.task_dir);
   task_ = Folder(open_path(spec_.task_dir, O_DIRECTORY | O_NOFOLLOW));
   if (!task_) return false;
-  ::mkdirat(task_.get(), private_folder, 0700);
-  if (const Folder own = task_.exact_folder(private_folder)) {
-    own.remove(work_name);
-    ::mkdirat(own.get(), work_name, 0700);
-  }
+  const Folder own = make_folder_at(task_.get(), private_folder, 0700) ? task_.exact_folder(private_folder) : Folder();
+  const bool has_work_folder = own && own.remove(work_name) && make_folder_at(own.get(), work_name, 0700);
+  if (!has_work_folder && may_pass(errno)) return false;
   root_ = Folder(clone_mount(task_.fd(), false));
   return root_ && change_mount(root_.fd(), plain, MS_PRIVATE, false) && put_mount(root_.fd(), task_.fd());
 }
@@ -175,8 +182,10 @@ bool TaskRoot::add_host_paths() {
 bool TaskRoot::add_host_path(const HostPath& path) {
   struct stat status{};
   if (::lstat(path.source.c_str(), &status) != 0) return errno == ENOENT;  // what the host lacks, the task lacks
-  if (S_ISLNK(status.st_mode))
+  if (S_ISLNK(status.st_mode)) {
     if (const auto text = link_within(path); text && add_link(within_root(path.target), *text)) return true;
+    if (may_pass(errno)) return false;
+  }
   const Fd source = open_path(path.source);
   if (!source) return errno == ENOENT;
   if (::fstat(source.get(), &status) != 0) return false;
@@ -184,17 +193,19 @@ bool TaskRoot::add_host_path(const HostPath& path) {
   return S_ISDIR(status.st_mode) ? add_folder(path, source, status) : add_file(within_root(path.target), source);
 }
 
-// A link of the host's to something that the task has, too: /bin is usr/bin on most systems.
+// A link of the host's to something that the task has, too: /bin is usr/bin on most systems. Nothing, with errno set,
+// for other links.
 std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   std::error_code error;
   const auto real = fs::canonical(path.source, error);
-  if (error) return std::nullopt;
+  if (error) return errno = error.value(), std::nullopt;
   for (const HostPath& other : spec_.host_paths) {
     if (other.source == path.source || !lies_in(real, other.source) || fs::is_symlink(other.source, error)) continue;
+    if (error) return errno = error.value(), std::nullopt;
     const auto there = (fs::path(other.target) / real.lexically_relative(other.source)).lexically_normal();
     return there.lexically_relative(fs::path(path.target).parent_path()).string();
   }
-  return std::nullopt;
+  return errno = ENOENT, std::nullopt;
 }
 
 // False when the task has a folder of that name already: then the host's is mounted over it.
@@ -204,7 +215,8 @@ bool TaskRoot::add_link(const std::string& target, const std::string& text) {
   if (!parent) return false;
   if (::symlinkat(text.c_str(), parent.get(), name.c_str()) == 0) return true;
   struct stat status{};
-  return ::fstatat(parent.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISDIR(status.st_mode);
+  return errno == EEXIST && ::fstatat(parent.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 &&
+         !S_ISDIR(status.st_mode);
 }
 
 // Overlayfs has folders only, so a single file cannot be written to.
@@ -213,20 +225,33 @@ bool TaskRoot::add_file(const std::string& target, const Fd& source) {
   return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target, false);
 }
 
+// The upper folder's owner and rights are what the task sees, so a new one gets the host's. Until then it has no rights
+// at all, by which the next start knows that this one did not finish it.
+Fd TaskRoot::upper_folder(const fs::path& target, const struct stat& host) const {
+  if (!target.has_filename() && !target.empty()) return upper_folder(target.parent_path(), host);  // "etc/"
+  Fd at = root_.open_as_root(target, O_PATH);
+  if (!at && errno == ENOENT) {
+    const Fd parent = point(target.parent_path(), true);
+    if (parent && make_folder_at(parent.get(), target.filename().c_str(), 0)) at = root_.open_as_root(target, O_PATH);
+  }
+  struct stat status{};
+  if (!at || ::fstat(at.get(), &status) != 0) return {};
+  if (!S_ISDIR(status.st_mode) || (status.st_mode & 0777) != 0) return at;
+  const bool is_finished = ::fchownat(at.get(), "", host.st_uid, host.st_gid, AT_EMPTY_PATH) == 0 &&
+                           ::chmod(link_to(at).c_str(), host.st_mode & 07777) == 0;
+  return is_finished ? std::move(at) : Fd();
+}
+
 bool TaskRoot::add_folder(const HostPath& path, const Fd& source, const struct stat& status) {
   const std::string target = within_root(path.target);
-  const bool is_new = !root_.open_as_root(target, O_PATH);
-  const Fd at = point(target, true);
+  const Fd at = upper_folder(target, status);
   if (!at) return false;
-  // The upper folder's owner and rights are what the task sees.
-  if (is_new && (::fchownat(at.get(), "", status.st_uid, status.st_gid, AT_EMPTY_PATH) != 0 ||
-                 ::chmod(link_to(at).c_str(), status.st_mode & 07777) != 0))
-    return false;
   const Fd view = make_view(source);
   Fd overlay = view ? make_overlay(target, view) : Fd();
   const bool is_over_view = static_cast<bool>(overlay);
   // The kernel stacks two overlays at the most, and the host's own files may lie on one.
-  if (!overlay) overlay = make_overlay(target, source);
+  if (!overlay && !may_pass(errno)) overlay = make_overlay(target, source);
+  if (!overlay && may_pass(errno)) return false;
   if (!overlay) warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));
   const bool added = overlay ? put_mount(overlay, at) && (is_over_view || cover_closed(target, source))
                              : add_read_only(target, source, view);
@@ -240,21 +265,21 @@ bool TaskRoot::add_read_only(const std::string& target, const Fd& source, const 
 }
 
 bool TaskRoot::cover_closed(const std::string& target, const Fd& source) const {
-  return std::ranges::all_of(view_.closed_below(source), [&](const fs::path& path) { return cover(target / path); });
+  const auto closed = view_.closed_below(source);
+  return closed && std::ranges::all_of(*closed, [&](const fs::path& path) { return cover(target / path); });
 }
 
 Folder TaskRoot::make_work_folder() {
   const Folder all = task_.exact_folder(fs::path(private_folder) / work_name);
   const std::string name = std::to_string(++work_folders_);
-  if (all) ::mkdirat(all.get(), name.c_str(), 0755);
-  return all.exact_folder(name);
+  return all && make_folder_at(all.get(), name.c_str(), 0755) ? all.exact_folder(name) : Folder();
 }
 
 // It is attached in the task's private folder: older kernels take no detached mount as a layer.
 Fd TaskRoot::make_view(const Fd& source) {
   const Folder empty = make_work_folder();
-  const Folder place = make_work_folder();
-  Fd view = empty && place ? view_.mount_of(source, empty.fd()) : Fd();
+  const Folder place = empty ? make_work_folder() : Folder();
+  Fd view = place ? view_.mount_of(source, empty.fd()) : Fd();
   return view && put_mount(view, place.fd()) ? std::move(view) : Fd();
 }
 
@@ -272,8 +297,8 @@ Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
   // An upper folder within another one's would be written to by both.
   if (above != spec_.host_paths.end()) return errno = ENOTSUP, Fd();
   const Folder work = make_work_folder();
-  const Folder upper = task_.exact_folder(target);
-  if (!work || !upper) return {};
+  const Folder upper = work ? task_.exact_folder(target) : Folder();
+  if (!upper) return {};
   // Volatile: the end of a task would otherwise wait until all that anybody wrote to the disk is synced.
   return make_mount("overlay",
                     {{"lowerdir", link_to(source).c_str()},
@@ -286,22 +311,28 @@ Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
 // Overlayfs shows what lies beneath the host's mounts, not what is mounted: an agent in a container has files of its
 // engine's mounted in /etc.
 bool TaskRoot::add_submounts(const HostPath& path) {
-  const auto text = read_small_file("/proc/self/mountinfo").value_or("");
+  const auto text = read_small_file("/proc/self/mountinfo");
+  if (!text) return !may_pass(errno);
   std::error_code error;
   const auto real = fs::canonical(path.source, error);
-  for (const Mount& mount : parse_mountinfo(text)) {
+  if (error) return errno = error.value(), !may_pass(errno);
+  return std::ranges::all_of(parse_mountinfo(*text), [&](const Mount& mount) {
     const fs::path point = unescape_mount_path(mount.point);
-    if (error || point == real || !lies_in(point, real) || lies_in(point, spec_.task_dir)) continue;
-    const Fd source = open_path(point);
-    struct stat status{};
-    if (!source || ::fstat(source.get(), &status) != 0) continue;
-    const auto target = within_root(fs::path(path.target) / point.lexically_relative(real));
-    // Nothing is mounted on or below what the task cannot read.
-    if (!view_.may_read(status) || !root_.open_as_root(target, O_PATH)) continue;
-    if (!(S_ISDIR(status.st_mode) ? add_read_only(target, source, make_view(source)) : add_file(target, source)))
-      return false;
-  }
-  return true;
+    return point == real || !lies_in(point, real) || lies_in(point, spec_.task_dir) ||
+           add_submount(point, within_root(fs::path(path.target) / point.lexically_relative(real)));
+  });
+}
+
+bool TaskRoot::add_submount(const fs::path& point, const std::string& target) {
+  const Fd source = open_path(point);
+  struct stat status{};
+  if (!source || ::fstat(source.get(), &status) != 0) return !may_pass(errno);
+  // Nothing is mounted on or below what the task cannot read.
+  if (!view_.may_read(status)) return true;
+  if (!root_.open_as_root(target, O_PATH)) return !may_pass(errno);
+  if (!S_ISDIR(status.st_mode)) return add_file(target, source);
+  const Fd view = make_view(source);
+  return (view || !may_pass(errno)) && add_read_only(target, source, view);
 }
 
 bool TaskRoot::add_own_folders() {
@@ -316,7 +347,7 @@ bool TaskRoot::add_own_folders() {
 // They lie in memory, which is mounted in the host's folder and not in its clone.
 bool TaskRoot::add_secrets() {
   const Folder secrets = task_.exact_folder("secrets");
-  if (!secrets) return true;  // the task has put something else there
+  if (!secrets) return !may_pass(errno);  // the task has put something else there
   const Fd bound = clone_mount(secrets.fd(), false);
   return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "secrets");
 }
@@ -332,6 +363,7 @@ bool TaskRoot::add_devices() {
     if (!put(clone_mount(device, false), "dev/" + name, false)) return false;
   }
   const Fd folder = point("dev", true);
+  if (!folder) return false;
   for (const auto& [name, text] :
        {std::pair{"fd", "/proc/self/fd"}, std::pair{"stdin", "/proc/self/fd/0"}, std::pair{"stdout", "/proc/self/fd/1"},
         std::pair{"stderr", "/proc/self/fd/2"}, std::pair{"ptmx", "pts/ptmx"}})
@@ -432,13 +464,19 @@ std::string find_command_in_root(const std::string& command) {
   for (const std::string& place : places) {
     const auto path = fs::path(place).lexically_normal().string();
     const Fd file = open_in_own_root(path, O_RDONLY | O_NONBLOCK);
-    struct stat status{};
-    if (!file || ::fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
-    // Artifacts often lose their x bit on the way.
-    if ((status.st_mode & 0111) != 0111) ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
-    return path;
+    if (file && make_executable(file)) return path;
+    if (may_pass(errno)) return "";
   }
-  return "";
+  return errno = 0, "";
+}
+
+bool make_executable(const Fd& file) {
+  struct stat status{};
+  if (::fstat(file.get(), &status) != 0) return false;
+  if (!S_ISREG(status.st_mode)) return errno = EACCES, false;
+  // A file of the host may be read-only here, and its own rights may be enough.
+  return (status.st_mode & 0111) == 0111 || ::fchmod(file.get(), (status.st_mode & 0777) | 0111) == 0 ||
+         !may_pass(errno);
 }
 
 }  // namespace io_real::host

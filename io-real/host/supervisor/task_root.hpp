@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/system/fd.hpp"
 
 namespace io_real::host {
 
@@ -30,7 +31,11 @@ bool enter_folder_in_root(const std::string& path);
 std::vector<std::string> places_of_command(const std::string& command);
 
 /// The file that a command means within the root: in /local, in /, or, if it is a bare name, in the usual folders.
-/// Gives it the right to be executed. "" when there is none.
+/// Gives it the right to be executed. "" when there is none (errno 0), or when an error may have hidden it.
 std::string find_command_in_root(const std::string& command);
+
+/// Artifacts often lose their x bit on the way, and Nomad gives it back. False with errno set if this is no regular
+/// file, or after an error that may pass.
+bool make_executable(const Fd& file);
 
 }  // namespace io_real::host

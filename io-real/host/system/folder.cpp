@@ -45,8 +45,10 @@ class Removal {
     // An agent that is not root cannot empty a read-only folder.
     if (::geteuid() != 0) ::chmod(link_to(place).c_str(), S_IRWXU);
     if (depth == 0) top_ = place.get();
+    auto names = list_folder(place.get());
+    if (!names) return false;
     int error = 0;
-    for (std::vector<std::string> left = names_in(place.get()); !left.empty();) {
+    for (std::vector<std::string> left = std::move(*names); !left.empty();) {
       for (const std::string& one : left)
         if (!remove(place.get(), one, depth + 1)) error = errno;
       left = depth == 0 ? std::exchange(moved_, {}) : std::vector<std::string>{};
@@ -80,21 +82,25 @@ class Removal {
 
 }  // namespace
 
-std::vector<std::string> names_in(int folder) {
-  std::vector<std::string> names;
+std::optional<std::vector<std::string>> list_folder(int folder) {
   // Opened again: a copied descriptor would share its position in the list.
   Fd fresh(::openat(folder, ".", folder_flags | O_CLOEXEC));
   DIR* const list = fresh ? ::fdopendir(fresh.get()) : nullptr;
-  if (list == nullptr) return names;
+  if (list == nullptr) return std::nullopt;
   fresh.release();
-  while (const dirent* const entry = ::readdir(list)) {
+  std::vector<std::string> names;
+  for (const dirent* entry = nullptr; errno = 0, (entry = ::readdir(list)) != nullptr;) {
     const std::string_view name = entry->d_name;
     if (name != "." && name != "..") names.emplace_back(name);
   }
+  const int error = errno;
   ::closedir(list);
+  if (error != 0) return errno = error, std::nullopt;
   std::ranges::sort(names);
   return names;
 }
+
+std::vector<std::string> names_in(int folder) { return list_folder(folder).value_or(std::vector<std::string>{}); }
 
 Folder Folder::at(const std::filesystem::path& trusted) {
   return Folder(Fd(::open(trusted.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)));

@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,7 +67,9 @@ class Folder {
   std::string task_;  // empty: all of the folder
 };
 
-/// The names in an open folder, sorted.
+/// The names in an open folder, sorted. Nothing, with errno set, when it cannot be listed.
+std::optional<std::vector<std::string>> list_folder(int folder);
+/// The same, but empty in that case.
 std::vector<std::string> names_in(int folder);
 
 }  // namespace io_real::host

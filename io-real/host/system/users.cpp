@@ -28,14 +28,17 @@ User describe(const passwd& entry) {
   return {entry.pw_name, entry.pw_dir, {entry.pw_uid, entry.pw_gid, {entry.pw_gid}}};
 }
 
-bool find_in_file(const std::string& name, const std::string& path, User& user) {
+// 0, or an errno: ENOENT when the file has no such name.
+int find_in_file(const std::string& name, const std::string& path, User& user) {
   const std::unique_ptr<std::FILE, CloseFile> file(std::fopen(path.c_str(), "re"));
+  if (!file) return errno;
   std::vector<char> buffer(entry_bytes);
   passwd entry{};
   passwd* found = nullptr;
-  while (file && ::fgetpwent_r(file.get(), &entry, buffer.data(), buffer.size(), &found) == 0)
-    if (entry.pw_name == name) return user = describe(entry), true;
-  return false;
+  int error = 0;
+  while ((error = ::fgetpwent_r(file.get(), &entry, buffer.data(), buffer.size(), &found)) == 0)
+    if (entry.pw_name == name) return user = describe(entry), 0;
+  return error;
 }
 
 // "3", "3-7".
@@ -87,7 +90,9 @@ void copy_user_variables(std::vector<std::string>& env, const std::vector<std::s
 
 std::expected<User, NoUser> find_user(const std::string& name, const std::string& passwd_file) {
   User user;
-  if (!passwd_file.empty() && find_in_file(name, passwd_file, user)) return user;
+  const int in_file = passwd_file.empty() ? ENOENT : find_in_file(name, passwd_file, user);
+  if (in_file == 0) return user;
+  if (may_pass(in_file)) return std::unexpected(NoUser{errno_text("user: read " + passwd_file, in_file), in_file});
   std::vector<char> buffer(entry_bytes);
   passwd entry{};
   passwd* found = nullptr;

@@ -42,9 +42,10 @@ std::unexpected<LaunchError> refuse(std::string text, bool recoverable = false) 
   return std::unexpected(LaunchError{std::string(failed_to_launch) + std::move(text), recoverable});
 }
 
+// False with errno set.
 bool is_file(const fs::path& path) {
   struct stat status{};
-  return ::stat(path.c_str(), &status) == 0 && !S_ISDIR(status.st_mode);
+  return ::stat(path.c_str(), &status) == 0 && (!S_ISDIR(status.st_mode) || (errno = EISDIR, false));
 }
 bool is_executable_file(const fs::path& path) { return is_file(path) && ::access(path.c_str(), X_OK) == 0; }
 
@@ -65,30 +66,33 @@ std::optional<std::string> find_program(const std::string& command, std::string_
 
 namespace {
 
-// Artifacts often lose their x bit on the way; Nomad gives it back to what a task executes from its own folder. There
-// the task can put links, and swap them at any time, so the rights are those of a file that was opened beneath it.
-std::string made_executable(const fs::path& task_dir, const fs::path& path) {
+// In its folder the task can put links, and swap them at any time, so the rights are those of a file that was opened
+// beneath it.
+std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir, const fs::path& path) {
   const Fd file = Folder::at(task_dir).open_to_read(path.lexically_relative(task_dir));
-  struct stat status{};
-  if (file && ::fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0111)
-    ::fchmod(file.get(), (status.st_mode & 0777) | 0111);
+  if ((!file || !make_executable(file)) && may_pass(errno))
+    return refuse(errno_text("chmod " + path.string(), errno), true);
   return path.string();
 }
 
 // The secrets folder is closed to all but its owner, who therefore has to be the one the task runs as. So is the token
 // for Vault in it. What an earlier run of the task has put in its place, a link to another file say, stays as it is.
-void hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
-  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
-  if (!secrets) return;
+// False with errno set after an error that may pass.
+bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
   const auto hand_over = [&](const Fd& what) {
-    [[maybe_unused]] const int done = ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid));
+    return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);
   };
-  hand_over(secrets.fd());
+  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
+  if (!secrets) return !may_pass(errno);
+  if (!hand_over(secrets.fd())) return false;
   const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   struct stat status{};
-  if (!token || ::fstat(token.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink != 1) return;
+  if (!token || ::fstat(token.get(), &status) != 0) return !may_pass(errno);
+  if (!S_ISREG(status.st_mode) || status.st_nlink != 1) return true;
   const auto on_host = find_user(name);
-  if (status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid)) hand_over(token);
+  if (!on_host && may_pass(on_host.error().error)) return errno = on_host.error().error, false;
+  const bool is_ours = status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid);
+  return !is_ours || hand_over(token);
 }
 
 // The list of users in the task's root, if that has one of its own. Not what the task has made of it since: it could
@@ -107,7 +111,8 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
   if (!user) return refuse(user.error().text, may_pass(user.error().error));
   if (const auto id = find_denied_id(user->ids, start.denied_uids, start.denied_gids); !id.empty())
     return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
-  hand_over_secrets(task_dir, start.user, user->ids);
+  if (!hand_over_secrets(task_dir, start.user, user->ids))
+    return refuse(errno_text("chown " + (task_dir / "secrets").string(), errno), true);
   // An agent that is not root can start tasks as the user it is itself.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
   (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
@@ -214,9 +219,12 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
     const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
     return own ? made_executable(task_dir, command) : command;
   }
-  for (const std::string& place : places_of_command(command))
-    if (const fs::path candidate = task_dir.string() + place; is_file(candidate))
-      return made_executable(task_dir, candidate);
+  if (is_absolute && may_pass(errno)) return refuse(errno_text("stat " + command, errno), true);
+  for (const std::string& place : places_of_command(command)) {
+    const fs::path candidate = task_dir.string() + place;
+    if (is_file(candidate)) return made_executable(task_dir, candidate);
+    if (may_pass(errno)) return refuse(errno_text("stat " + candidate.string(), errno), true);
+  }
   if (is_absolute) {
     const int error = ::access(command.c_str(), F_OK) == 0 ? EISDIR : errno;
     return refuse(fmt::format("exec: \"{}\": {}", command, errno_text("stat " + command, error)));
