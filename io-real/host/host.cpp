@@ -387,8 +387,10 @@ void Host::carry_out(const world::FingerprintHost& effect) { impl_->look(effect)
 
 void Host::carry_out(const world::MakeAllocDir& effect) {
   impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect] {
-    const bool was_missing = ::access((alloc_dir / effect.alloc_id).c_str(), F_OK) != 0 && errno == ENOENT;
-    return world::AllocDirMade{effect.alloc_id, make_alloc_dir(alloc_dir, effect), was_missing};
+    const std::string path = alloc_dir / effect.alloc_id;
+    const int error = ::access(path.c_str(), F_OK) == 0 ? 0 : errno;
+    if (may_pass(error)) return world::AllocDirMade{effect.alloc_id, errno_text("access " + path, error)};
+    return world::AllocDirMade{effect.alloc_id, make_alloc_dir(alloc_dir, effect), error == ENOENT};
   });
 }
 

@@ -41,12 +41,7 @@ bool set_exact_mode(const Folder& parent, const std::string& name, mode_t mode) 
 
 bool remove_entries(const Folder& parent, const std::string& name) {
   const Folder folder = parent.exact_folder(name);
-  if (!folder) return errno == ENOENT;
-  int error = 0;
-  for (const std::string& entry : folder.names())
-    if (!folder.remove(entry)) error = errno;
-  errno = error;
-  return error == 0;
+  return folder ? folder.remove_entries() : errno == ENOENT;
 }
 
 bool sync_below(const Folder& parent, const std::string& name) {

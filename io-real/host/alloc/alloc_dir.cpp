@@ -69,11 +69,14 @@ std::vector<Planned> folders_of(const std::vector<std::string>& tasks) {
 // Takes the place of the empty folder that was made there. What is no folder stays where it is: a task may have put a
 // link there.
 std::string move_folder(const Folder& from, const Folder& to, const std::string& parent, const char* name) {
+  const auto failed = [&] { return errno_text("rename " + parent + '/' + name, errno); };
   const Folder old_parent = from.exact_folder(parent);
+  if (!old_parent.exact_folder(name)) return may_pass(errno) ? failed() : "";
   const Folder new_parent = to.exact_folder(parent);
-  if (!old_parent.exact_folder(name) || ::renameat(old_parent.get(), name, new_parent.get(), name) == 0) return "";
+  if (!new_parent) return failed();
+  if (::renameat(old_parent.get(), name, new_parent.get(), name) == 0) return "";
   // Not empty: it came here before an earlier life of the agent could hear of it.
-  return errno == ENOTEMPTY || errno == EEXIST ? "" : errno_text("rename " + parent + '/' + name, errno);
+  return errno == ENOTEMPTY || errno == EEXIST ? "" : failed();
 }
 
 std::string move_data(const Folder& from, const Folder& to, const std::vector<std::string>& tasks) {
@@ -109,7 +112,9 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
   }
   if (make.data_from.empty()) return "";
   if (!is_plain_name(make.data_from)) return "the earlier allocation's id cannot name a folder";
-  return move_data(Folder::of_allocation(alloc_dir, make.data_from), root, make.tasks);
+  const Folder earlier = Folder::of_allocation(alloc_dir, make.data_from);
+  if (!earlier) return may_pass(errno) ? errno_text("open " + (alloc_dir / make.data_from).string(), errno) : "";
+  return move_data(earlier, root, make.tasks);
 }
 
 void remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, const std::string& alloc_id) {

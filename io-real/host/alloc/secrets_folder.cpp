@@ -22,7 +22,7 @@ using Mode = core::world::MakeAllocDir::Mode;
 
 constexpr const char* size_file = ".in-memory";
 
-// Nothing, with errno set: it is not known. The same holds for is_seen_by_others.
+// Nothing, with errno set: it is not known. The same holds for is_seen_by_others and has_marker.
 std::optional<bool> is_mount(const Fd& folder) {
   struct statx status{};
   if (::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) != 0) return std::nullopt;
@@ -69,10 +69,10 @@ std::string text_of(const SecretsFolder& wanted) {
 }
 
 // A task could put such a file into an ordinary folder.
-bool has_marker(const Folder& folder) {
+std::optional<bool> has_marker(const Folder& folder) {
   struct stat status{};
-  if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) != 0) return errno != ENOENT;
-  return status.st_uid == ::geteuid();
+  if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) == 0) return status.st_uid == ::geteuid();
+  return errno == ENOENT ? std::optional(false) : std::nullopt;
 }
 
 bool is_forbidden(int error) { return error == EPERM || error == EACCES || error == ENOSYS || error == ENODEV; }
@@ -80,7 +80,7 @@ bool is_forbidden(int error) { return error == EPERM || error == EACCES || error
 template <class Visit>
 void each_secrets_folder(const fs::path& alloc, Visit visit) {
   const Folder root = Folder::at(alloc.parent_path()).exact_folder(alloc.filename());
-  for (const std::string& name : root.names()) {
+  for (const std::string& name : names_in(root.get())) {
     if (name == "alloc") continue;  // what tasks share
     if (const Folder folder = root.exact_folder(name + "/secrets")) visit(folder.fd());
   }
@@ -97,21 +97,20 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
   if (!folder) return failed("open");
   const auto mounted = is_mount(folder.fd());
   if (!mounted) return failed("stat");
-  if (*mounted || (mode == Mode::restore && !is_new && !has_marker(folder))) return "";
+  if (*mounted) return "";
+  const auto is_marked = has_marker(folder);
+  if (!is_marked) return failed("stat the marker in");
+  if (mode == Mode::restore && !is_new && !*is_marked) return "";
   const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(folder.fd(), path) : std::optional(false);
   if (!may_mount) return failed("find the mount of");
   if (*may_mount) {
-    const bool is_marked = has_marker(folder);
-    if (!is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
+    // First, because nobody reaches what lies beneath the mount afterwards.
+    if (!folder.remove_entries(size_file)) return failed("empty");
+    if (!*is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
       return failed("write");
-    if (put_memory(folder.fd(), wanted)) {
-      // `folder` is still the one beneath.
-      for (const std::string& name : folder.names())
-        if (name != size_file && !folder.remove(name)) return failed("empty");
-      return "";
-    }
+    if (put_memory(folder.fd(), wanted)) return "";
     if (!is_forbidden(errno)) return failed("mount");
-    ::unlinkat(folder.get(), size_file, 0);
+    if (!folder.remove(size_file)) return failed("remove the marker in");
   }
   // Not in mkdir, where the umask would take rights away.
   return ::fchmod(folder.get(), mode_of(wanted)) == 0 ? "" : failed("chmod");

@@ -34,57 +34,67 @@ Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
   return Folder::of_task(alloc_dir, key.alloc_id, key.task);
 }
 
-// False: there is no such user here, or the agent may not give files away. A closed folder that is not the agent's was
-// handed to the task's user, whose number in the task's own root may differ from that on the host.
+// False with errno set. An error that does not pass means that there is no such user here, or that the agent may not
+// give files away. A closed folder that is not the agent's was handed to the task's user, whose number in the task's
+// own root may differ from that on the host.
 bool give_to(const Fd& file, const Folder& folder, const std::string& name) {
-  if (name.empty()) return false;
   struct stat status{};
-  if (::fstat(folder.get(), &status) == 0 && (status.st_mode & 077) == 0 && status.st_uid != ::geteuid())
+  if (::fstat(folder.get(), &status) != 0) return false;
+  if ((status.st_mode & 077) == 0 && status.st_uid != ::geteuid())
     return ::fchown(file.get(), status.st_uid, status.st_gid) == 0;
   const auto user = find_user(name);
-  return user && ::fchown(file.get(), static_cast<uid_t>(user->ids.uid), static_cast<gid_t>(-1)) == 0;
+  if (!user) return errno = user.error().error, false;
+  return ::fchown(file.get(), static_cast<uid_t>(user->ids.uid), static_cast<gid_t>(-1)) == 0;
 }
 
 std::string temporary_name(const std::string& name, const core::world::WriteTaskFile& write) {
   return '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
 }
 
-// The folder `parent` of a running task's root, if that is on an overlay.
+// The folder `parent` of a running task's root, if that is on an overlay. Otherwise errno is 0, or says what failed.
 Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& key, const fs::path& parent) {
+  const auto none = [](int error) { return errno = error, Folder(); };
   const fs::path within = parent.lexically_relative(key.task);
-  if (within.empty() || *within.begin() == "..") return {};
-  const auto record = read_record(record_path(state_dir, key)).value_or(std::nullopt);
-  if (!record || record->end || !record->capabilities || record->boot_id != boot_id()) return {};
+  if (within.empty() || *within.begin() == "..") return none(0);
+  const auto read = read_record(record_path(state_dir, key));
+  if (!read) return none(read.error());
+  const std::optional<TaskRecord>& record = *read;
+  if (!record || record->end || !record->capabilities || record->boot_id != boot_id()) return none(0);
   const Folder root = Folder::at("/proc/" + std::to_string(record->task.pid) + "/root");
-  if (!open_process(static_cast<pid_t>(record->task.pid), record->task.start_ticks)) return {};
+  if (!root || !open_process(static_cast<pid_t>(record->task.pid), record->task.start_ticks)) return {};
   Folder folder = root.exact_folder(within);
   struct statfs system{};
-  return folder && ::fstatfs(folder.get(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder)
-                                                                                                   : Folder();
+  if (!folder || ::fstatfs(folder.get(), &system) != 0) return {};
+  return system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder) : none(0);
 }
 
-// Whether what is written to `overlay` arrives in `upper`. A volume that is mounted there is not written to.
+// Whether what is written to `overlay` arrives in `upper`. A volume that is mounted there is not written to. False with
+// errno set.
 bool writes_through_to(const Folder& overlay, const Folder& upper, const std::string& probe) {
   struct stat status{};
   const auto is_in_upper = [&] { return ::fstatat(upper.get(), probe.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0; };
-  if (is_in_upper()) return false;
-  if (!Fd(::openat(overlay.get(), probe.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600)))
+  if (is_in_upper()) return errno = EEXIST, false;
+  if (errno != ENOENT ||
+      !Fd(::openat(overlay.get(), probe.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600)))
     return false;
-  const bool has_arrived = is_in_upper();
+  const int error = is_in_upper() ? 0 : errno;
   ::unlinkat(overlay.get(), probe.c_str(), 0);
-  return has_arrived;
+  errno = error;
+  return error == 0;
 }
 
 // Under another name first, so that nobody ever reads half of it.
 bool replace(const Folder& folder, const std::string& name, const core::world::WriteTaskFile& write) {
   const std::string fresh = temporary_name(name, write);
-  ::unlinkat(folder.get(), fresh.c_str(), 0);
+  if (::unlinkat(folder.get(), fresh.c_str(), 0) != 0 && may_pass(errno)) return false;
   const Fd file(::openat(folder.get(), fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file) return false;
   const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
+  const bool is_given = !write.owner.empty() && give_to(file, folder, write.owner);
+  const bool has_failed = !write.owner.empty() && !is_given && may_pass(errno);
   // Never setuid or setgid: the file is root's, in folders that all users of the host can enter.
-  const mode_t mode = write.mode & (give_to(file, folder, write.owner) ? 0700 : 01777);
-  const bool written = write_all(file.get(), write.bytes) &&
+  const mode_t mode = write.mode & (is_given ? 0700 : 01777);
+  const bool written = !has_failed && write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
                        ::fchmod(file.get(), mode) == 0 &&
                        ::renameat(folder.get(), fresh.c_str(), folder.get(), name.c_str()) == 0;
@@ -106,6 +116,8 @@ core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const fs
   if (Folder overlay = folder ? overlay_in_root(state_dir, write.key, path.parent_path()) : Folder();
       overlay && writes_through_to(overlay, folder, temporary_name(name, write)))
     folder = std::move(overlay);
+  else if (may_pass(errno))
+    return {.token = write.token, .error = why("write", write.path, errno)};
   if (folder && !is_plain_name(name))
     answer.error = errno_text("write " + write.path, EISDIR);
   else if (!folder || !replace(folder, name, write))

@@ -176,7 +176,15 @@ Folder Folder::make_folders(const std::filesystem::path& path, std::vector<std::
   return folder(path);
 }
 
-std::vector<std::string> Folder::names() const { return names_in(get()); }
+bool Folder::remove_entries(std::string_view except) const {
+  const auto names = list_folder(get());
+  if (!names) return false;
+  int error = 0;
+  for (const std::string& name : *names)
+    if (name != except && !remove(name)) error = errno;
+  errno = error;
+  return error == 0;
+}
 
 bool Folder::remove(const std::string& name) const {
   if (name.empty() || name == "." || name == ".." || name.contains('/')) {

@@ -54,11 +54,11 @@ class Folder {
   /// Opens a folder and creates the missing parts with mode 0755. Their paths are added to `made`.
   Folder make_folders(const std::filesystem::path& path, std::vector<std::string>* made = nullptr) const;
 
-  /// The names of its entries, sorted.
-  std::vector<std::string> names() const;
   /// Removes the entry `name` with all that is in it. Links are removed, not followed. A mount is never entered: it
   /// stays, with the folders that lead to it, and the result is false (EBUSY). A missing entry counts as removed.
   bool remove(const std::string& name) const;
+  /// The same for each of its entries, but the one named `except`.
+  bool remove_entries(std::string_view except = "") const;
 
  private:
   Fd within_bounds(Fd opened) const;
