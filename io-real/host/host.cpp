@@ -16,6 +16,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
@@ -49,6 +50,8 @@ constexpr std::size_t max_waiting_signals = 64;  // for a task that is being sta
 constexpr std::chrono::seconds probe_timeout{15};
 constexpr std::chrono::seconds stop_margin{15};  // for a supervisor to kill its task and record that
 constexpr std::size_t probe_output_limit = 64 * 1024;
+constexpr std::chrono::milliseconds first_removal_pause{20};  // each further one is twice as long
+constexpr int max_removal_retries = 20;                       // the last comes after about six hours
 
 std::string own_path() {
   const char* const path = ::getenv("PATH");
@@ -93,6 +96,8 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void adjust(const world::AdjustTask& effect) {
     aside_and_tell(effect.key.alloc_id, [this, effect] { return adjust_task(pad_, scope_, effect); });
   }
+  void remove_folders(const std::string& alloc_id);
+  void forget_removal(const std::string& alloc_id) { removals_.erase(alloc_id); }
   void look(const world::FingerprintHost& effect);
   static bool is_probe(const world::RunProgram& program) { return program.token == world::WorkToken{}; }
   void run_program(const world::RunProgram& effect, Programs::Done done);
@@ -134,6 +139,13 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     std::vector<int> waiting;  // signals that came before it ran
   };
 
+  // RemoveAllocDir has no answer, so core cannot try it again.
+  struct Removal {
+    std::uint64_t life = 0;  // as of a Task
+    asio::steady_timer pause;
+  };
+  void try_removal(const std::string& alloc_id, std::uint64_t life, int retries);
+
   // A fingerprint on its way: the machine's own part and each probe come by themselves.
   struct Look {
     world::HostFingerprinted host;
@@ -158,6 +170,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   LaunchPad pad_;
   TaskScope scope_;
   std::map<world::TaskKey, Task> tasks_;
+  std::map<std::string, Removal> removals_;  // by allocation
   std::uint64_t lives_ = 0;
   Programs programs_;
   std::map<world::WorkToken, std::uint64_t> work_;  // the program of each; 0 while it is being started
@@ -300,6 +313,30 @@ void Host::Impl::order(const world::TaskKey& key, int signal) {
   if (task.waiting.size() < max_waiting_signals || signal == SIGKILL) task.waiting.push_back(signal);
 }
 
+void Host::Impl::remove_folders(const std::string& alloc_id) {
+  removals_.insert_or_assign(alloc_id, Removal{++lives_, asio::steady_timer(loop_)});
+  try_removal(alloc_id, lives_, 0);
+}
+
+void Host::Impl::try_removal(const std::string& alloc_id, std::uint64_t life, int retries) {
+  const auto is_wanted = [alloc_id, life](const Impl& self) {
+    const auto found = self.removals_.find(alloc_id);
+    return found != self.removals_.end() && found->second.life == life;
+  };
+  if (!is_wanted(*this)) return;
+  aside(
+      alloc_id, [&pad = pad_, alloc_id] { return remove_alloc_dir(pad.alloc_dir, pad.state_dir, alloc_id); },
+      [alloc_id, life, retries, is_wanted](Impl& self, bool is_removed) {
+        if (!is_wanted(self)) return;
+        if (is_removed || retries == max_removal_retries) return self.forget_removal(alloc_id);
+        asio::steady_timer& pause = self.removals_.at(alloc_id).pause;
+        pause.expires_after(first_removal_pause * (1 << retries));
+        pause.async_wait([weak = self.weak_from_this(), alloc_id, life, retries](const boost::system::error_code&) {
+          if (const auto host = weak.lock()) host->try_removal(alloc_id, life, retries + 1);
+        });
+      });
+}
+
 void Host::Impl::run_program(const world::RunProgram& effect, Programs::Done done) {
   aside(
       effect.inside ? effect.inside->alloc_id : "",
@@ -386,6 +423,7 @@ Host::~Host() = default;
 void Host::carry_out(const world::FingerprintHost& effect) { impl_->look(effect); }
 
 void Host::carry_out(const world::MakeAllocDir& effect) {
+  impl_->forget_removal(effect.alloc_id);
   impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect] {
     const std::string path = alloc_dir / effect.alloc_id;
     const int error = ::access(path.c_str(), F_OK) == 0 ? 0 : errno;
@@ -394,16 +432,7 @@ void Host::carry_out(const world::MakeAllocDir& effect) {
   });
 }
 
-void Host::carry_out(const world::RemoveAllocDir& effect) {
-  const auto& config = impl_->config();
-  impl_->aside(
-      effect.alloc_id,
-      [alloc_dir = config.alloc_dir, state_dir = config.state_dir, effect] {
-        remove_alloc_dir(alloc_dir, state_dir, effect.alloc_id);
-        return 0;
-      },
-      [](Impl&, int) {});
-}
+void Host::carry_out(const world::RemoveAllocDir& effect) { impl_->remove_folders(effect.alloc_id); }
 
 void Host::carry_out(const world::StartTask& effect) { impl_->start(effect); }
 void Host::carry_out(const world::RecoverTask& effect) { impl_->recover_task(effect); }

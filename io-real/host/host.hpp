@@ -68,6 +68,7 @@ class Host {
 
   void carry_out(const core::world::FingerprintHost& effect);
   void carry_out(const core::world::MakeAllocDir& effect);
+  /// What is left is tried again for some hours, unless the allocation's folders are made again.
   void carry_out(const core::world::RemoveAllocDir& effect);
   void carry_out(const core::world::StartTask& effect);
   void carry_out(const core::world::RecoverTask& effect);

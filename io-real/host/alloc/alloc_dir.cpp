@@ -117,17 +117,17 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
   return move_data(earlier, root, make.tasks);
 }
 
-void remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, const std::string& alloc_id) {
-  if (!is_plain_name(alloc_id)) return;
+bool remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, const std::string& alloc_id) {
+  if (!is_plain_name(alloc_id)) return true;
   std::error_code ignored;
   const fs::path records = state_dir / "tasks" / alloc_id;
   // Of a task whose supervisor was killed, control groups may be left. One that does not end is found by its record
   // only.
   for (const auto& task : paths_in(records))
     if (end_leftover(task / "record")) fs::remove_all(task, ignored);
-  fs::remove(records, ignored);
+  const bool has_no_records = ::rmdir(records.c_str()) == 0 || errno == ENOENT;
   unmount_secrets(alloc_dir / alloc_id);
-  Folder::at(alloc_dir).remove(alloc_id);
+  return (Folder::at(alloc_dir).remove(alloc_id) || errno == ENOENT) && has_no_records;
 }
 
 }  // namespace io_real::host

@@ -12,8 +12,8 @@ namespace io_real::host {
 std::string make_alloc_dir(const std::filesystem::path& alloc_dir, const core::world::MakeAllocDir& make);
 
 /// Removes the allocation's folders and its tasks' records. Links are removed, not followed. What a task has
-/// mounted there stays, with the folders that lead to it.
-void remove_alloc_dir(const std::filesystem::path& alloc_dir, const std::filesystem::path& state_dir,
+/// mounted there stays, with the folders that lead to it. False when anything is left.
+bool remove_alloc_dir(const std::filesystem::path& alloc_dir, const std::filesystem::path& state_dir,
                       const std::string& alloc_id);
 
 }  // namespace io_real::host
