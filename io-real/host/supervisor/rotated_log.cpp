@@ -1,56 +1,60 @@
 #include "io-real/host/supervisor/rotated_log.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <utility>
+#include <vector>
 
-#include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
 
 namespace io_real::host {
 namespace {
 
 constexpr std::uint64_t most_links_passed_over = 16;
 constexpr std::uint64_t longest_whole_line = std::uint64_t{32} * 1024;
+constexpr std::size_t max_refused_bytes = std::size_t{64} * 1024;
 
-std::uint64_t newest_index(const Fd& folder, const std::string& name) {
+std::uint64_t newest_index(const std::vector<std::string>& files, const std::string& name) {
   std::uint64_t newest = 0;
-  const int own = ::openat(folder.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  DIR* directory = own < 0 ? nullptr : ::fdopendir(own);
-  if (directory == nullptr) return newest;
   const std::string prefix = name + '.';
-  while (const dirent* entry = ::readdir(directory)) {
-    std::string_view file = entry->d_name;
+  for (std::string_view file : files) {
     if (!file.starts_with(prefix)) continue;
     file.remove_prefix(prefix.size());
     std::uint64_t index = 0;
     const auto [end, error] = std::from_chars(file.data(), file.data() + file.size(), index);
     if (error == std::errc{} && end == file.data() + file.size()) newest = std::max(newest, index);
   }
-  ::closedir(directory);
   return newest;
 }
 
 }  // namespace
 
-RotatedLog::RotatedLog(const std::string& folder, std::string name, Limits limits)
-    : folder_(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)),
-      name_(std::move(name)),
-      limits_(limits) {
+RotatedLog::RotatedLog(std::string folder, std::string name, Limits limits)
+    : folder_path_(std::move(folder)), name_(std::move(name)), limits_(limits) {
   limits_.max_files = std::max<std::uint32_t>(limits_.max_files, 1);
   limits_.max_file_bytes = std::max<std::uint64_t>(limits_.max_file_bytes, 1);
-  index_ = newest_index(folder_, name_);
   open_file();
+}
+
+bool RotatedLog::open_folder() {
+  Fd folder(::open(folder_path_.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const auto files = folder ? list_folder(folder.get()) : std::nullopt;
+  if (!files) return false;
+  folder_ = std::move(folder);
+  index_ = newest_index(*files, name_);
+  return true;
 }
 
 std::string RotatedLog::file_name(std::uint64_t index) const { return name_ + '.' + std::to_string(index); }
 
 void RotatedLog::open_file() {
   file_bytes_ = 0;
+  if (!folder_ && !open_folder()) return;
   for (const auto last_try = index_ + most_links_passed_over;; ++index_) {
     file_.reset(::openat(folder_.get(), file_name(index_).c_str(),
                          O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644));
@@ -91,20 +95,33 @@ std::string_view RotatedLog::part_for_this_file(std::string_view bytes) const {
   return at_line_start_ && file_bytes_ > 0 ? std::string_view{} : part;
 }
 
-void RotatedLog::write(std::string_view bytes) {
-  while (!bytes.empty()) {
-    while (file_bytes_ >= limits_.max_file_bytes) {
+// Returns the bytes that could not be written.
+std::string_view RotatedLog::append(std::string_view bytes) {
+  if (!file_) open_file();
+  while (file_ && !bytes.empty()) {
+    if (file_bytes_ >= limits_.max_file_bytes) {
       ++index_;
       open_file();
       remove_old();
+      continue;
     }
     const auto part = part_for_this_file(bytes);
-    const bool full = part.size() < bytes.size();
-    if (file_) write_all(file_.get(), part);
-    file_bytes_ = full ? limits_.max_file_bytes : file_bytes_ + part.size();
-    if (!part.empty()) at_line_start_ = part.back() == '\n';
-    bytes.remove_prefix(part.size());
+    const auto count = part.empty() ? 0 : ::write(file_.get(), part.data(), part.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0 && !part.empty()) break;
+    const auto written = static_cast<std::size_t>(count);
+    const bool is_full = written == part.size() && written < bytes.size();
+    file_bytes_ = is_full ? limits_.max_file_bytes : file_bytes_ + written;
+    if (written > 0) at_line_start_ = part[written - 1] == '\n';
+    bytes.remove_prefix(written);
   }
+  return bytes;
+}
+
+void RotatedLog::write(std::string_view bytes) {
+  refused_ = std::string(append(refused_));
+  const std::string_view left = refused_.empty() ? append(bytes) : bytes;
+  refused_ += left.substr(0, max_refused_bytes - refused_.size());
 }
 
 }  // namespace io_real::host

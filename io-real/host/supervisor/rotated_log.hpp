@@ -18,10 +18,10 @@ class RotatedLog {
   };
 
   /// Goes on where an earlier run of the task left off: with its newest file, or with 0.
-  RotatedLog(const std::string& folder, std::string name, Limits limits);
+  RotatedLog(std::string folder, std::string name, Limits limits);
 
-  /// Appends, beginning new files as they fill, at the end of a line where there is one. Bytes that the disk
-  /// refuses are dropped: a full disk must not stop the task.
+  /// Appends, beginning new files as they fill, at the end of a line where there is one. The first 64 KiB that the disk
+  /// refuses are written by a later call, even one without bytes. More are dropped: a full disk must not stop the task.
   void write(std::string_view bytes);
 
   /// The newest file's number, and how much is in it.
@@ -32,11 +32,14 @@ class RotatedLog {
   End end() const;
 
  private:
+  bool open_folder();
   void open_file();
+  std::string_view append(std::string_view bytes);
   std::string_view part_for_this_file(std::string_view bytes) const;
   void remove_old() const;
   std::string file_name(std::uint64_t index) const;
 
+  std::string folder_path_;
   /// Held open, so that all files are in the folder that was there at first, whatever the task puts in its place.
   Fd folder_;
   std::string name_;
@@ -45,6 +48,7 @@ class RotatedLog {
   std::uint64_t file_bytes_ = 0;
   bool at_line_start_ = true;
   Fd file_;
+  std::string refused_;
 };
 
 }  // namespace io_real::host

@@ -73,6 +73,7 @@ class Supervisor {
 
   void watch();
   bool pump(Output& output);
+  void retry_logs();
   void take_signals();
   void end_if_unknown();
   void obey(int signal) const;
@@ -220,7 +221,10 @@ void Supervisor::watch() {
     pollfd waiting[3] = {{signals_.get(), POLLIN, 0}, {stdout_.pipe.get(), POLLIN, 0}, {stderr_.pipe.get(), POLLIN, 0}};
     const int ready = ::poll(waiting, 3, shutdown_.sleep_ms(ShutdownWatch::now(), record_look_ms));
     if (shutdown_.take_kill(ShutdownWatch::now())) obey(SIGKILL);
-    if (clock_ns(CLOCK_MONOTONIC) >= next_look_ns_) end_if_unknown();
+    if (clock_ns(CLOCK_MONOTONIC) >= next_look_ns_) {
+      end_if_unknown();
+      retry_logs();
+    }
     if (ready <= 0) continue;
     if (waiting[1].revents != 0) pump(stdout_);
     if (waiting[2].revents != 0) pump(stderr_);
@@ -231,6 +235,12 @@ void Supervisor::watch() {
   constexpr int last_reads = 32;
   for (Output* output : {&stdout_, &stderr_})
     for (int i = 0; i < last_reads && pump(*output); ++i) continue;
+  retry_logs();
+}
+
+void Supervisor::retry_logs() {
+  for (Output* output : {&stdout_, &stderr_})
+    if (output->log) output->log->write("");
 }
 
 // Moves what has come to the files; false when nothing more is there to be moved.
