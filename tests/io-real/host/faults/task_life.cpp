@@ -65,6 +65,8 @@ std::string TaskLife::play() {
     machine_.check_file("../alloc/data/kept", "earlier");
     write_files();
     start_task();
+    // An overlay remembers this, and would not see a file that is written past it.
+    machine_.check_file("conf/app", "(missing)", stage_.handle.pid);
     write_file("conf/app", "written while it runs\n");
     if (machine_.is_isolated()) adjust_task("0");
     start_agent();
