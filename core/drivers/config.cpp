@@ -77,8 +77,8 @@ class Reader {
     for (const auto& [key, value] : object) {
       const describe::Field* const field = find(type, key);
       if (field == nullptr)
-        return std::unexpected(
-            fmt::format("{}Invalid label: No argument or block type is named \"{}{}\".", prefix, path, key));
+        return std::unexpected(fmt::format("{}Invalid label: No argument or block type is named \"{}{}\".", prefix,
+                                           path, std::string_view(key)));
       if (value.is_null()) continue;
       void* const member = at == nullptr ? nullptr : field->in(at);
       if (auto read = this->read(field->type(), value, member, path + std::string(key)); !read) return read;

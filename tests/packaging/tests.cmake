@@ -2,3 +2,15 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME packaging.units COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/packaging/units_test.py)
 set_tests_properties(packaging.units PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+add_test(NAME packaging.setup COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/packaging/setup_test.py -v)
+
+# The single files, and the README's commands, in bare roots of Debian 12 and 13.
+if(TARGET nomad)
+  set(folder ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
+  add_test(NAME packaging.single_file COMMAND ${Python3_EXECUTABLE} -B ${folder}/single_file_test.py -v)
+  add_test(NAME packaging.debian_12 COMMAND ${Python3_EXECUTABLE} -B ${folder}/readme_test.py -v Readme.test_debian_12)
+  add_test(NAME packaging.debian_13 COMMAND ${Python3_EXECUTABLE} -B ${folder}/readme_test.py -v Readme.test_debian_13)
+  # Each uses all cores, and the first writes to build/package, as other tests do.
+  set_tests_properties(packaging.single_file packaging.debian_12 packaging.debian_13 PROPERTIES RUN_SERIAL ON SKIP_RETURN_CODE 77
+    ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>")
+endif()

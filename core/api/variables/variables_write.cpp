@@ -70,7 +70,8 @@ std::expected<WantedVariable, Answer> wanted_variable(const Call& call) {
   if (const json::value* const items = member(*body, "Items")) {
     if (!items->is_object()) return std::unexpected(failure(400, "Items: wanted an object of strings"));
     for (const auto& [name, value] : items->get_object()) {
-      if (!value.is_string()) return std::unexpected(failure(400, fmt::format("Items.{}: wanted a string", name)));
+      if (!value.is_string())
+        return std::unexpected(failure(400, fmt::format("Items.{}: wanted a string", std::string_view(name))));
       out.items.emplace(name, value.get_string());
     }
   }

@@ -1,0 +1,29 @@
+"""Compares the traces of two builds of nomad-sim."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import os
+import pathlib
+import subprocess
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+def _result(command: list[str], scenario: pathlib.Path) -> str:
+    return subprocess.run([*command, "run", "--quiet", "--seed", "5", str(scenario)], cwd=ROOT, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+
+def assert_same(test: unittest.TestCase, one: list[str], other: list[str]) -> None:
+    """Runs every scenario with both commands."""
+    scenarios = sorted(ROOT.glob("scenarios/*.yaml"))
+    test.assertTrue(scenarios)
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        results = pool.map(lambda scenario: (_result(one, scenario), _result(other, scenario)), scenarios)
+        for scenario, (expected, found) in zip(scenarios, results):
+            print(found, end="", flush=True)
+            with test.subTest(scenario.stem):
+                test.assertRegex(expected, r"HELD  seed 5  trace [0-9a-f]{16}\n")
+                test.assertEqual(found, expected)
