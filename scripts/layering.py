@@ -46,6 +46,7 @@ ALLOWED = {
     # Its agents have the agent's real settings, and its operators type the real commands.
     "simulator": ["core", "io-sim", "simulator", "agent/config", "agent/cli"],
     "agent": ["core", "io-real", "agent"],
+    "packaging": [],
     "tests": ["core", "io-real", "io-sim", "simulator", "agent", "tests"],
 }
 OURS = re.compile(r'^\s*#include "((?:core|io-real|io-sim|simulator|agent|tests)/[^"]+)"')

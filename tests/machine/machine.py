@@ -102,7 +102,8 @@ def web(name: str, driver: str, port: int) -> Job:
     """A service in a network of its group, which answers "hello" at that port of the host."""
     return Job(name, driver, "trap exit TERM INT; cd $NOMAD_TASK_DIR; busybox httpd -f -p 8080 & wait",
                task='template {\n data = "hello"\n destination = "local/index.html"\n}\n' + SECRET,
-               group=f'restart {{ delay = "1s" }}\nnetwork {{\n mode = "bridge"\n port "http" {{\n static = {port}\n to = 8080\n}}\n}}')
+               group='restart { delay = "1s" }\n'
+                     f'network {{\n mode = "bridge"\n port "http" {{\n static = {port}\n to = 8080\n}}\n}}')
 
 
 class Machine(Guest):
