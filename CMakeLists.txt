@@ -81,7 +81,7 @@ endif()
 add_compile_definitions(NOMAD_OWN_BUILD)
 
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED COMPONENTS json url container)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url container)
 find_package(fmt REQUIRED)
 find_package(Protobuf REQUIRED)
 find_package(OpenSSL REQUIRED)

@@ -17,13 +17,16 @@ def files(esbuild: str, xterm: pathlib.Path) -> dict[str, bytes]:
         command = [esbuild, str(entry), "--bundle", "--minify", "--log-level=warning", *flags]
         return subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout
 
+    styles = xterm.with_suffix(".css")  # xterm.js 3
+    if not styles.exists():
+        styles = xterm.parents[1] / "css/xterm.css"
     script = ("--format=esm", "--target=es2020")
     return {
         "index.html": (HERE / "index.html").read_bytes(),
         "icon.svg": (HERE / "icon.svg").read_bytes(),
         "licenses.txt": (HERE / "licenses.txt").read_bytes(),
         "app.js": bundle(HERE / "main.js", *script),
-        "app.css": bundle(xterm.with_suffix(".css")) + bundle(HERE / "styles/main.css"),
+        "app.css": bundle(styles) + bundle(HERE / "styles/main.css"),
         "xterm.js": bundle(xterm, *script, "--banner:js=/*! xterm.js, Expat licence: see licenses.txt */"),
     }
 

@@ -39,8 +39,9 @@ ARM64_MASK = r"\xff" * 7 + r"\x00" + r"\xff" * 8 + r"\xfe\xff\xff\xff"
 # binfmt_misc of its own since Linux 6.7. On older kernels the mount fails. The machine's handlers are never changed.
 WITH_EMULATOR = """
 set -e
+until grep -q . /proc/self/gid_map; do sleep 0.1; done
 mount -t binfmt_misc none /proc/sys/fs/binfmt_misc
-printf %s "$1" >/proc/sys/fs/binfmt_misc/register
+printf %s "$1" | tee /proc/sys/fs/binfmt_misc/register >/dev/null
 shift
 exec "$@"
 """
@@ -151,8 +152,13 @@ class Arm64(AgentCase):
         interpreter = pathlib.Path(self.write(f"{agent.name}-emulator", script))
         interpreter.chmod(0o755)
         rule = f":arm64:M::{ARM64_MAGIC}:{ARM64_MASK}:{interpreter}:"
-        agent.start(through=["unshare", "--map-root-user", "--mount", "sh", "-c", WITH_EMULATOR, "emulated", rule],
+        agent.start(through=["unshare", "--user", "--mount", "sh", "-c", WITH_EMULATOR, "emulated", rule],
                     program=str(WORK / "arm64/bin/nomad"))
+        # The namespace gets this machine's users, because a client gives folders to `nobody`.
+        process = pathlib.Path(f"/proc/{agent.process.pid}")
+        wait_until(lambda: os.readlink(process / "ns/user") != os.readlink("/proc/self/ns/user"), "a new user namespace")
+        for name in ("uid_map", "gid_map"):
+            (process / name).write_text("0 0 65536", encoding="ascii")
 
     def test_forms_a_cluster_with_amd64_servers_and_runs_jobs(self) -> None:
         arm, *amd = servers = [self.agent(name) for name in ("arm", "amd1", "amd2")]

@@ -1,4 +1,5 @@
 // A terminal in a task. The emulator, xterm.js, is loaded when a session starts. No URL starts a command.
+// It works with xterm.js 3, which Debian 12 has, and with xterm.js 5 of Debian 13.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { openSession } from '../../lib/exec.js';
@@ -35,7 +36,8 @@ class TerminalSession {
   /** @param {Element} box */
   attach(box) {
     this.terminal.open(box);
-    this.terminal.on('data', this.session.write);
+    if (this.terminal.onData) this.terminal.onData(this.session.write);
+    else this.terminal.on('data', this.session.write);
     // Tab belongs to the shell, so the keyboard needs another way out.
     this.terminal.attachCustomKeyEventHandler((/** @type {KeyboardEvent} */ event) => !(event.key === 'Tab' && event.shiftKey));
     this.terminal.focus();
@@ -44,10 +46,11 @@ class TerminalSession {
 
   /** @param {DOMRectReadOnly} box */
   fit(box) {
-    const { actualCellWidth, actualCellHeight } = this.terminal._core.renderer.dimensions;
-    if (!actualCellWidth || !box.width) return;
-    const columns = Math.floor((box.width - SCROLLBAR_WIDTH) / actualCellWidth);
-    const rows = Math.floor(box.height / actualCellHeight);
+    const { dimensions } = this.terminal._core._renderService ?? this.terminal._core.renderer;
+    const cell = dimensions.css?.cell ?? { width: dimensions.actualCellWidth, height: dimensions.actualCellHeight };
+    if (!cell.width || !box.width) return;
+    const columns = Math.floor((box.width - SCROLLBAR_WIDTH) / cell.width);
+    const rows = Math.floor(box.height / cell.height);
     this.terminal.resize(columns, rows);
     this.session.resize(columns, rows);
   }
@@ -86,7 +89,8 @@ export function terminalTab(alloc, chosenTask) {
     submit: 'Connect',
     run: async values => {
       const page = location.pathname;
-      const Emulator = (await import(EMULATOR_URL)).default;
+      const library = (await import(EMULATOR_URL)).default;
+      const Emulator = library.Terminal ?? library;
       const parameters = { task: values.text('task'), tty: true, command: JSON.stringify(words(values.text('command'))) };
       state.title = `${values.text('command')} in ${parameters.task}`;
       if (location.pathname !== page) return;
