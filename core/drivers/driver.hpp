@@ -164,6 +164,7 @@ class Driver {
   /// At once, and all of it. Ends in TaskExited, or in NotStarted where a start is under way.
   virtual void kill(Now now, const world::TaskKey& key, Out& out) = 0;
   /// A running task gets these limits. What cannot be had is told among the task's events.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): drivers move it on
   virtual void adjust(Now /*now*/, world::AdjustTask /*wanted*/, Out& /*out*/) {}
   /// Runs a program in what `program.inside` runs in: its files, user and namespaces. Ends in ProgramRan.
   virtual void run(Now /*now*/, world::RunProgram program, Out& out) {
