@@ -1,7 +1,9 @@
 // rsadecrypt: texts that were encrypted with a public key, such as passwords of new Windows machines.
+#include <array>
 #include <memory>
 
 #include <openssl/evp.h>
+#include <openssl/params.h>
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
@@ -31,8 +33,14 @@ CallResult rsa_decrypt(Arguments arguments, Budget& budget) {
                                                                             &EVP_PKEY_CTX_free);
   const auto* bytes = reinterpret_cast<const unsigned char*>(cipher->data());
   std::size_t length = 0;
+  // OpenSSL 3.2 returns made-up bytes for wrong padding unless this is off; older ones ignore it. That protects a key
+  // from those who send the ciphertext, and here the job file has both.
+  unsigned implicit_rejection = 0;
+  const std::array settings{OSSL_PARAM_construct_uint("implicit-rejection", &implicit_rejection),
+                            OSSL_PARAM_construct_end()};
   if (!context || EVP_PKEY_decrypt_init(context.get()) != 1 ||
       EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_PADDING) != 1 ||
+      EVP_PKEY_CTX_set_params(context.get(), settings.data()) != 1 ||
       EVP_PKEY_decrypt(context.get(), nullptr, &length, bytes, cipher->size()) != 1)
     return call_error("the key cannot decrypt", 1);
   std::string out(length, '\0');
