@@ -20,7 +20,16 @@ import traces  # noqa: E402
 from support import ROOT, SIMULATOR  # noqa: E402
 
 OWN_PROCESSES = ["unshare", "--pid", "--fork", "--kill-child"]
-NO_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "no-network"]
+# A client has ports to give only on the interface of the default route. This one leads nowhere.
+NO_NETWORK = ["unshare", "--net", "sh", "-ec", """
+ip link set lo up
+ip link add eth0 up type veth peer name unused
+ip link set unused up
+ip address add 10.0.0.2/24 dev eth0
+ip route add default dev eth0
+ip route add unreachable 169.254.0.0/16
+exec "$@"
+""", "no-network"]
 ONE_JOB = """
 scripts/run nomad agent -dev -config ../no-clouds.hcl &
 agent=$!
@@ -28,7 +37,7 @@ until build/release/bin/nomad node status 2>/dev/null | grep -w ready; do kill -
 scripts/run nomad job run scenarios/jobs/hello.nomad
 scripts/run nomad alloc logs -job hello | grep 'hello from hello.greeters'
 kill -INT $agent
-wait $agent
+wait $agent || [ $? -eq 1 ] # an agent that is interrupted and does not leave exits with 1
 """
 
 
