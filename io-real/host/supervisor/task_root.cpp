@@ -462,7 +462,7 @@ std::string find_command_in_root(const std::string& command) {
   if (!command.contains('/'))
     for (const char* const folder : {"/usr/local/bin/", "/usr/bin/", "/bin/"}) places.push_back(folder + command);
   for (const std::string& place : places) {
-    const auto path = fs::path(place).lexically_normal().string();
+    std::string path = fs::path(place).lexically_normal().string();
     const Fd file = open_in_own_root(path, O_RDONLY | O_NONBLOCK);
     if (file && make_executable(file)) return path;
     if (may_pass(errno)) return "";
