@@ -371,7 +371,14 @@ std::string Loop::Impl::reload() {
   auto reread = config.reload();
   if (!reread) {
     service.reloaded(without_arrow(reread.error()));
-    asio::post(context, [this, why = reread.error()] { log->say(why); });  // after what is said of a signal itself
+    asio::post(context, [this, why = reread.error()] {  // after what is said of a signal itself
+      log->say(why);
+      // That line has no level, and reaches neither the log file nor syslog.
+      log->write(clock::wall_now(), {world::LogLevel::error,
+                                     "agent",
+                                     "the previous configuration stays in use",
+                                     {{"error", std::string(without_arrow(why))}}});
+    });
     return std::string(without_arrow(reread.error()));
   }
   read_again.push_back(std::move(reread->tls));

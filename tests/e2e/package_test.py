@@ -169,6 +169,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(self.run_there("stat -c %U /proc/$(systemctl show --property MainPID --value nomad-server)"), "nomad\n")
         self.do_what_operators_do()
         self.run_there("nomad job stop -purge -detach hello")
+        self.run_there("systemctl stop nomad-server && rm -r /var/lib/nomad && systemctl start nomad-server")
         self.run_there("systemctl stop nomad-server && mv client.hcl /etc/nomad.d && rm /etc/nomad.d/more.hcl /etc/nomad.d/*.pem")
         self.assertEqual(self.run_there("systemctl is-failed nomad-server", check=False), "inactive\n")
 

@@ -15,6 +15,7 @@ class ServiceTest(machine.TestCase):
         return self.machine.run(f"systemctl show -P {name} nomad")
 
     def test_1_a_start_that_fails_makes_systemctl_fail_and_is_an_error_in_the_journal(self) -> None:
+        self.assertNotEqual(self.machine.attempt("systemctl start nomad-server")[0], 0, "there is a client.hcl")
         self.machine.write("/etc/nomad.d/wrong.hcl", "server { no_such_setting = 1 }")
         self.addCleanup(self.machine.run, "rm /etc/nomad.d/wrong.hcl; systemctl stop nomad; systemctl reset-failed")
         self.assertNotEqual(self.machine.attempt("systemctl start nomad")[0], 0)
@@ -27,6 +28,7 @@ class ServiceTest(machine.TestCase):
         self.machine.write("/etc/nomad.d/wrong.hcl", "server { no_such_setting = 1 }")
         self.machine.run("systemctl reload nomad")
         wait_until(lambda: "no_such_setting" in self.unit("StatusText"), "the status tells of the failed reload")
+        wait_until(lambda: "stays in use" in self.machine.run("journalctl -q -o cat -p err -u nomad"), "it is an error")
         self.machine.run("rm /etc/nomad.d/wrong.hcl; systemctl reload nomad")
         wait_until(lambda: self.unit("StatusText") == "", "the status is cleared")
         wait_until(lambda: self.unit("WatchdogTimestampMonotonic") != fed, "the watchdog is fed")
