@@ -1,7 +1,7 @@
 # An agent restarts while its secret provider hangs: its tasks, their files and their services stay as they are.
 name: secrets-after-restart
 about: >
-  Secrets are not stored. Templates that read them have to wait until they are fetched again, services must not, and the node
+  Secrets are not on the disk. Templates that read them have to wait until they are loaded, services must not, and the node
   must not register without its provider, or the servers stop its system tasks.
 cluster:
   servers: 1

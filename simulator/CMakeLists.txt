@@ -19,7 +19,7 @@ target_sources(simulator
     checkers/electable.cpp checkers/leftovers.cpp checkers/ending.cpp checkers/enough_healthy.cpp
     checkers/health.cpp checkers/history.cpp checkers/immutable.cpp checkers/linear.cpp checkers/linear_search.cpp
     checkers/launched_once.cpp checkers/level.cpp checkers/log_match.cpp checkers/mono.cpp checkers/no_false.cpp checkers/node_identities.cpp checkers/node_facts.cpp checkers/node_state.cpp checkers/root_keys.cpp checkers/overdue.cpp checkers/prefix.cpp checkers/promise_watch.cpp
-    checkers/mesh.cpp checkers/task_secrets.cpp
+    checkers/mesh.cpp checkers/task_secrets.cpp checkers/undisturbed.cpp
     checkers/quorum.cpp checkers/rate.cpp checkers/reach.cpp checkers/readable.cpp checkers/rollout.cpp checkers/room.cpp checkers/shared.cpp checkers/single_writer.cpp checkers/state_hash.cpp checkers/steady.cpp checkers/task_checks.cpp checkers/task_sockets.cpp checkers/task_starts.cpp checkers/task_volumes.cpp
     checkers/check_restarts.cpp checkers/check_verdicts.cpp checkers/listings.cpp checkers/service_facts.cpp checkers/task_environment.cpp
     checkers/task_templates.cpp checkers/trust.cpp checkers/unplaced.cpp checkers/watch.cpp checkers/woken.cpp
@@ -37,7 +37,7 @@ target_sources(simulator
     workload/generated.cpp workload/registers.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    checkers/mesh.hpp checkers/task_secrets.hpp
+    checkers/mesh.hpp checkers/task_secrets.hpp checkers/undisturbed.hpp
     checkers/cap.hpp checkers/task_checks.hpp checkers/task_sockets.hpp checkers/task_starts.hpp checkers/task_volumes.hpp checkers/changes.hpp checkers/checker.hpp checkers/collected.hpp checkers/complete.hpp checkers/drained.hpp checkers/durable.hpp checkers/durable_log.hpp checkers/elect.hpp
     checkers/task_templates.hpp checkers/electable.hpp checkers/leftovers.hpp checkers/ending.hpp checkers/enough_healthy.hpp checkers/health.hpp checkers/history.hpp checkers/immutable.hpp checkers/linear.hpp
     checkers/launched_once.hpp checkers/level.hpp checkers/linear_search.hpp checkers/log_match.hpp checkers/mono.hpp checkers/no_false.hpp checkers/node_identities.hpp checkers/node_facts.hpp checkers/node_state.hpp checkers/root_keys.hpp checkers/overdue.hpp

@@ -114,13 +114,29 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   return out;
 }
 
+core::base::Retry retry_of(const TemplateRetry& given, core::base::Retry usual) {
+  constexpr Duration shortest = 10ms;
+  constexpr Duration no_limit = 24h;
+  usual.attempts = given.attempts;
+  if (given.backoff) usual = {given.attempts, std::clamp(*given.backoff, shortest, no_limit), 1min};
+  if (given.max_backoff)
+    usual.max_backoff =
+        *given.max_backoff == Duration{} ? no_limit : std::clamp(*given.max_backoff, shortest, no_limit);
+  return usual;
+}
+
 core::client::TemplateSettings template_settings(const TemplateConfig& config) {
+  const core::client::TemplateSettings usual;
   return {.denied_functions = config.function_denylist ? config.function_denylist : config.function_blacklist,
           .reads_host_files = config.disable_file_sandbox,
           .min_wait = config.wait.min,
           .max_wait = config.wait.max,
           .least_wait = config.wait_bounds.min,
-          .most_wait = config.wait_bounds.max};
+          .most_wait = config.wait_bounds.max,
+          .consul_retry = retry_of(config.consul_retry, usual.consul_retry),
+          .nomad_retry = retry_of(config.nomad_retry, usual.nomad_retry),
+          .vault_retry = retry_of(config.vault_retry, usual.vault_retry),
+          .vault_default_lease = config.vault_default_lease_duration};
 }
 
 // Without a data directory, as with -dev, the folders are beside that of allocations.

@@ -38,9 +38,7 @@ constexpr IdleSettings idle_rows[] = {
      "client.artifact.gcs_timeout client.artifact.hg_timeout client.artifact.s3_timeout"},
     {"artifacts are always checked for links that lead out of the allocation",
      "client.artifact.disable_artifact_inspection=false"},
-    {"the timing of templates' queries and retries cannot be set",
-     "client.template.max_stale client.template.block_query_wait client.template.consul_retry "
-     "client.template.vault_retry client.template.nomad_retry client.template.vault_default_lease_duration"},
+    {"the timing of templates' queries cannot be set", "client.template.max_stale client.template.block_query_wait"},
     {"tokens for Consul have no extra claims of the servers",
      "consul.service_identity.extra_claims consul.task_identity.extra_claims"},
     {"the token of a service is given to Consul alone",

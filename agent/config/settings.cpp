@@ -118,6 +118,27 @@ constexpr Setting rows[] = {
     {"client.template.wait.max", "It is rendered after this time at the latest."},
     {"client.template.wait_bounds.min", "A shorter `wait` of a job is raised to this."},
     {"client.template.wait_bounds.max", "A longer `wait` of a job is lowered to this."},
+    {"client.template.consul_retry.attempts",
+     "A task that is to start fails after so many retries of a read from Consul; 0: never. By default it fails only "
+     "when the read is denied for six minutes."},
+    {"client.template.consul_retry.backoff",
+     "The longest wait before the first retry. It doubles each time. Default: 6s."},
+    {"client.template.consul_retry.max_backoff",
+     "The wait grows no further; 0: no limit. Default: 6s, or 1m if `backoff` is set."},
+    {"client.template.nomad_retry.attempts",
+     "A task that is to start fails after so many retries of a read from the servers; 0: never. By default it fails "
+     "only when the read is denied for six minutes."},
+    {"client.template.nomad_retry.backoff",
+     "The longest wait before the first retry. It doubles each time. Default: 6s."},
+    {"client.template.nomad_retry.max_backoff",
+     "The wait grows no further; 0: no limit. Default: 6s, or 1m if `backoff` is set."},
+    {"client.template.vault_retry.attempts",
+     "A task that is to start fails after so many retries of a read from Vault; 0: never. By default it fails only "
+     "when the read is denied for six minutes."},
+    {"client.template.vault_retry.backoff",
+     "The longest wait before the first retry. It doubles each time. Default: 1s."},
+    {"client.template.vault_retry.max_backoff", "The wait grows no further; 0: no limit. Default: 1m."},
+    {"client.template.vault_default_lease_duration", "A secret without a lease is read again within this time."},
     {"client.enabled", "The agent is a client: it runs tasks."},
     {"client.servers", "The servers to register with, `address` or `address:port`."},
     {"client.server_join.retry_join", "As `client.servers`, tried until one of them answers."},
@@ -133,7 +154,7 @@ constexpr Setting rows[] = {
     {"client.meta", "Values that constraints and tasks can read: `${meta.NAME}`."},
     {"client.options",
      "`driver.raw_exec.enable`, and the [lists](security.md#what-tasks-can-do) `driver.allowlist`, `driver.denylist`, "
-     "`env.denylist`, `user.denylist` and `user.checked_drivers`."},
+     "`env.denylist`, `user.denylist`, `user.checked_drivers` and `secrets.env.allowlist`."},
     {"client.chroot_env", "What tasks of the driver `exec` see of the host: path there to path in the task."},
     {"client.network_interface",
      "The network interface on which tasks get their ports. Default: that of the default "

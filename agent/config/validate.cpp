@@ -253,6 +253,13 @@ void check_client(const ClientConfig& client, Texts& out) {
   for (const TemplateWait& wait : {client.template_.wait, client.template_.wait_bounds})
     if (wait.min < Duration{} || (wait.max != Duration{} && wait.max < wait.min))
       out.emplace_back("client.template: the min of a wait must be between 0 and its max");
+  for (const TemplateRetry& retry :
+       {client.template_.consul_retry, client.template_.nomad_retry, client.template_.vault_retry})
+    if (retry.attempts.value_or(0) < 0 || retry.backoff.value_or(Duration{}) < Duration{} ||
+        retry.max_backoff.value_or(Duration{}) < Duration{})
+      out.emplace_back("client.template: attempts, backoff and max_backoff cannot be negative");
+  if (client.template_.vault_default_lease_duration <= Duration{})
+    out.emplace_back("client.template.vault_default_lease_duration must be positive");
   if (client.cpu_total_compute < 0 || client.memory_total_mb < 0)
     out.emplace_back("cpu_total_compute and memory_total_mb cannot be negative");
   if (client.max_kill_timeout < Duration{}) out.emplace_back("max_kill_timeout cannot be negative");

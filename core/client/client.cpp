@@ -77,7 +77,7 @@ using ClientParts = parts::Parts<
     Wired<NodeIdentity, Calls, Store, LocalNode>,
     // what allocations use
     Wired<ServerLink, Config, LocalNode, NodeIdentity>,
-    Wired<Queries, Calls, ServerLink>,
+    Wired<Queries, Config, Calls, ServerLink>,
     Wired<Drivers, Config, Calls, LocalNode>,
     Wired<CniHost, Config, Calls, LocalNode>,
     Wired<ConsulLink, Config, Calls, LocalNode>,

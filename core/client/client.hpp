@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/base/compiled_once.hpp"
+#include "core/base/retry.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "core/client/counts.hpp"
@@ -60,10 +61,14 @@ struct TemplateSettings {
   /// Keys and salts that templates generate are derived from it. Empty is good enough for a simulation only.
   describe::Bytes secret{};
   std::string secret_provider_dir{};  // of external providers; empty: there are none
+  base::Retry consul_retry{};
+  base::Retry nomad_retry{};
+  base::Retry vault_retry{.backoff = 1s, .max_backoff = 1min};
+  Duration vault_default_lease = 5min;  // of secrets that have none
 };
 BOOST_DESCRIBE_STRUCT(TemplateSettings, (),
                       (denied_functions, reads_host_files, min_wait, max_wait, least_wait, most_wait, secret,
-                       secret_provider_dir))
+                       secret_provider_dir, consul_retry, nomad_retry, vault_retry, vault_default_lease))
 
 /// What the operator lets schedulers place on this node.
 struct PlacementSettings {

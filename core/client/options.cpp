@@ -1,6 +1,10 @@
 #include "core/client/options.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
+
+#include "core/base/glob.hpp"
 
 namespace core::client {
 namespace {
@@ -43,6 +47,27 @@ bool may_run_as(const Options& options, std::string_view driver, std::string_vie
   const Words denied =
       option_list(options, "user.denylist", "user.blacklist").value_or(drivers ? Words{"root"} : Words{});
   return !is_listed(drivers.value_or(Words{"exec", "java", "qemu"}), driver) || !is_listed(denied, user);
+}
+
+bool may_set_for_provider(const Options& options, std::string_view name) {
+  if (const auto allowed = option_list(options, "secrets.env.allowlist"))
+    return std::ranges::any_of(*allowed, [&](const std::string& pattern) { return base::matches_glob(pattern, name); });
+  static constexpr std::array denied{
+      // the dynamic linker, the C library, and shells
+      "LD_*", "GCONV_PATH", "GLIBC_*", "MALLOC_*", "LOCPATH", "NLSPATH", "HOSTALIASES", "RES_OPTIONS", "LOCALDOMAIN",
+      "TZDIR", "TERMINFO*", "PATH", "CDPATH", "FPATH", "HOME", "TMPDIR", "XDG_*", "SHELL", "SHELLOPTS", "BASH*", "ENV",
+      "IFS", "PS4", "PROMPT_COMMAND", "GLOBIGNORE", "ZDOTDIR", "EDITOR", "VISUAL", "BROWSER", "*PAGER", "LESS*",
+      "*_ASKPASS",
+      // other interpreters
+      "PYTHON*", "PERL*", "RUBY*", "GEM_*", "BUNDLE_*", "NODE_OPTIONS", "NODE_PATH", "NODE_EXTRA_CA_CERTS",
+      "NODE_TLS_*", "*JAVA_OPTIONS", "JAVA_*", "CLASSPATH", "LUA_*", "PHPRC", "PHP_*", "TCL*", "AWKPATH", "AWKLIBPATH",
+      "DOTNET_*", "GODEBUG",
+      // configuration files that can name commands, and the way to the store
+      "GIT_*", "GNUPGHOME", "KUBECONFIG", "*_CONFIG", "*_CONFIG_FILE", "*_CONFIG_DIR", "*_CONFIG_PATH",
+      "*_CREDENTIALS_FILE", "OPENSSL_*", "SSL*", "CURL_*", "WGETRC", "*_CA_BUNDLE", "*_PROXY"};
+  std::string upper(name);
+  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return std::ranges::none_of(denied, [&](const char* pattern) { return base::matches_glob(pattern, upper); });
 }
 
 }  // namespace core::client

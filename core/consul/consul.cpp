@@ -54,7 +54,7 @@ Consul::News Consul::handle(Now now, const world::HttpAnswered& answer, world::E
     found(now, answer, news, effects);
     return news;
   }
-  if (auto heard = questions_.answered(now, answer, rng_, effects)) {
+  if (auto heard = questions_.answered(now, answer, rng_)) {
     news.heard = std::move(*heard);
     return news;
   }

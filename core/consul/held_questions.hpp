@@ -15,6 +15,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "core/base/retry.hpp"
 #include "core/base/time.hpp"
 #include "core/world/host.hpp"
 
@@ -32,6 +33,12 @@ class HeldQuestions {
     Question& asked = questions_[question];
     asked.askers.insert(who);
     return asked.answer;
+  }
+  void set_retry(const base::Retry& retry) { retry_ = retry; }
+  /// Of a question that is asked. Its askers hear of them when they are news, or given up.
+  base::Failures failures(const std::string& question) const {
+    const auto found = questions_.find(question);
+    return found == questions_.end() ? base::Failures{} : found->second.failures;
   }
   /// `who` no longer wants to know this. The question ends with its last asker; its open call is returned then.
   std::optional<Call> forget(const std::string& question, const world::TaskKey& who) {
@@ -53,7 +60,7 @@ class HeldQuestions {
     std::uint64_t index = 0;
     std::optional<Call> call;  // under way
     Instant due{};             // to be asked
-    std::string failure;       // of the last answer, told once
+    base::Failures failures;
   };
   using Questions = std::map<std::string, Question>;
 
@@ -74,14 +81,22 @@ class HeldQuestions {
   }
   /// Those who are to hear of it: none where nothing is new.
   static std::vector<world::TaskKey> take(Question& question, std::uint64_t index, boost::json::value value) {
+    question.failures = {};
     // Less than was known: the servers' state was restored from an older one.
     question.index = index < question.index ? 0 : index;
     if (question.answer != nullptr && *question.answer == value) return {};
     question.answer = std::make_shared<const boost::json::value>(std::move(value));
     return {question.askers.begin(), question.askers.end()};
   }
+  /// Those who are to hear of it.
+  std::vector<world::TaskKey> fail(Now now, Question& question, std::string why, bool is_refusal, Rng& rng) const {
+    question.due = question.failures.add(now.instant, std::move(why), is_refusal, retry_, rng);
+    if (!question.failures.is_news() && !question.failures.is_given_up()) return {};
+    return {question.askers.begin(), question.askers.end()};
+  }
 
   Questions questions_;
+  base::Retry retry_;
 };
 
 }  // namespace core::consul

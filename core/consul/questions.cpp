@@ -14,7 +14,7 @@ constexpr Duration held_back = 60s;      // by Consul, while nothing changes; it
 constexpr Duration patience = 75s;       // with its answer
 constexpr Duration between_asking = 1s;  // however fast the answers come
 constexpr Duration without_index = 15s;  // between questions that Consul answers at once
-constexpr Duration retry = 3s;
+constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t not_there = 404;
 constexpr char before_secret = ' ';  // is in no path
 
@@ -51,25 +51,16 @@ void Questions::put_due(Now now, Connection& connection, world::Effects& effects
   }
 }
 
-std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const world::HttpAnswered& answer, Rng& rng,
-                                                               world::Effects& effects) {
+std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const world::HttpAnswered& answer, Rng& rng) {
   const auto found = answered_by(answer.token);
   if (found == questions_.end()) return std::nullopt;
   auto& [text, question] = *found;
   question.call.reset();
   auto value = value_of(text, answer);
   if (!value) {
-    question.due = now.instant + rng.between(retry, 2 * retry);
     question.index = 0;
-    const std::string why = failure_of(answer);
-    if (std::exchange(question.failure, why) != why)
-      effects.push_back(world::Logged{world::LogLevel::warn,
-                                      "consul",
-                                      "a template cannot be read for",
-                                      {{"question", path_of(text)}, {"error", why}}});
-    return std::vector<world::TaskKey>{};
+    return fail(now, question, failure_of(answer), answer.status == denied, rng);
   }
-  question.failure.clear();
   const std::uint64_t index = index_in(answer.headers, "x-consul-index");
   question.due = now.instant + (index == 0 ? without_index : between_asking);
   return take(question, index, std::move(*value));

@@ -22,8 +22,7 @@ class Questions : public HeldQuestions<world::WorkToken> {
   void forget(const std::string& question, const world::TaskKey& who);
   void put_due(Now now, Connection& connection, world::Effects& effects);
   /// Nothing: it was no answer to one of these. Else those who are to hear of something new.
-  std::optional<std::vector<world::TaskKey>> answered(Now now, const world::HttpAnswered& answer, Rng& rng,
-                                                      world::Effects& effects);
+  std::optional<std::vector<world::TaskKey>> answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const;
 
  private:

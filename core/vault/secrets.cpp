@@ -11,9 +11,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration without_lease = 5min;
 constexpr Duration shortest_wait = 1s;
-constexpr Duration longest_pause = 60s;
 constexpr std::int64_t near_its_end = 3;  // a renewal gave less than that part of the first lease
 constexpr double late_in_lease = 0.9;     // for what cannot be renewed
 constexpr double spread = 0.05;           // of that, to either side
@@ -34,7 +32,7 @@ bool says_the_same(const json::object& left, const json::object& right) {
 }
 
 // How long an answer that cannot be renewed is good for.
-Duration good_for(const json::object& answer, WallTime now, Rng& rng) {
+Duration good_for(const json::object& answer, WallTime now, Duration without_lease, Rng& rng) {
   const json::object& data = object_in(answer, "data");
   Duration lease =
       seconds_of(std::max(number_in(answer, "lease_duration"), number_in(object_in(answer, "auth"), "lease_duration")));
@@ -65,7 +63,58 @@ std::string versioned(const std::string& path, const std::string& mount, const s
 
 }  // namespace
 
-Secrets::Answer Secrets::ask(const Question& question) { return all_[question].answer; }
+Secrets::Answer Secrets::ask(const Question& question) {
+  if (auto restored = restored_.extract(question)) all_.insert(std::move(restored));
+  return all_[question].answer;
+}
+
+json::value Secrets::save() const {
+  json::array answers;
+  for (const auto* const list : {&all_, &restored_})
+    for (const auto& [question, one] : *list) {
+      if (one.answer == nullptr || one.is_repeatable) continue;
+      json::object data;
+      for (const auto& [name, value] : question.data) data[name] = value;
+      answers.emplace_back(json::object{{"writes", question.kind == Question::Kind::write},
+                                        {"path", question.path},
+                                        {"query", question.query},
+                                        {"data", std::move(data)},
+                                        {"full_path", one.path},
+                                        {"wraps_data", one.wraps_data},
+                                        {"text", *one.text},
+                                        {"given_at", one.given_at.unix_ns},
+                                        {"good_for", one.good_for.count()}});
+    }
+  if (answers.empty()) return nullptr;
+  return json::object{{"token", access_.token}, {"namespace", access_.name_space}, {"answers", std::move(answers)}};
+}
+
+void Secrets::restore(Now now, const json::value& saved) {
+  const json::value* const answers = saved.is_object() ? saved.get_object().if_contains("answers") : nullptr;
+  if (answers == nullptr || !answers->is_array()) return;
+  access_ = {text_in(saved.get_object(), "token"), text_in(saved.get_object(), "namespace")};
+  for (const json::value& value : answers->get_array()) {
+    if (!value.is_object()) continue;
+    const json::object& entry = value.get_object();
+    Question question{truth_in(entry, "writes") ? Question::Kind::write : Question::Kind::read,
+                      text_in(entry, "path"),
+                      text_in(entry, "query"),
+                      {}};
+    const json::object& data = object_in(entry, "data");
+    for (const auto& item : data) question.data[item.key()] = text_in(data, item.key());
+    One& one = restored_[question];
+    one.path = text_in(entry, "full_path");
+    one.wraps_data = truth_in(entry, "wraps_data");
+    one.given_at = WallTime{number_in(entry, "given_at")};
+    one.good_for = Duration{number_in(entry, "good_for")};
+    take_text(one, {.status = 200, .body = text_in(entry, "text")});
+    // Only Vault knows what is left of a lease, so it is renewed at once.
+    const Duration left = std::clamp(one.good_for - (now.wall - one.given_at), Duration{}, one.good_for);
+    one.due = one.step == Step::renewal    ? now.instant
+              : one.good_for == Duration{} ? Instant::never()
+                                           : now.instant + left;
+  }
+}
 
 world::CallHttp Secrets::request(const Question& question, const One& one, const Config& config, const Access& access) {
   if (one.step == Step::mount) return get(config, access, "sys/internal/ui/mounts/" + escaped_path(question.path));
@@ -85,14 +134,19 @@ world::CallHttp Secrets::request(const Question& question, const One& one, const
 
 std::vector<world::CallHttp> Secrets::take_due(Now now, const Config& config, const Access& access,
                                                const std::function<world::WorkToken()>& next) {
-  const bool is_another = std::exchange(access_, access) != access;
+  const Access before = std::exchange(access_, access);
+  if (before != access)
+    for (auto* const list : {&all_, &restored_})
+      for (auto& [question, one] : *list) {
+        const bool outlives_token = one.answer != nullptr && !one.is_repeatable && !one.failures.any() &&
+                                    one.lease_id.empty() && one.token.empty() && before.name_space == access.name_space;
+        if (outlives_token) continue;
+        one.due = {};
+        if (one.step == Step::renewal) one.step = Step::read;
+      }
   std::vector<world::CallHttp> out;
   std::size_t open = count_open();
   for (auto& [question, one] : all_) {
-    if (is_another) {
-      one.due = {};
-      if (one.step == Step::renewal) one.step = Step::read;
-    }
     if (one.call || one.due > now.instant || open == most_open) continue;
     ++open;
     out.push_back(request(question, one, config, access));
@@ -108,12 +162,14 @@ void Secrets::found_mount(const Question& question, One& one, const json::object
   const bool is_second = text_in(data, "type") == "kv" && text_in(object_in(data, "options"), "version") == "2";
   one.step = Step::read;
   one.wraps_data = is_second;
+  one.is_repeatable =
+      question.kind == Question::Kind::list || (question.kind == Question::Kind::read && text_in(data, "type") == "kv");
   const char* const part = question.kind == Question::Kind::list ? "metadata" : "data";
   one.path = is_second ? versioned(question.path, text_in(data, "path"), part) : question.path;
 }
 
 // True: it says something new.
-bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) {
+bool Secrets::take_text(One& one, const world::HttpAnswered& http) {
   json::object answer = object_of(http);
   one.lease_id = text_in(answer, "lease_id");
   one.token = text_in(object_in(answer, "auth"), "client_token");
@@ -121,12 +177,20 @@ bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) {
   const bool renews =
       truth_in(terms_in(answer), "renewable") && !(one.lease_id.empty() && one.token.empty()) && one.lease > Duration{};
   one.step = renews ? Step::renewal : Step::read;
-  const Duration wait = renews ? one.lease * 2 / 3 : good_for(answer, one.asked_at.wall, rng);
-  // What was written without an answer is not written again and again.
-  one.due = answer.empty() ? Instant::never() : one.asked_at.instant + std::max(shortest_wait, wait);
   const bool is_new = one.answer == nullptr || !says_the_same(*one.answer, answer);
   if (is_new) one.text = std::make_shared<const json::value>(json::string(answer.empty() ? "{}" : http.body));
   one.answer = std::make_shared<const json::object>(std::move(answer));
+  return is_new;
+}
+
+bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) const {
+  const bool is_new = take_text(one, http);
+  const Duration wait =
+      one.step == Step::renewal ? one.lease * 2 / 3 : good_for(*one.answer, one.asked_at.wall, default_lease_, rng);
+  one.given_at = one.asked_at.wall;
+  // What was written without an answer is not written again and again.
+  one.good_for = one.answer->empty() ? Duration{} : std::max(shortest_wait, wait);
+  one.due = one.answer->empty() ? Instant::never() : one.asked_at.instant + one.good_for;
   return is_new;
 }
 
@@ -137,16 +201,16 @@ void Secrets::renewed(One& one, const json::object& answer) {
   one.step = goes_on ? Step::renewal : Step::read;
 }
 
-void Secrets::failed(Now now, One& one, Heard& heard, Failure failure, Rng& rng) {
+void Secrets::failed(Now now, One& one, Heard& heard, Failure failure, Rng& rng) const {
   if (one.step == Step::renewal && failure.is_refusal) {
     one.step = Step::read;
     one.due = now.instant;
     return;
   }
-  const Duration wait = std::min(longest_pause, shortest_wait * (std::int64_t{1} << std::min(one.failures, 6U)));
-  ++one.failures;
-  one.due = now.instant + rng.between(wait / 2, wait);
-  if (std::exchange(one.failure, failure.text) != failure.text) heard.failure = std::move(failure);
+  // A secret that is missing may come.
+  const bool is_refusal = failure.is_refusal && failure.status != not_there;
+  one.due = one.failures.add(now.instant, failure.text, is_refusal, retry_, rng);
+  if (one.failures.is_news()) heard.failure = std::move(failure);
 }
 
 std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswered& answer, Rng& rng) {
@@ -174,8 +238,7 @@ std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswer
     failed(now, one, heard, std::move(*failure), rng);
     return heard;
   }
-  one.failures = 0;
-  one.failure.clear();
+  one.failures = {};
   if (one.step == Step::renewal)
     renewed(one, object_of(answer));
   else

@@ -128,6 +128,7 @@ struct TaskFileRead {
   WorkToken token;
   std::string bytes;
   std::string error;
+  bool may_pass = false;  // the error is the host's, and says nothing about the file
 };
 
 /// Effect: run a program on the host, or within what `inside` runs in: its root, namespaces and user. Answered by
@@ -141,6 +142,7 @@ struct RunProgram {
   Duration timeout{};
   std::uint64_t output_limit = 0;  // of each of its outputs; what is more is dropped
   bool inherits_env = false;       // it also gets the agent's whole environment
+  bool ends_at_limit = false;      // on the host: it is killed when its standard output has reached that limit
 };
 /// The agent's own program, for RunProgram (volume_program.hpp).
 inline constexpr const char* own_program = "/proc/self/exe";
@@ -229,8 +231,9 @@ BOOST_DESCRIBE_STRUCT(TasksFound, (), (token, tasks, error))
 BOOST_DESCRIBE_STRUCT(WriteTaskFile, (), (token, key, path, bytes, mode, uid, gid, owner))
 BOOST_DESCRIBE_STRUCT(TaskFileWritten, (), (token, error))
 BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit, on_host))
-BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error))
-BOOST_DESCRIBE_STRUCT(RunProgram, (), (token, argv, env, input, inside, timeout, output_limit, inherits_env))
+BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error, may_pass))
+BOOST_DESCRIBE_STRUCT(RunProgram, (),
+                      (token, argv, env, input, inside, timeout, output_limit, inherits_env, ends_at_limit))
 BOOST_DESCRIBE_STRUCT(ProgramRan, (), (token, exit_code, output, errors, error, code))
 BOOST_DESCRIBE_STRUCT(EndWork, (), (token))
 BOOST_DESCRIBE_STRUCT(OpenTaskSocket, (), (key, path))

@@ -182,7 +182,7 @@ void AllocFiles::on(const world::ReadTaskFile& read) const {
               .takes = link_.file_time(),
               .serve = serve,
               .fail = [token = read.token, path = read.path](const CallFailure&) {
-                return world::TaskFileRead{token, "", input_output_error("read " + path)};
+                return world::TaskFileRead{token, "", input_output_error("read " + path), true};
               }});
 }
 

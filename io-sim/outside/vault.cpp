@@ -23,7 +23,7 @@ constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
 // The mount "kv" has version 2, and so has any that is read as "MOUNT/data/...". "database" gives leases, and "pki"
-// certificates. Any other path has a password.
+// certificates, of which "pki/issue/lasting" is valid for a day. Any other path has a password.
 void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
   const std::string serial = std::to_string(now.ns);
   if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))
@@ -42,7 +42,8 @@ void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out
     out.body = R"({"lease_id":"database/)" + serial + R"(","renewable":true,"lease_duration":60,"data":{"password":")" +
                serial + R"("}})";
   else if (path.starts_with("/v1/pki"))
-    out.body = R"({"lease_duration":120,"data":{"certificate":")" + serial +
+    out.body = R"({"lease_duration":)" + std::string(path.ends_with("/lasting") ? "86400" : "120") +
+               R"(,"data":{"certificate":")" + serial +
                R"(","private_key":"key","issuing_ca":"authority","ca_chain":["authority"]}})";
   else
     out.body = R"({"lease_duration":0,"data":{"password":"simulated"}})";

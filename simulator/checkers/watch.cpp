@@ -69,6 +69,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
       task_starts_(cluster, coverage_),
       task_templates_(cluster, coverage_),
       task_secrets_(cluster, coverage_),
+      undisturbed_(cluster, coverage_),
       task_volumes_(cluster, coverage_),
       single_writer_(cluster, coverage_),
       task_checks_(cluster, coverage_,
@@ -167,6 +168,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
     auto wrong = task_volumes_.saw(node, at, event, effects);
     if (!wrong) wrong = task_secrets_.saw(node, at, effects);
     if (!wrong) wrong = task_templates_.saw(node, at, effects, faults_.felt(at));
+    if (!wrong) wrong = undisturbed_.saw(node, at, event, effects);
     if (!wrong) wrong = task_checks_.look(node, at);
     if (wrong && !violation_) violation_ = std::move(wrong);
     return;

@@ -18,6 +18,7 @@
 #include "simulator/checkers/task_starts.hpp"
 #include "simulator/checkers/task_templates.hpp"
 #include "simulator/checkers/task_volumes.hpp"
+#include "simulator/checkers/undisturbed.hpp"
 #include "simulator/cluster/cluster.hpp"
 #include "simulator/coverage/command_points.hpp"
 #include "simulator/coverage/event_points.hpp"
@@ -84,6 +85,7 @@ class Watch final : public io_sim::Watcher {
   TaskStarts task_starts_;
   TaskTemplates task_templates_;
   TaskSecrets task_secrets_;
+  Undisturbed undisturbed_;
   TaskVolumes task_volumes_;
   SingleWriter single_writer_;
   TaskChecks task_checks_;

@@ -111,6 +111,7 @@ inline constexpr std::string_view points[] = {
     "a template's change was acted on",
     "a template kept the value of a deleted key",
     "an agent restarted before it acted on a template's change",
+    "a restarted agent took up the files of a running task",
     "a task got a port of an allocation that had ended",
     "a task started with a host volume",
     "a host volume went to another writer",

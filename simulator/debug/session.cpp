@@ -61,11 +61,11 @@ std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
   using Kind = Breakpoint::Kind;
   static const std::vector<std::string_view> fields{"role", "term", "vote", "leader", "commit", "last"};
   static const std::vector<std::string_view> invariants{
-      "CAP",       "CATALOG", "CHECK",     "COMMAND",   "COMPLETE",  "COUNT",    "DURABLE", "ELECT",   "EVALEND",
-      "EXPECT",    "HEAL",    "IMMUTABLE", "LEFT",      "LIN",       "LOGMATCH", "MONO",    "NETWORK", "NOFALSE",
-      "ORPHAN",    "ORDER",   "PORTS",     "PREFIX",    "QUORUM",    "RATE",     "SMSAFE",  "STEADY",  "STEPS",
-      "CHECKS",    "VIEW",    "LEVEL",     "NODESTATE", "STATEHASH", "COLLECT",  "DRAINED", "ROLLOUT", "READABLE",
-      "TEMPLATES", "TRUST",   "HEALTHY",   "LISTED",    "ENV",       "SECRETS",  "MESH"};
+      "CAP",       "CATALOG", "CHECK",     "COMMAND",   "COMPLETE",  "COUNT",    "DURABLE", "ELECT",      "EVALEND",
+      "EXPECT",    "HEAL",    "IMMUTABLE", "LEFT",      "LIN",       "LOGMATCH", "MONO",    "NETWORK",    "NOFALSE",
+      "ORPHAN",    "ORDER",   "PORTS",     "PREFIX",    "QUORUM",    "RATE",     "SMSAFE",  "STEADY",     "STEPS",
+      "CHECKS",    "VIEW",    "LEVEL",     "NODESTATE", "STATEHASH", "COLLECT",  "DRAINED", "ROLLOUT",    "READABLE",
+      "TEMPLATES", "TRUST",   "HEALTHY",   "LISTED",    "ENV",       "SECRETS",  "MESH",    "UNDISTURBED"};
   const std::string& what = breakpoint.what;
   if (breakpoint.kind == Kind::invariant) {
     if (what.empty() || std::ranges::find(invariants, what) != invariants.end()) return std::nullopt;

@@ -56,6 +56,27 @@ void add_secret(const Drawing& drawing, json::object& task) {
   task["Secrets"] = json::array{json::object{{"Name", "db"}, {"Provider", "sim"}, {"Path", "db"}}};
 }
 
+// Files that would differ if they were made a second time. Like secrets, they take no draw.
+void add_templates(const Drawing& drawing, json::object& task) {
+  const auto& attributes = drawing.nodes.front()->attributes;
+  const bool has_vault = attributes.contains("vault.version");
+  if (!has_vault && !task.at("Env").at("BUILD").as_string().ends_with('1')) return;
+  json::array& all = task["Templates"].emplace_array();
+  const auto add = [&](const char* path, const char* text, const char* change_mode) -> json::object& {
+    return all.emplace_back(json::object{{"DestPath", path}, {"EmbeddedTmpl", text}, {"ChangeMode", change_mode}})
+        .as_object();
+  };
+  add("local/born", "{{ timestamp }} {{ sprig_randInt 0 1000000 }}", "restart");
+  add("local/first", "{{ timestamp }}", "restart")["Once"] = true;
+  if (attributes.contains("consul.version"))
+    add("local/colour", R"({{ keyOrDefault "colour" "none" }} {{ timestamp }})", "noop");
+  if (!has_vault) return;
+  task["Vault"] = json::object{{"ChangeMode", "noop"}};
+  task["Identity"] = json::object{{"File", true}};
+  add("secrets/cert", R"({{ with pkiCert "pki/issue/lasting" }}{{ .Cert }}{{ end }})", "restart");
+  add("secrets/db", R"({{ with secret "database/creds/app" }}{{ .Data.password }}{{ end }})", "noop");
+}
+
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
   constexpr std::int64_t least_memory = 10;
@@ -65,6 +86,7 @@ json::value draw_tasks(const Drawing& drawing) {
   env["BUILD"] = std::to_string(dice.below(1000));
   json::object main = task_of(drawing, "main", memory, std::move(env));
   add_secret(drawing, main);
+  add_templates(drawing, main);
   draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};

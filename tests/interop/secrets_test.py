@@ -161,8 +161,8 @@ class SecretsTest(support.TestCase):
         self.client.crash()
         self.client.start(program=program)
         text = pathlib.Path(self.client.data, "alloc", successor["ID"], "main/local/text")
-        wait_until(lambda: "third" in text.read_text(), "the restarted agent has fetched the secrets again")
-        seen["agent restart"] = text.read_text()
+        if program == OTHER:  # here a restart of the agent changes nothing for a task
+            wait_until(lambda: "third" in text.read_text(), "the restarted agent has fetched the secrets again")
         return seen
 
     def test_tasks_get_the_same(self):

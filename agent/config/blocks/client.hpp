@@ -75,15 +75,27 @@ struct TemplateWait {
 };
 BOOST_DESCRIBE_STRUCT(TemplateWait, (), (min, max))
 
+struct TemplateRetry {
+  std::optional<std::int64_t> attempts;
+  std::optional<Duration> backoff;
+  std::optional<Duration> max_backoff;
+};
+BOOST_DESCRIBE_STRUCT(TemplateRetry, (), (attempts, backoff, max_backoff))
+
 struct TemplateConfig {
   std::optional<std::vector<std::string>> function_denylist;  // an empty list allows all
   std::optional<std::vector<std::string>> function_blacklist;
   bool disable_file_sandbox = false;
   TemplateWait wait{5s, 4min};
   TemplateWait wait_bounds;
+  TemplateRetry consul_retry;
+  TemplateRetry nomad_retry;
+  TemplateRetry vault_retry;
+  Duration vault_default_lease_duration = 5min;
 };
 BOOST_DESCRIBE_STRUCT(TemplateConfig, (),
-                      (function_denylist, function_blacklist, disable_file_sandbox, wait, wait_bounds))
+                      (function_denylist, function_blacklist, disable_file_sandbox, wait, wait_bounds, consul_retry,
+                       nomad_retry, vault_retry, vault_default_lease_duration))
 
 struct ClientConfig {
   bool enabled = false;

@@ -7,7 +7,8 @@
 namespace core::client {
 namespace {
 
-constexpr Duration until_removed = 5s;  // before the disk is looked at again
+constexpr Duration until_removed = 5s;   // before the disk is looked at again
+constexpr Duration between_counts = 1s;  // a count visits every allocation
 
 double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
@@ -34,23 +35,35 @@ void FolderGc::on(Turn& turn, const CollectionRequested& request) {
       collect_folder(turn, *runner, "forced collection");
 }
 
+void FolderGc::on(Turn& turn, const AllocChanged&) {
+  count_at_ = std::min(count_at_, turn.now.instant + between_counts);
+}
+
 // Counted with those that run, as Nomad counts them.
-void FolderGc::on(Turn& turn, const AllocsPulled&) {
+void FolderGc::count(Turn& turn) {
+  count_at_ = Instant::never();
   std::ptrdiff_t too_many = -std::max<std::ptrdiff_t>(config_.gc_max_allocs, 0);
-  for (const auto& [id, runner] : allocs_.all())
+  bool awaits_report = false;
+  std::size_t removable = 0;
+  for (const auto& [id, runner] : allocs_.all()) {
     if (!runner->ended() || runner->folder().is_present()) ++too_many;
-  const std::vector<AllocRunner*> ended = candidates();
-  for (AllocRunner* const runner : ended) {
+    if (runner->may_remove_folder()) ++removable;
+    awaits_report = awaits_report || (runner->may_remove_folder() && reports_.is_unreported(id));
+  }
+  if (awaits_report && too_many > 0) count_at_ = turn.now.instant + between_counts;
+  for (AllocRunner* const runner : too_many > 0 ? candidates() : std::vector<AllocRunner*>{}) {
     if (too_many-- <= 0) break;
     collect_folder(turn, *runner, "number of allocations is over gc_max_allocs");
+    --removable;
   }
-  if (ended.empty())
+  if (removable == 0)
     measure_at_ = Instant::never();
   else if (measure_at_ == Instant::never() && config_.gc_interval > Duration{})
     measure_at_ = turn.now.instant + config_.gc_interval;
 }
 
 void FolderGc::wake(Turn& turn) {
+  if (count_at_ <= turn.now.instant) count(turn);
   if (measure_at_ > turn.now.instant) return;
   measure_at_ = Instant::never();
   if (calls_.has_open()) return;
@@ -69,7 +82,8 @@ void FolderGc::disk_measured(Turn& turn, const world::DiskUse& disk) {
     reason =
         fmt::format("inode usage of {:.0f} is over gc threshold of {:.0f}", inodes, config_.gc_inode_usage_threshold);
   const std::vector<AllocRunner*> ended = candidates();
-  if (ended.empty()) return;
+  // It starts the timer again if there are folders whose allocation's end has not been reported yet.
+  if (ended.empty()) return count(turn);
   measure_at_ = turn.now.instant + (reason.empty() ? config_.gc_interval : until_removed);
   // One at a time: what it frees is known by the next look.
   if (!reason.empty()) collect_folder(turn, *ended.front(), reason);

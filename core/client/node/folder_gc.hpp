@@ -2,6 +2,7 @@
 // and none before the servers know of its end, unless an operator asks.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -15,20 +16,22 @@ class FolderGc {
   FolderGc(const Config& config, Calls& calls, Allocations& allocs, const AllocReports& reports)
       : config_(config), calls_(calls), allocs_(allocs), reports_(reports) {}
 
-  void on(Turn& turn, const AllocsPulled&);
+  void on(Turn& turn, const AllocChanged&);
   void on(Turn& turn, const CollectionRequested& request);
   void wake(Turn& turn);
-  Instant deadline() const { return measure_at_; }
+  Instant deadline() const { return std::min(measure_at_, count_at_); }
 
  private:
   /// The oldest first.
   std::vector<AllocRunner*> candidates() const;
+  void count(Turn& turn);
   void disk_measured(Turn& turn, const world::DiskUse& disk);
 
   const Config& config_;
   Calls::Owner calls_;
   Allocations& allocs_;
   const AllocReports& reports_;
+  Instant count_at_ = Instant::never();
   Instant measure_at_ = Instant::never();
 };
 

@@ -13,7 +13,7 @@ namespace json = boost::json;
 
 constexpr Duration held_back = 60s;      // by a server, while nothing changes
 constexpr Duration between_asking = 1s;  // however fast the answers come
-constexpr Duration retry = 3s;
+constexpr Duration tokens_retry = 3s;
 constexpr Duration between_tokens = 5min;  // when the last one is refused
 constexpr std::string_view of_identities = "identities ";
 constexpr char before_owner = ' ';  // is in no target
@@ -25,6 +25,15 @@ std::string identities_question(const world::TaskKey& who) {
 // What one task may read another may not: each has its own answer.
 std::string own_question(const std::string& question, const world::TaskKey& who) {
   return question + before_owner + who.alloc_id + '/' + who.task;
+}
+
+std::string failure_text(const wire::rpc::Body& body) {
+  constexpr std::size_t max_reason = 200;
+  if (const auto* const reply = std::get_if<wire::rpc::ApiReply>(&body))
+    return "Unexpected response code: " + std::to_string(reply->status) + " (" +
+           reply->body.data.substr(0, max_reason) + ')';
+  const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+  return failure != nullptr ? failure->message : "unexpected answer";
 }
 
 // When tokens are to be renewed; never: they have no end.
@@ -40,6 +49,15 @@ Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
   const std::string question = identities_question(who);
   asked_as_[question] = who;
   return ask(question, who);
+}
+
+void Catalogue::renew_identities_by(const world::TaskKey& who, Instant when) {
+  Question& tokens = questions_.at(identities_question(who));
+  if (!tokens.call) tokens.due = std::min(tokens.due, when);
+}
+
+base::Failures Catalogue::failures_as(const std::string& question, const world::TaskKey& who) const {
+  return failures(own_question(question, who));
 }
 
 Catalogue::Answer Catalogue::ask_as(const std::string& question, const world::TaskKey& who) {
@@ -110,12 +128,16 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   const bool is_list = value.is_array() && !is_tokens;
   const bool is_one = value.is_object() && owner != asked_as_.end();
   if ((!is_list && !is_one && !is_nothing) || error) {
-    question.due = now.instant + rng.between(retry, 2 * retry);
+    const bool is_denied = reply != nullptr && reply->status == 403;
     // Its token may be none any more, of servers whose state was replaced. Or the task may not read this: tasks that
     // hear of new tokens are not to be bothered all the time.
-    if (reply != nullptr && reply->status == 403 && owner != asked_as_.end() && !is_tokens)
+    if (is_denied && owner != asked_as_.end() && !is_tokens)
       if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
         tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + between_tokens);
+    auto told = fail(now, question, failure_text(body), is_denied, rng);
+    if (!is_tokens) return told;
+    // The operator's `nomad_retry` is for templates, and may be longer than a token has left.
+    question.due = now.instant + rng.between(tokens_retry, 2 * tokens_retry);
     return {};
   }
   if (!is_tokens) {

@@ -24,8 +24,11 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
 
   /// The task's tokens, by the names of its identities: {"Tokens": {"default": "..."}}. They are renewed in time.
   Answer identities(const world::TaskKey& who);
+  /// Only for a task that has identities().
+  void renew_identities_by(const world::TaskKey& who, Instant when);
   /// As ask(), with the rights of the task. An answer that is JSON's null: there is nothing at that path.
   Answer ask_as(const std::string& question, const world::TaskKey& who);
+  base::Failures failures_as(const std::string& question, const world::TaskKey& who) const;
   void forget_as(const std::string& question, const world::TaskKey& who);
 
   /// A question that is to be put to a server now, as it is put; nothing: none. `node_secret` shows whose client asks.

@@ -9,7 +9,9 @@ namespace core::client {
 
 class Queries {
  public:
-  Queries(Calls& calls, const ServerLink& link) : link_(link), calls_(calls) {}
+  Queries(const Config& config, Calls& calls, const ServerLink& link) : link_(link), calls_(calls) {
+    catalogue_.set_retry(config.templates.nomad_retry);
+  }
 
   Catalogue& catalogue() { return catalogue_; }
   void wake(Turn& turn);

@@ -19,6 +19,7 @@ void ConsulLink::on(Turn& turn, const ClientStarted&) {
   if (!config_.consul) return;
   consul_ = std::make_unique<consul::Consul>(*config_.consul, consul::Asker::client, turn.rng.fork());
   consul_->registry().set_mark(node_.get().id, config_.http_address);
+  consul_->questions().set_retry(config_.templates.consul_retry);
 }
 
 void ConsulLink::wake(Turn& turn) {

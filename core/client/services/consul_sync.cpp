@@ -91,7 +91,10 @@ void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
   const Task& task = allocs_.find(key.alloc_id)->tasks().all().at(key.task);
   program = interpolated_script(TaskEnv(task.place()), std::move(program));
   open_call<world::ProgramRan>(turn, calls_, program, "a script check in " + task_label(key),
-                               [this, run](Turn& next, world::ProgramRan ran) {
+                               [this, run, key](Turn& next, world::ProgramRan ran) {
+                                 if (const AllocRunner* const runner = allocs_.find(key.alloc_id))
+                                   for (std::string* const text : {&ran.output, &ran.errors, &ran.error})
+                                     *text = runner->tasks().all().at(key.task).without_secrets(std::move(*text));
                                  ran.token = run;
                                  script_ran(next, ran);
                                });

@@ -136,6 +136,10 @@ std::vector<CheckResult> HealthWatch::results(const std::string& alloc_id) const
   std::vector<CheckResult> out;
   for (const CheckResult* result : checks_.results(alloc_id))
     if (!result->id.starts_with(consul::check_prefix)) out.push_back(*result);
+  if (const AllocRunner* const runner = allocs_.find(alloc_id))
+    for (CheckResult& result : out)
+      for (const auto& [name, task] : runner->tasks().all())
+        result.output = task.without_secrets(std::move(result.output));
   return out;
 }
 

@@ -24,6 +24,10 @@ Variables interpolated_pairs(const TaskEnv& env, const Variables& written) {
   return out;
 }
 
+bool names_variable(const std::string& text, const std::string& name) {
+  return text.contains("${" + name + '}') || (text.contains("${env[") && text.contains(name));
+}
+
 void interpolate_check(const TaskEnv& env, model::ServiceCheck& check) {
   interpolate_fields(env, {&check.name, &check.type, &check.path, &check.protocol, &check.port_label,
                            &check.initial_status, &check.notes, &check.method, &check.grpc_service, &check.body});
@@ -75,20 +79,28 @@ drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& e
 Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env) {
   if (env.added().provided.empty() && env.added().overriding.empty() && env.added().secrets.empty()) return {};
   std::string text;
-  for (const model::Service& service : place.task.services) text += boost::json::serialize(describe::to_json(service));
+  std::string of_own_checks;  // which the client runs, and which do not get what `env` sets from secrets
+  for (model::Service service : place.task.services) {
+    if (service.provider == "nomad")
+      for (const model::ServiceCheck& check : std::exchange(service.checks, {}))
+        of_own_checks += boost::json::serialize(describe::to_json(check));
+    text += boost::json::serialize(describe::to_json(service));
+  }
   for (const model::Service& service : place.group.services)
     for (const model::ServiceCheck& check : service.checks) {
       text += check.command;
       for (const std::string& argument : check.args) text += argument;
     }
-  if (!text.contains("${")) return {};
+  if (!text.contains("${") && !of_own_checks.contains("${")) return {};
   TaskPlace without = place;
   without.added = nullptr;
   without.remembered = nullptr;
   const TaskEnv plain(without);
+  const TaskEnv for_checks = env.without_secrets();
   Variables out;
   for (const auto& [name, value] : env.variables()) {
-    const bool is_named = text.contains("${" + name + '}') || (text.contains("${env[") && text.contains(name));
+    const bool is_named =
+        names_variable(text, name) || (for_checks.variables().contains(name) && names_variable(of_own_checks, name));
     const auto known = plain.variables().find(name);
     if (is_named && base::is_utf8(name + value) && (known == plain.variables().end() || known->second != value))
       out.emplace(name, value);

@@ -20,9 +20,9 @@ constexpr std::size_t longest_provider_version = 128;
 
 std::expected<boost::json::object, std::string> provider_answer(const world::ProgramRan& ran) {
   if (!ran.error.empty()) return std::unexpected(ran.error);
-  if (ran.exit_code != 0) return std::unexpected(fmt::format("exit status {}", ran.exit_code));
   if (ran.output.size() > max_secret_bytes)
     return std::unexpected(fmt::format("it printed more than {} bytes", max_secret_bytes));
+  if (ran.exit_code != 0) return std::unexpected(fmt::format("exit status {}", ran.exit_code));
   boost::system::error_code error;
   boost::json::value answer = boost::json::parse(ran.output, error);
   if (error || !answer.is_object()) return std::unexpected("its output is not a JSON object");
@@ -62,7 +62,8 @@ world::RunProgram secret_fingerprint_call(const std::string& program) {
   return {.argv = {program, "fingerprint"},
           .env = {{"CPI_OPERATION", "fingerprint"}},
           .timeout = provider_timeout,
-          .output_limit = max_secret_bytes + 1};
+          .output_limit = max_secret_bytes + 1,
+          .ends_at_limit = true};
 }
 
 world::RunProgram secret_fetch_call(const std::string& program, const std::string& path,
@@ -71,7 +72,8 @@ world::RunProgram secret_fetch_call(const std::string& program, const std::strin
   return {.argv = {program, "fetch", path},
           .env = std::move(env),
           .timeout = provider_timeout,
-          .output_limit = max_secret_bytes + 1};
+          .output_limit = max_secret_bytes + 1,
+          .ends_at_limit = true};
 }
 
 std::expected<std::string, std::string> read_secret_fingerprint(const world::ProgramRan& ran) {

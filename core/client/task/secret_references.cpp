@@ -8,7 +8,6 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
-#include <boost/json/serialize.hpp>
 
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
@@ -18,7 +17,6 @@ namespace {
 
 constexpr std::string_view secret_opening = "${secret.";
 constexpr std::size_t longest_secret_reference = 260;
-constexpr std::size_t shortest_hidden_value = 6;
 
 void add_secret_references(std::string_view text, std::set<std::string>& out) {
   for (auto open = text.find(secret_opening); open != std::string_view::npos;
@@ -83,34 +81,6 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env) {
       add(name, found->second);
   }
   return out;
-}
-
-std::string without_secret_values(const TaskEnv& env, std::string message) {
-  std::vector<std::string> values;
-  for (const auto& [name, value] : env.added().secrets) {
-    if (value.size() < shortest_hidden_value) continue;
-    // Engines quote what they repeat, and some quote that message again.
-    std::string form = value;
-    for (int quotings = 0; quotings < 3 && form.size() <= message.size(); ++quotings) {
-      if (message.contains(form)) values.push_back(form);
-      const std::string quoted = boost::json::serialize(boost::json::string_view(form));
-      form = quoted.substr(1, quoted.size() - 2);
-    }
-  }
-  // The longest first, because one value may contain another.
-  std::ranges::stable_sort(values, std::ranges::greater{}, &std::string::size);
-  constexpr std::string_view hidden = "*****";  // shorter than any value, so the message cannot grow
-  for (const std::string_view value : values)
-    for (auto at = message.find(value); at != std::string::npos; at = message.find(value, at + hidden.size()))
-      message.replace(at, value.size(), hidden);
-  return message;
-}
-
-model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event) {
-  for (std::string* const text : {&event.message, &event.display_message, &event.driver_message, &event.setup_error})
-    *text = without_secret_values(env, std::move(*text));
-  for (auto& [name, text] : event.details) text = without_secret_values(env, std::move(text));
-  return event;
 }
 
 }  // namespace core::client

@@ -1,4 +1,4 @@
-// Finds `${secret.NAME.KEY}` in the blocks of a task, and keeps the values out of messages.
+// Finds `${secret.NAME.KEY}` in the blocks of a task.
 #pragma once
 
 #include <string>
@@ -6,7 +6,6 @@
 #include <boost/json/value.hpp>
 
 #include "core/client/task/task_env.hpp"
-#include "core/model/allocation.hpp"
 
 namespace core::client {
 
@@ -17,10 +16,5 @@ std::string unknown_secret_in(const TaskEnv& env, const boost::json::value& writ
 /// before it has fetched the secrets again, or they would leave the catalog for that time. The keys are references as
 /// written, and names of the `env` block. Secrets that no service needs are not among them.
 Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env);
-
-/// `message` with the values of the task's secrets replaced. Values of a few bytes stay: they occur by chance.
-std::string without_secret_values(const TaskEnv& env, std::string message);
-/// The same for what a driver says, which may name an image.
-model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event);
 
 }  // namespace core::client

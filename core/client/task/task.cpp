@@ -51,6 +51,16 @@ TaskRunner::Config runner_config(const Config& client, const Placement& placemen
   return config;
 }
 
+TaskRunner::Event filtered(const SecretFilter& secrets, TaskRunner::Event event) {
+  std::visit(
+      [&](auto& one) {
+        if constexpr (requires { one.event; }) one.event = secrets.apply(std::move(one.event));
+        if constexpr (requires { one.error; }) one.error = secrets.apply(std::move(one.error));
+      },
+      event);
+  return event;
+}
+
 // Nothing where a job's words make no sense; validation has them refused, but older servers may not.
 std::optional<drivers::LogLimits> log_limits_of(const model::Task& task) {
   drivers::LogLimits out;
@@ -95,22 +105,12 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
     remembered_.merge(secrets_in_services(place(), prepared_->env));
   }
   TaskRunner::Effects effects;
-  if (const auto* const failed = std::get_if<TaskRunner::StartFailed>(&event); failed != nullptr && prepared_) {
-    TaskRunner::StartFailed told = *failed;
-    told.error = without_secret_values(prepared_->env, std::move(told.error));
-    runner_.handle(turn.now, std::move(told), effects);
-  } else if (const auto* const noted = std::get_if<TaskRunner::Noted>(&event); noted != nullptr && prepared_) {
-    runner_.handle(turn.now, TaskRunner::Noted{without_secret_values(prepared_->env, noted->event)}, effects);
-  } else if (const auto* const step = std::get_if<TaskRunner::PrepareFailed>(&event); step != nullptr && prepared_) {
-    runner_.handle(turn.now,
-                   TaskRunner::PrepareFailed{without_secret_values(prepared_->env, step->event), step->recoverable},
-                   effects);
-  } else if (const auto* const exited = std::get_if<TaskRunner::Exited>(&event)) {
+  if (const auto* const exited = std::get_if<TaskRunner::Exited>(&event)) {
     runner_.handle(turn.now,
                    TaskRunner::Exited{exited->exit_code, exited->signal, exited->oom_killed, was_interrupted(*exited)},
                    effects);
   } else {
-    runner_.handle(turn.now, event, effects);
+    runner_.handle(turn.now, filtered(secrets_, event), effects);
   }
   carry_out(turn, effects);
   if (!was_dead && is_dead()) {
@@ -226,6 +226,13 @@ TaskPlace Task::place() const {
   return out;
 }
 
+// The values that checks are interpolated with may be secrets that no step of this life of the agent has read yet.
+std::string Task::without_secrets(std::string text) const {
+  SecretFilter named;
+  for (const auto& [name, value] : remembered_) named.add(value);
+  return named.apply(secrets_.apply(std::move(text)));
+}
+
 void Task::log(Turn& turn, std::string message, std::vector<world::LogField> fields) const {
   fields.insert(fields.begin(), {{"alloc_id", placement_.alloc.id}, {"task", spec_->name}});
   turn.log(world::LogLevel::info, std::move(message), std::move(fields), "client.alloc_runner.task_runner");
@@ -261,6 +268,7 @@ void Task::with_steps(Turn& turn, Work work) {
                  .consul_tokens = facilities_.consul.tokens(),
                  .volumes = facilities_.volumes,
                  .counts = facilities_.step_counts,
+                 .secrets = secrets_,
                  .is_running = is_running()};
   const StoredStep before = preparation_.stored();
   work(steps);

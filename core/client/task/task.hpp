@@ -53,6 +53,8 @@ class Task final : StepHost {
   bool waits_to_prepare() const { return waits_to_prepare_; }
   /// With all that its steps and its driver have added: what its services and checks are interpolated with.
   TaskPlace place() const;
+  /// For the output of a check.
+  std::string without_secrets(std::string text) const;
 
  private:
   void enter(Turn& turn, Work work) override;
@@ -84,6 +86,7 @@ class Task final : StepHost {
   const model::Task* spec_;  // within the placement
   TaskRunner runner_;
   Preparation preparation_;
+  SecretFilter secrets_;
   std::optional<Prepared> prepared_;             // what the steps have made of this run
   Variables remembered_;                         // TaskPlace::remembered
   world::TaskHandle handle_;                     // of its last run

@@ -130,15 +130,19 @@ core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::
   const Fd file = read.on_host ? Fd(::open(read.path.c_str(), O_PATH | O_CLOEXEC))
                                : folder_of(alloc_dir, read.key).open(read.path, O_PATH);
   struct stat status{};
+  const auto failed = [&](std::string what) {
+    answer.may_pass = errno == EIO || is_shortage(errno);
+    answer.error = std::move(what);
+  };
   if (!file || ::fstat(file.get(), &status) != 0)
-    answer.error = why("open", read.path, errno);
+    failed(why("open", read.path, errno));
   else if (!S_ISREG(status.st_mode))
     answer.error = "read " + read.path + ": not a regular file";
   if (!answer.error.empty()) return answer;
   // One byte more than wanted tells a file that is too large, whatever its size was said to be.
   auto bytes = read_small_file("/proc/self/fd/" + std::to_string(file.get()), read.limit + 1);
   if (!bytes)
-    answer.error = errno_text("read " + read.path, errno);
+    failed(errno_text("read " + read.path, errno));
   else if (bytes->size() > read.limit)
     answer.error = "read " + read.path + ": the file is larger than " + std::to_string(read.limit) + " bytes";
   else

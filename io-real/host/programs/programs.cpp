@@ -61,6 +61,7 @@ struct Programs::Running {
   Stream failure;
   asio::steady_timer timer;
   Done done;
+  bool ends_at_limit = false;
 };
 
 Programs::~Programs() {
@@ -71,6 +72,7 @@ std::uint64_t Programs::add(const core::world::RunProgram& what, StartedProgram 
   const auto id = ++last_;
   const auto program =
       std::make_shared<Running>(loop_, id, what.token, std::move(started), what.output_limit, std::move(done));
+  program->ends_at_limit = what.ends_at_limit;
   running_.emplace(id, program);
   read_on(program, program->output);
   read_on(program, program->errors);
@@ -82,7 +84,12 @@ void Programs::read_on(const std::shared_ptr<Running>& program, Stream& stream) 
   stream.pipe.async_wait(asio::posix::descriptor_base::wait_read,
                          [weak = std::weak_ptr(program), &stream](const boost::system::error_code& error) {
                            const auto running = error ? nullptr : weak.lock();
-                           if (running && stream.drain()) read_on(running, stream);
+                           if (!running) return;
+                           const bool is_open = stream.drain();
+                           if (running->ends_at_limit && running->output.bytes.size() >= running->output.limit)
+                             kill_program(running->pid);
+                           else if (is_open)
+                             read_on(running, stream);
                          });
 }
 

@@ -87,6 +87,18 @@ TEST(ClientTasks, AnUnknownDriverAndABadConfigurationFailClearly) {
             "required, but no definition was found.");
 }
 
+TEST(ClientTasks, FoldersOfWorkThatHasEndedByItselfAreCollected) {
+  client::Config config = Rig::default_config();
+  config.gc_max_allocs = 1;
+  Rig rig(config);
+  rig.run(1s);
+  for (const char* const id : {"a1", "a2", "a3"}) rig.place(id, Rig::job_of({Rig::task("t")}, "batch"));
+  rig.run(10s);
+  for (const char* const id : {"a1", "a2", "a3"}) rig.exit_task(id, "t", 0);
+  rig.run(10s);
+  EXPECT_EQ(rig.dirs_.size(), 1U);
+}
+
 TEST(ClientTasks, ADirectoryThatCannotBeMadeFailsTheAllocation) {
   Rig rig;
   rig.run(1s);

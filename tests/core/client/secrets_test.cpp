@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <boost/json/serialize.hpp>
 
+#include "core/client/options.hpp"
 #include "core/client/task/secret_program.hpp"
 #include "core/describe/json.hpp"
 #include "tests/core/client/rig.hpp"
@@ -73,6 +74,19 @@ TEST(SecretProvider, IsNotRunWithAVariableWhoseNameSetsAnother) {
     const auto* const program = std::get_if<core::world::RunProgram>(&effect);
     EXPECT_FALSE(program != nullptr && program->argv.at(0) == "/providers/p");
   }
+}
+
+TEST(SecretProvider, GetsNoVariableThatChoosesItsCodeUnlessTheOperatorAllowsIt) {
+  using core::client::may_set_for_provider;
+  for (const char* const name :
+       {"BASH_ENV", "BASH_FUNC_echo%%", "LD_PRELOAD", "PATH", "PYTHONPATH", "https_proxy", "AWS_CONFIG_FILE"})
+    EXPECT_FALSE(may_set_for_provider({}, name)) << name;
+  for (const char* const name : {"AWS_REGION", "TOKEN", "STORE_PATH", "ENVIRONMENT"})
+    EXPECT_TRUE(may_set_for_provider({}, name)) << name;
+  const core::client::Options listed{{"secrets.env.allowlist", "https_proxy, AWS_*"}};
+  EXPECT_TRUE(may_set_for_provider(listed, "https_proxy"));
+  EXPECT_TRUE(may_set_for_provider(listed, "AWS_REGION"));
+  EXPECT_FALSE(may_set_for_provider(listed, "TOKEN"));
 }
 
 TEST(SecretValues, AreHiddenInTheEventOfAFailedStep) {

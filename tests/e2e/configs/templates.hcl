@@ -1,5 +1,5 @@
 # shows Client/Template/FunctionDenylist = []
-# warns client.template.consul_retry
+# shows Client/Template/ConsulRetry/Attempts = 0
 data_dir = "/srv/nomad"
 
 client {

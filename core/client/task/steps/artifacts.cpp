@@ -10,7 +10,6 @@
 
 #include "core/artifact/source.hpp"
 #include "core/artifact/url.hpp"
-#include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/hash.hpp"
 
@@ -174,7 +173,7 @@ class Artifacts final : public Step {
       if ((download.fetch.destination + '/').starts_with(turn.place.task.name + "/secrets/"))
         in_memory_.insert(name_of(download.artifact));
     } else if (!failure_) {
-      const std::string why = without_secret_values(turn.prepared.env, error);
+      const std::string why = turn.secrets.apply(error);
       failure_ = StepFailed{task_event::failed_artifact(failure_text(download.artifact, why)), recoverable};
     }
     go_on(turn);

@@ -63,6 +63,7 @@ class ConsulTokenStep final : public Step {
     std::vector<SecretFile> files;
     if (const std::string own = turn.consul_tokens.get(login_key(place.alloc.id, place.task)).secret; !own.empty()) {
       turn.prepared.credentials[consul_credential] = {own, ""};
+      turn.secrets.add(own);
       turn.prepared.env.provide(place, {{"CONSUL_TOKEN", own}, {"CONSUL_HTTP_TOKEN", own}});
       files.push_back({"consul_token", own});
     }
@@ -70,6 +71,7 @@ class ConsulTokenStep final : public Step {
     if (service == nullptr || !model::logs_in(*service)) return files;
     const std::string secret = turn.consul_tokens.get(login_key(place.alloc.id, *service)).secret;
     if (!secret.empty()) turn.prepared.credentials[consul_service_credential] = {secret, ""};
+    turn.secrets.add(secret);
     files.push_back({"si_token", secret});
     return files;
   }

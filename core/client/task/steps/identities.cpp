@@ -1,7 +1,9 @@
 #include "core/client/task/steps/identities.hpp"
 
+#include <charconv>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -14,6 +16,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_tokens_told_after = 3s;
+constexpr std::string_view renewal_mark = "renewal ";  // before a time in nanoseconds; 0: the tokens have no end
 
 void for_each_identity(const model::Task& task, const std::function<void(const model::WorkloadIdentity&)>& visit) {
   if (task.identity) visit(*task.identity);
@@ -26,21 +29,26 @@ std::string name_of(const model::WorkloadIdentity& identity) {
 
 class Identities final : public Step {
  public:
-  // What is stored is what the task has in its environment: templates that read it must not change with the agent.
+  // What is stored is what the task has in its environment, because templates that read it must not change with the
+  // agent, and when its tokens are to be renewed.
   explicit Identities(const StoredStep& stored) {
     for (const std::string& entry : stored)
-      variables_.emplace(entry.substr(0, entry.find('=')), entry.substr(entry.find('=') + 1));
+      if (entry.starts_with(renewal_mark))
+        std::from_chars(entry.data() + renewal_mark.size(), entry.data() + entry.size(), renew_at_.emplace().unix_ns);
+      else
+        variables_.emplace(entry.substr(0, entry.find('=')), entry.substr(entry.find('=') + 1));
   }
 
   StoredStep stored() const override {
     StoredStep out;
     for (const auto& [name, token] : variables_) out.insert(fmt::format("{}={}", name, token));
+    if (renew_at_) out.insert(fmt::format("{}{}", renewal_mark, renew_at_->unix_ns));
     return out;
   }
 
   void begin(StepTurn& turn) override {
     if (turn.task_runs) turn.prepared.env.provide(turn.place, variables_);
-    // A task that runs has its files, which may be old: they are replaced, and it does not hear of that.
+    for (const auto& [name, token] : variables_) turn.secrets.add(token);
     waits_ = !turn.task_runs;
     tokens_.clear();  // of the run before
     changed_.clear();
@@ -78,7 +86,19 @@ class Identities final : public Step {
     for (const auto& [name, token] : given->get_object())
       if (token.is_string()) tokens.emplace(name, token.get_string());
     if (tokens == tokens_) return;
+    turn.secrets.add_strings(*given);
     const auto before = std::exchange(tokens_, std::move(tokens));
+    const boost::json::value* const after = answer->get_object().if_contains("RenewAfter");
+    const Duration renew_after{after != nullptr && after->is_int64() ? after->get_int64() : 0};
+    // A task that runs keeps its tokens until they would have been renewed without the agent's restart. If an earlier
+    // release has started it, that is not known: its files are replaced, and it does not hear of that.
+    if (!waits_ && before.empty() && renew_at_) {
+      if (renew_after > Duration{})
+        turn.catalogue.renew_identities_by(turn.key(),
+                                           turn.now.instant + std::max(Duration{}, *renew_at_ - turn.now.wall));
+      return;
+    }
+    next_renewal_ = renew_after > Duration{} ? turn.now.wall + renew_after : WallTime{};
     for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
       const std::string name = name_of(identity);
       const auto old = before.find(name);
@@ -112,6 +132,7 @@ class Identities final : public Step {
   }
 
   void all_written(StepTurn& turn) {
+    renew_at_ = next_renewal_;
     if (waits_) {
       variables_.clear();
       for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
@@ -139,8 +160,10 @@ class Identities final : public Step {
 
   bool waits_ = false;  // the task does, for its start
   std::map<std::string, std::string> tokens_;
-  Variables variables_;            // that the run was started with
-  std::set<std::string> changed_;  // identities whose token is another since the task's start
+  Variables variables_;               // that the run was started with
+  std::set<std::string> changed_;     // identities whose token is another since the task's start
+  std::optional<WallTime> renew_at_;  // of the tokens that the task has been given
+  WallTime next_renewal_;             // of `tokens_`
   StepCalls writes_;
   Instant tell_at_ = Instant::never();
 };

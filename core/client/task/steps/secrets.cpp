@@ -12,7 +12,10 @@
 #include <fmt/ranges.h>
 #include <boost/json/object.hpp>
 
+#include "core/base/base64.hpp"
+#include "core/client/options.hpp"
 #include "core/client/task/secret_program.hpp"
+#include "core/client/task/steps/sealed_file.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/template/print.hpp"
@@ -94,18 +97,24 @@ class SecretsStep final : public Step {
     task_waits_ = !turn.task_runs;
     told_.clear();
     if (is_complete_) return finish(turn);
-    fetch(turn);
+    if (task_waits_) return fetch(turn);
+    file_.load(turn, [this](StepTurn& next, const boost::json::object& saved) {
+      if (saved.empty()) return fetch(next);
+      for (const auto& value : saved) values_[value.key()] = base::from_base64(value.value().as_string()).value_or("");
+      finish(next);
+    });
   }
 
   void input_changed(StepTurn& turn, StepInput /*input*/) override { take_answers(turn); }
 
   void wake(StepTurn& turn) override {
+    file_.wake(turn);
     if (retry_at_ <= turn.now.instant) return fetch(turn);
     if (tell_at_ <= turn.now.instant) tell_missing(turn);
     inputs_.ask(turn);
   }
 
-  Instant deadline() const override { return std::min({retry_at_, tell_at_, inputs_.deadline()}); }
+  Instant deadline() const override { return std::min({retry_at_, tell_at_, inputs_.deadline(), file_.deadline()}); }
   bool holds_later_steps() const override { return !is_complete_; }
 
   void stop(StepTurn& turn) override {
@@ -118,6 +127,7 @@ class SecretsStep final : public Step {
     inputs_.clear(turn);
     reads_.clear();
     programs_.cancel_all();
+    file_.cancel();
     tell_at_ = retry_at_ = Instant::never();
   }
 
@@ -140,6 +150,7 @@ class SecretsStep final : public Step {
   void take_answers(StepTurn& turn) {
     if (reads_.empty()) return;
     inputs_.refresh(turn);
+    if (const std::string why = task_waits_ ? inputs_.given_up(turn) : ""; !why.empty()) return fail(turn, why);
     for (auto read = reads_.begin(); read != reads_.end();) {
       const model::Secret& secret = turn.place.task.secrets[read->first];
       const TemplateInput input = inputs_.used_by(read->first).begin()->second;
@@ -150,7 +161,7 @@ class SecretsStep final : public Step {
       }
       const auto items = secret_items_in(input.query->value_of(*input.answer), read->second);
       if (!items) return fail_in(turn, secret, items.error());
-      add(secret, *items);
+      add(turn, secret, *items);
       inputs_.use(turn, read->first, {});
       read = reads_.erase(read);
     }
@@ -164,7 +175,7 @@ class SecretsStep final : public Step {
   void run_program_from(StepTurn& turn, std::size_t index) {
     const std::vector<model::Secret>& all = turn.place.task.secrets;
     while (index < all.size() && has_built_in_provider(all[index])) ++index;
-    if (index == all.size()) return finish(turn);
+    if (index == all.size()) return save(turn);
     const model::Secret& secret = all[index];
     const std::string& folder = turn.config.templates.secret_provider_dir;
     if (folder.empty() || secret.provider.contains('/'))
@@ -176,6 +187,10 @@ class SecretsStep final : public Step {
       // The program would read "NOMAD_NAMESPACE=prod" as a second value of a variable that the client sets.
       if (name.contains('=') || name.contains('\0'))
         return fail_in(turn, secret, "a name in env cannot contain \"=\" or a NUL byte");
+      if (!may_set_for_provider(turn.config.options, name))
+        return fail_in(
+            turn, secret,
+            fmt::format("env cannot set {}, unless the client's option \"secrets.env.allowlist\" names it", name));
       env[name] = of_task.interpolate(std::string_view(value));
     }
     env["NOMAD_JOB_ID"] = turn.place.alloc.job->id;
@@ -189,17 +204,35 @@ class SecretsStep final : public Step {
   void program_ran(StepTurn& turn, std::size_t index, const world::ProgramRan& ran) {
     const model::Secret& secret = turn.place.task.secrets[index];
     const auto items = read_fetched_secret(ran, secret.provider, secret.name);
+    if (!items && !ran.errors.empty()) {
+      constexpr std::size_t max_logged = 4096;
+      turn.client.log(world::LogLevel::warn, "a secret provider has failed",
+                      {{"alloc_id", turn.place.alloc.id},
+                       {"task", turn.place.task.name},
+                       {"provider", secret.provider},
+                       {"stderr", turn.secrets.apply(ran.errors.substr(0, max_logged))}});
+    }
     if (!items) return fail(turn, items.error());
-    add(secret, *items);
+    add(turn, secret, *items);
     run_program_from(turn, index + 1);
   }
 
-  void add(const model::Secret& secret, const SecretItems& items) {
-    for (const auto& [key, value] : items) values_[fmt::format("secret.{}.{}", secret.name, key)] = value;
+  void add(StepTurn& turn, const model::Secret& secret, const SecretItems& items) {
+    for (const auto& [key, value] : items) {
+      turn.secrets.add(value);
+      values_[fmt::format("secret.{}.{}", secret.name, key)] = value;
+    }
+  }
+
+  void save(StepTurn& turn) {
+    boost::json::object saved;
+    for (const auto& [name, value] : values_) saved[name] = base::to_base64(value);
+    file_.save(turn, saved, [this](StepTurn& next) { finish(next); });
   }
 
   void finish(StepTurn& turn) {
     is_complete_ = true;
+    for (const auto& [name, value] : values_) turn.secrets.add(value);
     turn.prepared.env.set_secrets(turn.place, values_);
     if (task_waits_) turn.news.emplace_back(StepDone{});
   }
@@ -237,6 +270,7 @@ class SecretsStep final : public Step {
   std::map<std::size_t, SecretRead> reads_;  // without an answer yet, by the block's place in the task
   TemplateInputs inputs_{[this](StepTurn& turn) { take_answers(turn); }};
   StepCalls programs_;
+  SealedFile file_{".nomad-secrets"};
   std::string told_;  // the last failure that was told of a task that runs
   Instant tell_at_ = Instant::never();
   Instant retry_at_ = Instant::never();

@@ -25,6 +25,7 @@
 #include "core/client/counts.hpp"
 #include "core/client/servers/catalogue.hpp"
 #include "core/client/task/placement.hpp"
+#include "core/client/task/secret_filter.hpp"
 #include "core/client/task/task_env.hpp"
 #include "core/consul/questions.hpp"
 
@@ -110,6 +111,8 @@ struct StepTurn {
   const ConsulTokens& consul_tokens;
   Volumes& volumes;
   StepCounts& counts;
+  /// A step adds each secret as soon as it has it. Events pass through it by themselves; a step's log lines do not.
+  SecretFilter& secrets;
   /// The task has started, and has not been seen to end since.
   bool is_running = false;
   /// In begin(): an earlier life of the agent has started the task. Nothing waits for the step.

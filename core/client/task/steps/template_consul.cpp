@@ -136,6 +136,11 @@ bool has_same_name(const json::value& left, const json::value& right) {
   return is_same_at(left, right, "/Config/NodeName");
 }
 
+void add_private_key(const json::value& leaf, SecretFilter& secrets) {
+  json::error_code ignored;
+  if (const json::value* const key = leaf.find_pointer("/PrivateKeyPEM", ignored)) secrets.add_strings(*key);
+}
+
 class ConsulSource final : public TemplateSource {
  public:
   bool serves(const StepTurn& turn, const templates::Dependency& wanted) const override {
@@ -154,11 +159,15 @@ class ConsulSource final : public TemplateSource {
               [function, asked = *argument](const json::value& got) { return function->value_of(got, asked); },
               function->name == "key"};
     if (function->name.starts_with("key")) out.is_same = has_same_value;
+    if (function->name == "caLeaf") out.add_secrets = add_private_key;
     if (function->name == "nodeName") out.is_same = has_same_name;
     return out;
   }
 
   Answer answer(StepTurn& turn, const std::string& id) override { return turn.consul->ask(id, turn.key()); }
+  base::Failures failures(const StepTurn& turn, const std::string& id) const override {
+    return turn.consul->failures(id);
+  }
   void close(StepTurn& turn, const std::string& id) override { turn.consul->forget(id, turn.key()); }
 };
 

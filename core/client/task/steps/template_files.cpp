@@ -76,6 +76,7 @@ class FilesSource final : public TemplateSource {
   }
 
   void take(StepTurn& turn, File& file, const world::TaskFileRead& got) {
+    if (got.may_pass) return;  // the next look may tell
     const std::size_t of_others = held_bytes_ - size_of(file);
     boost::json::value text;
     // One that does not fit beside the others counts as missing, like one that is too large by itself.

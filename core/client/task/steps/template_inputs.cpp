@@ -13,7 +13,7 @@ TemplateInputs::TemplateInputs(const TemplateSource::Changed& changed) {
 TemplateInputs::Entry TemplateInputs::open(StepTurn& turn, const templates::Dependency& wanted) {
   for (std::size_t source = 0; source < sources_.size(); ++source) {
     if (!sources_[source]->serves(turn, wanted)) continue;
-    Entry entry{{sources_[source]->open(turn, wanted), nullptr}, source};
+    Entry entry{{sources_[source]->open(turn, wanted), nullptr}, source, wanted.shown()};
     if (entry.input.query) ++shares_[{source, entry.input.query->id}];
     take_answer(turn, entry);
     return entry;
@@ -27,6 +27,7 @@ bool TemplateInputs::take_answer(StepTurn& turn, Entry& entry) {
   const TemplateSource::Query& query = *entry.input.query;
   TemplateSource::Answer answer = sources_[entry.source]->answer(turn, query.id);
   if (answer == nullptr || answer == entry.input.answer || (query.waits_for_value && answer->is_null())) return false;
+  if (query.add_secrets != nullptr) query.add_secrets(*answer, turn.secrets);
   const TemplateSource::Answer before = std::exchange(entry.input.answer, std::move(answer));
   return before == nullptr || query.is_same == nullptr || !query.is_same(*before, *entry.input.answer);
 }
@@ -73,6 +74,39 @@ std::set<TemplateInputs::User> TemplateInputs::refresh(StepTurn& turn) {
   for (auto& [key, entry] : entries_)
     if (take_answer(turn, entry)) out.insert(entry.users.begin(), entry.users.end());
   return out;
+}
+
+std::set<std::string> TemplateInputs::failures(const StepTurn& turn) const {
+  std::set<std::string> out;
+  for (const auto& [key, entry] : entries_) {
+    if (!entry.input.query) continue;
+    const base::Failures failures = sources_[entry.source]->failures(turn, entry.input.query->id);
+    if (failures.any()) out.insert(entry.name + ": " + failures.text());
+  }
+  return out;
+}
+
+std::string TemplateInputs::given_up(const StepTurn& turn) const {
+  for (const auto& [key, entry] : entries_) {
+    if (entry.input.is_known()) continue;
+    const base::Failures failures = sources_[entry.source]->failures(turn, entry.input.query->id);
+    if (failures.is_given_up()) return entry.name + ": " + failures.text();
+  }
+  return "";
+}
+
+boost::json::object TemplateInputs::save() const {
+  boost::json::object out;
+  for (const auto& source : sources_) source->save(out);
+  return out;
+}
+
+void TemplateInputs::restore(Now now, const boost::json::object& saved) {
+  for (const auto& source : sources_) source->restore(now, saved);
+}
+
+void TemplateInputs::forget_restored() {
+  for (const auto& source : sources_) source->forget_restored();
 }
 
 void TemplateInputs::ask(StepTurn& turn) {

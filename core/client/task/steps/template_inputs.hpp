@@ -40,6 +40,10 @@ class TemplateInputs {
   std::map<std::string, TemplateInput> used_by(User user) const;
   /// Takes the newest answers of all sources, and returns those who read something that has changed.
   std::set<User> refresh(StepTurn& turn);
+  /// "NAME: error" for each input whose last read has failed.
+  std::set<std::string> failures(const StepTurn& turn) const;
+  /// The same for the first that has no answer and is not worth waiting for. Empty: there is none.
+  std::string given_up(const StepTurn& turn) const;
   std::size_t size() const { return entries_.size(); }
 
   void ask(StepTurn& turn);
@@ -47,10 +51,16 @@ class TemplateInputs {
   /// Nobody reads anything any more.
   void clear(StepTurn& turn);
 
+  /// These three are those of TemplateSource.
+  boost::json::object save() const;
+  void restore(Now now, const boost::json::object& saved);
+  void forget_restored();
+
  private:
   struct Entry {
     TemplateInput input;
     std::size_t source = 0;  // only with a query
+    std::string name{};      // as operators are told
     std::set<User> users{};
   };
 

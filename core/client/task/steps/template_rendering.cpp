@@ -61,27 +61,51 @@ void TemplateRendering::run() {
   templates::Limits left;
   for (const Order& order : orders_) {
     if (cancelled_.load(std::memory_order_relaxed)) break;
-    const Result& result = results_.emplace_back(render(order, left));
+    const Result& result = results_.emplace_back(make(order, left));
     if (!result.error.empty() && !result.asked_for_more) break;
   }
   orders_.clear();
 }
 
-TemplateRendering::Result TemplateRendering::render(const Order& order, templates::Limits& left) {
-  const model::Template& spec = order.spec;
+TemplateRendering::Result TemplateRendering::make(const Order& order, templates::Limits& left) {
+  const bool has_file = order.destination != nullptr && order.destination->is_string();
   Result out;
+  if (order.keeps_destination && has_file) {
+    out.text = std::string(order.destination->get_string());
+    out.digest = digest_of(*out.text);
+  } else {
+    templates::Limits first = left;
+    out = render(order, order.earlier ? order.earlier->time : setting_.now, first);
+    if (order.earlier && out.text && out.digest != order.earlier->digest)
+      out = render(order, setting_.now, left);
+    else
+      left = first;
+  }
   out.index = order.index;
-  if (order.destination != nullptr)
-    out.found = order.destination->is_string() ? digest_of(order.destination->get_string()) : "";
+  if (order.destination != nullptr) out.found = has_file ? digest_of(order.destination->get_string()) : "";
+  if (!out.text || !order.spec.envvars) return out;
+  if (auto read = templates::parse_env_file(*out.text))
+    out.variables = {read->begin(), read->end()};
+  else
+    out.error = fmt::format("failed to read environment variables: error parsing env template \"{}\": {}",
+                            order.spec.dest_path, read.error().message);
+  return out;
+}
+
+TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime time, templates::Limits& left) {
+  const model::Template& spec = order.spec;
+  const std::string_view text =
+      order.source != nullptr ? std::string_view(order.source->as_string()) : spec.embedded_tmpl;
+  Result out;
   const Given source(order, out, setting_.dependencies);
   const std::string secret = fmt::format("{} {}", setting_.secret, order.index);
   std::uint64_t steps = 0;
   auto outcome = templates::render(
-      {.text = order.source != nullptr ? std::string_view(order.source->as_string()) : spec.embedded_tmpl,
+      {.text = text,
        .left_delimiter = spec.left_delim,
        .right_delimiter = spec.right_delim,
        .environment = setting_.environment.get(),
-       .now = setting_.now,
+       .now = time,
        .missing_key = spec.err_missing_key ? templates::MissingKey::error : templates::MissingKey::zero,
        .denied = setting_.denied,
        .name_space = setting_.name_space,
@@ -106,12 +130,8 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, template
   out.text = std::move(std::get<templates::Rendered>(*outcome).text);
   out.digest = digest_of(*out.text);
   left.output -= std::min(left.output, out.text->size());
-  if (!spec.envvars) return out;
-  if (auto read = templates::parse_env_file(*out.text))
-    out.variables = {read->begin(), read->end()};
-  else
-    out.error = fmt::format("failed to read environment variables: error parsing env template \"{}\": {}",
-                            spec.dest_path, read.error().message);
+  // Only these functions use the clock or random numbers.
+  if (text.contains("timestamp") || text.contains("sprig_")) out.timed = {time, out.digest};
   return out;
 }
 

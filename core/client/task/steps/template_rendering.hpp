@@ -22,6 +22,12 @@ namespace core::client {
 /// Files, keys, services and secrets that the templates of one task may read.
 inline constexpr std::size_t max_template_dependencies = 10'000;
 
+/// Of a template that may read the clock: when it was last rendered, and to what.
+struct TimedText {
+  WallTime time;
+  std::string digest;
+};
+
 class TemplateRendering final : public world::Work {
  public:
   struct Order {
@@ -30,6 +36,8 @@ class TemplateRendering final : public world::Work {
     std::map<std::string, TemplateInput> inputs;  // by input_key()
     TemplateSource::Answer source{};              // the text, if it is in a file
     TemplateSource::Answer destination{};         // what the file holds, if its digest is wanted
+    bool keeps_destination = false;               // if that is a text, it is the result
+    std::optional<TimedText> earlier{};           // if that time gives the same text again, it is the result
   };
   struct Setting {
     std::shared_ptr<const std::map<std::string, std::string>> environment;
@@ -49,6 +57,7 @@ class TemplateRendering final : public world::Work {
     std::optional<std::string> found;          // the digest of the order's `destination`; empty: there is no file
     std::vector<std::string> missing;          // as operators are told
     std::map<std::string, std::string> variables;
+    std::optional<TimedText> timed;  // nothing: it can use neither the clock nor the setting's `secret`
   };
 
   explicit TemplateRendering(Setting setting) : setting_(std::move(setting)) {}
@@ -61,11 +70,13 @@ class TemplateRendering final : public world::Work {
   /// From any thread: run() ends after the template at hand.
   void cancel() { cancelled_.store(true, std::memory_order_relaxed); }
   /// In the order of add(). They end with the first error.
+  const std::vector<Result>& results() const { return results_; }
   std::vector<Result> take() { return std::move(results_); }
 
  private:
   class Given;
-  Result render(const Order& order, templates::Limits& left);
+  Result make(const Order& order, templates::Limits& left);
+  Result render(const Order& order, WallTime time, templates::Limits& left);
 
   Setting setting_;
   std::vector<Order> orders_;

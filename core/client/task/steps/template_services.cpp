@@ -84,6 +84,9 @@ class ServicesSource final : public TemplateSource {
                  }};
   }
   Answer answer(StepTurn& turn, const std::string& id) override { return turn.catalogue.ask(id, turn.key()); }
+  base::Failures failures(const StepTurn& turn, const std::string& id) const override {
+    return turn.catalogue.failures(id);
+  }
   void close(StepTurn& turn, const std::string& id) override { turn.catalogue.forget(id, turn.key()); }
 };
 

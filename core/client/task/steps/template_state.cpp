@@ -10,15 +10,26 @@ namespace core::client {
 namespace {
 
 constexpr std::string_view pending_mark = "pending";
+constexpr std::string_view written_once_mark = "once";
 
 }  // namespace
 
+TemplateState::TemplateState(Config config, const std::string& stored)
+    : config_(config), needs_its_file_(config.once && stored == written_once_mark), keeps_file_(needs_its_file_) {}
+
 TemplateState::TemplateState(Config config, const std::string& stored, Instant now, Rng& rng)
-    : config_(config), needs_its_file_(true) {
+    : config_(config), needs_its_file_(true), keeps_file_(config.once) {
   if (stored == pending_mark)
     set_pending(now, rng);
   else
     known_digest_ = stored;
+}
+
+void TemplateState::leave_alone() {
+  check(keeps_file_ && stage_ == Stage::idle, "only a template that has had its one text is left alone");
+  needs_its_file_ = lacks_inputs_ = false;
+  has_rendered_ = true;
+  render_at_ = Instant::never();
 }
 
 void TemplateState::input_changed(Instant now, bool at_once) {
@@ -66,7 +77,7 @@ void TemplateState::written(Instant now, Rng& rng) {
 }
 
 void TemplateState::set_pending(Instant now, Rng& rng) {
-  if (!config_.acts || std::exchange(is_pending_, true)) return;
+  if (!config_.acts || config_.once || std::exchange(is_pending_, true)) return;
   act_at_ = now + (config_.splay > Duration{} ? rng.between(Duration{}, config_.splay) : Duration{});
 }
 
@@ -78,6 +89,7 @@ void TemplateState::acted() {
 }
 
 std::string TemplateState::stored() const {
+  if (config_.once) return keeps_file_ || (has_rendered_ && !is_writing()) ? std::string(written_once_mark) : "";
   if (!config_.acts) return "";
   return is_pending_ ? std::string(pending_mark) : known_digest_;
 }

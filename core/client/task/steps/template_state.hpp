@@ -25,8 +25,9 @@ class TemplateState {
     bool once = false;    // its first text is its last
   };
 
-  /// For a task that waits for it. It is due at once, and is written whatever the file holds.
-  explicit TemplateState(Config config) : config_(config) {}
+  /// For a task that waits for it. It is due at once, and is written whatever the file holds, unless it keeps_file().
+  /// `stored` is what stored() said in an earlier life of the agent, or empty.
+  explicit TemplateState(Config config, const std::string& stored = "");
   /// For a task that an earlier life of the agent has started. `stored` is what stored() said then, or empty.
   TemplateState(Config config, const std::string& stored, Instant now, Rng& rng);
 
@@ -51,6 +52,10 @@ class TemplateState {
 
   /// It needs found() before its first text can be judged.
   bool needs_its_file() const { return needs_its_file_; }
+  /// It has had its one text in an earlier life of the agent. If its file is still there, that is its text.
+  bool keeps_file() const { return keeps_file_; }
+  /// For one that keeps_file(), if nothing has to be read from that: it counts as rendered.
+  void leave_alone();
   /// In this life of the agent.
   bool has_rendered() const { return has_rendered_; }
   bool is_writing() const { return stage_ == Stage::writing; }
@@ -68,6 +73,7 @@ class TemplateState {
   Config config_;
   Stage stage_ = Stage::idle;
   bool needs_its_file_ = false;
+  bool keeps_file_ = false;
   bool has_rendered_ = false;
   bool lacks_inputs_ = true;
   bool is_pending_ = false;

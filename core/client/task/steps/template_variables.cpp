@@ -74,9 +74,14 @@ class VariablesSource final : public TemplateSource {
     std::string question = is_one ? "/v1/var/" + in_url(wanted.subject, true) + "?namespace=" + place
                                   : "/v1/vars?prefix=" + in_url(wanted.subject, false) + "&namespace=" + place;
     if (!wanted.region.empty()) question += "&region=" + in_url(wanted.region, false);
-    return Query{std::move(question), is_one ? variable_in : variables_in, is_one && !wanted.may_be_absent};
+    return Query{
+        std::move(question), is_one ? variable_in : variables_in, is_one && !wanted.may_be_absent, nullptr,
+        [](const json::value& answer, SecretFilter& secrets) { secrets.add_strings(field_of(answer, "Items")); }};
   }
   Answer answer(StepTurn& turn, const std::string& id) override { return turn.catalogue.ask_as(id, turn.key()); }
+  base::Failures failures(const StepTurn& turn, const std::string& id) const override {
+    return turn.catalogue.failures_as(id, turn.key());
+  }
   void close(StepTurn& turn, const std::string& id) override { turn.catalogue.forget_as(id, turn.key()); }
 };
 

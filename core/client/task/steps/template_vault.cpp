@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/client/task/task_event.hpp"
@@ -66,6 +67,15 @@ const vault::Config* vault_of(const StepTurn& turn) {
   return found == turn.config.vaults.end() ? nullptr : &found->second;
 }
 
+// The data of "kv" version 2 lies beside metadata, whose times are no secrets.
+void add_vault_secrets(const json::value& text, SecretFilter& secrets) {
+  json::error_code ignored;
+  const json::value answer = json::parse(text.as_string(), ignored);
+  const bool is_versioned = answer.find_pointer("/data/metadata/version", ignored) != nullptr;
+  for (const char* const place : {is_versioned ? "/data/data" : "/data", "/auth/client_token", "/wrap_info/token"})
+    if (const json::value* const found = answer.find_pointer(place, ignored)) secrets.add_strings(*found);
+}
+
 class VaultSource final : public TemplateSource {
  public:
   explicit VaultSource(Changed changed) : changed_(std::move(changed)) {}
@@ -73,6 +83,9 @@ class VaultSource final : public TemplateSource {
   bool serves(const StepTurn&, const templates::Dependency& wanted) const override { return wanted.service == "Vault"; }
   std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) override;
   Answer answer(StepTurn&, const std::string& id) override { return secrets_.text_of(questions_.at(id)); }
+  base::Failures failures(const StepTurn&, const std::string& id) const override {
+    return secrets_.failures(questions_.at(id));
+  }
   void close(StepTurn&, const std::string& id) override {
     secrets_.forget(questions_.at(id));
     questions_.erase(id);
@@ -80,6 +93,13 @@ class VaultSource final : public TemplateSource {
   }
   void ask(StepTurn& turn) override;
   Instant deadline() const override { return can_ask_ ? secrets_.deadline() : Instant::never(); }
+  void save(json::object& to) const override {
+    if (json::value saved = secrets_.save(); !saved.is_null()) to["vault"] = std::move(saved);
+  }
+  void restore(Now now, const json::object& from) override {
+    if (const json::value* const saved = from.if_contains("vault")) secrets_.restore(now, *saved);
+  }
+  void forget_restored() override { secrets_.forget_restored(); }
 
  private:
   void answered(StepTurn& turn, const world::HttpAnswered& got);
@@ -102,11 +122,13 @@ std::expected<TemplateSource::Query, std::string> VaultSource::open(StepTurn& tu
   for (const auto& [name, value] : question->data) data[name] = value;
   std::string id = json::serialize(json::array{name_of(*question), question->query, std::move(data)});
   questions_.emplace(id, *question);
+  secrets_.configure(turn.config.templates.vault_retry, turn.config.templates.vault_default_lease);
   secrets_.ask(*question);
   const auto convert = wanted.function == "secrets"   ? templates::vault_names
                        : wanted.function == "pkiCert" ? templates::vault_certificate
                                                       : templates::vault_secret;
-  return Query{std::move(id), [convert](const json::value& text) { return convert(text.as_string()); }};
+  return Query{std::move(id), [convert](const json::value& text) { return convert(text.as_string()); }, false, nullptr,
+               question->kind == Question::Kind::list ? nullptr : add_vault_secrets};
 }
 
 void VaultSource::ask(StepTurn& turn) {
@@ -138,7 +160,7 @@ void VaultSource::answered(StepTurn& turn, const world::HttpAnswered& got) {
     turn.news.emplace_back(StepNoted{
         task_event::of_source("Template", fmt::format("{}: {}", name_of(heard->question), heard->failure->text))});
   ask(turn);
-  if (heard && heard->is_new) changed_(turn);
+  if (heard && (heard->is_new || secrets_.failures(heard->question).is_given_up())) changed_(turn);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "core/client/task/steps/change_script.hpp"
 #include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
+#include "core/client/task/steps/template_memory.hpp"
 #include "core/client/task/steps/template_rendering.hpp"
 #include "core/client/task/steps/template_state.hpp"
 #include "core/client/task/task_event.hpp"
@@ -81,10 +82,8 @@ class Templates final : public Step {
     holds_actions_ = true;
     passes_to_settle_ = 0;
     scripts_.cancel();
-    // In another run of the task in this life of the agent, the files are up to date.
-    if (all_.empty() || turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates)
-      if (const auto made = make_all(turn); !made) return fail(turn, made.error());
-    advance(turn);
+    if (turn.task_runs) return memory_.load(turn, inputs_, [this](StepTurn& next) { open(next); });
+    open(turn);
   }
 
   void input_changed(StepTurn& turn, StepInput input) override {
@@ -94,12 +93,13 @@ class Templates final : public Step {
   }
 
   void wake(StepTurn& turn) override {
+    memory_.wake(turn);
     if (tell_missing_at_ <= turn.now.instant) tell_missing(turn);
     advance(turn);
   }
 
   Instant deadline() const override {
-    Instant earliest = std::min(tell_missing_at_, inputs_.deadline());
+    Instant earliest = std::min({tell_missing_at_, inputs_.deadline(), memory_.deadline()});
     const bool renders = may_render();
     const bool acts = may_act();
     const bool may_restart = all_have_rendered();
@@ -156,10 +156,21 @@ class Templates final : public Step {
   // Files that change together, such as a certificate and its key, are all written before the task hears of one.
   bool may_act() const { return !holds_actions_ && !any_is_writing(); }
 
+  void open(StepTurn& turn) {
+    const bool renders_anew =
+        task_waits_ && turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates;
+    if (renders_anew) stored_.clear();
+    // In another run of the task in this life of the agent, the files are up to date.
+    if (all_.empty() || renders_anew)
+      if (const auto made = make_all(turn); !made) return fail(turn, made.error());
+    advance(turn);
+  }
+
   void clear(StepTurn& turn) {
     if (pass_ != nullptr) pass_->cancel();
     pass_.reset();
     pass_call_.cancel_all();
+    memory_.cancel();
     inputs_.clear(turn);
     all_.clear();
     ++generation_;
@@ -183,9 +194,10 @@ class Templates final : public Step {
       const std::string own = entry != stored.end() && entry->starts_with(prefix) ? entry->substr(prefix.size()) : "";
       const TemplateState::Config timing = timing_of(spec, turn.config.templates);
       all_.push_back({all_.size(), *destination, *mode,
-                      task_waits_ ? TemplateState(timing) : TemplateState(timing, own, turn.now.instant, turn.rng),
+                      task_waits_ ? TemplateState(timing, own) : TemplateState(timing, own, turn.now.instant, turn.rng),
                       !spec.source_path.empty() && paths.in_alloc(spec.source_path, true) == destination,
                       signal_of(spec).empty() && !runs_script(spec)});
+      if (spec.once && !spec.envvars && !task_waits_) all_.back().state.leave_alone();
       use(turn, all_.back(), {});
     }
     return {};
@@ -205,7 +217,23 @@ class Templates final : public Step {
   void refresh(StepTurn& turn) {
     for (const std::size_t index : inputs_.refresh(turn))
       all_[index].state.input_changed(turn.now.instant, task_waits_);
+    // A task that runs goes on with the files that it has.
+    if (const std::string why = task_waits_ ? inputs_.given_up(turn) : ""; !why.empty()) return fail(turn, why);
+    log_failures(turn);
     advance(turn);
+  }
+
+  void log_failures(StepTurn& turn) {
+    std::set<std::string> failures = inputs_.failures(turn);
+    for (const std::string& one : failures)
+      if (!logged_failures_.contains(one)) log(turn, "a template cannot read its input", {"error", one});
+    logged_failures_ = std::move(failures);
+  }
+
+  static void log(StepTurn& turn, std::string message, world::LogField field) {
+    field.value = turn.secrets.apply(std::move(field.value));
+    turn.client.log(world::LogLevel::warn, std::move(message),
+                    {{"alloc_id", turn.place.alloc.id}, {"task", turn.place.task.name}, std::move(field)});
   }
 
   // Does all that is due.
@@ -238,7 +266,7 @@ class Templates final : public Step {
     const auto usual = templates::default_denylist();
     auto work = std::make_shared<TemplateRendering>(TemplateRendering::Setting{
         environment_, settings.denied_functions.value_or(std::vector(usual.begin(), usual.end())),
-        turn.place.alloc.namespace_, turn.now.wall, settings.secret.data + task_label(turn.key()), inputs_.size()});
+        turn.place.alloc.namespace_, turn.now.wall, memory_.seed(turn), inputs_.size()});
     for (One& one : all_)
       if (is_due(one))
         if (auto added = add_to(*work, turn, one); !added) return added;
@@ -247,7 +275,7 @@ class Templates final : public Step {
     pass_ = work;
     pass_call_.send<world::Computed>(turn, world::Compute{{}, "templates", std::move(work), world::Pool::templates},
                                      "the rendering of templates",
-                                     [this](StepTurn& next, const world::Computed&) { take_pass(next); });
+                                     [this](StepTurn& next, const world::Computed&) { remember_pass(next); });
     return {};
   }
 
@@ -260,6 +288,8 @@ class Templates final : public Step {
       one.source = read->second.answer;
     }
     order.source = one.source;
+    order.keeps_destination = one.state.keeps_file();
+    if (!task_waits_ && !one.state.has_rendered()) order.earlier = memory_.last_text(one.index);
     if (one.state.needs_its_file())
       order.destination = order.inputs.at(input_key(destination_file(one.destination))).answer;
     const bool lacks_source = !source.empty() && order.source == nullptr;
@@ -271,12 +301,17 @@ class Templates final : public Step {
     return {};
   }
 
+  void remember_pass(StepTurn& turn) {
+    memory_.save(turn, inputs_, pass_->results(), [this](StepTurn& next) { take_pass(next); });
+  }
+
   void take_pass(StepTurn& turn) {
     for (TemplateRendering::Result& result : std::exchange(pass_, nullptr)->take()) {
       if (!result.error.empty() && !result.asked_for_more) return fail(turn, result.error);
       One& one = all_[result.index];
       take(turn, one, std::move(result));
     }
+    if (all_have_rendered()) inputs_.forget_restored();
     if (!task_waits_) add_variables(turn);
     advance(turn);
   }
@@ -369,8 +404,7 @@ class Templates final : public Step {
     const std::string text = missing_text(missing);
     if (std::exchange(told_missing_, text) == text || text.empty()) return;
     if (all_have_rendered())
-      turn.client.log(world::LogLevel::warn, "a template waits for its inputs",
-                      {{"alloc_id", turn.place.alloc.id}, {"task", turn.place.task.name}, {"missing", text}});
+      log(turn, "a template waits for its inputs", {"missing", text});
     else
       turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
   }
@@ -392,6 +426,7 @@ class Templates final : public Step {
   // The task's, without what templates add: they do not see each other.
   std::shared_ptr<const std::map<std::string, std::string>> environment_;
   TemplateInputs inputs_{[this](StepTurn& turn) { refresh(turn); }};
+  TemplateMemory memory_;
   std::shared_ptr<TemplateRendering> pass_;  // null: none is under way
   StepCalls pass_call_;
   StepCalls writes_;              // are never cancelled: a poststop task may read the files
@@ -401,6 +436,7 @@ class Templates final : public Step {
   bool holds_actions_ = true;  // until the task has started
   bool is_first_run_ = false;  // with these files
   int passes_to_settle_ = 0;   // since all were rendered, while the task waits
+  std::set<std::string> logged_failures_;
   std::string told_missing_;
   Instant tell_missing_at_ = Instant::never();
 };

@@ -124,6 +124,7 @@ class VaultToken final : public Step {
 
   void share_token(StepTurn& turn) const {
     const vault::Access access = session_->access(*config_of(turn));
+    turn.secrets.add(access.token);
     turn.prepared.credentials["vault"] = {access.token, access.name_space};
     turn.news.emplace_back(CredentialsChanged{});
   }
