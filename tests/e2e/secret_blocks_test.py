@@ -24,7 +24,7 @@ fi
 echo "$2" >> "$0.calls"
 [ -e "$0.down" ] && exit 1
 case $2 in
-  fails) echo '{"result": {"a": "hidden-output"}}'; echo hidden-errors >&2; exit 3 ;;
+  fails) echo '{"result": {"a": "hidden-output"}}'; echo the store is locked >&2; exit 3 ;;
   refuses) echo '{"error": "no such thing"}' ;;
   garbles) echo hidden-output ;;
   *) seen="$CPI_OPERATION $NOMAD_JOB_ID $TOKEN $HOME"
@@ -131,6 +131,8 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         for name, cause in {**causes, "typo": "no value for ${secret.s.pasword}", "command": "/no/*****"}.items():
             agent.in_state(name, "failed")
             self.assertIn(cause, self.events(name))
+        self.assertIn("the store is locked", agent.output())
+        self.assertNotIn("the store is locked", self.events("fails"))
         self.assert_nothing_leaked()
 
     def test_a_reload_finds_providers_and_places_what_waited_for_them(self):
@@ -171,6 +173,7 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         for state in ("down", "slow"):
             self.write(f"plugins/secrets/own.{state}", "")
         agent.crash()
+        os.remove(os.path.join(agent.data, "alloc", alloc["ID"], "main/secrets/.nomad-secrets"))  # so it must fetch them
         agent.start().answers()
         wait_until(lambda: "exit status 1" in self.events("steady"), "the restarted agent cannot fetch the secret")
         self.assertEqual(tags(), ["blue"])

@@ -1,0 +1,152 @@
+"""A marker from every source of secrets is sent to every use that can quote it. No answer, log or saved state may hold it."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import itertools
+import json
+import os
+import pathlib
+import urllib.parse
+
+import skips
+import support
+import vault_double
+from secret_blocks_test import ONE_TRY, secret
+from support import wait_until
+
+# Each encoding changes the end of such a value, and most leave its start alone.
+MARKERS = {source: f"Marker{number}{source}x <a+b&c>" for number, source in enumerate(("variable", "vault", "own"))}
+PROVIDER = f"""#!/bin/sh
+[ "$1" = fingerprint ] && echo '{{"type": "secrets", "version": "1.0.0"}}' && exit
+echo '{json.dumps({"result": {"key": MARKERS["own"]}})}'
+"""
+FROM_VARIABLE = '(nomadVar "nomad/jobs").key.Value'
+FROM_VAULT = '(secret "secret/data/db").Data.data.key'
+
+
+def template(text, destination, more=""):
+    return f'template {{\n data = {json.dumps(text)}\n destination = "{destination}"\n {more}\n}}\n'
+
+
+def by_template(expression):
+    return template("KEY={{ " + expression + " | toJSON }}", "secrets/env", "env = true")
+
+
+def by_block(provider, path, more=""):
+    return secret("s", provider, path, more) + 'env { KEY = "${secret.s.key}" }\n'
+
+
+# Each gives the task a variable KEY, and a template an expression for the same value.
+SOURCES = {
+    "variable": (by_template(FROM_VARIABLE), FROM_VARIABLE),
+    "vault": ("vault {}\n" + by_template(FROM_VAULT), FROM_VAULT),
+    "vault-token": ("vault {}\n" + by_template('(env "VAULT_TOKEN")'), '(env "VAULT_TOKEN")'),
+    "identity": ("identity { env = true }\n" + by_template('(env "NOMAD_TOKEN")'), '(env "NOMAD_TOKEN")'),
+    "variable-block": (by_block("nomad", "nomad/jobs"), '(env "KEY")'),
+    "vault-block": ("vault {}\n" + by_block("vault", "secret/db", 'config { engine = "kv_v2" }'), '(env "KEY")'),
+    "provider": (by_block("own", "any"), '(env "KEY")'),
+}
+CHECK = """service {
+  name = "checked"
+  provider = "nomad"
+  port = "http"
+  check {
+    type = "http"
+    path = "/health?key=${KEY}"
+    interval = "1s"
+    timeout = "1s"
+  }
+}
+"""
+# What a job does with the value, and a word of the event that would quote it. The command is changed below.
+USES = {
+    "check": (CHECK, "Started"),
+    "command": ("", "Driver Failure"),
+    "function": (template("{{ parseInt VALUE }}", "local/out"), "parseInt"),
+    "missing-file": (template("{{ file VALUE }}", "local/out"), "Missing"),
+    "variable-path": (template("{{ nomadVar VALUE }}", "local/out"), "nomad"),
+}
+
+
+def forms(value):
+    """The start of the value as it is, escaped, in hex, and in base64 at each alignment."""
+    start = value.encode()[:12]
+    in_base64 = [base64.b64encode(b" " * shift + value.encode())[4:16] for shift in range(3)]
+    return [start, urllib.parse.quote(start).encode(), start.hex().encode(), *in_base64]
+
+
+class SecretExitsTest(support.TestCase):
+    def start(self):
+        os.chmod(self.folder, 0o755)
+        os.makedirs(os.path.join(self.folder, "plugins/secrets"))
+        os.chmod(self.write("plugins/secrets/own", PROVIDER), 0o755)
+        vault = vault_double.VaultDouble().start()
+        self.addCleanup(vault.stop)
+        agent = self.agent("one", f"""server {{ enabled = true bootstrap_expect = 1 }}
+client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.folder}/plugins" }}
+vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["{vault_double.AUDIENCE}"] }} }}
+""", flags=["-log-level=trace"]).start().answers()
+        agent.node_is("one", "ready")
+        vault.trust(agent)
+        vault.put_secret("db", key=MARKERS["vault"])
+        items = {"Items": {"key": MARKERS["variable"]}}
+        wait_until(lambda: agent.request("PUT", "/v1/var/nomad/jobs", items).status == 200, "the variable is stored")
+        return agent
+
+    def run_jobs(self, agent):
+        words = {}
+        for (source, (gets, expression)), (use, (block, word)) in itertools.product(SOURCES.items(), USES.items()):
+            name = f"{source}-{use}"
+            text = support.job(name, script='printf %s "$KEY" >secrets/seen; exec sleep 3600',
+                               task=gets + block.replace("VALUE", json.dumps(expression)[1:-1]),
+                               group=ONE_TRY + '\nnetwork {\n port "http" {}\n}')
+            self.run_job(agent, name, text=text.replace("/bin/sh", "/no/${KEY}") if use == "command" else text)
+            words[name] = word
+        for name, word in words.items():
+            wait_until(lambda name=name, word=word: word in json.dumps([one["TaskStates"] for one in agent.allocs(name)]),
+                       f"an event of {name} says {word}")
+
+    def values_of_tasks(self, agent):
+        values = []
+        for source in SOURCES:
+            alloc, = agent.running(f"{source}-check")
+            seen = pathlib.Path(agent.data, "alloc", alloc["ID"], "main/secrets/seen")
+            values.append(wait_until(lambda seen=seen: seen.exists() and seen.read_text(), f"the task has the value of {source}"))
+            checks = f"/v1/client/allocation/{alloc['ID']}/checks"
+            wait_until(lambda checks=checks: "/health?key=" in agent.get(checks).text(), "the check quotes its request")
+        self.assertLessEqual(set(MARKERS.values()), set(values))
+        # All identity tokens start with the same header, and that is no secret.
+        return [value.rpartition(".")[2] if value.count(".") == 2 else value for value in values]
+
+    def exits(self, agent):
+        paths = ["/v1/jobs", "/v1/evaluations", "/v1/deployments", "/v1/allocations?task_states=true", "/v1/service/checked",
+                 "/v1/nodes", "/v1/metrics", "/v1/agent/self"]
+        for alloc in agent.read("/v1/allocations"):
+            paths += [f"/v1/allocation/{alloc['ID']}", f"/v1/client/allocation/{alloc['ID']}/checks", f"/v1/job/{alloc['JobID']}"]
+        found = {path: agent.get(path).body for path in paths}
+        found["a snapshot"] = gzip.decompress(agent.get("/v1/operator/snapshot").body)
+        found["the log"] = pathlib.Path(agent.log).read_bytes()
+        return found | self.files(agent, "server")
+
+    def files(self, agent, folder):
+        return {str(file): file.read_bytes() for file in pathlib.Path(agent.data, folder).rglob("*") if file.is_file()}
+
+    def assert_holds_none(self, places, values):
+        self.assertEqual([(place, held[max(held.find(form) - 80, 0):][:160]) for place, held in places.items()
+                          for value in values for form in forms(value) if form in held], [])
+
+    def test_no_exit_has_a_marker_also_after_a_restart(self):
+        agent = self.start()
+        self.run_jobs(agent)
+        values = self.values_of_tasks(agent)
+        self.assert_holds_none(self.exits(agent), values)
+        agent.crash()
+        agent.start().answers()
+        self.assertEqual(self.values_of_tasks(agent), values)
+        self.assert_holds_none(self.exits(agent), values)
+
+
+if __name__ == "__main__":
+    skips.main()
