@@ -15,7 +15,6 @@
 #include <ctime>
 #include <expected>
 #include <filesystem>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -29,6 +28,7 @@
 #include "agent/config/byte_size.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
+#include "agent/config/text_files.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/tzdata.hpp"
 #include "agent/config/value_forms.hpp"
@@ -45,7 +45,7 @@
 #include "core/base/check.hpp"
 #include "core/base/discovery_query.hpp"
 #include "core/client/options.hpp"
-#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/system/mounts.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 #include "io-real/loop/loop.hpp"
@@ -108,7 +108,7 @@ struct Folders {
   ~Folders() {
     std::error_code ignored;
     if (temporary.empty()) return;
-    io_real::host::unmount_all_secrets(alloc);
+    io_real::host::unmount_allocations(alloc);
     // A volume that is still mounted there would lose its data.
     if (!io_real::host::has_mounts_below(temporary)) fs::remove_all(temporary, ignored);
   }
@@ -282,10 +282,8 @@ void take_real_ports(config::Addresses& addresses, const Loop& loop) {
 // The token that introduces this client to the servers, where the configuration has none.
 std::string introduction_of(const fs::path& state_dir) {
   if (const char* const token = std::getenv("NOMAD_CLIENT_INTRO_TOKEN"); token != nullptr) return token;
-  std::ifstream file(state_dir / "intro_token.jwt");
-  std::string out;
-  file >> out;
-  return out;
+  const std::string text = config::read_token_file(state_dir / "intro_token.jwt").value_or("");
+  return text.substr(0, text.find_first_of(" \t\r\n"));
 }
 
 // Nothing unless a query may need them, because they are secrets and the configuration is recorded.

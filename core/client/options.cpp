@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "core/base/glob.hpp"
+#include "core/drivers/config.hpp"
 
 namespace core::client {
 namespace {
@@ -47,6 +48,11 @@ bool may_run_as(const Options& options, std::string_view driver, std::string_vie
   const Words denied =
       option_list(options, "user.denylist", "user.blacklist").value_or(drivers ? Words{"root"} : Words{});
   return !is_listed(drivers.value_or(Words{"exec", "java", "qemu"}), driver) || !is_listed(denied, user);
+}
+
+bool has_private_folders(const Options& options) {
+  const auto found = options.find("driver.raw_exec.private_folders");
+  return found != options.end() && drivers::parse_bool(found->second).value_or(true);
 }
 
 bool may_set_for_provider(const Options& options, std::string_view name) {

@@ -17,6 +17,8 @@ std::optional<std::vector<std::string>> denied_variables(const Options& options)
 bool may_use_driver(const Options& options, std::string_view driver);
 /// `user.denylist`, for the drivers of `user.checked_drivers`.
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user);
+/// `driver.raw_exec.private_folders`: other users stay out of an allocation's folder even if a task of root runs there.
+bool has_private_folders(const Options& options);
 /// Whether the `env` of a `secret` block may set this for a provider, which runs as the agent's user: a name of
 /// `secrets.env.allowlist`, or without that option any that does not choose code, configuration files or proxies.
 bool may_set_for_provider(const Options& options, std::string_view name);

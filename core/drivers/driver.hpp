@@ -44,6 +44,8 @@ struct Abilities {
   /// Who a task without `user` runs as. Empty: the agent's user, or the image's.
   std::string_view default_user{};
   bool limits_memory = true;
+  /// Its tasks are any programs of the host, so one of root may go on as another user.
+  bool changes_user = false;
 };
 
 /// What a task's `config` says of names and addresses. The client acts on these in one way for all drivers.
@@ -54,6 +56,7 @@ struct NetworkOptions {
   model::DnsConfig dns{};
   std::map<std::string, std::int32_t> port_map{};  // by label: the port inside the task
   bool advertises_ipv6 = false;
+  std::vector<std::string> names_of_host{};  // that its engine would write into /etc/hosts for the host
 };
 
 /// What the agent's configuration says to all drivers.

@@ -34,8 +34,8 @@ constexpr std::array all{
                                                   &podman::make, &podman::network_options, "nomad-driver-podman"),
     // A virtual machine has the memory that it was given; what emulating it takes comes on top.
     row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host, .limits_memory = false}, &qemu::make),
-    row<raw_exec::TaskConfig, raw_exec::PluginConfig>("raw_exec", {.files = Files::host, .limits_memory = false},
-                                                      &raw_exec::make),
+    row<raw_exec::TaskConfig, raw_exec::PluginConfig>(
+        "raw_exec", {.files = Files::host, .limits_memory = false, .changes_user = true}, &raw_exec::make),
 };
 
 }  // namespace

@@ -43,6 +43,9 @@ struct CallEngine {
   bool both_ways = false;   // after the answer's head the connection is a stream of bytes each way (SendToEngine)
   TaskKey task{};
   std::vector<GivenPath> paths{};  // of that task, checked immediately before the call is sent
+  /// The engine is not root, and has to reach these paths. The owner of its socket is let into the allocation's folder;
+  /// if that is root, or there is no socket, all users are.
+  bool rootless = false;
 };
 /// Event: the answer, or its next piece. With `error` it is the last word, and status and body are what had come.
 struct EngineAnswered {
@@ -79,7 +82,7 @@ struct CollectContainerLogs {
 BOOST_DESCRIBE_STRUCT(GivenPath, (), (path, exact, refusal))
 BOOST_DESCRIBE_STRUCT(CallEngine, (),
                       (call, endpoint, method, target, headers, body, body_file, in_pieces, patience, when_there,
-                       both_ways, task, paths))
+                       both_ways, task, paths, rootless))
 BOOST_DESCRIBE_STRUCT(EngineAnswered, (), (call, status, body, more, error, code))
 BOOST_DESCRIBE_STRUCT(SendToEngine, (), (call, bytes, ends))
 BOOST_DESCRIBE_STRUCT(EndEngineCall, (), (call))

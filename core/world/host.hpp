@@ -94,6 +94,13 @@ struct SecretsFolder {
   std::int32_t size_mb = 1;
   bool for_any_user = false;  // the task runs as a user of its image, whom nobody here knows
 };
+/// Who on the host may enter an allocation's folder, beside root and the agent's user. StartTask adds the user of a
+/// task without isolation, and CallEngine that of a rootless engine.
+struct FolderAccess {
+  std::vector<std::string> users{};  // names that the host does not know are skipped
+  bool any_user = false;             // if the agent is root
+  bool nosuid = false;               // setuid bits have no effect, where the agent may mount; not with Mode::restore
+};
 /// Effect: make the allocation's directories (client-internals.md §8). Answered by AllocDirMade.
 struct MakeAllocDir {
   enum class Mode {
@@ -108,6 +115,8 @@ struct MakeAllocDir {
   std::string data_from;  // an ended allocation of this host, whose `alloc/data` and `local` folders move here
   std::map<std::string, SecretsFolder> secrets{};  // of tasks for which it is not the usual one
   Mode mode = Mode::create;
+  FolderAccess access{};
+  std::vector<std::string> linked_tasks{};  // TASK/alloc becomes a link to the shared folder, unless that name exists
 };
 struct AllocDirMade {
   std::string alloc_id;
@@ -223,6 +232,8 @@ struct SignalTask {
 struct KillTask {
   TaskKey key;
 };
+/// The most that one ReadAllocFile gives. An answer of this size can pass between agents.
+inline constexpr std::uint64_t max_alloc_file_read = 32 * 1024 * 1024;
 /// Effect: read from a file of an allocation, `path` relative to its directory. At most `limit` bytes come back.
 struct ReadAllocFile {
   HostToken token;
@@ -271,7 +282,8 @@ BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (),
                       (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
-BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode))
+BOOST_DESCRIBE_STRUCT(FolderAccess, (), (users, any_user, nosuid))
+BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode, access, linked_tasks))
 BOOST_DESCRIBE_STRUCT(AllocDirMade, (), (alloc_id, error, was_missing))
 BOOST_DESCRIBE_STRUCT(RemoveAllocDir, (), (alloc_id))
 BOOST_DESCRIBE_STRUCT(TaskMount, (), (source, target, read_only, propagation))

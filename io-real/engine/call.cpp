@@ -198,6 +198,8 @@ void Call::Impl::send() {
     end();
     return tell_({what_.call, world::path_refused, std::move(why), false, ""});
   }
+  if (!admit_engine(alloc_dir_, what_))
+    return finish("let the engine's user into the allocation's folder: " + net::go_error(errno));
   std::uint64_t body_bytes = what_.body.size();
   if (!what_.body_file.empty()) {
     file_ = open_body_file(alloc_dir_, what_);

@@ -1,19 +1,23 @@
 #include "io-real/engine/given_paths.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 
+#include "io-real/engine/endpoint.hpp"
+#include "io-real/host/alloc/alloc_access.hpp"
 #include "io-real/host/system/folder.hpp"
 
 namespace io_real::engine {
 namespace {
 
-// The engine creates a source that is missing, so the part of the path that exists decides.
+// The engine creates a source that is missing, so the part of the path that exists decides. A link that leads to
+// nothing may lead anywhere once the engine has created another source.
 bool stays_inside(const host::Folder& folder, std::filesystem::path path) {
   for (;; path = path.parent_path()) {
     if (folder.open(path, O_PATH)) return true;
-    if (errno != ENOENT || path.empty()) return false;
+    if (errno != ENOENT || path.empty() || folder.open(path, O_PATH | O_NOFOLLOW)) return false;
   }
 }
 
@@ -33,6 +37,16 @@ std::string refusal_of_paths(const std::filesystem::path& alloc_dir, const core:
   for (const core::world::GivenPath& given : call.paths)
     if (!is_safe(alloc_dir, call.task, given)) return given.refusal;
   return "";
+}
+
+bool admit_engine(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call) {
+  if (!call.rootless) return true;
+  const std::string socket = parse_endpoint(call.endpoint).value_or(Endpoint{}).path;
+  struct stat status{};
+  if (!socket.empty() && ::stat(socket.c_str(), &status) != 0) return false;
+  if (status.st_uid != 0) return host::admit_user(alloc_dir, call.task.alloc_id, status.st_uid);
+  const auto alloc = host::Folder::of_allocation(alloc_dir, call.task.alloc_id).exact_folder("");
+  return alloc && host::set_access(alloc, {}, true);
 }
 
 host::Fd open_body_file(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call) {

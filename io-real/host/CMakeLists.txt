@@ -40,8 +40,8 @@ set_target_properties(io_real_supervisor_bytes PROPERTIES UNITY_BUILD OFF DISABL
 
 add_library(io_real_host STATIC)
 target_sources(io_real_host
-  PRIVATE alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp alloc/network_namespaces.cpp
-          alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
+  PRIVATE alloc/alloc_access.cpp alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp
+          alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
           cgroups/adjust.cpp cgroups/task_scope.cpp cgroups/usage.cpp
           fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
           host.cpp
@@ -50,8 +50,8 @@ target_sources(io_real_host
           system/spawn.cpp system/users.cpp system/watched.cpp
           tasks/launch.cpp tasks/recover.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}
-         FILES alloc/alloc_changes.hpp alloc/alloc_dir.hpp alloc/alloc_files.hpp alloc/network_namespaces.hpp
-               alloc/secrets_folder.hpp alloc/task_files.hpp alloc/task_socket.hpp
+         FILES alloc/alloc_access.hpp alloc/alloc_changes.hpp alloc/alloc_dir.hpp alloc/alloc_files.hpp
+               alloc/network_namespaces.hpp alloc/secrets_folder.hpp alloc/task_files.hpp alloc/task_socket.hpp
                cgroups/adjust.hpp cgroups/task_scope.hpp cgroups/usage.hpp
                fingerprint/fingerprint.hpp
                host.hpp

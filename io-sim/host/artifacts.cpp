@@ -56,7 +56,7 @@ void Artifacts::on(const world::InstallArtifact& install) {
     if (all.empty()) return world::TaskFileWritten{install.token, "the artifact is not staged"};
     if (!files_.folders().contains(install.key.alloc_id))
       return world::TaskFileWritten{install.token, "rename: No such file or directory"};
-    for (const auto& [path, text] : all) files_.contents()[{install.key.alloc_id, path}] = text;
+    for (const auto& [path, text] : all) files_.contents()[files_.resolve(install.key.alloc_id, path)] = text;
     return world::TaskFileWritten{install.token, ""};
   };
   link_.call({.service = Service("files"),

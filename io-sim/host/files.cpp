@@ -50,6 +50,15 @@ std::string mode_text(char kind, std::uint32_t mode) {
 
 }  // namespace
 
+AllocFiles::FileName AllocFiles::resolve(const std::string& alloc_id, std::string_view path) const {
+  std::string clean = clean_path(path);
+  const std::string task = clean.substr(0, clean.find('/'));
+  const auto linked = linked_tasks_.find(alloc_id);
+  if (linked != linked_tasks_.end() && linked->second.contains(task) && (clean + '/').starts_with(task + "/alloc/"))
+    clean.erase(0, task.size() + 1);
+  return {alloc_id, std::move(clean)};
+}
+
 std::string AllocFiles::why_not_writable(const FileName& name) const {
   if (!folders_.contains(name.first)) return "open " + name.second + no_such_file;
   if (link_.is_disk_full() && !lies_in_memory(name.second)) return "write " + name.second + ": No space left on device";
@@ -72,6 +81,7 @@ std::string AllocFiles::make(const world::MakeAllocDir& make) {
   if (!folders_.contains(make.alloc_id) && link_.is_disk_full())
     return "mkdir " + make.alloc_id + ": No space left on device";
   folders_[make.alloc_id] = make.tasks;
+  for (const std::string& task : make.linked_tasks) linked_tasks_[make.alloc_id].insert(task);
   if (make.data_from.empty()) return "";
   move_folder(make.data_from, make.alloc_id, "alloc/data/");
   for (const std::string& task : make.tasks) move_folder(make.data_from, make.alloc_id, task + "/local/");
@@ -98,6 +108,7 @@ void AllocFiles::erase_below(const std::string& alloc_id, const std::string& pre
 
 void AllocFiles::on(const world::RemoveAllocDir& remove) {
   folders_.erase(remove.alloc_id);
+  linked_tasks_.erase(remove.alloc_id);
   erase_below(remove.alloc_id, "");
 }
 
@@ -105,7 +116,7 @@ void AllocFiles::on(const world::WriteTaskFile& write) {
   const auto& script = link_.world().script_write;
   const core::Duration usual = link_.file_time();
   const auto serve = [this, write] {
-    const FileName name{write.key.alloc_id, clean_path(write.path)};
+    const FileName name = resolve(write.key.alloc_id, write.path);
     std::string error = why_not_writable(name);
     if (error.empty()) {
       contents_[name] = write.bytes;
@@ -169,7 +180,7 @@ std::string AllocFiles::apply(const std::string& alloc_id, const world::AllocFil
 
 void AllocFiles::on(const world::ReadTaskFile& read) const {
   const auto serve = [this, read] {
-    const auto own = contents_.find({read.key.alloc_id, clean_path(read.path)});
+    const auto own = contents_.find(resolve(read.key.alloc_id, read.path));
     const auto of_host = machinery_.files.find(read.path);
     if (read.on_host ? of_host == machinery_.files.end() : own == contents_.end())
       return world::TaskFileRead{read.token, "", "open " + read.path + no_such_file};
@@ -188,12 +199,12 @@ void AllocFiles::on(const world::ReadTaskFile& read) const {
 
 void AllocFiles::on(const world::ReadAllocFile& read) const {
   const auto serve = [this, read] {
-    const auto found = contents_.find({read.alloc_id, clean_path(read.path)});
+    const auto found = contents_.find(resolve(read.alloc_id, read.path));
     if (found == contents_.end())
       return world::AllocFileRead{read.token, "", 0, "open " + read.path + no_such_file, world::ErrorCode::not_found};
     const std::string& bytes = found->second;
-    return world::AllocFileRead{read.token, bytes.substr(std::min(read.offset, bytes.size()), read.limit), bytes.size(),
-                                ""};
+    const std::uint64_t limit = std::min(read.limit, world::max_alloc_file_read);
+    return world::AllocFileRead{read.token, bytes.substr(std::min(read.offset, bytes.size()), limit), bytes.size(), ""};
   };
   link_.call({.service = Service("files"), .serve = serve, .fail = [read](const CallFailure&) {
                 return world::AllocFileRead{read.token, "", 0, input_output_error("read " + read.path)};
@@ -225,7 +236,7 @@ void AllocFiles::on(const world::ListAllocDir& list) const {
     for (auto each = contents_.lower_bound({list.alloc_id, ""});
          each != contents_.end() && each->first.first == list.alloc_id; ++each)
       paths.push_back(each->first.second + (entry(each->first, "").is_dir ? "/" : ""));
-    std::string prefix = clean_path(list.path);
+    std::string prefix = resolve(list.alloc_id, list.path).second;
     if (!prefix.empty()) prefix += '/';
     std::set<std::string> names;
     for (const std::string& path : paths)
@@ -251,6 +262,7 @@ void AllocFiles::lose_memory() {
 
 void AllocFiles::clear() {
   folders_.clear();
+  linked_tasks_.clear();
   contents_.clear();
   details_.clear();
 }

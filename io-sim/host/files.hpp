@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -29,6 +31,8 @@ class AllocFiles {
   void on(const core::world::ReadAllocFile& read) const;
   void on(const core::world::ListAllocDir& list) const;
 
+  /// What `path` means in an allocation's folder: the link TASK/alloc is followed.
+  FileName resolve(const std::string& alloc_id, std::string_view path) const;
   /// Why the file cannot be written; empty: it can.
   std::string why_not_writable(const FileName& name) const;
   std::map<FileName, std::string>& contents() { return contents_; }
@@ -57,6 +61,7 @@ class AllocFiles {
   AgentLink& link_;
   const Machinery& machinery_;
   std::map<std::string, std::vector<std::string>> folders_;
+  std::map<std::string, std::set<std::string>> linked_tasks_;  // by allocation
   std::map<FileName, std::string> contents_;  // a link has its target, a folder that was made by name nothing
   std::map<FileName, Details> details_;
 };

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shutil
 import stat
+import subprocess
 import tarfile
 from pathlib import Path
 from typing import Any
@@ -109,6 +110,18 @@ class FilesTest(advisories.TestCase):
                 self.assertEqual(alloc["ClientStatus"], "failed")
                 self.assertIn("resolv.conf", str(alloc["TaskStates"]))
                 self.assertEqual(secret.read_text(), "planted\n")
+
+    def test_setuid_program_of_a_task_makes_no_user_of_the_host_root(self) -> None:
+        maker = task("maker", "install -m 4755 /usr/bin/id /alloc/data/id", "exec", User="root",
+                     Lifecycle={"Hook": "prestart"})
+        self.register("setuid", maker, task("main", "$NOMAD_ALLOC_DIR/data/id -un", User="daemon"))
+        for folder in (self.folder, self.client.folder):
+            Path(folder).chmod(0o711)
+        alloc = self.ended("setuid")
+        self.assertEqual(self.server.logs(alloc, "-task", "main"), "daemon\n")
+        other = subprocess.run(["ls", self.task_folder(alloc)], user=12345, group=12345, extra_groups=[],
+                               capture_output=True, text=True, check=False)
+        self.assertIn("Permission denied", other.stderr)
 
     def test_template_makes_no_setuid_file(self) -> None:
         for mode in ("0755", "4755", "2755"):

@@ -234,9 +234,10 @@ def folders_of(allocs: list[str], top: str) -> list[str]:
 
 def left_of(allocs: list[str], folder: str) -> list[str]:
     """What still runs of these allocations, their control groups, and every mount below the agent's folder, but those of
-    their secrets, which last as long as their folders."""
+    their folders themselves and of their secrets, which last as long as the folders."""
     with open("/proc/self/mountinfo", encoding="utf-8") as file:
-        mounts = [line for line in file if f" {folder}/" in line and not line.split()[4].endswith("/secrets")]
+        lasting = ("/secrets", *(f"/alloc/{alloc}" for alloc in allocs))
+        mounts = [line for line in file if f" {folder}/" in line and not line.split()[4].endswith(lasting)]
     return [repr(process) for alloc in allocs for process in tasks_of(alloc)] + folders_of(allocs, "/sys/fs/cgroup") + mounts
 
 

@@ -378,10 +378,10 @@ job "{name}" {{
 
 
 def remove_folder(folder):
-    """With what clients have mounted in it: the folders for secrets of their tasks."""
+    """With what clients have mounted in it: the folders of allocations, and those for secrets within them."""
     with open("/proc/self/mounts", encoding="utf-8") as file:
         points = [line.split()[1] for line in file]
-    for point in points:
+    for point in reversed(points):
         if point.startswith(f"{os.path.realpath(folder)}/"):
             subprocess.run(["umount", "--lazy", point], check=False)
     shutil.rmtree(folder, ignore_errors=True)

@@ -64,6 +64,14 @@ TEST_F(HostTest, OnlyAnIsolatedTaskIsKilledPastItsMemoryLimit) {
   EXPECT_TRUE(heard<world::TaskExited>(0)[0].oom_killed);
 }
 
+TEST_F(HostTest, AContainersAllocLeadsToTheSharedFolder) {
+  start();
+  say(0, {world::MakeAllocDir{.alloc_id = key.alloc_id, .tasks = {key.task}, .linked_tasks = {key.task}}});
+  run(1s);
+  write("web/alloc/site.conf");
+  EXPECT_TRUE(has_file("alloc/site.conf"));
+}
+
 TEST_F(HostTest, SecretsDoNotSurviveAReboot) {
   start();
   make_folder();

@@ -1,5 +1,6 @@
 #include "core/client/alloc/alloc_folder.hpp"
 
+#include "core/client/alloc/folder_access.hpp"
 #include "core/client/task/task_event.hpp"
 
 namespace core::client {
@@ -28,8 +29,12 @@ world::MakeAllocDir AllocFolder::order() const {
     if (const auto& wanted = task.spec().resources; wanted && wanted->secrets_mb > 0)
       effect.secrets[name].size_mb = wanted->secrets_mb;
     const drivers::Row* const driver = drivers::find_row(task.spec().driver);
-    if (driver != nullptr && driver->abilities.files == drivers::Files::image) effect.secrets[name].for_any_user = true;
+    if (driver == nullptr || driver->abilities.files != drivers::Files::image) continue;
+    effect.secrets[name].for_any_user = true;
+    // So "alloc/x" is the container's /alloc/x, both as a destination and as the source of a mount.
+    effect.linked_tasks.push_back(name);
   }
+  effect.access = folder_access(*placement_.group, facilities_.config.options);
   return effect;
 }
 

@@ -366,24 +366,28 @@ std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_vie
 TaskPaths::TaskPaths(const TaskPlace& place)
     : env_(on_host(place)),
       task_(place.task.name),
-      root_(cleaned(fmt::format("{}/{}", place.alloc_dir, place.alloc.id)) + '/') {}
+      root_(cleaned(fmt::format("{}/{}", place.alloc_dir, place.alloc.id)) + '/'),
+      has_own_root_(place.files == drivers::Files::root) {}
 
 std::optional<std::string> TaskPaths::in_alloc(std::string_view written, bool is_source) const {
   const std::string path = env_.interpolate_alone(written);
   const std::string& task = task_;
   const auto allowed = [&](const std::string& within) { return lies_in(within, task) || lies_in(within, "alloc"); };
+  const auto as_seen = [&](const std::string& within) {
+    return has_own_root_ && lies_in(within, task + "/alloc") ? within.substr(task.size() + 1) : within;
+  };
   if (path.starts_with('/')) {
     const std::string& root = root_;
     const std::string whole = cleaned(path) + '/';
     if (whole.starts_with(root)) {
       std::string within = whole.substr(root.size());
       if (!within.empty()) within.pop_back();
-      if (allowed(within)) return within;
+      if (allowed(within)) return as_seen(within);
     }
     if (is_source) return std::nullopt;
   }
-  std::string within = cleaned(task + '/' + path);
-  return allowed(within) ? std::optional(std::move(within)) : std::nullopt;
+  const std::string within = cleaned(task + '/' + path);
+  return allowed(within) ? std::optional(as_seen(within)) : std::nullopt;
 }
 
 }  // namespace core::client

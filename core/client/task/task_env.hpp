@@ -113,7 +113,8 @@ class TaskEnv {
 
 /// Where a path of the job file lies within the allocation's folder ("web/local/x", "alloc/data"), as Nomad finds it: a
 /// relative one starts in the task's folder, and one that leads out of the allocation is taken to start there, too.
-/// Nothing when it leads out all the same; a source is never moved.
+/// Nothing when it leads out all the same; a source is never moved. A task with a root of its own has the shared folder
+/// mounted over TASK/alloc, so a path below that means the shared folder.
 std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_view written, bool is_source);
 
 /// The same for many paths of one task: the environment is made once.
@@ -126,6 +127,7 @@ class TaskPaths {
   TaskEnv env_;  // the folders' names in it mean the host's, whatever the task itself sees
   std::string task_;
   std::string root_;
+  bool has_own_root_;
 };
 
 }  // namespace core::client

@@ -83,6 +83,13 @@ class DockerDialect final : public engine::Dialect {
 // "latest" may have become another one.
 bool may_change(const ImageName& name) { return name.tag == "latest"; }
 
+// By its answer to /info.
+bool is_rootless(const boost::json::value& info) {
+  const boost::json::value* const options = engine::value_at(info, "/SecurityOptions");
+  return options != nullptr && options->is_array() &&
+         std::ranges::count(options->get_array(), boost::json::value("name=rootless")) > 0;
+}
+
 class Docker final : public engine::EngineDriver {
  public:
   Docker(const Setup& setup, PluginConfig config, std::string config_error)
@@ -203,6 +210,7 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
     plan.network_image = *network;
   }
   plan.creation = std::move(*creation);
+  plan.creation.rootless = !watch().facts().empty() && is_rootless(watch().facts()[1]);
   plan.logs = order.logs;
   plan.tty = config->tty;
   plan.cores = engine::cores_of(order.limits);

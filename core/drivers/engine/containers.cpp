@@ -67,6 +67,7 @@ void Containers::prepare(Turn& turn, Life& life) {
 world::CallEngine Containers::with_paths(world::CallEngine call, const Life& life) {
   call.task = life.plan.key;
   call.paths = life.plan.creation.paths;
+  call.rootless = life.plan.creation.rootless;
   return call;
 }
 

@@ -41,6 +41,7 @@ HostFacts facts_of(const world::HostFingerprinted& host);
 struct Creation {
   boost::json::object body;             // in the driver's Dialect
   std::vector<world::GivenPath> paths;  // of the allocation's folder that the engine is to mount
+  bool rootless = false;                // CallEngine::rootless
   std::vector<std::string> profiles;    // seccomp profiles: files whose text takes the place of their path
   /// What the container that has the group's network is made of, where the task joins one.
   std::optional<boost::json::object> group_network;

@@ -7,10 +7,13 @@
 #include <cerrno>
 #include <vector>
 
+#include "io-real/host/alloc/alloc_access.hpp"
 #include "io-real/host/alloc/secrets_folder.hpp"
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
+#include "io-real/host/system/mounting.hpp"
+#include "io-real/host/system/users.hpp"
 #include "io-real/host/tasks/recover.hpp"
 
 namespace io_real::host {
@@ -79,11 +82,58 @@ std::string move_folder(const Folder& from, const Folder& to, const std::string&
   return errno == ENOTEMPTY || errno == EEXIST ? "" : failed();
 }
 
-std::string move_data(const Folder& from, const Folder& to, const std::vector<std::string>& tasks) {
+std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir& make) {
+  if (!is_plain_name(make.data_from)) return "the earlier allocation's id cannot name a folder";
+  const auto not_opened = [&] { return errno_text("open " + (alloc_dir / make.data_from).string(), errno); };
+  Folder from = Folder::of_allocation(alloc_dir, make.data_from);
+  if (!from) return may_pass(errno) ? not_opened() : "";
+  Folder to = Folder::of_allocation(alloc_dir, make.alloc_id);
+  const auto is_from_mount = to ? is_mount(from.fd()) : std::nullopt;
+  const auto is_to_mount = is_from_mount ? is_mount(to.fd()) : std::nullopt;
+  if (!is_to_mount) return not_opened();
+  // Nothing can be renamed from one mount to another. A clone of the folder above has both without their mounts.
+  Folder all;
+  if (*is_from_mount || *is_to_mount) {
+    if (const Folder above = Folder::at(alloc_dir)) all = Folder(clone_mount(above.fd(), false));
+    if (!(from = all.exact_folder(make.data_from)) || !(to = all.exact_folder(make.alloc_id))) return not_opened();
+  }
   if (auto failed = move_folder(from, to, "alloc", "data"); !failed.empty()) return failed;
-  for (const auto& task : tasks)
+  for (const auto& task : make.tasks)
     if (auto failed = move_folder(from, to, task, "local"); !failed.empty()) return failed;
   return "";
+}
+
+// Also of a folder in use: earlier releases left it open to all.
+std::string make_top_folder(const fs::path& path, const core::world::MakeAllocDir& make) {
+  const auto failed = [&](const char* what) { return errno_text(what + (' ' + path.string()), errno); };
+  std::vector<uid_t> users;
+  for (const std::string& name : make.access.users) {
+    const auto user = find_user(name);
+    if (user) users.push_back(static_cast<uid_t>(user->ids.uid));
+    if (!user && may_pass(user.error().error)) return user.error().text;
+  }
+  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return failed("mkdir");
+  const Folder folder = Folder::at(path).exact_folder("");
+  if (!folder) return failed("open");
+  if (!set_access(folder, users, make.access.any_user && ::geteuid() == 0)) return failed("chmod");
+  const bool is_in_use = make.mode == core::world::MakeAllocDir::Mode::restore;
+  return !make.access.nosuid || is_in_use || mount_nosuid(path) ? "" : failed("mount");
+}
+
+std::string link_shared_folder(const Folder& root, const std::string& task, const fs::path& path) {
+  const Folder folder = root.exact_folder(task);
+  const bool is_linked = folder && (::symlinkat("../alloc", folder.get(), "alloc") == 0 || errno == EEXIST);
+  return is_linked ? "" : errno_text("symlink " + (path / task / "alloc").string(), errno);
+}
+
+// It is emptied before its own mount goes, which would take a task's mounts with it.
+bool remove_top_folder(const fs::path& alloc_dir, const std::string& alloc_id) {
+  const auto remove = [&] { return Folder::at(alloc_dir).remove(alloc_id) || errno == ENOENT; };
+  if (remove()) return true;
+  if (errno != EBUSY) return false;
+  const Folder folder = Folder::of_allocation(alloc_dir, alloc_id);
+  return folder && is_mount(folder.fd()).value_or(false) && folder.remove_entries() &&
+         unmount_nosuid(alloc_dir / alloc_id) && remove();
 }
 
 }  // namespace
@@ -97,9 +147,7 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
   if (error) return "mkdir " + alloc_dir.string() + ": " + error.message();
   const fs::path path = alloc_dir / make.alloc_id;
   const bool is_used = make.mode != core::world::MakeAllocDir::Mode::create;
-  if (auto failed = make_folder(Folder::at(alloc_dir), {make.alloc_id, 0755, Owner::agent}, path, is_used);
-      !failed.empty())
-    return failed;
+  if (auto failed = make_top_folder(path, make); !failed.empty()) return failed;
   const Folder root = Folder::of_allocation(alloc_dir, make.alloc_id);
   for (const Planned& folder : folders_of(make.tasks))
     if (auto failed = make_folder(root, folder, path / folder.path, is_used); !failed.empty()) return failed;
@@ -110,11 +158,9 @@ std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAll
                             wanted == make.secrets.end() ? core::world::SecretsFolder{} : wanted->second, make.mode);
     if (!failed.empty()) return failed;
   }
-  if (make.data_from.empty()) return "";
-  if (!is_plain_name(make.data_from)) return "the earlier allocation's id cannot name a folder";
-  const Folder earlier = Folder::of_allocation(alloc_dir, make.data_from);
-  if (!earlier) return may_pass(errno) ? errno_text("open " + (alloc_dir / make.data_from).string(), errno) : "";
-  return move_data(earlier, root, make.tasks);
+  for (const auto& task : make.linked_tasks)
+    if (auto failed = link_shared_folder(root, task, path); !failed.empty()) return failed;
+  return make.data_from.empty() ? "" : move_data(alloc_dir, make);
 }
 
 bool remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, const std::string& alloc_id) {
@@ -127,7 +173,14 @@ bool remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, cons
     if (end_leftover(task / "record")) fs::remove_all(task, ignored);
   const bool has_no_records = ::rmdir(records.c_str()) == 0 || errno == ENOENT;
   unmount_secrets(alloc_dir / alloc_id);
-  return (Folder::at(alloc_dir).remove(alloc_id) || errno == ENOENT) && has_no_records;
+  return remove_top_folder(alloc_dir, alloc_id) && has_no_records;
+}
+
+void unmount_allocations(const fs::path& alloc_dir) {
+  for (const fs::path& alloc : paths_in(alloc_dir)) {
+    unmount_secrets(alloc);
+    unmount_nosuid(alloc);
+  }
 }
 
 }  // namespace io_real::host

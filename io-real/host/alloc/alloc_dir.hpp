@@ -16,4 +16,7 @@ std::string make_alloc_dir(const std::filesystem::path& alloc_dir, const core::w
 bool remove_alloc_dir(const std::filesystem::path& alloc_dir, const std::filesystem::path& state_dir,
                       const std::string& alloc_id);
 
+/// Takes the agent's mounts in the folders of all allocations away.
+void unmount_allocations(const std::filesystem::path& alloc_dir);
+
 }  // namespace io_real::host

@@ -22,19 +22,15 @@ using Mode = core::world::MakeAllocDir::Mode;
 
 constexpr const char* size_file = ".in-memory";
 
-// Nothing, with errno set: it is not known. The same holds for is_seen_by_others and has_marker.
-std::optional<bool> is_mount(const Fd& folder) {
-  struct statx status{};
-  if (::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) != 0) return std::nullopt;
-  return (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
-}
-
 mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 : 0700; }
 
 // A container engine finds the folder by its path. Where the agent's mounts are its own, as those of an agent in a
-// container or of a service with PrivateTmp are, the engine would find the empty folder beneath.
-std::optional<bool> is_seen_by_others(const Fd& folder, const fs::path& path) {
-  const std::string text = mountinfo_as_far_as(folder.get());
+// container or of a service with PrivateTmp are, the engine would find the empty folder beneath. `path` is the
+// folder of all allocations: an allocation's own mount is seen by the same processes as that.
+// Nothing, with errno set: it is not known. The same holds for has_marker.
+std::optional<bool> is_seen_by_others(const fs::path& path) {
+  const Folder folder = Folder::at(path);
+  const std::string text = folder ? mountinfo_as_far_as(folder.get()) : "";
   if (text.empty()) return std::nullopt;
   std::error_code error;
   const std::string real = fs::canonical(path, error).string();
@@ -75,8 +71,6 @@ std::optional<bool> has_marker(const Folder& folder) {
   return errno == ENOENT ? std::optional(false) : std::nullopt;
 }
 
-bool is_forbidden(int error) { return error == EPERM || error == EACCES || error == ENOSYS || error == ENODEV; }
-
 template <class Visit>
 void each_secrets_folder(const fs::path& alloc, Visit visit) {
   const Folder root = Folder::at(alloc.parent_path()).exact_folder(alloc.filename());
@@ -101,7 +95,8 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
   const auto is_marked = has_marker(folder);
   if (!is_marked) return failed("stat the marker in");
   if (mode == Mode::restore && !is_new && !*is_marked) return "";
-  const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(folder.fd(), path) : std::optional(false);
+  const fs::path alloc_dir = path.parent_path().parent_path().parent_path();
+  const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(alloc_dir) : std::optional(false);
   if (!may_mount) return failed("find the mount of");
   if (*may_mount) {
     // First, because nobody reaches what lies beneath the mount afterwards.
@@ -109,7 +104,7 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
     if (!*is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
       return failed("write");
     if (put_memory(folder.fd(), wanted)) return "";
-    if (!is_forbidden(errno)) return failed("mount");
+    if (!forbids_mounts(errno)) return failed("mount");
     if (!folder.remove(size_file)) return failed("remove the marker in");
   }
   // Not in mkdir, where the umask would take rights away.
@@ -120,10 +115,6 @@ void unmount_secrets(const fs::path& alloc) {
   each_secrets_folder(alloc, [](const Fd& folder) {
     if (is_mount(folder).value_or(true)) ::umount2(link_to(folder).c_str(), MNT_DETACH);
   });
-}
-
-void unmount_all_secrets(const fs::path& alloc_dir) {
-  for (const fs::path& alloc : paths_in(alloc_dir)) unmount_secrets(alloc);
 }
 
 }  // namespace io_real::host

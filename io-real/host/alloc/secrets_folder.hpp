@@ -19,7 +19,5 @@ std::string make_secrets_folder(const Folder& task, const std::filesystem::path&
 
 /// Takes the mounts of one allocation away, so that its folders can be removed.
 void unmount_secrets(const std::filesystem::path& alloc);
-/// The same of all.
-void unmount_all_secrets(const std::filesystem::path& alloc_dir);
 
 }  // namespace io_real::host

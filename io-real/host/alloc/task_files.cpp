@@ -92,7 +92,7 @@ bool replace(const Folder& folder, const std::string& name, const core::world::W
   const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
   const bool is_given = !write.owner.empty() && give_to(file, folder, write.owner);
   const bool has_failed = !write.owner.empty() && !is_given && may_pass(errno);
-  // Never setuid or setgid: the file is root's, in folders that all users of the host can enter.
+  // Never setuid or setgid: the file is root's, in folders that other users of the host may enter.
   const mode_t mode = write.mode & (is_given ? 0700 : 01777);
   const bool written = !has_failed && write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
@@ -131,7 +131,7 @@ core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::
                                : folder_of(alloc_dir, read.key).open(read.path, O_PATH);
   struct stat status{};
   const auto failed = [&](std::string what) {
-    answer.may_pass = errno == EIO || is_shortage(errno);
+    answer.may_pass = may_pass(errno);
     answer.error = std::move(what);
   };
   if (!file || ::fstat(file.get(), &status) != 0)

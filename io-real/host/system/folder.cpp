@@ -170,10 +170,18 @@ Folder Folder::make_folders(const std::filesystem::path& path, std::vector<std::
   if (found || errno != ENOENT || path.empty()) return found;
   const Folder parent = make_folders(path.parent_path(), made);
   if (!parent) return {};
-  const bool is_new = ::mkdirat(parent.get(), path.filename().c_str(), 0755) == 0;
-  if (!is_new && errno != EEXIST) return {};
-  if (is_new && made != nullptr) made->push_back(path);
-  return folder(path);
+  if (::mkdirat(parent.get(), path.filename().c_str(), 0755) != 0) return errno == EEXIST ? folder(path) : Folder();
+  // The umask has taken rights away that the task's user needs. A folder that stayed so would count as finished.
+  Folder fresh = parent.exact_folder(path.filename());
+  struct stat status{};
+  if (!fresh || ::fstat(fresh.get(), &status) != 0 ||
+      ((status.st_mode & 0777) != 0755 && ::fchmod(fresh.get(), (status.st_mode & S_ISGID) | 0755) != 0)) {
+    const int error = errno;
+    ::unlinkat(parent.get(), path.filename().c_str(), AT_REMOVEDIR);
+    return errno = error, Folder();
+  }
+  if (made != nullptr) made->push_back(path);
+  return fresh;
 }
 
 bool Folder::remove_entries(std::string_view except) const {

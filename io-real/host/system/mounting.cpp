@@ -2,6 +2,9 @@
 
 #include <fcntl.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
+
+#include <cerrno>
 
 namespace io_real::host {
 
@@ -28,5 +31,13 @@ bool change_mount(const Fd& mount, std::uint64_t attributes, std::uint64_t propa
 bool put_mount(const Fd& mount, const Fd& at) {
   return ::move_mount(mount.get(), "", at.get(), "", MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH) == 0;
 }
+
+std::optional<bool> is_mount(const Fd& folder) {
+  struct statx status{};
+  if (::statx(folder.get(), "", AT_EMPTY_PATH, STATX_BASIC_STATS, &status) != 0) return std::nullopt;
+  return (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+bool forbids_mounts(int error) { return error == EPERM || error == EACCES || error == ENOSYS || error == ENODEV; }
 
 }  // namespace io_real::host

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 
 #include "io-real/host/system/fd.hpp"
 
@@ -25,5 +26,11 @@ bool change_mount(const Fd& mount, std::uint64_t attributes, std::uint64_t propa
 
 /// Puts it where `at` is, on top of whatever is there.
 bool put_mount(const Fd& mount, const Fd& at);
+
+/// Whether the folder is the top of a mount. Nothing: it is not known.
+std::optional<bool> is_mount(const Fd& folder);
+
+/// Whether an errno of these calls means that this process may not mount, or that the kernel cannot.
+bool forbids_mounts(int error);
 
 }  // namespace io_real::host

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "core/world/signals.hpp"
+#include "io-real/host/alloc/alloc_access.hpp"
 #include "io-real/host/cgroups/limits.hpp"
 #include "io-real/host/supervisor/supervise.hpp"
 #include "io-real/host/supervisor/supervisor_program.hpp"
@@ -113,6 +114,11 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
     return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
   if (!hand_over_secrets(task_dir, start.user, user->ids))
     return refuse(errno_text("chown " + (task_dir / "secrets").string(), errno), true);
+  // A task with a root of its own finds its folders there. An agent that is not root starts no task of another user.
+  const fs::path alloc = task_dir.parent_path();
+  if (!start.isolation && ::geteuid() == 0 &&
+      !admit_user(alloc.parent_path(), start.key.alloc_id, static_cast<uid_t>(user->ids.uid)))
+    return refuse(errno_text("chmod " + alloc.string(), errno), may_pass(errno));
   // An agent that is not root can start tasks as the user it is itself.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
   (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
@@ -212,8 +218,8 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
                                                      std::string_view path) {
   if (command.empty()) return refuse("the task names no command");
   if (command.find('\0') != std::string::npos) return refuse("the command's name holds a NUL");
-  // Unlike in Nomad, a file of the task never takes the place of one that the host has at an absolute path: all users
-  // of the host can write to the task's folder, and the job of a virtual machine could replace the emulator.
+  // Unlike in Nomad, a file of the task never takes the place of one that the host has at an absolute path: other
+  // users may be able to write to the task's folder, and the job of a virtual machine could replace the emulator.
   const bool is_absolute = command.front() == '/';
   if (is_absolute && is_file(command)) {
     const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');

@@ -4,6 +4,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "core/client/alloc/folder_access.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/services/check_address.hpp"
 #include "core/client/services/consul_services.hpp"
@@ -81,6 +82,49 @@ TEST(EachDriver, FindsItsOwnNameInItsHostsFile) {
     EXPECT_EQ(hostname_of(placed.place()), mode == "host" ? "" : "shop-3");
     EXPECT_TRUE(placed.hosts().ends_with(mode == "host" ? "(none)" : address + " shop-3\n")) << placed.hosts();
   });
+}
+
+TEST(EachDriver, HasItsEnginesNameForTheHost) {
+  in_each_place([](PlacedTask& placed, const drivers::Row& driver, const std::string& mode) {
+    placed.node.attributes["unique.network.ip-address"] = "10.0.0.9";
+    EXPECT_EQ(placed.hosts().contains("10.0.0.9 host.containers.internal\n"),
+              driver.name == "podman" && mode != "host" && mode != "none");
+  });
+  PlacedTask placed("podman", "bridge", R"({"extra_hosts":["host.containers.internal:10.0.0.1"]})");
+  placed.node.attributes["unique.network.ip-address"] = "10.0.0.9";
+  EXPECT_FALSE(placed.hosts().contains("10.0.0.9 host.containers.internal")) << "the job's own entry counts";
+}
+
+TEST(EachDriver, LetsThoseIntoItsFolderWhoNeedIt) {
+  const struct {
+    std::vector<std::pair<const char*, const char*>> tasks;  // driver and user
+    const char* access;
+    const char* private_folders = "false";
+  } cases[] = {
+      {{{"exec", "root"}, {"java", "daemon"}, {"qemu", ""}}, "nosuid"},
+      {{{"exec", ""}}, "nosuid"},
+      {{{"qemu", ""}}, ""},
+      {{{"docker", "daemon"}}, "nosuid"},
+      {{{"podman", ""}}, "nosuid"},
+      {{{"raw_exec", "daemon"}, {"raw_exec", "daemon"}}, "daemon daemon "},
+      {{{"raw_exec", "daemon"}, {"exec", "root"}}, "daemon nosuid"},
+      {{{"raw_exec", "daemon"}, {"qemu", "bin"}}, "daemon bin nosuid"},
+      {{{"raw_exec", ""}, {"raw_exec", "root"}}, "any "},
+      {{{"raw_exec", ""}, {"exec", "root"}}, "any nosuid"},
+      {{{"raw_exec", ""}, {"exec", "root"}}, "nosuid", "true"},
+  };
+  for (const auto& one : cases) {
+    model::TaskGroup group;
+    for (const auto& [driver, user] : one.tasks) {
+      group.tasks.emplace_back().driver = driver;
+      group.tasks.back().user = user;
+    }
+    const auto access = folder_access(group, {{"driver.raw_exec.private_folders", one.private_folders}});
+    std::string text;
+    for (const std::string& user : access.users) text += user + ' ';
+    EXPECT_EQ(text + (access.any_user ? "any " : "") + (access.nosuid ? "nosuid" : ""), one.access)
+        << "case " << &one - cases;
+  }
 }
 
 TEST(EachDriver, HasTheNameServersOfItsJobBeforeThoseOfThePlugins) {

@@ -257,6 +257,17 @@ TEST(TaskEnv, FindsPathsWithinTheAllocation) {
   EXPECT_EQ(path_in_alloc(at, "/etc/passwd", true), std::nullopt);
 }
 
+TEST(TaskEnv, APathBelowAllocIsTheSharedFolderInATasksOwnRoot) {
+  Place place;
+  TaskPlace at = place.at();
+  EXPECT_EQ(path_in_alloc(at, "alloc/x", false), "server/alloc/x");
+  at.files = drivers::Files::root;
+  for (const char* const written : {"alloc/x", "/alloc/x", "${NOMAD_TASK_DIR}/../alloc/x"})
+    EXPECT_EQ(path_in_alloc(at, written, false), "alloc/x") << written;
+  EXPECT_EQ(path_in_alloc(at, "alloc/x", true), "alloc/x");
+  EXPECT_EQ(path_in_alloc(at, "allocation", false), "server/allocation");
+}
+
 TEST(Node, IsMadeOfTheFingerprint) {
   world::HostFingerprinted host;
   host.hostname = "worker";

@@ -43,6 +43,23 @@ TEST_F(AllocDirTest, HasTheFoldersAndRightsOfTheDocumentation) {
   EXPECT_EQ(mode("web/private"), 0700u);
 }
 
+TEST_F(AllocDirTest, LinksAContainersAllocToTheSharedFolder) {
+  agent.carry_out(MakeAllocDir{.alloc_id = alloc_id, .tasks = {"web"}, .linked_tasks = {"web"}});
+  EXPECT_EQ(agent.wait_for<AllocDirMade>().error, "");
+  agent.carry_out(WriteTaskFile{.key = {alloc_id, "web"}, .path = "web/alloc/conf/app", .bytes = "text"});
+  EXPECT_EQ(agent.wait_for<TaskFileWritten>().error, "");
+  EXPECT_EQ(read("alloc/conf/app").bytes, "text");
+}
+
+TEST_F(AllocDirTest, FoldersOfATemplateCanBeEnteredWhateverTheUmaskIs) {
+  const mode_t before = ::umask(077);
+  agent.carry_out(WriteTaskFile{.key = {alloc_id, "web"}, .path = "web/local/a/b/app.conf", .bytes = "text"});
+  EXPECT_EQ(agent.wait_for<TaskFileWritten>().error, "");
+  ::umask(before);
+  for (const char* const path : {"web/local/a", "web/local/a/b"})
+    EXPECT_EQ(fs::status(alloc_root() / path).permissions(), fs::perms(0755)) << path;
+}
+
 TEST_F(AllocDirTest, CanBeMadeAgainWithoutLosingWhatIsInIt) {
   write("web/local/kept", "kept");
   make_alloc_dir(agent);

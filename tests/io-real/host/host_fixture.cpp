@@ -12,7 +12,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/tasks/recover.hpp"
@@ -59,7 +59,7 @@ Sandbox::~Sandbox() {
   const auto mounts = find_cgroup_mounts();
   if (!mounts.unified.empty()) ::rmdir((mounts.unified + '/' + cgroup_parent_).c_str());
   for (const auto& [controller, mount] : mounts.controllers) ::rmdir((mount + '/' + cgroup_parent_).c_str());
-  unmount_all_secrets(root / "allocs");
+  unmount_allocations(root / "allocs");
   fs::remove_all(root, ignored);
 }
 

@@ -54,6 +54,8 @@ const std::vector<Signature>& signatures() {
       {SYS_unlinkat, "remove", change, 0, 1},
       {SYS_fchmod, "chmod", change, 0, -1},
       {SYS_fchmodat, "chmod", change, 0, 1},
+      {SYS_fgetxattr, "getxattr", look_up, 0, -1},
+      {SYS_fsetxattr, "setxattr", allocate, 0, -1},
       {SYS_fchown, "chown", change, 0, -1},
       {SYS_fchownat, "chown", change, 0, 1},
       {SYS_fsync, "fsync", sync, 0, -1},

@@ -8,7 +8,7 @@
 #include <thread>
 #include <variant>
 
-#include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
 #include "io-real/host/tasks/supervisors.hpp"
@@ -84,7 +84,7 @@ std::string TaskLife::play() {
       end_task(killed);
     }
     // As after a boot. An earlier release kept secrets on the disk.
-    unmount_secrets(machine_.alloc());
+    unmount_allocations(machine_.alloc().parent_path());
     note([this] { stage_.has_old_secret = true; });
     std::ofstream(machine_.alloc() / "web/secrets/old") << TestMachine::secret;
     make_folders(MakeAllocDir::Mode::reboot);
@@ -178,8 +178,10 @@ void TaskLife::start_agent() {
 void TaskLife::make_folders(MakeAllocDir::Mode mode, const std::string& data_from) {
   const bool is_missing = !std::filesystem::exists(machine_.alloc());
   bool was_missing = false;
+  const FolderAccess access =
+      machine_.is_isolated() ? FolderAccess{.users = {"daemon"}, .nosuid = true} : FolderAccess{};
   step("make the folders", [&] {
-    const auto made = as<AllocDirMade>(ask(MakeAllocDir{alloc_id, {"web"}, data_from, {}, mode}));
+    const auto made = as<AllocDirMade>(ask(MakeAllocDir{alloc_id, {"web"}, data_from, {}, mode, access}));
     was_missing = was_missing || made.was_missing;
     if (made.error.empty()) note([this] { stage_.has_folder = true; });
     return made.error;

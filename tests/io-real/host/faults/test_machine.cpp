@@ -3,6 +3,7 @@
 #include <link.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -164,7 +165,11 @@ void TestMachine::check_agent_folders() const {
 
 void TestMachine::check_alloc_folders() const {
   const uid_t stranger = ::geteuid() == 0 ? host_nobody : ::geteuid();
-  check_rights(alloc(), 0755, ::geteuid());
+  // With an access control list, the group's bits are its mask.
+  check_rights(alloc(), is_isolated() ? 0750 : 0700, ::geteuid());
+  struct statvfs mount{};
+  require(!is_isolated() || (::statvfs(alloc().c_str(), &mount) == 0 && (mount.f_flag & ST_NOSUID) != 0),
+          "setuid bits have an effect");
   for (const char* const name : {"alloc", "alloc/data", "alloc/logs", "alloc/tmp", "web", "web/local"})
     check_rights(alloc() / name, 0777, stranger);
   check_rights(alloc() / "web/tmp", 01777, stranger);
