@@ -1,10 +1,12 @@
 #include "io-real/host/programs/program.hpp"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,6 +29,7 @@
 #include "io-real/host/supervisor/task_process.hpp"
 #include "io-real/host/supervisor/task_root.hpp"
 #include "io-real/host/system/files.hpp"
+#include "io-real/host/system/folder.hpp"
 #include "io-real/host/system/packed.hpp"
 #include "io-real/host/system/privileges.hpp"
 #include "io-real/host/system/process.hpp"
@@ -238,15 +241,31 @@ std::expected<StartedSession, std::string> begin_with_pipes(const ProgramSpec& s
   return started;
 }
 
+constexpr int terminal_flags = O_RDWR | O_NOCTTY | O_CLOEXEC;
+
+// A task with a root of its own has its own /dev/pts, and only a terminal from there has a name for it. It gets one of
+// the host's if a volume hides that folder.
+Fd open_terminal_master(const TaskPlace& task) {
+  if (!task.capabilities) return Fd(::posix_openpt(terminal_flags));
+  const Folder root = Folder::at(fmt::format("/proc/{}/root", task.pid));
+  const bool is_task = root && open_process(static_cast<pid_t>(task.pid), task.start_ticks);
+  const Fd own = is_task ? root.open_exact("dev/pts/ptmx") : Fd();
+  struct statfs system{};
+  if ((!own || ::fstatfs(own.get(), &system) != 0) && may_pass(errno)) return {};
+  return Fd(system.f_type == DEVPTS_SUPER_MAGIC ? ::open(link_to(own).c_str(), terminal_flags)
+                                                : ::posix_openpt(terminal_flags));
+}
+
 std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& spec) {
   const auto failed = [] { return std::unexpected(errno_text("open a terminal", errno)); };
-  Fd other_end(::posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC));
-  char name[64];
-  if (!other_end || ::grantpt(other_end.get()) != 0 || ::unlockpt(other_end.get()) != 0 ||
-      ::ptsname_r(other_end.get(), name, sizeof name) != 0)
-    return failed();
-  const Fd terminal = lifted(Fd(::open(name, O_RDWR | O_NOCTTY | O_CLOEXEC)));
+  Fd other_end = open_terminal_master(*spec.inside);
+  if (!other_end || ::unlockpt(other_end.get()) != 0) return failed();
+  const Fd terminal = lifted(Fd(::ioctl(other_end.get(), TIOCGPTPEER, terminal_flags)));
   if (!terminal) return failed();
+  // Programs such as screen open it again by its name.
+  if (const auto& user = spec.inside->user;
+      user && ::fchown(terminal.get(), static_cast<uid_t>(user->uid), static_cast<gid_t>(-1)) != 0 && may_pass(errno))
+    return failed();
   const auto again = [&] { return Fd(::fcntl(terminal.get(), F_DUPFD_CLOEXEC, 0)); };
   auto helper = begin_program(spec, {terminal.get(), again(), again()});
   if (!helper) return std::unexpected(helper.error());

@@ -12,6 +12,7 @@
 
 #include "io-real/host/programs/sessions.hpp"
 #include "tests/io-real/host/host_fixture.hpp"
+#include "tests/io-real/machine.hpp"
 
 namespace io_real::host {
 namespace {
@@ -101,6 +102,17 @@ TEST_F(SessionsTest, TellWhenTheirInputIsTaken) {
   run_until([&] { return ended_.has_value(); });
   EXPECT_EQ(inputs_taken_, 1);
   EXPECT_EQ(output_, "1000000\n");
+}
+
+TEST_F(SessionsTest, HaveATerminalWithANameInATasksOwnRoot) {
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
+  const world::StartTask start = isolated_task("exec sleep 1000");
+  agent_.carry_out(world::MakeAllocDir{start.key.alloc_id, {"web"}, ""});
+  agent_.carry_out(start);
+  agent_.wait_for<world::TaskStarted>();
+  sessions_.carry_out(world::OpenSession{{1}, start.key, {"/bin/sh", "-c", "tty >$(tty)"}, {}, "", true});
+  run_until([&] { return ended_.has_value(); });
+  EXPECT_EQ(output_, "/dev/pts/0\r\n");
 }
 
 TEST_F(SessionsTest, CanHaveATerminalOfAnySize) {
