@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 #include <string_view>
 
 #include "io-real/fetch/beneath.hpp"
@@ -14,6 +15,7 @@
 #include "io-real/fetch/worker.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
+#include "io-real/host/system/mounting.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -95,7 +97,7 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
       if (auto error = place(inner_from.get(), one, inner_to.get(), where, one); !error.empty()) return error;
     return "";
   }
-  // Links that are there already rely on it: `dir/..` must not come to mean something else (take_over.cpp).
+  // The agent, drivers and the links that are there already rely on the folders that they have found.
   if (is_there && S_ISDIR(old.st_mode) && S_ISLNK(fresh.st_mode))
     return where + ": the artifact would replace a directory with a symlink";
   Step step{path, to_name, is_there ? fresh_name() : ""};
@@ -170,6 +172,26 @@ Fd make_aside(const Fd& folder) {
   return open_folder(folder.get(), name);
 }
 
+// An allocation's folder may be mounted on itself, and nothing can be renamed into another mount. A clone of the folder
+// of all allocations has the workplace and the destination in one. Nothing: the artifact has to be copied.
+std::optional<std::string> move_beneath_mount(const Destination& destination, const std::string& workplace,
+                                              const Folder& beside, bool is_there) {
+  const std::string path = destination.alloc.path_of(beside.fd());
+  // The task's folder holds the mount for secrets, which the clone lacks.
+  if (path == destination.key.task || !on_one_mount(destination.alloc.get(), beside.get())) return std::nullopt;
+  const Folder all(host::clone_mount(Folder::at(destination.alloc_dir).fd(), false));
+  const Destination plain{Folder::of_task(host::link_to(all.fd()), destination.key.alloc_id, destination.key.task),
+                          destination.path};
+  const Fd from = all.open(fs::path(workplace).lexically_relative(destination.alloc_dir), O_RDONLY | O_DIRECTORY);
+  const Folder place = plain.alloc.exact_folder(path);
+  if (!from || !place) return std::nullopt;
+  Move move(plain, make_aside(from));
+  const Folder none;
+  std::string error = move_from(plain, from, is_there ? none : place, is_there ? place : none, move);
+  if (error.empty()) move.keep();
+  return error;
+}
+
 // Only a folder can take a folder, and only a file's place a file.
 std::string check_place(const Destination& destination, Source::Result result) {
   struct stat status{};
@@ -204,7 +226,7 @@ std::expected<Destination, std::string> Destination::open(const Order& order) {
   if (!owner) return std::unexpected(owner.error());
   Folder alloc = Folder::of_task(order.alloc_dir, artifact.key.alloc_id, artifact.key.task);
   if (!alloc) return std::unexpected(errno_text(order.alloc_dir + '/' + artifact.key.alloc_id, errno));
-  return Destination{std::move(alloc), std::move(*path), *owner, order.unpacked_bytes};
+  return Destination{std::move(alloc), std::move(*path), *owner, order.unpacked_bytes, order.alloc_dir, artifact.key};
 }
 
 // The agent notes on its disk that the artifact is there: by then it is.
@@ -229,6 +251,11 @@ std::string install(const Destination& destination, const std::string& workplace
   if (!beside) return walk_error(joined(parent_path), errno);
   if (on_one_mount(from.get(), beside.get())) {
     if (auto error = move_from(destination, from, parent, there, move); !error.empty()) return error;
+    move.keep();
+    return settle(beside);
+  }
+  if (const auto error = move_beneath_mount(destination, workplace, beside, static_cast<bool>(there))) {
+    if (!error->empty()) return *error;
     move.keep();
     return settle(beside);
   }

@@ -19,6 +19,8 @@ struct Destination {
   std::vector<std::string> path;  // from there
   Owner owner;
   std::uint64_t max_bytes = 0;
+  std::string alloc_dir{};  // of all allocations
+  core::world::TaskKey key{};
 
   static std::expected<Destination, std::string> open(const Order& order);
 };

@@ -1,4 +1,4 @@
-// What a confined process left, looked through before it counts: who owns it, and that no link leads out of it.
+// What a confined process left, looked through before it counts: who owns it, and what it holds. No link is followed.
 #pragma once
 
 #include <sys/types.h>

@@ -145,7 +145,7 @@ std::string Unpacker::add_folder(const std::string& name, const std::vector<std:
 
 std::string Unpacker::add_link(const std::string& name, const Fd& folder, const std::string& last,
                                const std::string& target) {
-  if (target.empty() || target.starts_with('/')) return "link leads out of the archive: " + name + " -> " + target;
+  if (target.empty()) return "link without a target: " + name;
   ++files_;
   return ::symlinkat(target.c_str(), folder.get(), last.c_str()) == 0 ? "" : errno_text(name, errno);
 }

@@ -84,6 +84,7 @@ std::expected<Workplace, std::string> Workplace::make(const Order& order, const 
   const fs::path all = fs::path(order.alloc_dir) / ".fetch";
   // Passed through, but not listed, by the unprivileged process where it cannot have a mount table of its own.
   if (::mkdir(all.c_str(), 0711) != 0 && errno != EEXIST) return std::unexpected(errno_text(all.string(), errno));
+  if (::chmod(all.c_str(), 0711) != 0) return std::unexpected(errno_text(all.string(), errno));  // whatever the umask
   // One at a time: a folder that has just been made has no lock yet.
   const Fd turn = open_folder(all);
   if (!turn || ::flock(turn.get(), LOCK_EX) != 0) return std::unexpected(errno_text(all.string(), errno));

@@ -30,7 +30,7 @@ class TasksTest(advisories.TestCase):
 
     def assert_not_copied(self, alloc: dict[str, Any]) -> None:
         for path in self.task_folder(alloc).rglob("*"):
-            self.assertFalse(path.is_file() and b"planted-file" in path.read_bytes(), path)
+            self.assertFalse(path.is_file() and not path.is_symlink() and b"planted-file" in path.read_bytes(), path)
 
     def test_task_cannot_be_named_alloc(self) -> None:
         code, _, errors = self.server.nomad("job", "run", "-detach", "-", stdin=support.job("named").replace('"main"', '"alloc"'))
@@ -129,9 +129,9 @@ class TasksTest(advisories.TestCase):
                       ["-C", "../links.git", "update-server-info"]):
             subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.com", *words], cwd=work,
                            check=True, capture_output=True)
-        for folder in ("link", "holds"):
+        for folder, event in (("link", DOWNLOAD_FAILED), ("holds", "Task started")):
             self.submit(f"git-{folder}", task=block("artifact", source=f"git::{self.url}/links.git//{folder}"))
-            alloc = self.task_reports(f"git-{folder}", DOWNLOAD_FAILED)
+            alloc = self.task_reports(f"git-{folder}", event)
             self.assertNotIn("git exited", str(alloc["TaskStates"]), "the clone itself must succeed")
             self.assert_not_copied(alloc)
 

@@ -79,8 +79,7 @@ TEST_F(FetchTest, BadArchivesSayWhatIsWrongAndLeaveNothing) {
   const Bad all[] = {{"dotdot.tar", "entry contains '..': ../evil"},
                      {"dotdot.zip", "entry contains '..': ../evil"},
                      {"absolute.tar", "entry has an absolute name: /tmp/evil"},
-                     {"link-absolute.tar", "link leads out of the archive: out -> /etc"},
-                     {"link-up.tar", "artifact includes symlink that resolves outside of sandbox: a/out -> ../../../x"},
+                     {"through-absolute-link.tar", "out/evil: a link on the way leads out of the folder"},
                      {"through-link.tar", "up/evil: a link on the way leads out of the folder"},
                      {"hard-out.tar", "hard link leads out of the archive: out -> ../../etc/passwd"},
                      {"device.tar", "entry is a device: null"},
@@ -99,6 +98,33 @@ TEST_F(FetchTest, BadArchivesSayWhatIsWrongAndLeaveNothing) {
   artifact.options["archive"] = "zip";
   EXPECT_NE(fetch(artifact).error.find("the archive cannot be read"), std::string::npos);
   EXPECT_FALSE(fs::exists("/tmp/evil"));
+}
+
+TEST_F(FetchTest, LinksThatLeadOutAreMadeAndNotFollowed) {
+  EXPECT_EQ(fetch("/archive/link-absolute.tar"), "");
+  EXPECT_EQ(fetch("/archive/link-up.tar"), "");
+  EXPECT_EQ(fs::read_symlink(task() / "local/out"), "/etc");
+  EXPECT_EQ(fs::read_symlink(task() / "local/a/out"), "../../../x");
+  EXPECT_TRUE(fetch("/archive/link-absolute.tar//out").ends_with("is not a folder"));
+  auto artifact = order("/text");
+  artifact.destination = "web/local/a/out";
+  fs::create_directory(task().parent_path() / "x");
+  EXPECT_TRUE(fetch(artifact).error.ends_with("a link on the way leads out of the folder"));
+  EXPECT_TRUE(fs::is_empty(task().parent_path() / "x"));
+}
+
+TEST_F(FetchTest, NothingIsCopiedIntoAFolderThatIsMountedOnItself) {
+  const fs::path alloc = task().parent_path();
+  if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
+  ASSERT_EQ(::mount(alloc.c_str(), alloc.c_str(), nullptr, MS_BIND, nullptr), 0);
+  for (const std::string destination : {"local", "local/new/deeper"}) {
+    auto artifact = order("/archive/good.tar");
+    artifact.destination = "web/" + destination;
+    EXPECT_EQ(fetch(artifact).error, "");
+    std::error_code error;
+    EXPECT_EQ(fs::hard_link_count(task() / destination / "hard", error), 2U) << "a copy would have separated them";
+  }
+  ::umount2(alloc.c_str(), MNT_DETACH);
 }
 
 TEST_F(FetchTest, AFolderThatIsThereIsMergedInto) {

@@ -36,11 +36,13 @@ TEST_F(FetchTest, OneFolderOrFileOfARepository) {
   EXPECT_EQ(text("local/single"), "second");
 }
 
-TEST_F(FetchTest, ARepositorysLinksMayNotLeadOut) {
-  const std::string error = fetch("git::" + server->url("/git/repo.git?ref=bad"));
-  EXPECT_TRUE(error.ends_with("artifact includes symlink that resolves outside of sandbox: out -> /etc/passwd"))
-      << error;
-  EXPECT_EQ(files(), "");
+TEST_F(FetchTest, ARepositorysLinksAreMadeAndNotFollowed) {
+  EXPECT_EQ(fetch("git::" + server->url("/git/repo.git?ref=bad")), "");
+  EXPECT_EQ(std::filesystem::read_symlink(task() / "local/out"), "/etc/passwd");
+  auto artifact = order("git::" + server->url("/git/repo.git/out?ref=bad"));
+  artifact.mode = "file";
+  artifact.destination = "web/local/single";
+  EXPECT_TRUE(fetch(artifact).error.ends_with("the repository holds no file \"out\""));
 }
 
 TEST_F(FetchTest, PasswordsOfRepositoriesStayOutOfThem) {

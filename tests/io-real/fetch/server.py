@@ -41,6 +41,7 @@ def tar_entries(case: str) -> list[tuple[tarfile.TarInfo, bytes]]:
         "link-absolute": [(entry("out", type=link, linkname="/etc"), b"")],
         "link-up": [(entry("a/out", type=link, linkname="../../../x"), b"")],
         "through-link": [(entry("up", type=link, linkname=".."), b""), (entry("up/evil"), TEXT)],
+        "through-absolute-link": [(entry("out", type=link, linkname="/tmp"), b""), (entry("out/evil"), TEXT)],
         "hard-out": [(entry("out", type=tarfile.LNKTYPE, linkname="../../etc/passwd"), b"")],
         "device": [(entry("null", type=tarfile.CHRTYPE, devmajor=1, devminor=3), b"")],
         "pipe": [(entry("pipe", type=tarfile.FIFOTYPE), b"")],
