@@ -3,7 +3,7 @@ add_library(core_drivers STATIC)
 target_sources(core_drivers
   PRIVATE config.cpp drivers.cpp process_driver.cpp
     docker/config.cpp docker/creation.cpp docker/docker.cpp docker/limits.cpp docker/mounts.cpp docker/older_options.cpp docker/ports.cpp
-    engine/api.cpp engine/binds.cpp engine/container_lives.cpp engine/containers.cpp engine/core_pins.cpp engine/creation.cpp engine/credentials.cpp
+    engine/api.cpp engine/binds.cpp engine/capabilities.cpp engine/container_lives.cpp engine/containers.cpp engine/core_pins.cpp engine/creation.cpp engine/credentials.cpp
     engine/engine_driver.cpp engine/engine_watch.cpp engine/execs.cpp engine/group_networks.cpp engine/image_name.cpp engine/images.cpp
     engine/pull_progress.cpp engine/removals.cpp engine/sessions.cpp
     exec/exec.cpp exec/id_ranges.cpp exec/isolation.cpp
@@ -13,7 +13,7 @@ target_sources(core_drivers
     raw_exec/raw_exec.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES config.hpp driver.hpp process_driver.hpp
     docker/config.hpp docker/creation.hpp docker/docker.hpp docker/older_options.hpp
-    engine/api.hpp engine/binds.hpp engine/containers.hpp engine/creation.hpp engine/credentials.hpp engine/dialect.hpp
+    engine/api.hpp engine/binds.hpp engine/capabilities.hpp engine/containers.hpp engine/creation.hpp engine/credentials.hpp engine/dialect.hpp
     engine/core_pins.hpp engine/epoch.hpp engine/engine_driver.hpp engine/engine_watch.hpp engine/execs.hpp engine/image_name.hpp engine/images.hpp engine/programs.hpp
     engine/pull_progress.hpp engine/removals.hpp engine/sessions.hpp engine/settings.hpp
     exec/exec.hpp exec/id_ranges.hpp exec/isolation.hpp

@@ -60,6 +60,36 @@ BOTH_SOCKETS = f"""
       socket_path = "unix:/run/podman/podman.sock"
     }}
 """
+# Its container reads one template both in /alloc and by a mount.
+LATE = """
+job "late" {
+  type = "batch"
+  group "late" {
+    restart { attempts = 0 }
+    task "gate" {
+      driver = "raw_exec"
+      lifecycle { hook = "prestart" }
+      config {
+        command = "sh"
+        args    = ["-c", "until [ -e GATE ]; do sleep 0.1; done"]
+      }
+    }
+    task "main" {
+      driver = "podman"
+      config {
+        socket  = "shop"
+        image   = "docker.io/library/busybox:1"
+        volumes = ["alloc/conf:/conf"]
+        args    = ["cat", "/alloc/conf/app", "/conf/app"]
+      }
+      template {
+        data        = "for all tasks\\n"
+        destination = "alloc/conf/app"
+      }
+    }
+  }
+}
+"""
 REDIS = ("trap 'echo saving; exit 0' USR2; trap 'echo rotated' USR1; echo PONG > /tmp/index.html; httpd -p 6379 -h /tmp; "
          "echo ready; while true; do sleep 1 & wait; done")
 
@@ -300,6 +330,39 @@ class PodmanTest(support.TestCase):
         self.stop("cache")
         self.assertEqual(node.logs(cache), "ready\nrotated\nsaving\n")
         wait_until(lambda: not self.rootless.containers(wiki), "the container is removed")
+
+    def test_service_that_is_away_costs_no_task_an_attempt(self) -> None:
+        node = self.begin(BOTH_SOCKETS)
+        cache = self.started("cache", **{'task "redis" {': 'restart { attempts = 0 }\ntask "redis" {'})
+        self.expect_log(cache, "redis", "ready\n")
+        self.rootless.stop()
+        self.addCleanup(self.rootless.start)
+        wait_until(lambda: not self.driver()["Healthy"], "the other user's service is down")
+        self.nomad("alloc", "restart", cache["ID"])
+        self.expect_log(cache, "redis", "ready\nsaving\nready\n")
+
+        # The next task's own service is away when it is to start.
+        gate = pathlib.Path(self.folder, "gate")
+        self.rootless.start()
+        wait_until(lambda: self.driver()["Healthy"], "the driver is healthy again")
+        self.run_job(node, "late", LATE.replace("GATE", str(gate)))
+        late = wait_until(lambda: node.allocs("late"), "it is placed")[0]
+        self.rootless.stop()
+        wait_until(lambda: not self.driver()["Healthy"], "its service is down")
+        gate.touch()
+        wait_until(lambda: "Waiting for the container engine" in str(self.alloc(node, late)["TaskStates"]), "it waits")
+        self.rootless.start()
+        self.expect_log(late, "main", "for all tasks\nfor all tasks\n")
+        self.rootless.stop()
+        self.stop("cache")
+
+    def test_other_users_do_not_read_the_secrets_of_a_container(self) -> None:
+        self.begin(BOTH_SOCKETS)
+        alloc = self.started("cache")
+        secrets = pathlib.Path(self.node.data, "alloc", alloc["ID"], "redis/secrets")
+        other = subprocess.run(["ls", secrets], user=podman_engine.USER_ID, group=podman_engine.USER_ID, extra_groups=[],
+                               capture_output=True, text=True, check=False)
+        self.assertIn("Permission denied", other.stderr)
 
     def test_service_that_keeps_no_events_is_left_in_peace_and_its_logs_go_on(self) -> None:
         self.rootful.stop()

@@ -105,6 +105,14 @@ std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlac
     if (!is_ip_address(address)) return std::unexpected(fmt::format("invalid IP address \"{}\"", entry));
     out += one_line(fmt::format("{} {}", address, entry.substr(0, colon)));
   }
+  // Within the group's network, a loopback address would mean the group itself.
+  const auto host = place.node.attributes.find("unique.network.ip-address");
+  if (network->mode == "none" || host == place.node.attributes.end() || host->second.starts_with("127.") ||
+      host->second == "::1")
+    return out;
+  for (const std::string& alias : options.names_of_host)
+    if (std::ranges::none_of(options.extra_hosts, [&](const auto& entry) { return entry.starts_with(alias + ':'); }))
+      out += one_line(fmt::format("{} {}", host->second, alias));
   return out;
 }
 

@@ -1,13 +1,10 @@
 // What a container may use, and which rights of root it has.
 #include <algorithm>
-#include <cctype>
-#include <set>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <boost/json/array.hpp>
 
 #include "core/drivers/docker/creation.hpp"
+#include "core/drivers/engine/capabilities.hpp"
 
 namespace core::drivers::docker {
 namespace {
@@ -32,28 +29,6 @@ std::string set_memory(Parts& parts) {
   return "";
 }
 
-std::string name_of(std::string_view capability) {
-  std::string name;
-  for (const char c : capability)
-    if (std::isspace(static_cast<unsigned char>(c)) == 0)
-      name += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return name.starts_with("cap_") ? name.substr(4) : name;
-}
-
-std::set<std::string> names_of(const Words& words) {
-  std::set<std::string> names;
-  for (const std::string& word : words) names.insert(name_of(word));
-  names.erase("");
-  return names;
-}
-
-json::array as_array(const std::set<std::string>& names) {
-  json::array out;
-  if (names.contains("all")) return {"all"};
-  for (const std::string& name : names) out.emplace_back(name);
-  return out;
-}
-
 }  // namespace
 
 std::string add_limits(Parts& parts) {
@@ -76,26 +51,11 @@ std::string add_limits(Parts& parts) {
 }
 
 std::string add_capabilities(Parts& parts) {
-  static const std::set<std::string> usual{"audit_write", "chown",  "dac_override",     "fowner",  "fsetid",
-                                           "kill",        "mknod",  "net_bind_service", "setfcap", "setgid",
-                                           "setpcap",     "setuid", "sys_chroot"};
-  const std::set<std::string> allowed = parts.plugin.allow_caps ? names_of(*parts.plugin.allow_caps) : usual;
-  const bool all_allowed = allowed.contains("all");
-  const std::set<std::string> added = names_of(parts.config.cap_add);
-  std::set<std::string> missing;
-  for (const std::string& name : added)
-    if (!all_allowed && !allowed.contains(name)) missing.insert(name);
-  if (!missing.empty())
-    return fmt::format("driver does not allow the following capabilities: {}", fmt::join(missing, ", "));
-
-  // A container has Docker's own set unless told otherwise: what of it is not allowed has to be dropped.
-  std::set<std::string> dropped = names_of(parts.config.cap_drop);
-  std::set<std::string> given = usual;
-  given.insert("net_raw");
-  for (const std::string& name : given)
-    if (!all_allowed && !allowed.contains(name)) dropped.insert(name);
-  parts.host_config["CapAdd"] = as_array(added);
-  parts.host_config["CapDrop"] = as_array(dropped);
+  const auto capabilities = engine::capabilities_of(parts.config.cap_add, parts.config.cap_drop,
+                                                    parts.plugin.allow_caps.value_or(engine::usual_capabilities()));
+  if (!capabilities) return capabilities.error();
+  parts.host_config["CapAdd"] = as_list(capabilities->added);
+  parts.host_config["CapDrop"] = as_list(capabilities->dropped);
   return "";
 }
 

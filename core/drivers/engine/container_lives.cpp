@@ -235,6 +235,7 @@ void Containers::lose(Turn& turn, Life& life, const std::string& why) {
 void Containers::forget(Turn& turn, const world::TaskKey& key) {
   Life* const life = find(key);
   if (life == nullptr) {
+    images_.release(turn, key);
     if (settings_.gc.container) removals_.remove_pending(turn, container_name(key));
     return;
   }
@@ -260,7 +261,8 @@ void Containers::remove(Turn& turn, Life& life) {
   else if (may_exist || (!life.id.empty() && settings_.gc.container))
     removals_.remove(turn, life.id, container_name(key));
   const bool joined = life.joins_network;
-  images_.release(turn, key);
+  // A task that waits to restart needs its image again.
+  if (life.forgotten || is_network(life)) images_.release(turn, key);
   lives_.erase(key);
   leave_network(turn, key, joined);
 }

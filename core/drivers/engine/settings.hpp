@@ -20,7 +20,8 @@ struct RegistryLogin {
   std::string password;
   std::string email;
   std::string server_address;
-  bool empty() const { return username.empty() && password.empty() && server_address.empty(); }
+  /// An address alone is no login.
+  bool empty() const { return username.empty() && password.empty(); }
 };
 BOOST_DESCRIBE_STRUCT(RegistryLogin, (), (username, password, email, server_address))
 

@@ -131,9 +131,12 @@ struct PluginConfig {
   bool disable_log_collection = false;
   NetworkingConfig networking;
   Words dns_servers;
+  // HashiCorp's plugin has neither of these, and allows everything.
+  bool allow_privileged = true;
+  std::optional<Words> allow_caps;  // nothing: all
 };
 BOOST_DESCRIBE_STRUCT(PluginConfig, (),
                       (socket_path, socket, client_http_timeout, auth, volumes, gc, recover_stopped, extra_labels,
-                       logging, disable_log_collection, networking, dns_servers))
+                       logging, disable_log_collection, networking, dns_servers, allow_privileged, allow_caps))
 
 }  // namespace core::drivers::podman

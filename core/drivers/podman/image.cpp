@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/drivers/podman/spec.hpp"
+
 namespace core::drivers::podman {
 namespace {
 
@@ -27,6 +29,8 @@ std::expected<std::string, std::string> archive_path(const std::string& written,
   std::string path = paths.resolve(file);
   if (const auto within = paths.in_allocation(path); within && !within->empty()) return *within;
   if (!plugin.volumes.enabled) return std::unexpected("volumes are not enabled; cannot read an archive of the host");
+  if (!allows_host_paths(plugin))
+    return std::unexpected(fmt::format("{}; cannot read an archive of the host", why_unprivileged(plugin)));
   return path;
 }
 

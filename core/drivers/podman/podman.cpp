@@ -257,7 +257,10 @@ std::unique_ptr<Driver> make(const Setup& setup) { return std::make_unique<Podma
 NetworkOptions network_options(const boost::json::value& config) {
   const auto read = read_config<TaskConfig>(config);
   if (!read) return {};
-  return {.hostname = read->hostname, .extra_hosts = read->extra_hosts, .port_map = read->port_map};
+  return {.hostname = read->hostname,
+          .extra_hosts = read->extra_hosts,
+          .port_map = read->port_map,
+          .names_of_host = {"host.containers.internal", "host.docker.internal"}};
 }
 
 }  // namespace core::drivers::podman

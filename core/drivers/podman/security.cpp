@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/drivers/config.hpp"
+#include "core/drivers/engine/capabilities.hpp"
 #include "core/drivers/podman/spec.hpp"
 
 namespace core::drivers::podman {
@@ -71,13 +72,56 @@ bool add_auto_option(json::object& options, const std::string& option) {
   return true;
 }
 
+Words allowed_capabilities(const PluginConfig& plugin) { return plugin.allow_caps.value_or(Words{"all"}); }
+
+// The first key by which the job would reach beyond its container and its allocation's folder; empty if there is none.
+// Paths in `volumes` and `image` are judged where they are read.
+std::string_view privileged_key(const TaskConfig& config) {
+  const auto joins_other = [](const std::string& mode) {
+    return mode.starts_with("ns:") || mode.starts_with("container:");
+  };
+  const auto only_restricts = [](const std::string& option) {
+    return option.starts_with("no-new-privileges") || option.starts_with("mask=");
+  };
+  if (config.privileged) return "privileged";
+  if (!config.devices.empty()) return "devices";
+  if (!config.init_path.empty()) return "init_path";
+  if (!config.apparmor_profile.empty()) return "apparmor_profile";
+  if (!config.selinux_opts.empty()) return "selinux_opts";
+  if (!std::ranges::all_of(config.security_opt, only_restricts)) return "security_opt";
+  if (config.ipc_mode == "host" || joins_other(config.ipc_mode)) return "ipc_mode";
+  if (joins_other(config.network_mode)) return "network_mode";
+  if (joins_other(config.userns)) return "userns";
+  if (config.logging.options.contains("path")) return "logging.options.path";
+  return "";
+}
+
 }  // namespace
+
+bool allows_host_paths(const PluginConfig& plugin) { return plugin.volumes.enabled && allows_privileged(plugin); }
+
+bool allows_privileged(const PluginConfig& plugin) {
+  return plugin.allow_privileged && engine::capabilities_of({"all"}, {}, allowed_capabilities(plugin)).has_value();
+}
+
+std::string check_privileges(Spec& spec) {
+  const std::string_view key = allows_privileged(spec.plugin) ? "" : privileged_key(spec.config);
+  if (key.empty()) return "";
+  return fmt::format("\"{}\" is not allowed on this client: {}", key, why_unprivileged(spec.plugin));
+}
+
+std::string_view why_unprivileged(const PluginConfig& plugin) {
+  return plugin.allow_privileged ? "the podman plugin's allow_caps is not [\"all\"]"
+                                 : "the podman plugin has allow_privileged = false";
+}
 
 std::string add_security(Spec& spec) {
   const TaskConfig& config = spec.config;
+  const auto capabilities = engine::capabilities_of(config.cap_add, config.cap_drop, allowed_capabilities(spec.plugin));
+  if (!capabilities) return capabilities.error();
   spec.body["privileged"] = config.privileged;
-  spec.body["cap_add"] = engine::as_list(config.cap_add);
-  spec.body["cap_drop"] = engine::as_list(config.cap_drop);
+  spec.body["cap_add"] = engine::as_list(capabilities->added);
+  spec.body["cap_drop"] = engine::as_list(capabilities->dropped);
   spec.body["selinux_opts"] = engine::as_list(config.selinux_opts);
   spec.body["apparmor_profile"] = config.apparmor_profile;
   spec.body["sysctl"] = engine::as_object(config.sysctl);

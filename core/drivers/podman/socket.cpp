@@ -142,7 +142,7 @@ std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& o
   if (!config || !config->image)
     return std::unexpected(Refused{.error = config ? missing_argument("image") : config.error(), .invalid = true});
   engine::Containers::Plan plan;
-  auto image = image_wish(*config, plugin_, {order, plugin_.volumes.enabled, plan.creation.paths});
+  auto image = image_wish(*config, plugin_, {order, allows_host_paths(plugin_), plan.creation.paths});
   if (!image) return std::unexpected(Refused{.error = image.error()});
   if (watch().facts().empty())
     return std::unexpected(

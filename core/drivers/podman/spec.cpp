@@ -69,7 +69,7 @@ std::string add_logging(Spec& spec) {
 
 std::string add_mounts(Spec& spec) {
   const TaskConfig& config = spec.config;
-  engine::HostPaths paths(spec.order, spec.plugin.volumes.enabled, spec.creation.paths);
+  engine::HostPaths paths(spec.order, allows_host_paths(spec.plugin), spec.creation.paths);
   json::array mounts;
   const auto add = [&](std::string_view type, engine::Bind bind, const std::string& label) {
     bind.add_selinux_label(label);
@@ -86,7 +86,9 @@ std::string add_mounts(Spec& spec) {
     if (!bind) return fmt::format("invalid volume \"{}\": not <src>:<destination> format", written);
     bind->source = paths.resolve(bind->source);
     if (!paths.allow(bind->source, written))
-      return fmt::format("volumes are not enabled; cannot mount host path: \"{}\"", written);
+      return fmt::format("{}; cannot mount host path: \"{}\"",
+                         spec.plugin.volumes.enabled ? why_unprivileged(spec.plugin) : "volumes are not enabled",
+                         written);
     add("bind", *bind, "");
   }
   for (const world::TaskMount& mount : spec.order.mounts) {
@@ -204,9 +206,10 @@ std::expected<engine::Creation, std::string> make_spec(const TaskOrder& order, c
                                                        const PluginConfig& plugin, const engine::HostFacts& host,
                                                        const ServiceFacts& service) {
   engine::Creation creation;
+  creation.rootless = service.rootless;
   Spec spec{order, config, plugin, host, service, creation, creation.body};
-  for (const auto& add :
-       {add_program, add_logging, add_mounts, add_limits, add_network, add_ipc, add_security, add_user_namespace})
+  for (const auto& add : {check_privileges, add_program, add_logging, add_mounts, add_limits, add_network, add_ipc,
+                          add_security, add_user_namespace})
     if (std::string why = add(spec); !why.empty()) return std::unexpected(std::move(why));
   return creation;
 }

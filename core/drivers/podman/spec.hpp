@@ -25,6 +25,14 @@ std::expected<engine::Creation, std::string> make_spec(const TaskOrder& order, c
                                                        const PluginConfig& plugin, const engine::HostFacts& host,
                                                        const ServiceFacts& service);
 
+/// Whether jobs may have privileges, devices and the like. Each of these would get a job around a list of capabilities,
+/// so `allow_caps` without "all" forbids them as `allow_privileged = false` does.
+bool allows_privileged(const PluginConfig& plugin);
+/// For messages: the setting that forbids them.
+std::string_view why_unprivileged(const PluginConfig& plugin);
+/// Whether jobs may name paths outside their allocation's folder.
+bool allows_host_paths(const PluginConfig& plugin);
+
 // The parts of it that have files of their own. Each gives "" or why it is refused.
 
 struct Spec {
@@ -36,6 +44,7 @@ struct Spec {
   engine::Creation& creation;
   boost::json::object& body;  // of `creation`
 };
+std::string check_privileges(Spec& spec);
 std::string add_network(Spec& spec);
 std::string add_ipc(Spec& spec);
 std::string add_security(Spec& spec);

@@ -70,6 +70,10 @@ constexpr DriverWords plugin_words[] = {
     {"podman", "disable_log_collection", "`nomad alloc logs` stays empty; Podman keeps the output."},
     {"podman", "networking.default_rootless_mode",
      "The `network_mode` of rootless containers. Default: `pasta` from Podman 5 on, `slirp4netns` before."},
+    {"podman", "allow_privileged", "Tasks may have [privileges, devices and paths of the host](podman.md#turn-it-on)."},
+    {"podman", "allow_caps",
+     "The capabilities that tasks may have. Default: `all`. A list without that also forbids what `allow_privileged` "
+     "allows."},
     {"podman", "dns_servers", "Name servers of containers whose group has none."},
 };
 

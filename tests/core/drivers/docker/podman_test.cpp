@@ -151,6 +151,37 @@ TEST(Podman, RefusesWithTheCause) {
   }
 }
 
+TEST(Podman, EitherSettingForbidsWhatReachesTheHost) {
+  for (const auto& [plugin, cause] : {std::pair{R"({"allow_privileged":false})", "allow_privileged = false"},
+                                      std::pair{R"({"allow_caps":["chown"]})", "allow_caps is not"}}) {
+    for (const char* const words :
+         {R"("privileged":true)", R"("devices":["/dev/sda"])", R"("volumes":["/etc:/host"])",
+          R"("volumes":["../..:/all"])", R"("image":"oci-archive:/srv/a.tar")", R"("init_path":"/etc/shadow")",
+          R"("security_opt":["unmask=ALL"])", R"("apparmor_profile":"unconfined")", R"("selinux_opts":["disable"])",
+          R"("ipc_mode":"host")", R"("network_mode":"container:db")", R"("userns":"ns:/proc/1/ns/user")",
+          R"("logging":{"options":[{"path":"/etc/motd"}]})"}) {
+      Rig rig(plugin);
+      rig.run(job_of(words).order());
+      EXPECT_TRUE(text_of(rig.news.back()).starts_with("not started") && rig.told().contains(cause))
+          << words << ": " << rig.told();
+    }
+    Rig rig(plugin);
+    rig.run(job_of(R"("volumes":["local/a:/a"],"security_opt":["no-new-privileges"],"network_mode":"host")").order());
+    EXPECT_EQ(rig.engine.running(), 1U) << rig.told();
+  }
+}
+
+TEST(Podman, GivesOnlyTheCapabilitiesThatAreAllowed) {
+  Rig usual;
+  usual.run(job_of(R"("cap_add":["SYS_ADMIN"])").order());
+  EXPECT_EQ(usual.created("/cap_add") + usual.created("/cap_drop"), R"(["sys_admin"][])");
+  Rig rig(R"({"allow_caps":["CAP_CHOWN","net_admin"]})");
+  rig.run(job_of(R"("cap_add":["net_admin","SYS_ADMIN"])").order());
+  EXPECT_TRUE(rig.told().contains("does not allow the following capabilities: sys_admin")) << rig.told();
+  rig.run(job_of(R"("cap_add":["net_admin"])").order());
+  EXPECT_TRUE(rig.created("/cap_drop").contains("setuid") && !rig.created("/cap_drop").contains("chown"));
+}
+
 TEST(Podman, AsksForTheImageByItsTransport) {
   const std::pair<const char*, const char*> cases[] = {
       {R"("image":"redis")", "pull?reference=redis%3Alatest\n"},
@@ -262,6 +293,27 @@ TEST(ContainerDrivers, OnlyPodmanReadsTheLoginOfDockerHubByItsHost) {
     EXPECT_EQ(rig.engine.running(), 1U) << rig.told();
     EXPECT_EQ(rig.headers_of_pulls.size(), logins) << name;
   }
+}
+
+TEST(ContainerDrivers, ALoginWithAnAddressAloneUsesTheFile) {
+  Rig rig(R"({"auth":{"config":"/etc/auth.json"}})", "docker");
+  rig.programs["cat -- /etc/auth.json"] = R"({"auths":{"https://index.docker.io/v1/":{"auth":"Y2k6c3dvcmRmaXNo"}}})";
+  rig.run(job_of(R"("auth":{"server_address":"docker.io"})").order());
+  ASSERT_EQ(rig.headers_of_pulls.size(), 1U) << rig.told();
+  EXPECT_TRUE(rig.headers_of_pulls[0].starts_with("eyJ1c2VybmFtZSI6ImNpIiwi")) << R"({"username":"ci",")";
+}
+
+TEST(ContainerDrivers, AnImageStaysWhileItsTaskWaitsToRestart) {
+  Rig rig("{}", "docker");
+  rig.lives["web"].runs = 1s;
+  const DockerJob job = job_of("");
+  rig.run(job.order());
+  rig.pass(10min);
+  EXPECT_TRUE(rig.requests().contains("DELETE /containers/")) << rig.requests();
+  EXPECT_FALSE(rig.requests().contains("DELETE /images/"));
+  rig.with_driver([&](drivers::Driver& one, core::Now at, drivers::Out& out) { one.forget(at, job.key, out); });
+  rig.pass(10min);
+  EXPECT_TRUE(rig.requests().contains("DELETE /images/"));
 }
 
 TEST(ContainerDrivers, WaitWithPodmansOwnApi) {
