@@ -46,7 +46,10 @@ class RestartTracker {
   RestartDecision decide(const RunEnd& end, WallTime now, Rng& rng);
   const RestartCount& count() const { return count_; }
   /// The policy of a newer version of the job.
-  void set_policy(model::RestartPolicy policy) { policy_ = std::move(policy); }
+  void set_policy(model::RestartPolicy policy, bool on_success) {
+    policy_ = std::move(policy);
+    on_success_ = on_success;
+  }
 
  private:
   model::RestartPolicy policy_;

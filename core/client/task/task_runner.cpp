@@ -39,7 +39,7 @@ void TaskRunner::handle(Now now, const Event& event, Effects& effects) {
 
 void TaskRunner::update(Config config) {
   config_ = std::move(config);
-  restarts_.set_policy(config_.restart);
+  restarts_.set_policy(config_.restart, config_.restart_on_success);
 }
 
 Instant TaskRunner::deadline() const {

@@ -154,6 +154,22 @@ TEST(ClientTasks, SiblingsLeadersAndSidecarsEndTogether) {
   EXPECT_EQ(rig.told("a3").client_status, model::ClientStatus::complete);
 }
 
+TEST(ClientTasks, ATaskThatIsNoSidecarAnyMoreDoesNotRestart) {
+  Rig rig;
+  rig.run(1s);
+  model::Task helper = Rig::task("helper");
+  helper.lifecycle = model::TaskLifecycle{"poststart", true};
+  rig.place(web, Rig::job_of({Rig::task("main"), helper}));
+  rig.run(1s);
+  helper.lifecycle->sidecar = false;
+  rig.place(web, Rig::job_of({Rig::task("main"), helper}));
+  rig.run(1s);
+  rig.exit_task(web, "helper", 0);
+  rig.run(1min);
+  EXPECT_EQ(rig.running(web, "helper"), 0);
+  EXPECT_EQ(rig.running(web, "main"), 1);
+}
+
 TEST(ClientTasks, HooksRunInTheirOrder) {
   Rig rig;
   rig.run(1s);
