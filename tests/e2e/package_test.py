@@ -145,6 +145,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(self.run_there("COMP_LINE='nomad job ru' nomad"), "run\n")
         self.assertEqual(self.run_there("stat -c '%U %G %a' /etc/nomad.d /var/lib/nomad"),
                          "root nomad 750\nnomad nomad 711\n")
+        self.assertIn('"user.denylist" = "root"', self.run_there("cat /etc/nomad.d/guards.hcl"))
         self.assertEqual(self.run_there("systemctl is-active nomad nomad-server", check=False), "inactive\ninactive\n")
 
     def test_3_does_what_the_manual_says(self) -> None:
@@ -201,7 +202,7 @@ class PackageTest(unittest.TestCase):
         task = wait_until(self.task, "the task")
         agent = self.agent()
 
-        self.run_there("dpkg --install next.deb")
+        self.run_there("rm /etc/nomad.d/guards.hcl && dpkg --install next.deb")
 
         self.assertNotIn(self.agent(), (agent, "0"))
         self.assertEqual(self.task(), task)
@@ -214,7 +215,8 @@ class PackageTest(unittest.TestCase):
     def test_6_is_removed(self) -> None:
         self.run_there("dpkg --remove nomad")
         self.assertEqual(self.run_there("command -v nomad nomad-sim", check=False), "")
-        self.assertEqual(self.run_there("ls /etc/nomad.d"), "client.hcl\nnomad.hcl\nserver.hcl\ntasks.hcl\n")
+        self.assertEqual(self.run_there("ls /etc/nomad.d"), "client.hcl\nnomad.hcl\nserver.hcl\ntasks.hcl\n",
+                         "the upgrade has not brought guards.hcl back")
 
     def test_7_is_purged(self) -> None:
         self.run_there("dpkg --purge nomad")
