@@ -98,17 +98,15 @@ class FilesTest(advisories.TestCase):
         secret = Path(self.client.folder, "secret")
         secret.write_text("planted\n")
         secret.chmod(0o600)
-        # Each link alone stays in the task's folder. With both, the file that is mounted at /etc/resolv.conf is `secret`.
+        # Each link alone stays in the task's folder. With both, its resolv.conf is `secret`, which must not be mounted.
         links = [self.archive_of_link("n", "."), self.archive_of_link("resolv.conf", "n/n/n/n/../../../../secret")]
         for name, artifacts in (("links-forward", links), ("links-backward", links[::-1])):
             with self.subTest(name):
                 self.register(name, task("main", "cat /etc/resolv.conf", "exec", Artifacts=artifacts),
                               Networks=[{"DNS": {"Servers": ["127.0.0.1"]}}])
-                alloc = self.ended(name)
-                for log in (self.task_folder(alloc).parent / "alloc/logs").glob("main.stdout.*"):
-                    self.assertNotIn("planted", log.read_text())
-                self.assertEqual(alloc["ClientStatus"], "failed")
-                self.assertIn("resolv.conf", str(alloc["TaskStates"]))
+                output = self.output_of(name)
+                self.assertIn("nameserver 127.0.0.1\n", output)
+                self.assertNotIn("planted", output)
                 self.assertEqual(secret.read_text(), "planted\n")
 
     def test_setuid_program_of_a_task_makes_no_user_of_the_host_root(self) -> None:
