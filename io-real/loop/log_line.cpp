@@ -1,6 +1,5 @@
 #include "io-real/loop/log_line.hpp"
 
-#include <algorithm>
 #include <ctime>
 #include <map>
 #include <string_view>
@@ -8,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/utf8.hpp"
+#include "core/world/log_text.hpp"
 
 namespace io_real::loop {
 namespace world = core::world;
@@ -69,56 +69,6 @@ std::string timestamp(core::WallTime at, int digits) {
   return text + fmt::format("{}{:02}{}{:02}", minutes < 0 ? '-' : '+', distance / 60, colon ? ":" : "", distance % 60);
 }
 
-bool is_control(char letter) {
-  const auto byte = static_cast<unsigned char>(letter);
-  return byte < ' ' || byte == 127;
-}
-
-std::string quoted(std::string_view value) {
-  std::string out = "\"";
-  for (const char letter : value) {
-    switch (letter) {
-      case '"':
-        out += "\\\"";
-        break;
-      case '\t':
-        out += "\\t";
-        break;
-      case '\r':
-        out += "\\r";
-        break;
-      case '\n':
-        out += "\\n";
-        break;
-      default:
-        if (is_control(letter))
-          out += fmt::format("\\x{:02x}", static_cast<unsigned char>(letter));
-        else
-          out += letter;
-    }
-  }
-  return out + '"';
-}
-
-void append_text_field(std::string& out, const world::LogField& field) {
-  const std::string_view value = field.value;
-  if (value.find('\n') != std::string_view::npos) {
-    out += "\n  " + field.key + "=\n  | ";
-    for (const char letter : value) {
-      if (letter == '\n')
-        out += "\n  | ";
-      else if (!is_control(letter) || letter == '\t')
-        out += letter;
-    }
-    out += "\n ";
-    return;
-  }
-  const bool needs_quotes =
-      std::ranges::any_of(value, [](char letter) { return letter == ' ' || letter == '"' || is_control(letter); });
-  out += ' ' + field.key + '=';
-  out += needs_quotes ? quoted(value) : field.value;
-}
-
 /// A JSON string, escaped as Go's encoder does it.
 std::string json_text(std::string_view value) {
   std::string out = "\"";
@@ -140,7 +90,7 @@ std::string json_text(std::string_view value) {
         out += "\\t";
         break;
       default:
-        if (is_control(letter) && letter != 127)
+        if (static_cast<unsigned char>(letter) < ' ')
           out += fmt::format("\\u{:04x}", static_cast<unsigned char>(letter));
         else
           out += letter;
@@ -149,29 +99,10 @@ std::string json_text(std::string_view value) {
   return core::base::valid_utf8(out + '"');
 }
 
-// A message must not forge a line of its own.
-std::string one_line(std::string_view message) {
-  std::string out;
-  for (const char letter : message)
-    if (is_control(letter) && letter != '\t')
-      out += letter == '\n' ? "\\n" : fmt::format("\\x{:02x}", static_cast<unsigned char>(letter));
-    else
-      out += letter;
-  return out;
-}
-
 }  // namespace
 
 std::string text_line(core::WallTime at, const world::Logged& logged) {
-  auto out = timestamp(at, 3) + ' ';
-  out += padded_level(logged.level);
-  out += ' ';
-  if (!logged.module.empty()) out += logged.module + ": ";
-  out += one_line(logged.message);
-  if (logged.fields.empty()) return out;
-  out += ':';
-  for (const auto& field : logged.fields) append_text_field(out, field);
-  return out;
+  return fmt::format("{} {} {}", timestamp(at, 3), padded_level(logged.level), world::log_text(logged));
 }
 
 std::string json_line(core::WallTime at, const world::Logged& logged) {

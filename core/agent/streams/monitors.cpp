@@ -9,6 +9,7 @@
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/world/log_text.hpp"
 
 namespace core::agent {
 namespace {
@@ -25,10 +26,7 @@ std::string json_line(const world::Logged& line, WallTime now) {
 std::string plain_line(const world::Logged& line, WallTime now) {
   std::string level = "[" + describe::text_of(line.level) + "]";
   for (char& c : level) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  std::string text = fmt::format("{} {:<7} {}: {}", describe::wall_time_text(now), level, line.module, line.message);
-  for (std::size_t i = 0; i < line.fields.size(); ++i)
-    text += fmt::format("{} {}={}", i == 0 ? ":" : "", line.fields[i].key, line.fields[i].value);
-  return text + "\n";
+  return fmt::format("{} {:<7} {}\n", describe::wall_time_text(now), level, world::log_text(line));
 }
 
 std::string monitor_frame(const api::MonitorLogs& monitor, const world::Logged& line, WallTime now) {
