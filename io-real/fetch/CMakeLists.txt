@@ -13,4 +13,4 @@ target_sources(io_real_fetch
                workplace.hpp)
 target_include_directories(io_real_fetch PUBLIC ${curl_INCLUDE_DIRS} ${archive_INCLUDE_DIRS})
 target_link_libraries(io_real_fetch
-  PUBLIC core_artifact core_world PRIVATE core_describe io_real_asio io_real_host Boost::json OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})
+  PUBLIC core_artifact core_world PRIVATE core_describe io_real_asio io_real_host io_real_net Boost::json OpenSSL::Crypto ZLIB::ZLIB ${CMAKE_DL_LIBS})

@@ -15,6 +15,7 @@
 #include "core/base/release.hpp"
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
+#include "io-real/net/authorities.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -98,7 +99,10 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   }
   // Go's client knows these, so operators set them.
   if (const char* const file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
-  if (const char* const folder = std::getenv("SSL_CERT_DIR")) set(CURLOPT_CAPATH, folder);
+  if (auto authorities = net::trusted_authorities({}); authorities && !authorities->empty()) {
+    curl_blob blob{authorities->data(), authorities->size(), CURL_BLOB_COPY};
+    set(CURLOPT_CAINFO_BLOB, &blob);
+  }
 
   for (const auto& [name, value] : what_.headers)
     headers = curl_.slist_append(headers, (value.empty() ? name + ';' : name + ": " + value).c_str());

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <utility>
 
+#include "io-real/net/authorities.hpp"
 #include "io-real/net/go_error.hpp"
 
 namespace io_real::net {
@@ -92,25 +93,13 @@ std::string unreadable(const std::string& path) {
   return file ? "" : "open " + path + ": " + go_error(errno == 0 ? EIO : errno);
 }
 
-// As Go reads them: what is no certificate is passed over, but there has to be one.
-std::string trust(SSL_CTX* context, const std::string& ca_file) {
-  if (std::string why = unreadable(ca_file); !why.empty()) return "Failed to read CA file: " + why;
-  if (::SSL_CTX_load_verify_locations(context, ca_file.c_str(), nullptr) == 1) return {};
-  ::ERR_clear_error();
-  return "Failed to parse any valid certificates in CA file: " + ca_file;
-}
-
-bool trust_these(SSL_CTX* context, const std::string& pem) {
-  if (pem.empty()) return true;
-  BIO* const text = ::BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
-  int found = 0;
-  while (X509* const authority = ::PEM_read_bio_X509(text, nullptr, nullptr, nullptr)) {
-    found += ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context), authority);
-    ::X509_free(authority);
-  }
-  ::BIO_free(text);
-  ::ERR_clear_error();
-  return found > 0;
+std::string trust(SSL_CTX* context, const core::world::ClientTls& tls) {
+  if (std::string why = tls.ca_file.empty() ? "" : unreadable(tls.ca_file); !why.empty())
+    return "Failed to read CA file: " + why;
+  const auto authorities = trusted_authorities(tls);
+  if (!authorities) return authorities.error();
+  trust_authorities(context, *authorities);
+  return {};
 }
 
 std::string show(SSL_CTX* context, const std::string& cert_file, const std::string& key_file) {
@@ -153,7 +142,8 @@ std::expected<TlsContext, std::string> agent_context(const TlsFiles& files) {
   if (::SSL_CTX_set_cipher_list(context.get(), list.c_str()) != 1) return std::unexpected("tls: " + openssl_reason());
   if (files.prefer_server_cipher_suites) ::SSL_CTX_set_options(context.get(), SSL_OP_CIPHER_SERVER_PREFERENCE);
   if (!files.ca_file.empty())
-    if (std::string why = trust(context.get(), files.ca_file); !why.empty()) return std::unexpected(std::move(why));
+    if (std::string why = trust(context.get(), {.ca_file = files.ca_file}); !why.empty())
+      return std::unexpected(std::move(why));
   if (!files.cert_file.empty() && !files.key_file.empty())
     if (std::string why = show(context.get(), files.cert_file, files.key_file); !why.empty())
       return std::unexpected(std::move(why));
@@ -205,6 +195,17 @@ std::expected<TlsContext, std::string> rpc_context(const TlsFiles& files) {
   return context;
 }
 
+void trust_authorities(SSL_CTX* context, const std::string& pem) {
+  if (pem.empty()) ::SSL_CTX_set_default_verify_paths(context);
+  BIO* const text = ::BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
+  while (X509* const authority = ::PEM_read_bio_X509_AUX(text, nullptr, nullptr, nullptr)) {
+    ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context), authority);
+    ::X509_free(authority);
+  }
+  ::BIO_free(text);
+  ::ERR_clear_error();
+}
+
 std::string verified_name(const core::world::ClientTls& tls, const std::string& host) {
   if (tls.server_name == "*") return {};
   return tls.server_name.empty() ? host : tls.server_name;
@@ -214,14 +215,7 @@ std::expected<TlsContext, std::string> client_context(const core::world::ClientT
   TlsContext context = new_context();
   if (!context) return std::unexpected("tls: " + openssl_reason());
   ::SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
-  if (!tls.ca_file.empty())
-    if (std::string why = trust(context.get(), tls.ca_file); !why.empty()) return std::unexpected(std::move(why));
-  if (!tls.ca_path.empty() && ::SSL_CTX_load_verify_locations(context.get(), nullptr, tls.ca_path.c_str()) != 1)
-    return std::unexpected("Error loading CA Path: " + tls.ca_path + ": " + openssl_reason());
-  if (!trust_these(context.get(), tls.ca_pem))
-    return std::unexpected("tls: no certificate among the authorities given");
-  if (tls.ca_file.empty() && tls.ca_path.empty() && tls.ca_pem.empty())
-    ::SSL_CTX_set_default_verify_paths(context.get());
+  if (std::string why = trust(context.get(), tls); !why.empty()) return std::unexpected(std::move(why));
   if (tls.cert_file.empty() != tls.key_file.empty())
     return std::unexpected("Both client cert and client key must be provided");
   if (!tls.cert_file.empty())

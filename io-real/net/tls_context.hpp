@@ -42,6 +42,9 @@ std::expected<TlsContext, std::string> rpc_context(const TlsFiles& files);
 /// Whoever calls a server over HTTPS.
 std::expected<TlsContext, std::string> client_context(const core::world::ClientTls& tls);
 
+/// Makes the context trust what trusted_authorities() gave.
+void trust_authorities(ssl_ctx_st* context, const std::string& pem);
+
 /// The name that the server's certificate has to be valid for: that of the settings, or else the host; empty where any
 /// of a trusted authority will do, which the name "*" asks for.
 std::string verified_name(const core::world::ClientTls& tls, const std::string& host);

@@ -11,6 +11,7 @@
 #include <openssl/x509_vfy.h>
 #include <boost/url/parse.hpp>
 
+#include "io-real/net/authorities.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/tls_channel.hpp"
 
@@ -112,25 +113,25 @@ std::string CurlTransfer::set_request() {
 
 std::string CurlTransfer::set_certificates() {
   const core::world::ClientTls& tls = call_.tls;
-  for (const std::string* const path : {&tls.ca_file, &tls.ca_path, &tls.cert_file, &tls.key_file})
+  auto authorities = net::trusted_authorities(tls);
+  if (!authorities) return authorities.error();
+  for (const std::string* const path : {&tls.cert_file, &tls.key_file})
     if (!path->empty() && ::access(path->c_str(), R_OK) != 0) return "open " + *path + ": " + net::go_error(errno);
   set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
   set(CURLOPT_SSL_VERIFYPEER, tls.skip_verify ? 0L : 1L);
   set(CURLOPT_SSL_VERIFYHOST, tls.skip_verify || tls.server_name == "*" ? 0L : 2L);
   set(CURLOPT_SSLCERT, or_null(tls.cert_file));
   set(CURLOPT_SSLKEY, or_null(tls.key_file));
-  if (tls.ca_file.empty() && tls.ca_path.empty() && tls.ca_pem.empty()) {
-    // Without a folder libcurl reads the system's bundle once, and not for each connection.
-    set(CURLOPT_CAPATH, std::getenv("SSL_CERT_DIR"));
+  // Without a folder libcurl reads the system's bundle once, and not for each connection.
+  set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+  if (authorities->empty()) {
     if (const char* const file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
     return "";
   }
   set(CURLOPT_CA_CACHE_TIMEOUT, 0L);  // a renewed file counts at once
-  set(CURLOPT_CAINFO, or_null(tls.ca_file));
-  set(CURLOPT_CAPATH, or_null(tls.ca_path));
-  if (tls.ca_pem.empty()) return "";
-  curl_blob authorities{call_.tls.ca_pem.data(), tls.ca_pem.size(), CURL_BLOB_COPY};
-  set(CURLOPT_CAINFO_BLOB, &authorities);
+  set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));
+  curl_blob blob{authorities->data(), authorities->size(), CURL_BLOB_COPY};
+  set(CURLOPT_CAINFO_BLOB, &blob);
   return "";
 }
 

@@ -3,10 +3,10 @@
 #include <cerrno>
 #include <system_error>
 
-#include <boost/asio/buffer.hpp>
-
+#include "io-real/net/authorities.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/tls_channel.hpp"
+#include "io-real/net/tls_context.hpp"
 
 namespace io_real::net::http {
 
@@ -34,8 +34,10 @@ std::string cannot_read(const std::string& path, const ErrorCode& error) {
 }  // namespace
 
 std::expected<TlsContexts::Context, std::string> TlsContexts::of(const core::world::ClientTls& tls) {
-  const std::string key = file_key(tls.ca_file) + file_key(tls.ca_path) + file_key(tls.cert_file) +
-                          file_key(tls.key_file) + (tls.skip_verify ? "any" : "") + tls.ca_pem;
+  const auto authorities = trusted_authorities(tls);
+  if (!authorities) return std::unexpected(authorities.error());
+  const std::string key =
+      file_key(tls.cert_file) + file_key(tls.key_file) + (tls.skip_verify ? "any" : "") + *authorities;
   if (const auto known = by_files_.find(key); known != by_files_.end()) return known->second;
   auto context = std::make_shared<ssl::context>(ssl::context::tls_client);
   ErrorCode error;
@@ -46,16 +48,10 @@ std::expected<TlsContexts::Context, std::string> TlsContexts::of(const core::wor
     if (error) unreadable = cannot_read(path, error);
   };
   context->set_options(ssl::context::no_tlsv1 | ssl::context::no_tlsv1_1, error);
-  read(tls.ca_file, [&] { context->load_verify_file(tls.ca_file, error); });
-  read(tls.ca_path, [&] { context->add_verify_path(tls.ca_path, error); });
   read(tls.cert_file, [&] { context->use_certificate_chain_file(tls.cert_file, error); });
   read(tls.key_file, [&] { context->use_private_key_file(tls.key_file, ssl::context::pem, error); });
-  if (!tls.ca_pem.empty() && unreadable.empty()) {
-    context->add_certificate_authority(boost::asio::buffer(tls.ca_pem), error);
-    if (error) unreadable = "tls: the authorities that were given: " + error.message();
-  }
   if (!unreadable.empty()) return std::unexpected(std::move(unreadable));
-  if (tls.ca_file.empty() && tls.ca_path.empty() && tls.ca_pem.empty()) context->set_default_verify_paths(error);
+  trust_authorities(context->native_handle(), *authorities);
   context->set_verify_mode(tls.skip_verify ? ssl::verify_none : ssl::verify_peer, error);
   if (by_files_.size() >= most_contexts) by_files_.clear();
   by_files_.emplace(key, context);

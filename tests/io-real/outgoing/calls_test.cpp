@@ -193,6 +193,7 @@ TEST_F(ByCurl, TheCertificatesThatAreNamedAreTrusted) {
       {{.ca_file = certificate, .server_name = "other.test"}, refused + "is not valid for other.test"},
       {{.ca_file = certificate, .server_name = "*"}, "hello"},
       {{.server_name = "*"}, refused + "signed by unknown authority"},
+      {{.ca_path = folder.path(), .server_name = "vault.test"}, "hello"},
       {{.server_name = "vault.test", .ca_pem = pem}, "hello"},
       {{.cert_file = certificate, .key_file = key, .skip_verify = true}, "hello"}};
   const ScriptedServer server(std::vector(std::size(cases), ok), &tls);

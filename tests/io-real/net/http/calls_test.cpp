@@ -137,7 +137,7 @@ TEST(HttpCalls, AreSilentOnceTheirWorkIsEnded) {
   EXPECT_EQ(rig.http({.token = {2}, .url = "http://" + silent.address(), .timeout = 150ms}).token.value, 2u);
 }
 
-/// Takes six connections over TLS, with a certificate that `openssl` made.
+/// Takes seven connections over TLS, with a certificate that `openssl` made.
 class TlsServer {
  public:
   explicit TlsServer(const tests::ScratchFolder& folder) {
@@ -150,7 +150,7 @@ class TlsServer {
     tls_.use_certificate_chain_file((folder.path() / "cert.pem").string());
     tls_.use_private_key_file((folder.path() / "key.pem").string(), asio::ssl::context::pem);
     thread_ = std::thread([this] {
-      for (int count = 0; count < 6; ++count) serve();
+      for (int count = 0; count < 7; ++count) serve();
     });
   }
   ~TlsServer() {
@@ -192,6 +192,8 @@ TEST(HttpCalls, TrustTheCertificatesTheyAreToldTo) {
   EXPECT_EQ(rig.http(call).body, "ok") << "any name of that authority";
   call.tls.ca_file.clear();
   EXPECT_NE(rig.http(call).error, "") << "but not of any authority";
+  call.tls.ca_path = folder.path();
+  EXPECT_EQ(rig.http(call).body, "ok");
   call.tls = {.skip_verify = true};
   EXPECT_EQ(rig.http(call).body, "ok");
   call.tls.ca_file = "/nowhere/ca.pem";

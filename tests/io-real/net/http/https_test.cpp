@@ -49,6 +49,25 @@ TEST_F(Https, AnswersWhoTrustsIt) {
             "tls: failed to verify certificate: x509: certificate is not valid for server.west.nomad");
 }
 
+TEST_F(Https, TrustsEveryCertificateInAFolder) {
+  tests::RunningServer server({}, say_back);
+  server.use(*io_real::net::server_context(certificates.files("server"), false));
+  const tests::ScratchFolder folder;
+  const world::ClientTls tls{.ca_path = folder.path()};
+  std::ofstream(folder.path() / "README") << "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+  EXPECT_EQ(ask(server, tls), "Error loading CA Path: no readable file in " + tls.ca_path + " holds a PEM certificate");
+  std::filesystem::copy_file(certificates.path("stranger.pem"), folder.path() / "other.crt");
+  EXPECT_TRUE(ask(server, tls).ends_with("signed by unknown authority"));
+  std::filesystem::create_directory(folder.path() / "company");
+  std::filesystem::create_symlink(certificates.path("ca.pem"), folder.path() / "company" / "root");
+  EXPECT_EQ(ask(server, tls), "PUT");
+  EXPECT_EQ(ask(server, {.ca_path = "/nowhere"}), "open /nowhere: no such file or directory");
+  EXPECT_EQ(ask(server, {.ca_file = certificates.path("ca.pem"), .ca_path = "/nowhere"}), "PUT");
+  ::setenv("SSL_CERT_DIR", ("/nowhere:" + tls.ca_path).c_str(), 1);
+  EXPECT_EQ(ask(server, {}), "PUT");
+  ::unsetenv("SSL_CERT_DIR");
+}
+
 TEST_F(Https, AsksForACertificate) {
   tests::RunningServer server({}, say_back);
   server.use(*io_real::net::server_context(certificates.files("server"), true));
