@@ -24,6 +24,7 @@ using describe::Type;
 constexpr std::int64_t nanoseconds_a_second = 1'000'000'000;
 constexpr std::int64_t seconds_before_1970 = 62'135'596'800;  // since the year 1
 constexpr std::size_t go_time_bytes = 15;                     // version, seconds, nanoseconds, zone
+constexpr std::size_t map_node_bytes = 64;                    // an entry of a map, with its key
 // Their times are integers in Nomad.
 constexpr std::array<std::string_view, 3> with_plain_times{"RootKey", "ScalingEvent", "Variable"};
 
@@ -92,6 +93,16 @@ bool is_empty(const json::value& tree) {
          (tree.is_array() && tree.get_array().empty());
 }
 
+// What a copy of a string or of a free-form value takes, beyond the field that holds it.
+std::size_t heap_bytes_of(const json::value& tree) {
+  std::size_t out = tree.is_string() ? tree.get_string().size() : 0;
+  if (const auto* const items = tree.if_array())
+    for (const json::value& item : *items) out += sizeof item + heap_bytes_of(item);
+  if (const auto* const members = tree.if_object())
+    for (const auto& member : *members) out += map_node_bytes + member.key().size() + heap_bytes_of(member.value());
+  return out;
+}
+
 class GoReader {
  public:
   explicit GoReader(GoReading& reading) : reading_(reading) {}
@@ -110,7 +121,8 @@ class GoReader {
       case Kind::map:
         return read_map(type, tree, at);
       default:
-        return read_scalar(type, tree, at) || refuse("the value has another type, or is out of range");
+        return spend(heap_bytes_of(tree)) &&
+               (read_scalar(type, tree, at) || refuse("the value has another type, or is out of range"));
     }
   }
 
@@ -123,11 +135,8 @@ class GoReader {
     return false;
   }
 
-  bool spend(const Type& made) {
-    if (made.size > reading_.memory_left) return refuse("it takes too much memory for the size of the archive");
-    reading_.memory_left -= made.size;
-    return true;
-  }
+  bool spend(std::size_t bytes) { return reading_.spend(bytes) || refuse(too_much_memory); }
+  bool spend(const Type& made) { return spend(made.size); }
 
   bool read_struct(const Type& type, const json::value& tree, void* at) {
     if (!tree.is_object()) return refuse("wanted a map");
@@ -156,7 +165,8 @@ class GoReader {
     if (!tree.is_object()) return refuse("wanted a map");
     return std::ranges::all_of(tree.get_object(), [&](const auto& member) {
       const std::string key(member.key());
-      return spend(type.element()) && read(type.element(), member.value(), type.map_at(at, &key));
+      return spend(map_node_bytes + key.size()) && spend(type.element()) &&
+             read(type.element(), member.value(), type.map_at(at, &key));
     });
   }
 

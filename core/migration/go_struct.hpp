@@ -19,7 +19,15 @@ namespace core::migration {
 struct GoReading {
   std::size_t memory_left = 0;      // for the values that are made: one byte of input can stand for a large struct
   std::set<std::string> unknown{};  // "Type.Field" for each key that has a value and no field here
+
+  /// False if less than that is left.
+  bool spend(std::size_t bytes) {
+    if (bytes > memory_left) return false;
+    memory_left -= bytes;
+    return true;
+  }
 };
+inline constexpr const char* too_much_memory = "it takes too much memory for the size of the archive";
 
 /// Reads over the value at `at`: a field whose key is missing stays. The error names the field.
 std::expected<void, std::string> read_go(const describe::Type& type, const boost::json::value& tree, void* at,

@@ -25,7 +25,10 @@ namespace {
 namespace json = boost::json;
 using Read = std::expected<void, std::string>;
 
-constexpr std::size_t memory_a_byte = 16;  // real archives need less than 2
+constexpr std::size_t memory_a_byte = 4;  // a real archive needs about 2, and its jobs about 3
+// Small archives may be denser, for example with one job that has a long list.
+constexpr std::size_t memory_a_first_byte = 12;
+constexpr std::size_t first_bytes = std::size_t{8} << 20;
 constexpr std::size_t least_memory = std::size_t{1} << 20;
 constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
 // Nomad computes these from other fields, or has dropped them itself.
@@ -39,10 +42,13 @@ state::Ref<model::Job> imported(const model::Job& stored) {
   return std::make_shared<const model::Job>(std::move(job));
 }
 
+std::size_t memory_for(std::size_t state_bytes) {
+  return least_memory + memory_a_first_byte * std::min(state_bytes, first_bytes) + memory_a_byte * state_bytes;
+}
+
 class StateReader {
  public:
-  explicit StateReader(const server::ArchiveFiles& files)
-      : in_(files.state), reading_{least_memory + memory_a_byte * files.state.size()} {
+  explicit StateReader(const server::ArchiveFiles& files) : in_(files.state), reading_{memory_for(files.state.size())} {
     head_.index = std::max<std::uint64_t>(files.meta.index, 1);
   }
 
@@ -94,6 +100,7 @@ class StateReader {
     reading_.unknown.clear();
     if (Read read = read_go(holder, tree, at, reading_); !read) return read;
     if (auto* const alloc = std::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
+    const std::size_t notes_before = out_.left_behind.size();
     if (!kind.is_history) note_unknown_fields(title);
     std::string why_not = complete(entry.record, tree);
     if (why_not.empty()) why_not = server::refusal_of_rows(state::PutRows{{entry}, {}});
@@ -101,7 +108,10 @@ class StateReader {
       records_.push_back(std::move(entry.record));
     else
       out_.left_behind.push_back(title + ": " + why_not);
-    return {};
+    std::size_t kept = sizeof(state::Record);
+    for (std::size_t i = notes_before; i < out_.left_behind.size(); ++i)
+      kept += sizeof(std::string) + out_.left_behind[i].size();
+    return reading_.spend(kept) ? Read() : std::unexpected(too_much_memory);
   }
 
   /// Takes the job out of an allocation, and gives its number. Many allocations have the same, which is read once.
@@ -113,6 +123,7 @@ class StateReader {
     for (const char* const part : {"Namespace", "ID", "CreateIndex", "Version", "JobModifyIndex"})
       key += json::serialize(member_of(tree, part)) + ' ';
     if (const auto known = job_numbers_.find(key); known != job_numbers_.end()) return known->second;
+    if (!reading_.spend(sizeof(model::Job) + key.size())) return std::unexpected(too_much_memory);
     model::Job job;
     if (const Read read = read_go(describe::type_of<model::Job>(), tree, &job, reading_); !read)
       return std::unexpected("Job." + read.error());
