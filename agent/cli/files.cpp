@@ -1,16 +1,21 @@
 #include "agent/cli/files.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <memory>
+#include <optional>
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
+#include <boost/json/stream_parser.hpp>
 
-#include <algorithm>
+#include "core/hcl/utf8.hpp"
 
 namespace agent::cli {
 namespace {
@@ -35,29 +40,97 @@ class Descriptor {
   int number_;
 };
 
-}  // namespace
+constexpr std::size_t max_json_file_depth = 100;
 
-std::expected<std::string, std::string> read_file(const Streams& io, const std::string& path, std::size_t most) {
-  if (io.read_file) return io.read_file(path);
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return std::unexpected(system_words());
+// Nothing for pipes and devices.
+std::optional<std::uint64_t> regular_size(const Descriptor& file) {
+  struct stat status{};
+  if (::fstat(file.number(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  return static_cast<std::uint64_t>(status.st_size);
+}
+
+std::expected<std::string, std::string> read_to_end(const Descriptor& file, std::size_t most) {
+  const auto too_large = [&] { return std::unexpected(fmt::format("the file is larger than {} bytes", most)); };
+  const std::uint64_t size = regular_size(file).value_or(0);
+  if (size > most) return too_large();
   std::string out;
+  out.reserve(size);
   char buffer[65536];
   for (;;) {
     const ssize_t count = ::read(file.number(), buffer, sizeof buffer);
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return std::unexpected(system_words());
     if (count == 0) return out;
+    if (static_cast<std::size_t>(count) > most - out.size()) return too_large();
     out.append(buffer, static_cast<std::size_t>(count));
-    if (out.size() > most) return std::unexpected(fmt::format("the file is larger than {} bytes", most));
   }
 }
 
+std::expected<std::string, std::string> read_at(const Descriptor& file, std::uint64_t offset, std::size_t length) {
+  std::string out(length, '\0');
+  for (std::size_t done = 0; done < length;) {
+    const ssize_t count = ::pread(file.number(), &out[done], length - done, static_cast<off_t>(offset + done));
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return std::unexpected(count < 0 ? system_words() : "the file has become shorter");
+    done += static_cast<std::size_t>(count);
+  }
+  return out;
+}
+
+std::expected<core::server::PackedBytes, std::string> held_in_memory(std::expected<std::string, std::string> bytes) {
+  if (!bytes) return std::unexpected(bytes.error());
+  const auto held = std::make_shared<const std::string>(std::move(*bytes));
+  return core::server::PackedBytes(
+      held->size(), [held](std::uint64_t offset, std::size_t length) { return held->substr(offset, length); });
+}
+
+}  // namespace
+
+std::expected<std::string, std::string> read_file(const Streams& io, const std::string& path, std::size_t most) {
+  if (io.read_file) return io.read_file(path);
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.number() < 0) return std::unexpected(system_words());
+  return read_to_end(file, most);
+}
+
 std::expected<std::string, std::string> read_input(const Streams& io, const std::string& path) {
-  if (path == "-") return io.read_all();
+  if (path == "-") {
+    std::string bytes = io.read_all();
+    if (bytes.size() <= max_input_bytes) return bytes;
+    return std::unexpected(fmt::format("the standard input is larger than {} bytes", max_input_bytes));
+  }
   auto bytes = read_file(io, path, max_input_bytes);
   if (!bytes) return std::unexpected(fmt::format("open {}: {}", path, bytes.error()));
   return bytes;
+}
+
+std::expected<std::string, std::string> read_text_input(const Streams& io, const std::string& path) {
+  auto bytes = read_input(io, path);
+  if (!bytes) return bytes;
+  auto text = core::hcl::decode_file(std::move(*bytes));
+  if (!text) return std::unexpected(fmt::format("{}: {}", path == "-" ? "stdin" : path, text.error().text()));
+  return std::move(*text);
+}
+
+std::expected<Json, std::string> parse_json_file(std::string bytes) {
+  const auto text = core::hcl::decode_file(std::move(bytes));
+  if (!text) return std::unexpected(text.error().text());
+  boost::json::stream_parser parser({}, {.max_depth = max_json_file_depth});
+  boost::system::error_code error;
+  const std::size_t read = parser.write(*text, error);
+  if (!error) parser.finish(error);
+  if (error) return std::unexpected(fmt::format("{} at {}", error.message(), core::hcl::place_in(*text, read).text()));
+  return parser.release();
+}
+
+std::expected<core::server::PackedBytes, std::string> open_packed_file(const Streams& io, const std::string& path) {
+  if (io.read_file) return held_in_memory(io.read_file(path));
+  const auto file = std::make_shared<const Descriptor>(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file->number() < 0) return std::unexpected(system_words());
+  const auto size = regular_size(*file);
+  if (!size) return held_in_memory(read_to_end(*file, max_file_bytes));
+  return core::server::PackedBytes(
+      *size, [file](std::uint64_t offset, std::size_t length) { return read_at(*file, offset, length); });
 }
 
 bool file_exists(const Streams& io, const std::string& path) {

@@ -6,7 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "agent/cli/json.hpp"
 #include "agent/cli/streams.hpp"
+#include "core/server/gzip_reader.hpp"
 #include "core/world/disk.hpp"
 
 namespace agent::cli {
@@ -18,6 +20,12 @@ std::expected<std::string, std::string> read_file(const Streams& io, const std::
                                                   std::size_t most = max_file_bytes);
 /// What an argument names: a file, or standard input ("-"). The error is Go's: "open PATH: no such file or directory".
 std::expected<std::string, std::string> read_input(const Streams& io, const std::string& path);
+/// The same for text, which is decoded by core::hcl::decode_file. HCL and `parse_json_file` decode by themselves.
+std::expected<std::string, std::string> read_text_input(const Streams& io, const std::string& path);
+/// The value in a user's JSON file. The error has its line and column.
+std::expected<Json, std::string> parse_json_file(std::string bytes);
+/// A saved state, to be read as a stream. Nothing is read yet, unless the file is a pipe.
+std::expected<core::server::PackedBytes, std::string> open_packed_file(const Streams& io, const std::string& path);
 bool file_exists(const Streams& io, const std::string& path);
 /// The same for what is no folder.
 bool is_file(const Streams& io, const std::string& path);

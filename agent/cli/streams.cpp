@@ -25,7 +25,7 @@ void print(std::FILE* file, std::string_view bytes) {
 std::string read_all_input() {
   std::string out;
   char buffer[65536];
-  while (out.size() < max_input_bytes) {
+  while (out.size() <= max_input_bytes) {
     const auto count = std::fread(buffer, 1, sizeof buffer, stdin);
     if (count == 0) break;
     out.append(buffer, count);

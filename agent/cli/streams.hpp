@@ -20,7 +20,7 @@ struct Streams {
   std::function<void(std::string_view)> out;  // bytes for stdout
   std::function<void(std::string_view)> err;
   std::function<std::optional<std::string>()> read_line;  // from stdin, without the newline
-  std::function<std::string()> read_all;                  // all of stdin, up to max_input_bytes
+  std::function<std::string()> read_all;                  // stdin; it stops beyond max_input_bytes: see read_input
   /// What comes next on stdin, or nothing at its end. It may be called from another thread, and wait for ever.
   /// Null: there is no input.
   std::function<std::optional<std::string>()> read_some;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include "core/base/utf8.hpp"
@@ -42,6 +43,7 @@ std::string decode_text(std::string text) {
       return (static_cast<std::uint32_t>(static_cast<unsigned char>(text[at + high])) << 8) |
              static_cast<unsigned char>(text[at + 1 - high]);
     };
+    constexpr char never_in_utf8 = '\xc0';
     std::string out;
     for (std::size_t at = 2; at + 1 < text.size(); at += 2) {
       std::uint32_t code = unit(at);
@@ -49,13 +51,44 @@ std::string decode_text(std::string text) {
         code = 0x10000 + ((code - 0xd800) << 10) + (unit(at + 2) - 0xdc00);
         at += 2;
       }
-      append_utf8(out, code);
+      if (code >= 0xd800 && code < 0xe000)
+        out += never_in_utf8;
+      else
+        append_utf8(out, code);
     }
+    if (text.size() % 2 != 0) out += never_in_utf8;
     text = std::move(out);
   }
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
   if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
   return text;
+}
+
+std::string TextPlace::text() const { return fmt::format("line {}, column {}", line, column); }
+
+TextPlace place_in(std::string_view text, std::size_t offset) {
+  TextPlace out;
+  for (const char byte : text.substr(0, offset)) {
+    if (byte == '\n')
+      out = {out.line + 1, 1};
+    else if ((static_cast<unsigned char>(byte) & 0xc0U) != 0x80)
+      ++out.column;
+  }
+  return out;
+}
+
+std::string EncodingError::text() const {
+  return fmt::format("found {} at {}, wanted text in UTF-8", found, place.text());
+}
+
+std::expected<std::string, EncodingError> decode_file(std::string bytes) {
+  const bool is_utf16 = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff");
+  std::string text = decode_text(std::move(bytes));
+  const std::size_t bad = std::min(text.find('\0'), find_invalid_utf8(text).value_or(std::string::npos));
+  if (bad == std::string::npos) return text;
+  return std::unexpected(EncodingError{
+      place_in(text, bad), is_utf16 ? "a character that is not UTF-16"
+                                    : fmt::format("the byte 0x{:02x}", static_cast<unsigned char>(text[bad]))});
 }
 
 std::optional<std::size_t> find_invalid_utf8(std::string_view text) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,7 +21,26 @@ std::uint32_t first_code_point(std::string_view text);
 
 /// What a file holds as UTF-8 with line feeds: its byte-order mark says when it is UTF-16 (which editors and shells of
 /// Windows write), and a text whose only line ends are carriage returns gets line feeds. Other texts stay as they are.
+/// Damaged UTF-16 becomes invalid UTF-8, so that it is refused at its place.
 std::string decode_text(std::string text);
+
+/// Both count from 1. Columns are code points.
+struct TextPlace {
+  int line = 1;
+  int column = 1;
+  std::string text() const;  // "line 3, column 14"
+};
+TextPlace place_in(std::string_view text, std::size_t offset);
+
+struct EncodingError {
+  TextPlace place;
+  std::string found;  // "the byte 0xe9"
+  std::string text() const;
+};
+
+/// The text of a user's file: `decode_text`, and an error at the first byte that is zero or not UTF-8. Every reader of
+/// such files begins with it, because some parsers take those bytes for the end. HCL's reports them as diagnostics.
+std::expected<std::string, EncodingError> decode_file(std::string bytes);
 
 /// What readers take for single characters: a letter with its accents, an emoji made of several, a flag (Unicode's
 /// extended grapheme clusters, without the rarer rules of some scripts).

@@ -28,23 +28,8 @@ std::expected<std::string, std::string> pack_archive(const raft::Snapshot& snaps
 }
 
 std::expected<Archive, std::string> open_archive(std::string_view bytes) {
-  const auto files = unpack_files(bytes);
-  if (!files) return std::unexpected(files.error());
-  return open_archive(*files);
-}
-
-std::expected<Archive, std::string> open_archive(const ArchiveFiles& files) {
-  if (files.is_of_nomad)
-    return std::unexpected(
-        "this is a snapshot of HashiCorp's Nomad: the command \"operator snapshot restore\" of this program converts "
-        "and imports it");
-  const ArchiveMeta& meta = files.meta;
-  auto snapshot = storage::decode_snapshot(files.state);
-  if (!snapshot) return std::unexpected("state.bin: " + snapshot.error());
-  if (snapshot->meta.index.value != meta.index || snapshot->meta.term.value != meta.term)
-    return std::unexpected(fmt::format("state.bin is of index {} and term {}, meta.json says {} and {}",
-                                       snapshot->meta.index.value, snapshot->meta.term.value, meta.index, meta.term));
-  return Archive{meta, std::move(*snapshot)};
+  const auto archive = VerifiedArchive::verify(bytes);
+  return archive ? archive->open() : std::unexpected(archive.error());
 }
 
 void SaveArchive::run() {

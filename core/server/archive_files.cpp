@@ -4,10 +4,11 @@
 #include <array>
 #include <charconv>
 #include <map>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include <openssl/evp.h>
-#include <zlib.h>
 
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>
@@ -15,6 +16,7 @@
 
 #include "core/base/check.hpp"
 #include "core/server/tar.hpp"
+#include "core/storage/snapshots.hpp"
 
 namespace core::server {
 namespace {
@@ -27,7 +29,9 @@ constexpr std::string_view state_name = "state.bin";
 constexpr std::string_view sums_name = "SHA256SUMS";
 constexpr std::string_view state_magic = "NOMADSNP";
 constexpr std::string_view empty_msgpack_map = "\x80";
-constexpr int gzip_window = 15 + 16;
+constexpr std::string_view gzip_magic = "\x1f\x8b";
+constexpr std::size_t max_small_file_bytes = 1 << 20;  // meta.json, SHA256SUMS
+constexpr std::size_t max_tar_entries = 100;
 
 std::string hex(std::string_view bytes) {
   std::string out;
@@ -51,87 +55,98 @@ std::optional<std::uint64_t> octal(std::string_view field) {
   return out;
 }
 
-/// Follows a tar while it is unpacked: where its next header is to come, by the sizes that those before it say.
-class Headers {
- public:
-  /// Whether more is still to come than an archive may hold: then nothing of it need be unpacked.
-  bool promise_too_much(std::string_view tar) {
-    while (next_ <= max_archive_bytes && next_ + tar_block <= tar.size()) {
-      // A damaged header promises nothing. It is reported when all is unpacked.
-      const std::string_view header = tar.substr(next_, tar_block);
-      const bool is_whole = octal(header.substr(148, 8)) == tar_header_sum(header);
-      const auto size = is_whole ? octal(header.substr(124, 12)) : std::nullopt;
-      next_ += tar_block + std::min<std::uint64_t>(size.value_or(0), max_archive_bytes + 1);
-      next_ = (next_ + tar_block - 1) / tar_block * tar_block;
-    }
-    return next_ > max_archive_bytes;
-  }
-
- private:
-  std::size_t next_ = 0;
+/// What the first pass keeps of a file in the tar.
+struct SeenFile {
+  std::uint64_t offset = 0;
+  std::uint64_t size = 0;
+  std::string sha256;  // in hex
+  std::string bytes;   // all of meta.json and SHA256SUMS; the beginning of any other file
 };
+using Files = std::map<std::string, SeenFile, std::less<>>;
 
-std::expected<std::string, std::string> gunzipped(std::string_view packed) {
-  if (packed.size() < 2 || packed[0] != '\x1f' || packed[1] != '\x8b')
-    return std::unexpected(
-        fmt::format("this is no snapshot archive: it begins with {}, wanted a gzip file (1f8b)", beginning(packed)));
-  z_stream stream{};
-  check(inflateInit2(&stream, gzip_window) == Z_OK, "zlib begins");
-  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));
-  stream.avail_in = static_cast<uInt>(packed.size());
-  std::string out;
-  std::string part(1 << 16, '\0');
-  int result = Z_OK;
-  Headers headers;
-  bool too_large = false;
-  while (result == Z_OK && !too_large) {
-    stream.next_out = reinterpret_cast<Bytef*>(part.data());
-    stream.avail_out = static_cast<uInt>(part.size());
-    result = inflate(&stream, Z_NO_FLUSH);
-    out.append(part, 0, part.size() - stream.avail_out);
-    too_large = out.size() > max_archive_bytes || headers.promise_too_much(out);
+SeenFile scan_file(GzipReader& in, std::uint64_t size, std::size_t bytes_to_keep) {
+  SeenFile out{.offset = in.offset(), .size = 0, .sha256 = {}, .bytes = {}};
+  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> hash(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
+  check(hash != nullptr && EVP_DigestInit_ex(hash.get(), EVP_sha256(), nullptr) == 1, "SHA-256 is there");
+  for (auto piece = in.read_some(size); !piece.empty(); piece = in.read_some(size - out.size)) {
+    EVP_DigestUpdate(hash.get(), piece.data(), piece.size());
+    out.bytes += piece.substr(0, bytes_to_keep - out.bytes.size());
+    out.size += piece.size();
   }
-  const std::size_t read = stream.total_in;
-  const std::string why = stream.msg != nullptr ? stream.msg : "it ends too early";
-  inflateEnd(&stream);
-  if (too_large) return std::unexpected(fmt::format("the archive holds more than {} bytes", max_archive_bytes));
-  if (result != Z_STREAM_END) return std::unexpected(fmt::format("the archive is damaged at offset {}: {}", read, why));
-  if (read != packed.size())
-    return std::unexpected(
-        fmt::format("the archive ends at offset {}, and {} bytes follow it", read, packed.size() - read));
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned int length = 0;
+  EVP_DigestFinal_ex(hash.get(), digest.data(), &length);
+  out.sha256 = hex({reinterpret_cast<const char*>(digest.data()), length});
   return out;
 }
 
-using Files = std::map<std::string, std::string_view, std::less<>>;
-
-std::expected<Files, std::string> files_in(std::string_view tar) {
+// The sizes in a header are checked before the file behind it is unpacked.
+std::expected<Files, std::string> scan_tar(GzipReader& in) {
   Files out;
-  for (std::size_t at = 0; at + tar_block <= tar.size();) {
-    const std::string_view header = tar.substr(at, tar_block);
-    if (header.find_first_not_of('\0') == std::string_view::npos) break;
-    const auto sum = octal(header.substr(148, 8));
+  for (std::size_t entries = 0;; ++entries) {
+    const std::uint64_t at = in.offset();
+    std::string header;
+    in.append_to(header, tar_block);
+    if (header.size() < tar_block || header.find_first_not_of('\0') == std::string::npos) return out;
     const auto size = octal(header.substr(124, 12));
-    if (!sum || *sum != tar_header_sum(header) || !size)
+    if (!size || octal(header.substr(148, 8)) != tar_header_sum(header))
       return std::unexpected(fmt::format("the archive holds no tar header at offset {} (unpacked)", at));
-    at += tar_block;
-    if (*size > tar.size() - at)
-      return std::unexpected(fmt::format("the archive ends within the file that begins at offset {} (unpacked)", at));
-    const std::string name(header.substr(0, header.substr(0, 100).find('\0')));
-    if (header[156] == '0' || header[156] == '\0') out.emplace(name, tar.substr(at, *size));
-    at += (*size + tar_block - 1) / tar_block * tar_block;
+    if (in.offset() + *size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
+    if (entries == max_tar_entries)
+      return std::unexpected(fmt::format("the archive holds more than {} files, wanted three", max_tar_entries));
+    const std::string name = header.substr(0, std::min<std::size_t>(header.find('\0'), 100));
+    const bool is_small = name == meta_name || name == sums_name;
+    if (is_small && *size > max_small_file_bytes)
+      return std::unexpected(fmt::format("{} has {} bytes, wanted at most {}", name, *size, max_small_file_bytes));
+    SeenFile file = scan_file(in, *size, is_small ? max_small_file_bytes : state_magic.size());
+    if (file.size != *size)
+      return std::unexpected(
+          fmt::format("the archive ends within the file that begins at offset {} (unpacked)", file.offset));
+    if (header[156] == '0' || header[156] == '\0') out.emplace(name, std::move(file));
+    in.skip((tar_block - *size % tar_block) % tar_block);
   }
-  return out;
 }
+
+std::expected<Files, std::string> files_in(const PackedBytes& packed) {
+  const auto first = packed.read(0, std::min<std::uint64_t>(packed.size, 8));
+  if (!first) return std::unexpected("the archive cannot be read: " + first.error());
+  if (!first->starts_with(gzip_magic))
+    return std::unexpected(
+        fmt::format("this is no snapshot archive: it begins with {}, wanted a gzip file (1f8b)", beginning(*first)));
+  if (packed.size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
+  GzipReader in(packed, max_archive_bytes);
+  auto files = scan_tar(in);
+  if (files) in.skip(max_archive_bytes + 1);  // up to gzip's checksum
+  if (!in.error().empty()) return std::unexpected(in.error());
+  return files;
+}
+
+std::string error_of_second_pass(const GzipReader& in) {
+  return in.error().empty() ? "the archive changed while it was read" : in.error();
+}
+
+std::expected<Archive, std::string> archive_of_snapshot(const ArchiveMeta& meta,
+                                                        std::expected<raft::Snapshot, std::string> snapshot) {
+  if (!snapshot) return std::unexpected("state.bin: " + snapshot.error());
+  if (snapshot->meta.index.value != meta.index || snapshot->meta.term.value != meta.term)
+    return std::unexpected(fmt::format("state.bin is of index {} and term {}, meta.json says {} and {}",
+                                       snapshot->meta.index.value, snapshot->meta.term.value, meta.index, meta.term));
+  return Archive{meta, std::move(*snapshot)};
+}
+
+constexpr const char* needs_import =
+    "this is a snapshot of HashiCorp's Nomad: the command \"operator snapshot restore\" of this program converts "
+    "and imports it";
 
 std::string listed(const Files& files) {
   std::string out;
-  for (const auto& [name, bytes] : files) out += (out.empty() ? "" : ", ") + name;
+  for (const auto& [name, file] : files) out += (out.empty() ? "" : ", ") + name;
   return out.empty() ? "nothing" : out;
 }
 
 // "hash  name", a line each.
 std::expected<void, std::string> check_sums(const Files& files) {
-  std::string_view rest = files.find(sums_name)->second;
+  std::string_view rest = files.find(sums_name)->second.bytes;
   std::map<std::string, std::string, std::less<>> sums;
   while (!rest.empty()) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -145,7 +160,7 @@ std::expected<void, std::string> check_sums(const Files& files) {
   for (const std::string_view name : {meta_name, state_name}) {
     const auto wanted = sums.find(name);
     if (wanted == sums.end()) return std::unexpected(fmt::format("SHA256SUMS has no line for {}", name));
-    const std::string found = hex(sha256(files.find(name)->second));
+    const std::string& found = files.find(name)->second.sha256;
     if (found != wanted->second)
       return std::unexpected(
           fmt::format("{} is damaged: its SHA-256 is {}, and SHA256SUMS wants {}", name, found, wanted->second));
@@ -213,28 +228,70 @@ std::string too_large_to_save(std::uint64_t bytes, std::size_t most) {
   return fmt::format("the state takes {} bytes, and an archive holds {} at the most", bytes, most);
 }
 
-std::expected<ArchiveFiles, std::string> unpack_files(std::string_view bytes) {
-  auto tar = gunzipped(bytes);
-  if (!tar) return std::unexpected(tar.error());
-  const auto files = files_in(*tar);
+std::expected<VerifiedArchive, std::string> VerifiedArchive::verify(PackedBytes packed) {
+  const auto files = files_in(packed);
   if (!files) return std::unexpected(files.error());
   for (const std::string_view name : {meta_name, state_name, sums_name})
     if (!files->contains(name))
       return std::unexpected(
           fmt::format("the archive holds {}, wanted meta.json, state.bin and SHA256SUMS", listed(*files)));
   if (auto whole = check_sums(*files); !whole) return std::unexpected(whole.error());
-  const std::string_view state = files->find(state_name)->second;
-  const bool is_of_nomad = state.starts_with(empty_msgpack_map);
-  if (!is_of_nomad && !state.starts_with(state_magic))
+  const SeenFile& state = files->find(state_name)->second;
+  VerifiedArchive out(std::move(packed));
+  out.is_of_nomad_ = state.bytes.starts_with(empty_msgpack_map);
+  if (!out.is_of_nomad_ && !state.bytes.starts_with(state_magic))
     return std::unexpected(fmt::format("state.bin begins with {}, wanted \"{}\": this is a snapshot of another program",
-                                       beginning(state), state_magic));
-  auto meta = read_meta(files->find(meta_name)->second);
+                                       beginning(state.bytes), state_magic));
+  auto meta = read_meta(files->find(meta_name)->second.bytes);
   if (!meta) return std::unexpected(meta.error());
-  // In place, for it may take a gigabyte.
-  const auto begins = static_cast<std::size_t>(state.data() - tar->data());
-  tar->resize(begins + state.size());
-  tar->erase(0, begins);
-  return ArchiveFiles{std::move(*meta), std::move(*tar), is_of_nomad};
+  out.meta_ = std::move(*meta);
+  out.state_offset_ = state.offset;
+  out.state_size_ = state.size;
+  return out;
+}
+
+std::expected<ArchiveFiles, std::string> VerifiedArchive::files() const {
+  GzipReader in(packed_, max_archive_bytes);
+  in.skip(state_offset_);
+  ArchiveFiles out{meta_, {}, is_of_nomad_};
+  out.state.reserve(state_size_);
+  in.append_to(out.state, state_size_);
+  if (out.state.size() != state_size_) return std::unexpected(error_of_second_pass(in));
+  return out;
+}
+
+std::expected<Archive, std::string> VerifiedArchive::open() const {
+  if (is_of_nomad_) return std::unexpected(needs_import);
+  GzipReader in(packed_, max_archive_bytes);
+  in.skip(state_offset_);
+  bool is_cut_short = in.offset() != state_offset_;
+  std::uint64_t last_offset = 0;
+  std::string last_beginning;  // of the last read, which the decoder may ask for again
+  const auto read = [&](std::uint64_t offset, std::size_t length) {
+    std::string out = offset == last_offset ? last_beginning.substr(0, length) : "";
+    check(is_cut_short || state_offset_ + offset + out.size() == in.offset() || out.size() == length,
+          "a snapshot is decoded from its beginning to its end");
+    out.reserve(length);
+    in.append_to(out, length - out.size());
+    is_cut_short = is_cut_short || out.size() < length;
+    out.resize(length);
+    last_offset = offset;
+    last_beginning = out.substr(0, storage::reread_bytes);
+    return out;
+  };
+  auto snapshot = storage::decode_snapshot(state_size_, read);
+  if (is_cut_short) return std::unexpected(error_of_second_pass(in));
+  return archive_of_snapshot(meta_, std::move(snapshot));
+}
+
+std::expected<ArchiveFiles, std::string> unpack_files(const PackedBytes& packed) {
+  const auto archive = VerifiedArchive::verify(packed);
+  return archive ? archive->files() : std::unexpected(archive.error());
+}
+
+std::expected<Archive, std::string> open_archive(const ArchiveFiles& files) {
+  if (files.is_of_nomad) return std::unexpected(needs_import);
+  return archive_of_snapshot(files.meta, storage::decode_snapshot(files.state));
 }
 
 }  // namespace core::server

@@ -10,6 +10,7 @@
 #include <boost/json/stream_parser.hpp>
 
 #include "core/base/address.hpp"
+#include "core/hcl/utf8.hpp"
 
 namespace core::server {
 namespace {
@@ -123,7 +124,9 @@ bool holds(const Recovery& recovery, const std::optional<raft::SnapshotMeta>& sn
 }  // namespace
 
 std::expected<raft::Configuration, std::string> read_peers(std::string_view text) {
-  const auto value = parsed(text);
+  const auto decoded = hcl::decode_file(std::string(text));
+  if (!decoded) return std::unexpected(decoded.error().text());
+  const auto value = parsed(*decoded);
   if (!value) return std::unexpected(value.error());
   return configuration_of(*value);
 }

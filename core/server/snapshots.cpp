@@ -99,10 +99,12 @@ std::expected<void, std::string> for_each_record(
     const raft::Snapshot& snapshot, const std::function<std::string(state::SnapshotEntry, std::size_t bytes)>& visit) {
   std::string open;  // what is not yet a whole record
   std::size_t record = 0;
+  std::uint64_t unread = snapshot.bytes();
   for (std::size_t number = 0; number < snapshot.chunks.size(); ++number) {
     const auto bytes = storage::open_chunk(*snapshot.chunks[number], snapshot.meta.index, number);
     if (!bytes) return std::unexpected(fmt::format("the checksum of chunk {} fails", number + 1));
     open += *bytes;
+    unread -= snapshot.chunks[number]->size();
     std::size_t at = 0;
     while (open.size() - at >= length_bytes) {
       const auto length = storage::get<std::uint32_t>(open, at);
@@ -116,6 +118,11 @@ std::expected<void, std::string> for_each_record(
       at += length_bytes + length;
     }
     open.erase(0, at);
+    if (open.size() < length_bytes) continue;
+    // A record is only collected if it can be whole, and in a buffer that does not double.
+    const std::uint64_t whole = length_bytes + std::uint64_t{storage::get<std::uint32_t>(open, 0)};
+    if (whole > open.size() + unread) break;
+    if (whole > open.capacity()) open.reserve(whole + snapshot.chunks[number]->size());
   }
   if (!open.empty()) return std::unexpected(fmt::format("it ends within record {}", record + 1));
   return {};

@@ -18,6 +18,7 @@ constexpr std::string_view snapshot_suffix = ".snapshot";
 constexpr std::string_view partial_suffix = ".partial";
 constexpr std::size_t fixed_header = 60;  // up to the configuration
 constexpr std::size_t seal_size = 8;
+static_assert(fixed_header <= reread_bytes && seal_size <= reread_bytes);
 
 std::uint32_t chunk_crc(std::string_view bytes, raft::Index snapshot, std::uint64_t number) {
   std::string place;
@@ -114,7 +115,11 @@ std::string encode_header(const raft::Snapshot& snapshot) {
 
 std::expected<raft::Snapshot, std::string> decode_snapshot(std::string_view file) {
   const auto read = [&](std::uint64_t offset, std::size_t length) { return std::string(file.substr(offset, length)); };
-  return read_snapshot(file.size(), read, Chunks::keep);
+  return decode_snapshot(file.size(), read);
+}
+
+std::expected<raft::Snapshot, std::string> decode_snapshot(std::uint64_t file_size, ReadAt read) {
+  return read_snapshot(file_size, read, Chunks::keep);
 }
 
 bool is_whole_snapshot(std::uint64_t file_size, ReadAt read) {

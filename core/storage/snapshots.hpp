@@ -41,6 +41,10 @@ std::string encode_header(const raft::Snapshot& snapshot);
 std::expected<raft::Snapshot, std::string> decode_snapshot(std::string_view file);
 /// Gives so many bytes of a file from an offset on. Only bytes that the file has are asked for.
 using ReadAt = base::FunctionRef<std::string(std::uint64_t offset, std::size_t length)>;
+/// The same for a file that is not in memory. Offsets never go back, and only the first `reread_bytes` of a read are
+/// asked for a second time, so `read` may take them from a stream.
+std::expected<raft::Snapshot, std::string> decode_snapshot(std::uint64_t file_size, ReadAt read);
+inline constexpr std::size_t reread_bytes = 64;
 /// Whether decode_snapshot() takes the file. It holds one chunk at a time.
 bool is_whole_snapshot(std::uint64_t file_size, ReadAt read);
 

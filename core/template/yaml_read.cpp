@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <libfyaml.h>
 
+#include "core/base/utf8.hpp"
 #include "core/template/base64.hpp"
 #include "core/template/containers.hpp"
 #include "core/template/literal.hpp"
@@ -194,9 +195,10 @@ std::optional<Value> resolve_yaml(std::string_view scalar) {
 std::expected<Value, std::string> parse_yaml(std::string_view text, Context& context) {
   const auto control = std::ranges::find_if(text, [](char c) {
     const auto byte = static_cast<unsigned char>(c);
-    return (byte < 0x20 && c != '\n' && c != '\r' && c != '\t') || byte >= 0xfe;
+    return byte < 0x20 && c != '\n' && c != '\r' && c != '\t';
   });
   if (control != text.end()) return std::unexpected("yaml: control characters are not allowed");
+  if (!base::is_utf8(text)) return std::unexpected("yaml: invalid UTF-8");
   fy_diag_cfg diagnosis;
   fy_diag_cfg_default(&diagnosis);
   diagnosis.fp = nullptr;

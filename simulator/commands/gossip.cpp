@@ -1,11 +1,11 @@
 // nomad-sim gossip: drawn histories of small pools of the real gossip, nothing else around them.
 #include <chrono>
 #include <cstdio>
-#include <fstream>
-#include <iterator>
 
 #include <fmt/format.h>
 
+#include "agent/cli/files.hpp"
+#include "core/hcl/utf8.hpp"
 #include "simulator/commands/commands.hpp"
 #include "simulator/commands/mutant_option.hpp"
 #include "simulator/commands/replay_input.hpp"
@@ -45,11 +45,11 @@ property::GossipHistory cut_down(const property::GossipHistory& history, core::D
 }
 
 int run_again(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return refuse_file(fmt::format("{}: cannot be read", path));
-  const std::string text(std::istreambuf_iterator<char>(file), {});
-  if (text.size() > most_file_bytes) return refuse_file(fmt::format("{}: is too large for a history", path));
-  const auto history = property::GossipHistory::parse(text);
+  auto bytes = agent::cli::read_file({}, path, most_file_bytes);
+  if (!bytes) return refuse_file(fmt::format("{}: cannot be read: {}", path, bytes.error()));
+  const auto text = core::hcl::decode_file(std::move(*bytes));
+  if (!text) return refuse_file(fmt::format("{}: {}", path, text.error().text()));
+  const auto history = property::GossipHistory::parse(*text);
   if (!history) return refuse_file(fmt::format("{}: {}", path, history.error()));
   const std::string fallen = property::run(*history);
   fmt::print("gossip: {}\n\nwhat happened:\n{}", fallen.empty() ? "HELD in this history" : fallen,

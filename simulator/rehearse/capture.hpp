@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 
 #include "agent/cli/api.hpp"
+#include "core/server/gzip_reader.hpp"
 #include "core/state/record.hpp"
 
 namespace simulator::rehearse {
@@ -50,6 +51,6 @@ struct Capture {
 /// Reads all namespaces, with GET requests only. The error is a sentence.
 std::expected<Capture, std::string> capture_from_api(agent::cli::Api& api, core::WallTime now);
 /// Of a file that `operator snapshot save` wrote. Tokens, variables and keys in it are passed over.
-std::expected<Capture, std::string> capture_from_archive(std::string_view bytes);
+std::expected<Capture, std::string> capture_from_archive(const core::server::PackedBytes& bytes);
 
 }  // namespace simulator::rehearse

@@ -28,7 +28,7 @@ std::expected<Capture, std::string> capture_of(Call& call, const std::string& fr
     call.api().options().patience = api_patience;
     return capture_from_api(call.api(), core::WallTime{call.io().now()});
   }
-  const auto bytes = agent::cli::read_file(call.io(), from);
+  const auto bytes = agent::cli::open_packed_file(call.io(), from);
   if (!bytes)
     return std::unexpected(fmt::format("cannot read {}: {}{}", from, bytes.error(),
                                        from.contains(':') ? ". An address begins with http:// or https://" : ""));

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "core/server/archive.hpp"
+#include "core/server/archive_files.hpp"
 #include "core/server/snapshots.hpp"
 #include "simulator/rehearse/capture.hpp"
 
@@ -68,8 +68,9 @@ void take_servers(Capture& out, const core::raft::Configuration& configuration) 
 
 }  // namespace
 
-std::expected<Capture, std::string> capture_from_archive(std::string_view bytes) {
-  const auto archive = core::server::open_archive(bytes);
+std::expected<Capture, std::string> capture_from_archive(const core::server::PackedBytes& bytes) {
+  const auto verified = core::server::VerifiedArchive::verify(bytes);
+  const auto archive = verified ? verified->open() : std::unexpected(verified.error());
   if (!archive) return std::unexpected(archive.error());
   const auto state = core::server::open_snapshot(archive->snapshot);
   if (!state) return std::unexpected("state.bin: " + state.error());

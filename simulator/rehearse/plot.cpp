@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
 
+#include "core/hcl/utf8.hpp"
 #include "simulator/scenario/language.hpp"
 #include "simulator/scenario/reading.hpp"
 
@@ -82,7 +83,8 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
   files.set(job_file,
             "job \"declared\" {\n  group \"g\" {\n    task \"t\" {\n      driver = \"exec\"\n    }\n  }\n}\n");
   const std::string source = "(the real cluster)";
-  auto declared = yaml::parse(declarations(*text, job_file, capture, replica), declarations_file);
+  auto declared =
+      yaml::parse(declarations(core::hcl::decode_text(*text), job_file, capture, replica), declarations_file);
   if (!declared) return std::unexpected(declared.error().text(source));
   add_declarations(*map, std::get<yaml::Map>(std::move(declared->content)));
   Reading reading{&files, {file, source}, {}};

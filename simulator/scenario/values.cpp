@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/hcl/utf8.hpp"
+
 namespace simulator {
 namespace {
 
@@ -139,7 +141,9 @@ std::expected<io_sim::Distribution, std::string> parse_distribution(std::string_
   if (name == "file") {
     const auto samples = read(arguments[0]);
     if (!samples) return std::unexpected("a file beside the scenario, with a duration a line");
-    auto parsed = io_sim::Distribution::parse_samples(*samples);
+    const auto decoded = core::hcl::decode_file(*samples);
+    if (!decoded) return std::unexpected("a file with a duration a line (" + decoded.error().text() + ")");
+    auto parsed = io_sim::Distribution::parse_samples(*decoded);
     if (!parsed) return std::unexpected("a file with a duration a line (" + parsed.error() + ")");
     return parsed;
   }

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <libfyaml.h>
 
+#include "core/hcl/utf8.hpp"
+
 namespace simulator::yaml {
 namespace {
 
@@ -110,18 +112,13 @@ std::optional<Place> second_document(const fy_parse_cfg& config, std::string_vie
   return root ? root->place : root.error().place;
 }
 
-// A byte that no text has: the parser would end there, and what follows be lost without a word.
-std::optional<Problem> not_text(std::string_view text, std::size_t file) {
-  int line = 1;
-  int column = 1;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0xfe || (byte < ' ' && c != '\n' && c != '\r' && c != '\t'))
-      return Problem{{line, column, file}, fmt::format("the byte 0x{:02x}", byte), "text in UTF-8", ""};
-    column = c == '\n' ? 1 : column + 1;
-    line += c == '\n' ? 1 : 0;
-  }
-  return std::nullopt;
+// The parser would take some of them for the end of the file.
+std::optional<Problem> control_character(std::string_view text, std::size_t file) {
+  const auto found = std::ranges::find_if(
+      text, [](char c) { return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\r' && c != '\t'; });
+  if (found == text.end()) return std::nullopt;
+  const auto [line, column] = core::hcl::place_in(text, static_cast<std::size_t>(found - text.begin()));
+  return Problem{{line, column, file}, fmt::format("the byte 0x{:02x}", static_cast<int>(*found)), "text in UTF-8", ""};
 }
 
 }  // namespace
@@ -135,10 +132,16 @@ std::string Value::describe() const {
   return fmt::format("\"{}\"", *scalar());
 }
 
-std::expected<Value, Problem> parse(std::string_view text, std::size_t file) {
-  if (text.size() > max_bytes)
+std::expected<Value, Problem> parse(std::string_view bytes, std::size_t file) {
+  if (bytes.size() > max_bytes)
     return std::unexpected(Problem{{1, 1, file}, "a file of more than 128 KiB", "a scenario of at most 128 KiB", ""});
-  if (auto problem = not_text(text, file)) return std::unexpected(std::move(*problem));
+  const auto decoded = core::hcl::decode_file(std::string(bytes));
+  if (!decoded) {
+    const auto& [place, found] = decoded.error();
+    return std::unexpected(Problem{{place.line, place.column, file}, found, "text in UTF-8", ""});
+  }
+  const std::string_view text = *decoded;
+  if (auto problem = control_character(text, file)) return std::unexpected(std::move(*problem));
   fy_diag_cfg diag_config;
   fy_diag_cfg_default(&diag_config);
   diag_config.fp = nullptr;

@@ -8,6 +8,8 @@
 
 #include <libfyaml.h>
 
+#include "core/hcl/utf8.hpp"
+
 namespace simulator::search {
 namespace {
 
@@ -26,8 +28,9 @@ fy_node* find(fy_node* mapping, const char* key) {
 }
 
 // The text with only these entries of its timeline; nothing when it is not made of `entries` of them.
-std::optional<std::string> text_with(const std::string& text, const std::set<std::uint32_t>& kept,
+std::optional<std::string> text_with(const std::string& bytes, const std::set<std::uint32_t>& kept,
                                      std::size_t entries) {
+  const std::string text = core::hcl::decode_text(bytes);
   fy_parse_cfg config{};
   config.flags = static_cast<fy_parse_cfg_flags>(FYPCF_QUIET | FYPCF_DEFAULT_VERSION_AUTO);
   const Document document(fy_document_build_from_string(&config, text.data(), text.size()));

@@ -8,7 +8,6 @@
 #include "agent/cli/commands.hpp"
 #include "agent/cli/files.hpp"
 #include "core/describe/text.hpp"
-#include "core/hcl/utf8.hpp"
 
 namespace agent::cli {
 namespace {
@@ -83,7 +82,7 @@ struct MethodFlags {
       if (!read) return std::unexpected(call.fail("Error loading configuration: Failed to read file: " + read.error()));
       bytes = std::move(*read);
     }
-    auto settings = parse_json(core::hcl::decode_text(std::move(bytes)));
+    auto settings = parse_json_file(std::move(bytes));
     if (!settings) return std::unexpected(call.fail("Unable to parse config: " + settings.error()));
     if (!settings->is_object()) return std::unexpected(call.fail("Unable to parse config: it must be a JSON object"));
     return std::move(*settings);

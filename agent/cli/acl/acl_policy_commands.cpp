@@ -6,8 +6,6 @@
 #include "agent/cli/acl/acl_format.hpp"
 #include "agent/cli/commands.hpp"
 #include "agent/cli/files.hpp"
-#include "core/base/utf8.hpp"
-#include "core/hcl/utf8.hpp"
 
 namespace agent::cli {
 namespace {
@@ -45,10 +43,8 @@ int acl_policy_apply(Call& call) {
   const std::string attached = name_space;
   if (name_space.empty()) name_space = usual;
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <name> and <path>");
-  auto rules = read_input(call.io(), call.args[1]);
+  auto rules = read_text_input(call.io(), call.args[1]);
   if (!rules) return call.fail("Failed to read file: " + rules.error());
-  *rules = core::hcl::decode_text(std::move(*rules));
-  if (!core::base::is_utf8(*rules)) return call.fail(fmt::format("Failed to read file: {} is no UTF-8", call.args[1]));
   if (!job.empty() && attached.empty()) return call.fail("-namespace is required if -job is set");
   if (!group.empty() && job.empty()) return call.fail("-job is required if -group is set");
   if (!task.empty() && group.empty()) return call.fail("-group is required if -task is set");

@@ -61,7 +61,7 @@ std::expected<std::string, int> read_secret(Call& call, const std::string& acces
     return std::unexpected(call.usage("A SecretID file path was provided but -accessor was not set"));
   if (accessor.empty()) return "";
   if (!is_uuid(accessor)) return std::unexpected(call.usage("-accessor value must be a valid UUID"));
-  auto secret = read_input(call.io(), call.args[0]);
+  auto secret = read_text_input(call.io(), call.args[0]);
   if (!secret) return std::unexpected(call.fail("Error reading SecretID: " + secret.error()));
   *secret = trimmed(*secret);
   if (!is_uuid(*secret)) return std::unexpected(call.usage("SecretID must be a valid UUID"));
@@ -76,7 +76,7 @@ int acl_bootstrap(Call& call) {
   if (call.args.size() > 1) return call.usage("This command takes up to one argument");
   std::string secret;
   if (!call.args.empty() && !call.args[0].empty()) {
-    auto read = read_input(call.io(), call.args[0]);
+    auto read = read_text_input(call.io(), call.args[0]);
     if (!read) return call.fail("Error reading provided token: " + read.error());
     secret = trimmed(*read);
   }

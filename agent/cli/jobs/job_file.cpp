@@ -56,7 +56,7 @@ Json source_of(const std::string& bytes, const JobFileFlags& flags) {
 }
 
 bool is_api_json(const std::string& bytes) {
-  const auto value = parse_json(core::hcl::decode_text(bytes));
+  const auto value = parse_json_file(bytes);
   return value && (at(*value, "Job").is_object() || has(*value, "TaskGroups"));
 }
 
@@ -104,7 +104,9 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
   const std::string shown = without_password(path);
   std::string bytes;
   if (path == "-") {
-    bytes = call.io().read_all();
+    auto read = read_input(call.io(), path);
+    if (!read) return std::unexpected("Error getting jobfile: " + read.error());
+    bytes = std::move(*read);
   } else if (is_url(path)) {
     auto body = download(call.io(), path);
     if (!body) return std::unexpected(fmt::format("Error getting jobfile from {}: {}", quoted(shown), body.error()));

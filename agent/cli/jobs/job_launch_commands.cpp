@@ -16,8 +16,8 @@ namespace {
 /// The payload's bytes, from a file or "-".
 std::expected<std::string, std::string> payload_of(Call& call) {
   if (call.args.size() < 2) return "";
-  if (call.args[1] == "-") return call.io().read_all();
-  return read_file(call.io(), call.args[1]);
+  if (call.args[1] == "-") return read_input(call.io(), "-");
+  return read_file(call.io(), call.args[1], max_input_bytes);
 }
 
 /// Prints how the allocations of a job do whenever that changes, until it is over. The exit code: 2 if some failed.

@@ -8,10 +8,14 @@
 
 namespace agent::cli::migrate {
 
-std::expected<Findings, std::string> check_archive(std::string_view bytes, const core::cron::TimeZones& zones) {
-  const auto files = core::server::unpack_files(bytes);
+std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
+                                                   const core::cron::TimeZones& zones) {
+  const auto archive = core::server::VerifiedArchive::verify(bytes);
+  if (!archive) return std::unexpected(archive.error());
+  if (!archive->is_of_nomad())
+    return std::unexpected("the archive was saved by this program, not by HashiCorp's Nomad");
+  const auto files = archive->files();
   if (!files) return std::unexpected(files.error());
-  if (!files->is_of_nomad) return std::unexpected("the archive was saved by this program, not by HashiCorp's Nomad");
   const auto read = core::migration::read_nomad_state(*files);
   if (!read) return std::unexpected(read.error());
   Findings found;

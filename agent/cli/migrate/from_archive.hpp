@@ -3,14 +3,15 @@
 
 #include <expected>
 #include <string>
-#include <string_view>
 
 #include "agent/cli/migrate/findings.hpp"
 #include "core/cron/time_zones.hpp"
+#include "core/server/gzip_reader.hpp"
 
 namespace agent::cli::migrate {
 
 /// The error: the bytes are no whole archive of Nomad's.
-std::expected<Findings, std::string> check_archive(std::string_view bytes, const core::cron::TimeZones& zones);
+std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
+                                                   const core::cron::TimeZones& zones);
 
 }  // namespace agent::cli::migrate

@@ -24,7 +24,7 @@ core::cron::TimeZones zones_of_machine(const Streams& io) {
 std::expected<migrate::Findings, std::string> findings_in(Call& call, const std::string& source) {
   const core::cron::TimeZones zones = zones_of_machine(call.io());
   if (!source.contains("://")) {
-    const auto bytes = read_file(call.io(), source);
+    const auto bytes = open_packed_file(call.io(), source);
     if (bytes) return migrate::check_archive(*bytes, zones);
     return std::unexpected(fmt::format("open {}: {}{}", source, bytes.error(),
                                        source.contains(':') ? " (an address begins with http:// or https://)" : ""));

@@ -7,7 +7,6 @@
 #include "agent/cli/commands.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/namespaces/namespace_file.hpp"
-#include "core/hcl/utf8.hpp"
 
 namespace agent::cli {
 namespace {
@@ -74,8 +73,8 @@ std::expected<Json, int> find_namespace(Call& call, const std::string& prefix) {
 std::expected<Json, int> namespace_of_file(Call& call, const std::string& path, bool json) {
   auto bytes = read_input(call.io(), path);
   if (!bytes) return std::unexpected(call.fail("Failed to read file: " + bytes.error()));
-  auto read = json ? parse_json(core::hcl::decode_text(std::move(*bytes)))
-                   : read_namespace_file(std::move(*bytes), path == "-" ? "stdin" : path);
+  auto read =
+      json ? parse_json_file(std::move(*bytes)) : read_namespace_file(std::move(*bytes), path == "-" ? "stdin" : path);
   if (read) return std::move(*read);
   return std::unexpected(call.fail("Error parsing namespace specification: " + read.error()));
 }

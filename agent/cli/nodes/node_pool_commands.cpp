@@ -11,7 +11,6 @@
 #include "agent/cli/nodes/node_format.hpp"
 #include "core/describe/json.hpp"
 #include "core/hcl/hcl.hpp"
-#include "core/hcl/utf8.hpp"
 #include "core/jobspec/node_pool.hpp"
 
 namespace agent::cli {
@@ -59,7 +58,7 @@ std::expected<Json, int> find_pool(Call& call, const std::string& prefix) {
 }
 
 std::expected<Json, std::string> read_pool(const std::string& bytes, const std::string& name, bool json) {
-  if (json) return parse_json(core::hcl::decode_text(bytes));
+  if (json) return parse_json_file(bytes);
   const auto pool = core::jobspec::parse_node_pool(bytes, name);
   if (!pool) return std::unexpected(core::hcl::one_line(pool.error()));
   return core::describe::to_json(*pool);
@@ -100,15 +99,9 @@ int node_pool_apply(Call& call) {
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <input>");
   const std::string& path = call.args[0];
-  std::string bytes;
-  if (path == "-") {
-    bytes = call.io().read_all();
-  } else {
-    auto read = read_file(call.io(), path);
-    if (!read) return call.fail(fmt::format("Failed to read file {}: {}", quoted(path), read.error()));
-    bytes = std::move(*read);
-  }
-  const auto pool = read_pool(bytes, path == "-" ? "stdin" : path, json);
+  const auto bytes = path == "-" ? read_input(call.io(), path) : read_file(call.io(), path, max_input_bytes);
+  if (!bytes) return call.fail(fmt::format("Failed to read file {}: {}", quoted(path), bytes.error()));
+  const auto pool = read_pool(*bytes, path == "-" ? "stdin" : path, json);
   if (!pool) return call.fail("Failed to parse input content: " + pool.error());
   const std::string name = text(*pool, "Name");
   if (name.empty()) return call.fail("Error applying node pool: missing node pool name");

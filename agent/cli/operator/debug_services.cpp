@@ -65,7 +65,7 @@ void DebugServices::collect_consul(Call& call, DebugBundle& bundle) const {
   call.output("Consul - Collecting Consul API data from: " + consul_.address);
   std::string token = consul_.token;
   if (token.empty() && !consul_token_file_.empty()) {
-    const auto read = read_input(call.io(), consul_token_file_);
+    const auto read = read_text_input(call.io(), consul_token_file_);
     if (!read) return call.warn("Consul - Skipping: " + read.error());
     token = trimmed(*read);
   }

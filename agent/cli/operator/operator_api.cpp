@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/files.hpp"
 
 namespace agent::cli {
 namespace {
@@ -114,7 +115,9 @@ int operator_api(Call& call) {
   }
   if (call.io().has_input) {
     note("* Reading request body from stdin.");
-    http.body = call.io().read_all();
+    auto body = read_input(call.io(), "-");
+    if (!body) return call.fail("Error reading the request body: " + body.error());
+    http.body = std::move(*body);
   }
   note(fmt::format("> {} {}", flags.method, url));
   for (const auto& [name, value] : http.headers) note(fmt::format("> {}: {}", name, value));

@@ -37,7 +37,7 @@ std::string stamp(std::int64_t nanos) {
 }
 
 struct Opened {
-  std::string bytes;
+  core::server::PackedBytes packed;
   core::server::ArchiveFiles files;
   core::server::Archive archive;  // empty where the files are Nomad's
 };
@@ -47,15 +47,19 @@ std::string unreadable_snapshot(const std::string& path, const std::string& why)
 }
 
 std::expected<Opened, std::string> open_file(Call& call, const std::string& path) {
-  auto bytes = read_file(call.io(), path);
-  if (!bytes)
-    return std::unexpected(fmt::format("Error opening snapshot file {}: {}", agent::cli::quoted(path), bytes.error()));
-  auto files = core::server::unpack_files(*bytes);
-  if (!files) return std::unexpected(unreadable_snapshot(path, files.error()));
-  if (files->is_of_nomad) return Opened{{}, std::move(*files), {}};
-  auto archive = core::server::open_archive(*files);
+  const auto packed = open_packed_file(call.io(), path);
+  if (!packed)
+    return std::unexpected(fmt::format("Error opening snapshot file {}: {}", agent::cli::quoted(path), packed.error()));
+  const auto verified = core::server::VerifiedArchive::verify(*packed);
+  if (!verified) return std::unexpected(unreadable_snapshot(path, verified.error()));
+  if (verified->is_of_nomad()) {
+    auto files = verified->files();
+    if (!files) return std::unexpected(unreadable_snapshot(path, files.error()));
+    return Opened{*packed, std::move(*files), {}};
+  }
+  auto archive = verified->open();
   if (!archive) return std::unexpected(unreadable_snapshot(path, archive.error()));
-  return Opened{std::move(*bytes), {files->meta, {}}, std::move(*archive)};
+  return Opened{*packed, {verified->meta(), {}}, std::move(*archive)};
 }
 
 std::expected<core::state::State, std::string> state_in(const Opened& opened) {
@@ -198,7 +202,10 @@ int snapshot_restore(Call& call) {
   auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
   if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, options);
-  auto done = call.api().put_bytes(snapshot_path, std::move(opened->bytes));
+  opened->archive = {};
+  auto bytes = opened->packed.read(0, opened->packed.size);
+  if (!bytes) return call.fail(unreadable_snapshot(call.args[0], bytes.error()));
+  auto done = call.api().put_bytes(snapshot_path, std::move(*bytes));
   if (!done) return call.fail("Error restoring the snapshot: " + done.error().text);
   call.output("Snapshot Restored");
   return 0;

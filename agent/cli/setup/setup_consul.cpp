@@ -32,7 +32,7 @@ std::expected<io_real::net::http::HttpCall, std::string> consul_from_environment
   if (out.url.ends_with('/')) out.url.pop_back();
   std::string token = variable("CONSUL_HTTP_TOKEN");
   if (const std::string file = variable("CONSUL_HTTP_TOKEN_FILE"); !file.empty()) {
-    const auto read = read_input(io, file);
+    const auto read = read_text_input(io, file);
     if (!read) return std::unexpected("CONSUL_HTTP_TOKEN_FILE: " + read.error());
     token = trimmed(*read);
   }
@@ -139,7 +139,7 @@ int setup_consul(Call& call) {
       .add("destroy", destroy, "Delete what this command has set up.")
       .add("y", yes, "Do not ask.");
   if (!call.parse_flags_only()) return call.exit();
-  const auto ca = ca_file.empty() ? std::string() : read_input(call.io(), ca_file);
+  const auto ca = ca_file.empty() ? std::string() : read_text_input(call.io(), ca_file);
   if (!ca) return call.fail("Error reading -jwks-ca-file: " + ca.error());
   const auto consul = consul_from_environment(call.io());
   if (!consul) return call.fail("Error initializing Consul client: " + consul.error());

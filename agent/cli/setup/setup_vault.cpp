@@ -39,7 +39,7 @@ class Vault {
     read("VAULT_CLIENT_KEY", tls_.key_file);
     std::string home;
     read("HOME", home);
-    if (token_.empty() && !home.empty()) token_ = trimmed(read_file(io, home + "/.vault-token").value_or(""));
+    if (token_.empty() && !home.empty()) token_ = trimmed(read_text_input(io, home + "/.vault-token").value_or(""));
     while (address_.ends_with('/')) address_.pop_back();
   }
   const std::string& address() const { return address_; }
@@ -197,7 +197,7 @@ int setup_vault(Call& call) {
   if (flags.kv_path.empty()) return call.usage("The -kv-path option must specify a non-empty mount path");
   std::string ca;
   if (!flags.ca_file.empty()) {
-    auto read = read_input(call.io(), flags.ca_file);
+    auto read = read_text_input(call.io(), flags.ca_file);
     if (!read) return call.fail("Error reading -jwks-ca-file: " + read.error());
     ca = std::move(*read);
   }

@@ -42,7 +42,7 @@ std::expected<VarSpec, std::string> spec_of_hcl(const std::string& bytes) {
 }
 
 std::expected<VarSpec, std::string> spec_of_json(const std::string& bytes) {
-  auto json = parse_json(bytes);
+  auto json = parse_json_file(bytes);
   if (!json) return std::unexpected("error unmarshaling json: " + json.error());
   // As it came from the API: a lock is another's.
   if (json->is_object()) json->get_object().erase("Lock");
@@ -89,7 +89,7 @@ std::expected<std::string, std::string> VarSpecReader::file(const std::string& a
 
 std::expected<std::string, std::string> VarSpecReader::standard_input() {
   if (std::exchange(read_input_, true)) return std::unexpected("stdin already consumed");
-  return call_.io().read_all();
+  return read_input(call_.io(), "-");
 }
 
 std::expected<VarSpec, std::string> VarSpecReader::parse(const std::string& bytes) const {
@@ -135,7 +135,7 @@ std::expected<void, std::string> VarSpecReader::add_item(const std::string& argu
     if (argument != "-" && !is_file(argument)) return std::unexpected("format must be key=value");
     const auto bytes = argument == "-" ? standard_input() : read_file(call_.io(), argument.substr(1), max_input_bytes);
     if (!bytes) return std::unexpected(bytes.error());
-    const auto json = parse_json(*bytes);
+    const auto json = parse_json_file(*bytes);
     if (!json) return std::unexpected(json.error());
     for (const auto& [name, value] : members(*json)) into[name] = value->is_string() ? text(*value) : pretty(*value);
     return {};

@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/client/network/transparent_proxy.hpp"
+#include "core/hcl/utf8.hpp"
 
 namespace core::client {
 namespace {
@@ -141,7 +142,9 @@ bool is_version_from(std::string_view version, std::string_view least) {
 std::string CniNetwork::type(std::size_t plugin) const { return text_of(plugins[plugin], "type"); }
 
 std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) {
-  auto object = parse_object(text);
+  const auto decoded = hcl::decode_file(std::string(text));
+  if (!decoded) return std::unexpected(decoded.error().text());
+  auto object = parse_object(*decoded);
   if (!object) return std::unexpected("it is no JSON object");
   CniNetwork network{.name = text_of(*object, "name"), .version = text_of(*object, "cniVersion"), .plugins = {}};
   for (const std::string& offered : texts_of(*object, "cniVersions"))

@@ -10,6 +10,7 @@
 #include <re2/re2.h>
 
 #include "core/hcl/functions/yaml.hpp"
+#include "core/hcl/utf8.hpp"
 
 namespace core::hcl {
 namespace {
@@ -105,7 +106,8 @@ CallResult plain_word(const std::string& word) {
 
 class YamlReader {
  public:
-  YamlReader(const std::string& text, Budget& budget) : budget_(budget) {
+  YamlReader(const std::string& text, Budget& budget)
+      : budget_(budget), is_text_(!text.contains('\0') && !find_invalid_utf8(text)) {
     fy_parse_cfg config{};
     config.flags = static_cast<fy_parse_cfg_flags>(FYPCF_QUIET | FYPCF_COLLECT_DIAG | FYPCF_DEFAULT_VERSION_AUTO);
     parser_.reset(fy_parser_create(&config));
@@ -113,6 +115,8 @@ class YamlReader {
   }
 
   CallResult document() {
+    // The parser would take these bytes for the end of the text.
+    if (!is_text_) return call_error("the YAML has a zero byte, or is not valid UTF-8", 0);
     if (!parser_) return call_error("there is no memory for the YAML parser");
     if (next().type != FYET_STREAM_START) return failed("missing start of document");
     if (next().type != FYET_DOCUMENT_START) return failed("missing start of document");
@@ -239,6 +243,7 @@ class YamlReader {
   }
 
   Budget& budget_;
+  bool is_text_;
   std::unique_ptr<fy_parser, FyParserDeleter> parser_;
   std::map<std::string, Value> anchors_;
 };

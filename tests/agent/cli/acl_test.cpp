@@ -86,7 +86,8 @@ TEST(Acl, APolicyIsReadAsEditorsWriteIt) {
   EXPECT_EQ(agent::cli::text(sent(fake), "Rules"), "node {}");
   const std::string path = write_file("latin-1.hcl", "# f\xfcr alle\n");
   EXPECT_EQ(fake.run({"acl", "policy", "apply", "web", path}), 1);
-  EXPECT_EQ(fake.err, "Failed to read file: " + path + " is no UTF-8\n");
+  EXPECT_EQ(fake.err,
+            "Failed to read file: " + path + ": found the byte 0xfc at line 1, column 4, wanted text in UTF-8\n");
 }
 
 TEST(Acl, AnUpdateKeepsWhatIsNotGiven) {

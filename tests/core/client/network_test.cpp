@@ -258,6 +258,7 @@ TEST(Cni, FilesWithoutAListArePluginsThemselves) {
   const auto network = parse_cni_network(R"({"cniVersion": "1.0.0", "name": "lan", "type": "macvlan"})");
   ASSERT_TRUE(network);
   EXPECT_EQ(network->type(0), "macvlan");
+  EXPECT_TRUE(parse_cni_network("\xef\xbb\xbf{\"name\": \"lan\", \"type\": \"macvlan\"}"));
   EXPECT_FALSE(parse_cni_network("{"));
   EXPECT_FALSE(parse_cni_network(R"({"name": "lan", "plugins": []})"));
   EXPECT_FALSE(parse_cni_network(R"({"name": "lan", "type": "../../bin/sh"})"));

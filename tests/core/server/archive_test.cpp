@@ -4,7 +4,7 @@
 
 #include <zlib.h>
 
-#include "core/server/archive.hpp"
+#include "core/server/archive_files.hpp"
 #include "core/server/snapshots.hpp"
 #include "core/server/tar.hpp"
 
@@ -153,6 +153,27 @@ TEST(Archive, ThatPromisesTooMuchIsNotUnpacked) {
   const auto opened = open_archive(packed(tar + std::string(1 << 20, 'x')));
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error(), "the archive holds more than 1073741824 bytes");
+}
+
+TEST(Archive, LimitsItsSmallFilesAndTheirNumber) {
+  EXPECT_EQ(open_archive(gzipped(make_tar({{"meta.json", std::string((1 << 20) + 1, ' ')}}, {}))).error(),
+            "meta.json has 1048577 bytes, wanted at most 1048576");
+  EXPECT_EQ(open_archive(gzipped(make_tar(std::vector<TarFile>(101, {"a", ""}), {}))).error(),
+            "the archive holds more than 100 files, wanted three");
+}
+
+TEST(Archive, ThatCannotBeReadASecondTimeIsAnError) {
+  const std::string bytes = archive_of(state_with(2));
+  bool fails = false;
+  const auto read = [&](std::uint64_t offset, std::size_t length) -> std::expected<std::string, std::string> {
+    if (fails) return std::unexpected("input/output error");
+    return bytes.substr(offset, length);
+  };
+  const auto archive = VerifiedArchive::verify({bytes.size(), read});
+  ASSERT_TRUE(archive) << archive.error();
+  fails = true;
+  EXPECT_EQ(archive->open().error(), "the archive cannot be read at offset 0: input/output error");
+  EXPECT_EQ(archive->files().error(), archive->open().error());
 }
 
 TEST(Archive, OfMoreThanCanBeRestoredIsNotMade) {

@@ -86,5 +86,10 @@ TEST(PeersFile, AllConfigurationsThatThereAreBecomeTheForcedOneAndLaterOnesCount
   EXPECT_TRUE(newer->configuration == three);
 }
 
+TEST(PeersFile, IsDecodedLikeOtherText) {
+  EXPECT_TRUE(read_peers("\xef\xbb\xbf[{\"id\": \"a\", \"address\": \"10.0.0.1:4647\"}]"));
+  EXPECT_EQ(read_peers("[\n\"\xe9\"]").error(), "found the byte 0xe9 at line 2, column 2, wanted text in UTF-8");
+}
+
 }  // namespace
 }  // namespace tests

@@ -260,5 +260,11 @@ RC_GTEST_PROP(TemplateProperty, AnySourceEndsInWordsOrAnError, ()) {
   }
 }
 
+TEST(Render, YamlIsNotCutShortByAnotherEncoding) {
+  // "a: 1\n# \xe9\nb: 2\n"
+  EXPECT_TRUE(
+      render_with({.text = R"({{ base64Decode "YTogMQojIOkKYjogMgo=" | parseYAML }})"}).ends_with("invalid UTF-8"));
+}
+
 }  // namespace
 }  // namespace tests::templates

@@ -280,5 +280,29 @@ TEST(Scenario, NearWordsAreFound) {
   EXPECT_EQ(nearest("zzzzzz", {"crash", "start"}), "");
 }
 
+TEST(Scenario, ItsSamplesAreDecodedLikeOtherText) {
+  Files files;
+  files.set("pings.txt",
+            "\xef\xbb\xbf"
+            "1ms\r\n2ms\r\n");
+  files.set("a.yaml", "cluster: {servers: 3}\nnetwork: {latency: file(pings.txt)}\nuntil: 1m\n");
+  const auto read = load_scenario("a.yaml", files);
+  EXPECT_TRUE(read.has_value()) << read.error();
+}
+
+TEST(Scenario, IsNotCutShortByAnotherEncoding) {
+  const auto latin1 = read_scenario("a.yaml", "cluster: {servers: 3}\nuntil: 1m\n# Ren\xe9\nsettle: wrong\n");
+  ASSERT_FALSE(latin1.has_value());
+  EXPECT_EQ(latin1.error(), "a.yaml:3:6: found the byte 0xe9, wanted text in UTF-8");
+  std::string utf16 = "\xff\xfe";
+  for (const char c : std::string_view("cluster: {servers: 3}\r\nuntil: 1m\r\n")) utf16 += {c, '\0'};
+  EXPECT_TRUE(read_scenario("a.yaml", utf16).has_value());
+  for (const char* const damage : {"#", "\x01\xd8"}) {  // half of a unit, and half of a pair
+    const auto damaged = read_scenario("a.yaml", utf16 + damage);
+    ASSERT_FALSE(damaged.has_value());
+    EXPECT_TRUE(damaged.error().starts_with("a.yaml:3:1: found a character that is not UTF-16")) << damaged.error();
+  }
+}
+
 }  // namespace
 }  // namespace simulator
