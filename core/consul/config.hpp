@@ -22,7 +22,9 @@ struct Config {
   std::string service_auth_method = "nomad-workloads";
   std::string task_auth_method = "nomad-workloads";
   // For Connect.
-  std::string grpc_address;  // "HOST:PORT" or "unix:///PATH"; empty: the host of `url`, at the port that Consul reports
+  // "HOST:PORT", which may follow "http://" or "https://", or "unix:///PATH". Empty: the host of `url`, at the port
+  // that Consul reports.
+  std::string grpc_address;
   std::string grpc_ca_file;
   bool shares_tls = true;  // native tasks get the files of `tls`
 };

@@ -49,6 +49,11 @@ std::string http_address(const Config& config) {
 
 bool speaks_tls(const Config& config) { return config.url.starts_with("https://"); }
 
+std::string_view without_http_scheme(std::string_view address) {
+  const bool has_scheme = address.starts_with("http://") || address.starts_with("https://");
+  return has_scheme ? address.substr(address.find("://") + 3) : address;
+}
+
 std::string escaped(std::string_view text) { return base::url_escaped(text); }
 
 std::string failure_of(const world::HttpAnswered& answer) {

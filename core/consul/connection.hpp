@@ -46,6 +46,7 @@ world::CallHttp request(const Config& config, const char* method, const std::str
 /// As Consul's own programs take it: "127.0.0.1:8500" or "unix:///run/consul.sock".
 std::string http_address(const Config& config);
 bool speaks_tls(const Config& config);
+std::string_view without_http_scheme(std::string_view address);
 
 /// A part of a path or of a query, with what has a meaning there written as %XX.
 std::string escaped(std::string_view text);

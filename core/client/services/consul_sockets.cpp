@@ -6,7 +6,7 @@
 namespace core::client {
 
 std::string consul_grpc_address(const consul::Config& config, const model::Node& node) {
-  if (!config.grpc_address.empty()) return config.grpc_address;
+  if (!config.grpc_address.empty()) return std::string(consul::without_http_scheme(config.grpc_address));
   const auto port = node.attributes.find("consul.grpc");
   if (port == node.attributes.end()) return "";
   std::string host = config.unix_socket.empty() ? consul::http_address(config) : "127.0.0.1";

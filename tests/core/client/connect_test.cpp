@@ -172,6 +172,39 @@ TEST(EnvoyBootstrap, HasItsTokenInNoArgument) {
   EXPECT_EQ(rig.seen<world::OpenRelaySocket>().at(0).address, "127.0.0.1:8502");
 }
 
+TEST(EnvoyBootstrap, OnTheHostsNetworkSpeaksTlsToATlsPort) {
+  struct Case {
+    const char *url, *grpc_address, *grpc_ca_file, *wanted;
+  };
+  const char* const plain = "http://127.0.0.1:8500";
+  const char* const secure = "https://127.0.0.1:8501";
+  for (const Case& one : {Case{secure, "", "", "https://127.0.0.1:8503"},
+                          Case{secure, "127.0.0.1:8503", "/ca.pem", "https://127.0.0.1:8503"},
+                          Case{secure, "127.0.0.1:8502", "/ca.pem", "127.0.0.1:8502"},
+                          Case{secure, "http://127.0.0.1:8503", "", "127.0.0.1:8503"},
+                          Case{secure, "unix:///run/grpc.sock", "/ca.pem", "unix:///run/grpc.sock"},
+                          Case{plain, "", "/ca.pem", "127.0.0.1:8502"},
+                          Case{plain, "127.0.0.1:8503", "/ca.pem", "https://127.0.0.1:8503"},
+                          Case{plain, "https://127.0.0.1:9000", "", "https://127.0.0.1:9000"}}) {
+    MeshRig rig({.url = one.url, .grpc_address = one.grpc_address, .grpc_ca_file = one.grpc_ca_file});
+    rig.http_bodies_["/v1/agent/self"] =
+        R"({"Config": {"Version": "1.20.0"}, "DebugConfig": {"GRPCPort": 8502, "GRPCTLSPort": 8503}})";
+    rig.restart();
+    model::Job job = job_of_a_sidecar();
+    job.task_groups[0].networks[0].mode = "host";
+    rig.deploy(job);
+    const std::vector<std::string> argv = rig.seen<world::RunProgram>().back().argv;
+    ASSERT_EQ(argv.at(3), "-grpc-addr");
+    EXPECT_EQ(argv.at(4), one.wanted) << one.url << ' ' << one.grpc_address;
+  }
+}
+
+TEST(EnvoyBootstrap, TheSocketLeadsToTheAddressWithoutItsScheme) {
+  MeshRig rig({.grpc_address = "https://127.0.0.1:8503"});
+  rig.deploy(job_of_a_sidecar());
+  EXPECT_EQ(rig.seen<world::OpenRelaySocket>().at(0).address, "127.0.0.1:8503");
+}
+
 TEST(EnvoyBootstrap, UsesALoginThatItsServiceGainedInPlaceAtTheNextStart) {
   MeshRig rig;
   const auto bootstrap_token = [&] {

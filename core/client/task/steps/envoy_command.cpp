@@ -32,6 +32,15 @@ std::string envoy_ready_address(const TaskPlace& place, const model::Service& se
   return envoy_address(place, service, "127.0.0.1", 19100);
 }
 
+// The node's attribute is Consul's TLS port if the agent speaks TLS to Consul, and its plain port otherwise.
+bool grpc_port_has_tls(const std::string& address, const consul::Config& consul, const model::Node& node) {
+  if (address.empty() || address.starts_with("unix://")) return false;
+  if (consul.grpc_address.contains("://")) return consul.grpc_address.starts_with("https://");
+  const auto reported = node.attributes.find("consul.grpc");
+  const bool is_reported = reported != node.attributes.end() && address.ends_with(':' + reported->second);
+  return consul::speaks_tls(consul) ? is_reported : !is_reported && !consul.grpc_ca_file.empty();
+}
+
 // The socket's path is relative to the task's working folder, which is `/` in a container.
 std::string grpc_address_for(const TaskPlace& place, const TaskEnv& env, const consul::Config& consul) {
   // A task that sees the host has the agent's own variable, too, which means the host's network.
@@ -40,7 +49,9 @@ std::string grpc_address_for(const TaskPlace& place, const TaskEnv& env, const c
       place.task.env.contains("CONSUL_GRPC_ADDR") || env.added().overriding.contains("CONSUL_GRPC_ADDR");
   if (is_of_job && own != env.variables().end() && !own->second.empty()) return own->second;
   if (own_network(place.group) != nullptr) return std::string("unix://") + consul_grpc_socket;
-  return consul_grpc_address(consul, place.node);
+  // For a TCP address only the scheme makes Consul configure TLS. For a socket, `-grpc-ca-file` does.
+  const std::string address = consul_grpc_address(consul, place.node);
+  return grpc_port_has_tls(address, consul, place.node) ? "https://" + address : address;
 }
 
 }  // namespace
