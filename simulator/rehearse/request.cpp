@@ -26,13 +26,21 @@ std::string take_duration(core::Duration& into, const std::string& text) {
   return into > core::Duration{} ? "" : fmt::format("found \"{}\", wanted a duration such as 30s or 5m", text);
 }
 
+std::string take_addition(Request& out, const std::string& text) {
+  if (std::string wrong = take_number(out.additions.emplace_back().count, text, 1, most_added); !wrong.empty())
+    return wrong;
+  std::uint64_t total = 0;
+  for (const Request::Addition& addition : out.additions) total += addition.count;
+  return total <= most_added ? "" : fmt::format("found {} new nodes in all, wanted at most {}", total, most_added);
+}
+
 std::string take_story_flag(Request& out, const std::string& name, const std::string& value) {
   if (name == "kill") out.kills.push_back(value);
   if (name == "drain") out.drains.push_back(value);
   if (name == "partition") out.partitions.push_back(value);
   if (name == "run") out.runs.push_back({value});
   if (name == "deadline") return take_duration(out.drain_deadline, value);
-  if (name == "add") return take_number(out.additions.emplace_back().count, value, 1, most_added);
+  if (name == "add") return take_addition(out, value);
   if (name == "like") {
     if (out.additions.empty() || !out.additions.back().like.empty()) return "it must follow an -add";
     out.additions.back().like = value;

@@ -79,8 +79,9 @@ std::expected<Selector, SelectorError> parse_one(std::string_view text, std::siz
   }
   std::size_t at = 0;
   bool random = false;
-  const bool article = words[at].text == "the" || words[at].text == "a" || words[at].text == "one";
-  if (article && words.size() > 1) ++at;
+  // Alone, each of these words is a name.
+  const bool article = words.size() > 1 && (words[0].text == "the" || words[0].text == "a" || words[0].text == "one");
+  if (article) ++at;
   if (const auto count = parse_count(words[at].text)) {
     out.count = *count;
     random = true;
@@ -156,7 +157,7 @@ std::optional<std::pair<Sides, PlacedText>> shaped(std::string_view text) {
 }  // namespace
 
 bool is_word_of_selectors(std::string_view word) {
-  constexpr std::string_view others[] = {"random", "minority", "in", "of", "a", "the", "one"};
+  constexpr std::string_view others[] = {"random", "minority", "in", "of"};
   return std::ranges::find(others, word) != std::end(others) ||
          std::ranges::find(nouns, word, &Noun::word) != std::end(nouns);
 }
