@@ -25,6 +25,11 @@ bool is_loopback_or_unspecified(const Address& address) { return address.is_loop
 
 Resolved advertise_address(std::string_view key, const std::string& given, const Address& bound, std::int32_t port,
                            const AgentConfig& config, std::span<const InterfaceAddress> host) {
+  if (const auto only_port = port_alone(given)) {
+    auto usual = advertise_address(key, "", bound, port, config, host);
+    if (usual) usual->port = *only_port;
+    return usual;
+  }
   if (!given.empty()) return bind_address(key, given, port);
   if (!is_loopback_or_unspecified(bound)) return bound;
   if (bound.is_loopback()) {
@@ -64,6 +69,11 @@ std::expected<std::vector<Address>, std::string> http_addresses(const AgentConfi
 }
 
 }  // namespace
+
+std::optional<std::uint16_t> port_alone(const std::string& text) {
+  const auto address = text.starts_with(':') ? Address::parse("0.0.0.0" + text) : std::nullopt;
+  return address ? std::optional(address->port) : std::nullopt;
+}
 
 bool is_private(const Address& address) {
   const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(address.ip[i]); };

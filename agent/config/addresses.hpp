@@ -2,6 +2,7 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,5 +32,8 @@ std::expected<Addresses, std::string> resolve_addresses(const AgentConfig& confi
 
 /// 10/8, 172.16/12, 192.168/16, 100.64/10, fc00::/7.
 bool is_private(const core::Address& address);
+
+/// The port of ":4646". As an address to advertise, that stands for the default address with this port.
+std::optional<std::uint16_t> port_alone(const std::string& text);
 
 }  // namespace agent::config

@@ -1,15 +1,15 @@
 #include "agent/config/consul.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdlib>
-#include <fstream>
-#include <sstream>
 
 #include <fmt/format.h>
 
+#include "agent/config/text_files.hpp"
+#include "core/consul/connection.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
+#include "core/template/sockaddr/address_template.hpp"
 
 namespace agent::config {
 namespace {
@@ -29,7 +29,8 @@ constexpr core::Duration tcp_timeout = 2s;
 
 class Reader {
  public:
-  Reader(const ConsulConfig& config, const Environment& environment) : config_(config), environment_(environment) {}
+  Reader(const AgentConfig& config, const Environment& environment)
+      : config_(config.consul), environment_(environment), is_client_(config.client.enabled) {}
 
   // The configuration's word, or else the environment's.
   std::string text(const std::string& configured, const char* variable) const {
@@ -59,18 +60,15 @@ class Reader {
       address.erase(0, scheme + 3);
     }
     while (address.ends_with('/')) address.pop_back();
+    if (address.starts_with(':')) address.insert(0, "127.0.0.1");
     if (address.empty() || address.find_first_of(" {}") != std::string::npos)
       return std::unexpected(fmt::format("consul.address: \"{}\" is not HOST:PORT", address));
     out.url = (secure ? "https://" : "http://") + address;
     out.token = text(config_.token, "CONSUL_HTTP_TOKEN");
     if (const std::string file = text("", "CONSUL_HTTP_TOKEN_FILE"); out.token.empty() && !file.empty()) {
-      std::ifstream from(file);
-      std::stringstream whole;
-      whole << from.rdbuf();
-      if (!from) return std::unexpected("CONSUL_HTTP_TOKEN_FILE: cannot read " + file);
-      out.token = whole.str();
-      while (!out.token.empty() && std::isspace(static_cast<unsigned char>(out.token.back())) != 0)
-        out.token.pop_back();
+      auto token = read_token_file(file);
+      if (!token) return std::unexpected("CONSUL_HTTP_TOKEN_FILE: cannot read " + token.error());
+      out.token = std::move(*token);
     }
     out.auth = text(config_.auth, "CONSUL_HTTP_AUTH");
     out.name_space = text(config_.namespace_, "CONSUL_NAMESPACE");
@@ -83,7 +81,9 @@ class Reader {
     if (config_.timeout > core::Duration{}) out.timeout = config_.timeout;
     if (!config_.service_auth_method.empty()) out.service_auth_method = config_.service_auth_method;
     if (!config_.task_auth_method.empty()) out.task_auth_method = config_.task_auth_method;
-    if (std::string error = read_connect(out); !error.empty()) return std::unexpected(std::move(error));
+    // Servers often share the block with clients, and have no use for this part of it.
+    if (std::string error = is_client_ ? read_connect(out) : ""; !error.empty())
+      return std::unexpected(std::move(error));
     return out;
   }
 
@@ -91,15 +91,16 @@ class Reader {
   std::string read_connect(consul::Config& out) const {
     out.shares_tls = config_.share_ssl.value_or(true);
     out.grpc_ca_file = text(config_.grpc_ca_file, "CONSUL_GRPC_CACERT");
-    std::string& address = out.grpc_address = text(config_.grpc_address, "CONSUL_GRPC_ADDR");
-    // Bytes are passed on as they are, so it is Envoy that speaks TLS or does not.
-    if (address.starts_with("http://") || address.starts_with("https://")) address.erase(0, address.find("://") + 3);
+    out.grpc_address = text(config_.grpc_address, "CONSUL_GRPC_ADDR");
+    if (out.grpc_address.starts_with(':')) out.grpc_address.insert(0, "127.0.0.1");
+    const std::string_view address = consul::without_http_scheme(out.grpc_address);
     if (address.empty() || (address.contains(':') && address.find_first_of(" {}") == std::string::npos)) return "";
     return fmt::format("consul.grpc_address: \"{}\" is neither HOST:PORT nor unix:///PATH", address);
   }
 
   const ConsulConfig& config_;
   const Environment& environment_;
+  bool is_client_;
 };
 
 // What listens on all addresses is reached on this machine by its loopback.
@@ -201,9 +202,17 @@ Environment consul_environment() {
   return out;
 }
 
+void take_consul_address_templates(const Environment& environment, ConsulConfig& config) {
+  for (const auto& [variable, setting] :
+       {std::pair{"CONSUL_HTTP_ADDR", &config.address}, std::pair{"CONSUL_GRPC_ADDR", &config.grpc_address}})
+    if (const auto found = environment.find(variable);
+        setting->empty() && found != environment.end() && core::templates::is_address_template(found->second))
+      *setting = found->second;
+}
+
 std::string add_consul(const AgentConfig& config, const Addresses& addresses, const Environment& environment,
                        core::agent::Config& to) {
-  auto read = Reader(config.consul, environment).read();
+  auto read = Reader(config, environment).read();
   if (!read) return read.error();
   core::agent::ConsulSettings& out = to.consul.emplace();
   out.agent = *read;

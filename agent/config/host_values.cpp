@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "agent/config/addresses.hpp"
 #include "core/template/regex.hpp"
 #include "core/template/sockaddr/address_template.hpp"
 #include "core/template/text.hpp"
@@ -21,6 +22,11 @@ struct HostValue {
 
 std::vector<HostValue> host_values(AgentConfig& config) {
   using enum HostValue::Holds;
+  // Operators write the URL by which they reach the API, and Nomad starts with that.
+  if (std::string& http = config.advertise.http; http.starts_with("http://") || http.starts_with("https://")) {
+    http.erase(0, http.find("://") + 3);
+    if (http.ends_with('/')) http.pop_back();
+  }
   std::vector<HostValue> out{
       {"bind_addr", config.bind_addr, address},           {"addresses.http", config.addresses.http, addresses},
       {"addresses.rpc", config.addresses.rpc, address},   {"addresses.serf", config.addresses.serf, address},
@@ -50,8 +56,12 @@ bool is_host_name(const std::string& text) {
   return *core::templates::regex_match(R"(^[\w.-]*[a-zA-Z][\w.-]*(:\d+)?$)", text);
 }
 
+bool holds_hosts(const HostValue& one) {
+  return one.holds != HostValue::Holds::text && !(one.key.starts_with("advertise.") && port_alone(one.value));
+}
+
 std::string check_addresses(const HostValue& one) {
-  if (one.holds == HostValue::Holds::text) return "";
+  if (!holds_hosts(one)) return "";
   const std::vector<std::string> all = addresses_in(one.value);
   if (all.size() > 1 && one.holds == HostValue::Holds::address) return "wanted one address, got " + one.value;
   for (const std::string& text : all)
@@ -74,7 +84,7 @@ std::string fill_in_template(const HostValue& one, const Interfaces& host) {
 }
 
 std::string fill_in_names(const HostValue& one, const LookUp& look_up) {
-  if (one.holds == HostValue::Holds::text) return "";
+  if (!holds_hosts(one)) return "";
   std::vector<std::string> out;
   for (std::string& text : addresses_in(one.value)) {
     if (!core::Address::parse(text, 0)) {

@@ -1,20 +1,19 @@
 #include "agent/config/load.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
+#include <set>
 #include <system_error>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "agent/config/text_files.hpp"
 #include "agent/config/unenforced.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/hcl/hcl.hpp"
 #include "core/jobspec/reader.hpp"
+#include "core/template/unicode.hpp"
 
 namespace agent::config {
 namespace {
@@ -67,39 +66,29 @@ std::string failure(const std::string& path, int error) {
   return fmt::format("{}: {}", path, std::generic_category().message(error));
 }
 
-// By system calls: a stream that meets a failing disk says neither that nor why.
-std::expected<std::string, std::string> read_text(const std::string& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return std::unexpected(failure(path, errno));
-  std::string text;
-  ssize_t count = 0;
-  int error = 0;
-  do {
-    char buffer[64 * 1024];
-    count = ::read(file, buffer, sizeof buffer);
-    if (count < 0) error = errno;
-    if (count > 0) text.append(buffer, static_cast<std::size_t>(count));
-  } while ((count > 0 && text.size() <= core::hcl::max_source_bytes) || (count < 0 && error == EINTR));
-  ::close(file);
-  if (count < 0) return std::unexpected(failure(path, error));
-  if (text.size() > core::hcl::max_source_bytes)
-    return std::unexpected(fmt::format("{}: larger than {} bytes", path, core::hcl::max_source_bytes));
-  return text;
-}
+bool has_config_ending(std::string_view name) { return name.ends_with(".hcl") || name.ends_with(".json"); }
 
 // What cannot be looked at is no reason to go on without it: an agent with half of its configuration is another agent.
-std::expected<std::vector<std::string>, std::string> files_of(const std::string& directory) {
+std::expected<std::vector<std::string>, std::string> files_of(const std::string& directory,
+                                                              std::vector<std::string>& warnings) {
   std::vector<std::string> files;
+  std::set<std::string> skipped;
   std::error_code code;
   for (fs::directory_iterator at(directory, code), end; !code && at != end; at.increment(code)) {
     const std::string name = at->path().filename().string();
-    const bool configuration = name.ends_with(".hcl") || name.ends_with(".json");
-    if (!configuration || is_temporary(name)) continue;
+    if (is_temporary(name) || !has_config_ending(core::templates::lower(name))) continue;
+    // It is not read, since an agent that has run without it would change at its next start.
+    if (!has_config_ending(name)) {
+      skipped.insert(at->path().string());
+      continue;
+    }
     const bool folder = at->is_directory(code);
     if (code) return std::unexpected(failure(at->path().string(), code.value()));
     if (!folder) files.push_back(at->path().string());
   }
   if (code) return std::unexpected(failure(directory, code.value()));
+  for (const std::string& path : skipped)
+    warnings.push_back(fmt::format("WARNING: {} is not read: its name must end in .hcl or .json, in lower case", path));
   std::ranges::sort(files);
   return files;
 }
@@ -139,13 +128,13 @@ std::expected<Loaded, ConfigError> load_paths(std::span<const std::string> paths
     const bool folder = fs::is_directory(path, code);
     if (code) return std::unexpected(ConfigError{{"Error loading configuration from " + failure(path, code.value())}});
     if (folder) {
-      auto found = files_of(path);
+      auto found = files_of(path, loaded.warnings);
       if (!found) return std::unexpected(ConfigError{{"Error loading configuration from " + found.error()}});
       if (found->empty()) loaded.warnings.push_back("No configuration loaded from " + path);
       files = std::move(*found);
     }
     for (const std::string& file : files) {
-      auto text = read_text(file);
+      auto text = read_small_file(file);
       if (!text) return std::unexpected(ConfigError{{"Error loading configuration from " + text.error()}});
       auto fragment = parse_config(file, std::move(*text), loaded);
       if (!fragment) return std::unexpected(fragment.error());

@@ -153,7 +153,8 @@ constexpr Setting rows[] = {
     {"client.node_pool", "The node pool that the machine belongs to."},
     {"client.meta", "Values that constraints and tasks can read: `${meta.NAME}`."},
     {"client.options",
-     "`driver.raw_exec.enable`, and the [lists](security.md#what-tasks-can-do) `driver.allowlist`, `driver.denylist`, "
+     "`driver.raw_exec.enable`, `driver.raw_exec.private_folders`, "
+     "and the [lists](security.md#what-tasks-can-do) `driver.allowlist`, `driver.denylist`, "
      "`env.denylist`, `user.denylist`, `user.checked_drivers` and `secrets.env.allowlist`."},
     {"client.chroot_env", "What tasks of the driver `exec` see of the host: path there to path in the task."},
     {"client.network_interface",
@@ -221,6 +222,7 @@ constexpr Setting rows[] = {
     {"client.host_volume_plugin_dir", "Where host volume plugins are. Default: `host_volume_plugins` in `data_dir`."},
     {"client.common_plugin_dir",
      "Its folder `secrets` has the external secret providers. Default: `common_plugins` in `data_dir`."},
+    {"client.node_max_allocs", "The node gets at most this many allocations at a time. `0`: as many as fit."},
     {"client.gc_volumes_on_node_gc", "The servers forget the node's dynamic host volumes when they forget the node."},
     {"client.host_volume.path", "The folder that the volume of this name is, as an absolute path. It must be there."},
     {"client.host_volume.read_only", "Tasks can only read it."},
@@ -290,8 +292,8 @@ constexpr Setting rows[] = {
     {"consul.key_file", "Its key. Default: `CONSUL_CLIENT_KEY`."},
     {"consul.namespace", "The namespace in Consul's enterprise edition. Default: `CONSUL_NAMESPACE`."},
     {"consul.grpc_address",
-     "Where [proxies](connect.md) reach Consul: `HOST:PORT` or `unix:///PATH`. Default: `CONSUL_GRPC_ADDR`, or else "
-     "the host of `address` with the gRPC port that Consul reports."},
+     "Where [proxies](connect.md) reach Consul: `HOST:PORT`, `https://HOST:PORT` or `unix:///PATH`. Default: "
+     "`CONSUL_GRPC_ADDR`, or else the host of `address` with the gRPC port that Consul reports."},
     {"consul.grpc_ca_file", "The authority that signs the certificate of that port. Default: `CONSUL_GRPC_CACERT`."},
     {"consul.share_ssl", "Tasks of native Connect services get `ca_file`, `cert_file` and `key_file`. Default: true."},
     {"consul.service_auth_method", "The auth method of Consul's with which a client logs services in."},
@@ -346,7 +348,8 @@ constexpr Setting rows[] = {
     {"vault.create_from_role",
      "The role for tasks whose `vault` block names none. Default: the auth method's `default_role`."},
     {"vault.ca_file", "The authority that signs Vault's certificate. Default: the system's."},
-    {"vault.ca_path", "A folder of such authorities."},
+    {"vault.ca_path",
+     "A folder of such authorities: every PEM file in it or below it, whatever its name. Other files are skipped."},
     {"vault.cert_file", "The certificate that the agent shows Vault."},
     {"vault.key_file", "Its key."},
     {"vault.tls_server_name", "The name that Vault's certificate has, if it is not that of the address."},

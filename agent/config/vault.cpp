@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/compare.hpp"
+#include "core/template/unicode.hpp"
 
 namespace agent::config {
 namespace {
@@ -13,7 +14,9 @@ constexpr std::string_view socket_scheme = "unix://";
 
 // An address without a scheme stands for HTTPS, as Vault's own default does.
 std::string url_of(const VaultConfig& vault) {
-  return vault.address.contains("://") || vault.address.empty() ? vault.address : "https://" + vault.address;
+  const std::size_t scheme = vault.address.find("://");
+  if (scheme == std::string::npos) return vault.address.empty() ? "" : "https://" + vault.address;
+  return core::templates::lower(vault.address.substr(0, scheme)) + vault.address.substr(scheme);
 }
 
 bool is_url(std::string_view address) {

@@ -14,6 +14,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/config/changes.hpp"
+#include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/host_values.hpp"
 #include "agent/config/tls.hpp"
@@ -78,6 +79,7 @@ HostConfig read_host_config(const config::AgentFlags& flags) {
   config::AgentConfig& settings = out.setup.config;
   if (settings.name.empty()) settings.name = host_name();
   const config::Interfaces host = host_interfaces();
+  config::take_consul_address_templates(config::consul_environment(), settings.consul);
   config::Problems more = config::fill_in_host_values(settings, host, io_real::net::look_up);
   if (auto addresses = config::resolve_addresses(settings, host))
     out.addresses = std::move(*addresses);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "agent/config/addresses.hpp"
 #include "agent/config/host_values.hpp"
 
 namespace agent::config {
@@ -74,6 +75,16 @@ TEST(HostValues, ANameKeepsItsPortAndAvoidsLoopback) {
   };
   EXPECT_TRUE(fill_in_host_values(config, {}, look_up).ok());
   EXPECT_EQ(config.advertise.rpc, "[fd00::5]:5000");
+}
+
+TEST(HostValues, TheApiMayBeAdvertisedByAUrlOrByAPort) {
+  for (const auto& [given, wanted] : {std::pair{"https://10.0.0.7:443/", "10.0.0.7:443"}, {":80", "127.0.0.1:80"}}) {
+    AgentConfig config = dev_config();
+    config.advertise.http = given;
+    EXPECT_TRUE(check_host_values(config).empty());
+    EXPECT_TRUE(fill_in_host_values(config, {}, nullptr).ok());
+    EXPECT_EQ(resolve_addresses(config, {}).value().advertise_http.text(), wanted);
+  }
 }
 
 }  // namespace

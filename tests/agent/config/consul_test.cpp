@@ -75,6 +75,9 @@ TEST(ConsulSettings, CountMoreThanTheEnvironment) {
 TEST(ConsulSettings, KnowTheFormsOfAnAddress) {
   EXPECT_EQ(read(R"(consul { address = "unix:///run/consul.sock" })").consul().unix_socket, "/run/consul.sock");
   EXPECT_EQ(read(R"(consul { address = "127.0.0.1:8501" ssl = true })").consul().url, "https://127.0.0.1:8501");
+  EXPECT_EQ(read(R"(consul { address = ":8500" })").consul().url, "http://127.0.0.1:8500");
+  EXPECT_EQ(read(R"(consul { grpc_address = "https://consul:8503" })").consul().grpc_address, "https://consul:8503");
+  EXPECT_NE(read(R"(consul { grpc_address = "https://consul" })").error, "");
   EXPECT_NE(read(R"(consul { address = "ftp://x" })").error, "");
   EXPECT_NE(read(R"(consul { address = "{{ GetPrivateIP }}:8500" })").error, "");
 }

@@ -1,0 +1,14 @@
+// The small files that an agent reads as it starts. Errors begin with the path.
+#pragma once
+
+#include <expected>
+#include <string>
+
+namespace agent::config {
+
+/// The bytes of a file of at most core::hcl::max_source_bytes.
+std::expected<std::string, std::string> read_small_file(const std::string& path);
+/// The decoded text of such a file, without white space around it.
+std::expected<std::string, std::string> read_token_file(const std::string& path);
+
+}  // namespace agent::config
