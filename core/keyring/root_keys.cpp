@@ -6,6 +6,7 @@
 #include "core/crypto/rsa_key.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/crypto/signature.hpp"
+#include "core/state/holds.hpp"
 
 namespace core::keyring {
 
@@ -76,6 +77,20 @@ bool seals_variables(const state::State& state, std::string_view key_id) {
   bool out = false;
   state.rows<state::Variables>("", [&](const auto& variable) {
     out = variable->key_id == key_id;
+    return !out;
+  });
+  return out;
+}
+
+// An allocation does not record which key signed for it. Any that is older than the key's last change may hold an
+// identity of that key, and such identities need not expire.
+bool is_in_use(const state::State& state, const model::RootKey& key) {
+  if (seals_variables(state, key.key_id)) return true;
+  if (key.state == model::RootKeyState::deprecated || key.state == model::RootKeyState::prepublished) return false;
+  bool out = false;
+  state.hot_allocs([&](const auto& alloc) {
+    const bool may_run = !alloc->client_terminal() || state::may_run_elsewhere(state, *alloc);
+    out = may_run && alloc->create_index < key.modify_index;
     return !out;
   });
   return out;

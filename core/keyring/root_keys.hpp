@@ -35,4 +35,8 @@ const describe::Bytes& wrapped_signing_key(const model::RootKey& key);
 /// Whether there are variables that it has sealed.
 bool seals_variables(const state::State& state, std::string_view key_id);
 
+/// Whether its removal would break a variable, or the identity of a task that may still run. Everything that removes
+/// a key asks this first. Identities do not count for a key that an operator has removed by force (`deprecated`).
+bool is_in_use(const state::State& state, const model::RootKey& key);
+
 }  // namespace core::keyring

@@ -6,7 +6,6 @@
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
-#include "core/state/holds.hpp"
 
 namespace core::server {
 namespace {
@@ -188,20 +187,11 @@ bool Keyring::seal_anew(Now now, const model::RootKey& key, Effects& effects) {
   return !sealed.empty();
 }
 
-// By variables, or by identities: those of allocations that were there when it signed the last time may have no end.
 bool Keyring::is_needed(Now now, const model::RootKey& key) const {
   const KeyringConfig& config = leader_.config().keyring;
   const bool is_wanted_gone = key.state == RootKeyState::deprecated;
   if (!is_wanted_gone && now.wall - key.create_time < config.rotation_threshold + config.gc_threshold) return true;
-  if (keyring::seals_variables(leader_.state(), key.key_id)) return true;
-  if (is_wanted_gone) return false;
-  bool out = false;
-  leader_.state().hot_allocs([&](const auto& alloc) {
-    const bool may_run = !alloc->client_terminal() || state::may_run_elsewhere(leader_.state(), *alloc);
-    out = may_run && alloc->create_index < key.modify_index;
-    return !out;
-  });
-  return out;
+  return keyring::is_in_use(leader_.state(), key);
 }
 
 }  // namespace core::server

@@ -91,9 +91,9 @@ Outcome root_key_delete(Call& call) {
     out.headers["X-Nomad-Index"] = std::to_string(index);
     return out;
   };
+  if (!*force && keyring::is_in_use(call.state(), *key)) return failure(500, "root key in use, cannot delete");
   if (!keyring::seals_variables(call.state(), call.id))
     return Write{.command = state::DeleteRows{{keyring::row_of(*key)}, call.now.wall}, .answer = answer};
-  if (!*force) return failure(500, "root key in use, cannot delete");
   model::RootKey last = *key;
   last.state = model::RootKeyState::deprecated;
   return Write{.command = state::PutRows{{keyring::row_of(std::move(last))}, call.now.wall}, .answer = answer};
