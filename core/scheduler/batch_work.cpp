@@ -9,17 +9,6 @@
 namespace core::scheduler {
 namespace {
 
-// Sidecars and the followers of a leader are also killed when all goes well.
-bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
-  const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
-  return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
-    if (has_leader ? !task.leader : task.lifecycle.has_value()) return false;
-    const auto state = alloc.task_states.find(task.name);
-    return state != alloc.task_states.end() &&
-           std::ranges::any_of(state->second.events, [](const auto& event) { return event.type == "Killing"; });
-  });
-}
-
 // A client reports `complete` for tasks that it killed, too. The kill at `max_run_duration` is a regular end.
 bool was_interrupted(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
@@ -30,6 +19,17 @@ bool was_interrupted(const model::Allocation& alloc) {
 }
 
 }  // namespace
+
+// Sidecars and the followers of a leader are also killed when all goes well.
+bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
+  const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
+  return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
+    if (has_leader ? !task.leader : task.lifecycle.has_value()) return false;
+    const auto state = alloc.task_states.find(task.name);
+    return state != alloc.task_states.end() &&
+           std::ranges::any_of(state->second.events, [](const auto& event) { return event.type == "Killing"; });
+  });
+}
 
 bool ends_batch_work(const model::Node& node, WallTime now) {
   if (!node.drain_strategy || !node.drain_strategy->is_over(now)) return false;

@@ -13,6 +13,9 @@ inline constexpr const char* leave_drain_message = "shutting down";
 /// deadline. An agent that leaves has its batch work run elsewhere.
 bool ends_batch_work(const model::Node& node, WallTime now);
 
+/// Whether a task was killed whose end decides about the allocation: the leader, or else a main task.
+bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group);
+
 /// True when the allocation has the job's current version, and either ran to its end without a failure or was stopped
 /// by a drain. Work that was killed for another reason (preemption, a lost node, an operator) is still to be done.
 bool is_work_done(const model::Allocation& alloc, const model::Job& job);

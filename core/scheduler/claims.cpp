@@ -13,6 +13,11 @@ namespace core::scheduler {
 using model::Allocation;
 using model::ClientStatus;
 
+bool forbids_replacement(const Claim& claim) {
+  if (claim.standing != Standing::away) return claim.standing == Standing::cut_off;
+  return !replaces_the_away(*claim.alloc->job->find_group(claim.alloc->task_group));
+}
+
 bool is_node_gone(const state::State& snapshot, const Allocation& alloc) {
   const auto node = snapshot.node(alloc.node_id);
   return node == nullptr || node->status == model::NodeStatus::down;
@@ -65,7 +70,7 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
   claim.lost_at = since + *patience;
   if (claim.lost_at <= now_for(alloc)) return;
   claim.standing = Standing::away;
-  if (replaces_the_away(*group)) claim.replace_at = next_attempt(alloc, since);
+  if (!forbids_replacement(claim)) claim.replace_at = next_attempt(alloc, since);
 }
 
 void Classifier::classify_migrating(Claim& claim, const model::Node& node) const {
@@ -87,7 +92,7 @@ void Classifier::classify_ended(Claim& claim) const {
     claim.standing = Standing::done;
     return;
   }
-  if (!alloc.server_terminal() && alloc.client_status == ClientStatus::failed) return classify_failed(claim);
+  if (!alloc.server_terminal() && counts_as_failed(alloc)) return classify_failed(claim);
   if (!alloc.next_allocation.empty()) return;
   const bool migrated = alloc.desired_description == being_migrated;
   if (batch && migrated && alloc.desired_transition.reschedule.value_or(false))

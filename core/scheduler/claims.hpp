@@ -32,6 +32,9 @@ struct Claim {
   WallTime lost_at{};   // away or cut off: when it counts as lost
 };
 
+/// Its node is silent, and its group does not allow a second copy yet: only an operator may have it replaced.
+bool forbids_replacement(const Claim& claim);
+
 /// Whether the node is down or no longer known.
 bool is_node_gone(const state::State& snapshot, const model::Allocation& alloc);
 

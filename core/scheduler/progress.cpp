@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/scheduler/reconcile.hpp"
+#include "core/scheduler/reschedule.hpp"
 
 namespace core::scheduler {
 
@@ -24,7 +25,7 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
     if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
   }
   waiting_ = std::ranges::any_of(allocs, [&](const model::Allocation* alloc) {
-    const bool failed = !alloc->server_terminal() && alloc->client_status == model::ClientStatus::failed;
+    const bool failed = !alloc->server_terminal() && counts_as_failed(*alloc);
     return alloc->deployment_id == deployment_id && (failed || !alloc->terminal()) && !is_proven(alloc->index());
   });
 }

@@ -2,7 +2,28 @@
 
 #include <algorithm>
 
+#include "core/scheduler/batch_work.hpp"
+
 namespace core::scheduler {
+
+bool is_to_keep_running(const model::Job& job, std::string_view group) {
+  if (job.type != "service" && job.type != "system") return false;
+  const model::TaskGroup* const found = job.find_group(group);
+  return found == nullptr || std::ranges::any_of(found->tasks, [](const model::Task& task) { return !task.lifecycle; });
+}
+
+bool counts_as_failed(const model::Allocation& alloc, const model::Allocation& report) {
+  if (report.client_status != model::ClientStatus::complete) return report.client_status == model::ClientStatus::failed;
+  if (alloc.server_terminal() || alloc.job == nullptr || !is_to_keep_running(*alloc.job, alloc.task_group))
+    return false;
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (group == nullptr || was_killed(report, *group)) return false;
+  // A main task that exits is restarted, or fails. So only a leader can complete the allocation.
+  return std::ranges::any_of(group->tasks, [&](const model::Task& task) {
+    const auto state = report.task_states.find(task.name);
+    return task.leader && state != report.task_states.end() && state->second.started_at.is_set();
+  });
+}
 
 const model::ReschedulePolicy* reschedule_policy(const model::Allocation& alloc) {
   if (alloc.job == nullptr) return nullptr;
@@ -64,7 +85,7 @@ std::optional<WallTime> next_attempt(const model::Allocation& alloc, WallTime gi
 
 std::optional<WallTime> reschedule_time(const model::Allocation& alloc) {
   const model::ReschedulePolicy* const policy = reschedule_policy(alloc);
-  if (policy == nullptr || alloc.client_status != model::ClientStatus::failed) return std::nullopt;
+  if (policy == nullptr || !counts_as_failed(alloc)) return std::nullopt;
   if (alloc.desired_status == model::DesiredStatus::stop) return std::nullopt;
   const WallTime failed = failure_time(alloc);
   if (!failed.is_set()) return std::nullopt;

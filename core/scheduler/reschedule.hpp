@@ -2,11 +2,20 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "core/base/time.hpp"
 #include "core/model/allocation.hpp"
 
 namespace core::scheduler {
+
+/// Whether the allocation is meant to run until it is stopped. A group without a main task is meant to end.
+bool is_to_keep_running(const model::Job& job, std::string_view group);
+
+/// Whether its client's report counts as a failure: it is `failed`, or it was to keep running and has completed by
+/// itself, as it does when a `poststart` leader exits. `report` has the status and the task states of `alloc`.
+bool counts_as_failed(const model::Allocation& alloc, const model::Allocation& report);
+inline bool counts_as_failed(const model::Allocation& alloc) { return counts_as_failed(alloc, alloc); }
 
 /// The policy of the group as it was when the allocation was placed; nullptr when there is none.
 const model::ReschedulePolicy* reschedule_policy(const model::Allocation& alloc);

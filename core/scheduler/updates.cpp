@@ -16,12 +16,13 @@ Updates::Updates(const model::Job& job, const model::TaskGroup& group, const Ins
 void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
   model::DesiredUpdates& counts = out.updates[group_.name];
   const bool fits_in_place = in_place_.contains(index);
-  if (holder.standing == Standing::cut_off) {
-    // Nothing may start in its place yet. Repair replaces it soon, or it returns.
-    if (fits_in_place || outdated_.contains(index)) ++count_;
+  const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index);
+  if (forbids_replacement(holder)) {
+    // Repair replaces it when it is lost, or it returns.
+    if (needs_another || (fits_in_place && holder.standing == Standing::cut_off)) ++count_;
     staying_.push_back(holder.alloc);
     ++counts.ignore;
-  } else if (outdated_.contains(index) || (fits_in_place && holder.index != index)) {
+  } else if (needs_another) {
     to_replace_.push_back(holder.alloc);
     instance_of_.emplace(holder.alloc->id, index);
     ++count_;

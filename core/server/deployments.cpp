@@ -17,7 +17,7 @@ namespace text = model::deployment_text;
 // A client gives no verdict on an allocation that failed while an in-place update took it into the deployment.
 std::optional<bool> health_of(const model::Allocation& alloc) {
   if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
-  return alloc.client_status == model::ClientStatus::failed ? std::optional(false) : std::nullopt;
+  return scheduler::counts_as_failed(alloc) ? std::optional(false) : std::nullopt;
 }
 
 bool has_restarted(const model::Allocation& alloc) {

@@ -7,6 +7,7 @@
 
 #include "core/describe/compare.hpp"
 #include "core/scheduler/late_update.hpp"
+#include "core/scheduler/reschedule.hpp"
 
 namespace core::server {
 namespace {
@@ -15,25 +16,20 @@ bool is_on_all_nodes(const model::Job& job) { return job.type == "system" || job
 
 bool has_verdict(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
 
-/// Whether its completion leaves a service or system job short. A group without a main task is meant to end.
-bool is_to_keep_running(const model::Allocation& alloc, const model::Job& job) {
-  if (job.type != "service" && job.type != "system") return false;
-  const model::TaskGroup* const group = job.find_group(alloc.task_group);
-  return group == nullptr || std::ranges::any_of(group->tasks, [](const model::Task& task) { return !task.lifecycle; });
-}
-
 /// Why a client's report calls for an evaluation of the job, which is null when it has been purged.
 std::optional<model::EvalTrigger> trigger_of(const state::State& state, const model::Allocation& stored,
                                              const model::Allocation& update, const model::Job* job) {
-  const bool failed = update.client_status == model::ClientStatus::failed && update.followup_eval_id.empty();
+  const bool is_failure = scheduler::counts_as_failed(stored, update);
+  const bool failed = is_failure && update.followup_eval_id.empty();
   if (job == nullptr || job->stop) {
     if (!update.client_terminal()) return std::nullopt;
     return failed ? model::EvalTrigger::alloc_failure : model::EvalTrigger::job_deregister;
   }
   // System and sysbatch jobs are not rescheduled: the same node would fail again at once.
   if (failed && !is_on_all_nodes(*job)) return model::EvalTrigger::alloc_failure;
-  // These do not end by themselves: it was stopped in a state that a restore has undone.
-  if (update.client_status == model::ClientStatus::complete && is_to_keep_running(stored, *job))
+  // Its client has stopped it, for example in a state that a restore has undone.
+  if (update.client_status == model::ClientStatus::complete && !is_failure &&
+      scheduler::is_to_keep_running(*job, stored.task_group))
     return model::EvalTrigger::alloc_failure;
   if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
     return model::EvalTrigger::reconnect;

@@ -20,7 +20,7 @@ WallTime before(WallTime now, Duration age) { return WallTime{now.unix_ns - age.
 bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime until) {
   if (!alloc.client_terminal() || alloc.modify_time > until.unix_ns) return false;
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
-  if (alloc.server_terminal() || alloc.client_status != model::ClientStatus::failed) return true;
+  if (alloc.server_terminal() || !scheduler::counts_as_failed(alloc)) return true;
   if (job->type == "batch" && scheduler::is_older(alloc, *job)) return true;  // its version is never rescheduled
   const model::ReschedulePolicy* const policy = scheduler::reschedule_policy(alloc);
   if (policy == nullptr || (!policy->unlimited && policy->attempts <= 0) || !alloc.next_allocation.empty()) return true;

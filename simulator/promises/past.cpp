@@ -49,6 +49,19 @@ void Past::take(const Change& change) {
       endings_[{after->job->create_index, after->task_group}].erase(place_of(*after));
 }
 
+namespace {
+
+// Its leader has exited by itself. For a service or system job that counts as a failure.
+bool lost_its_leader(const model::Allocation& alloc) {
+  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
+    const auto state = alloc.task_states.find(task.name);
+    return task.leader && state != alloc.task_states.end() && state->second.started_at.is_set() &&
+           std::ranges::find(state->second.events, "Killing", &model::TaskEvent::type) == state->second.events.end();
+  });
+}
+
+}  // namespace
+
 void Past::take_ending(const State& state, const Alloc& before, const model::Allocation& after) {
   using How = Ending::How;
   // An update in place that meets an allocation which has just ended: the work is done for the new version, too.
@@ -71,7 +84,7 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
     const bool is_drained = !by_operator && !has_left(after.node_id) && is_on_draining_node(state, after) &&
                             after.client_status == model::ClientStatus::running;
     ending.how = is_drained ? How::drained : How::interrupted;
-  } else if (after.client_status == model::ClientStatus::failed) {
+  } else if (after.client_status == model::ClientStatus::failed || (!is_batch(*after.job) && lost_its_leader(after))) {
     ending.how = How::failed;
   } else if (!is_batch(*after.job)) {
     return;

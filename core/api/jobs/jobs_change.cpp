@@ -9,6 +9,7 @@
 #include "core/api/jobs/job_source.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
+#include "core/scheduler/reschedule.hpp"
 
 namespace core::api {
 namespace {
@@ -91,8 +92,8 @@ Outcome job_evaluate(Call& call) {
   // Failed allocations that nothing has replaced are placed again at once, also without attempts left.
   state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
-    if (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal() &&
-        alloc->next_allocation.empty() && allows_rescheduling(job->find_group(alloc->task_group))) {
+    if (scheduler::counts_as_failed(*alloc) && !alloc->server_terminal() && alloc->next_allocation.empty() &&
+        allows_rescheduling(job->find_group(alloc->task_group))) {
       model::DesiredTransition transition = alloc->desired_transition;
       transition.force_reschedule = true;
       command.transitions.emplace(alloc->id, transition);
