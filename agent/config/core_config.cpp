@@ -219,6 +219,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.placement.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.placement.reservable_cores);
   out.placement.reserved_cores = parse_cores(config.client.reserved.cores).value_or(out.placement.reserved_cores);
   out.placement.preferred_address_family = config.client.preferred_address_family;
+  out.placement.max_allocs = config.client.node_max_allocs;
   out.placement.default_ineligible = config.client.default_ineligible;
   return out;
 }

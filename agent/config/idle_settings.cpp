@@ -32,7 +32,6 @@ constexpr IdleSettings idle_rows[] = {
     {"a node's ID is always random", "client.no_host_uuid=true"},
     {"the client asks neither dmidecode nor a cloud about its machine",
      "client.cpu_disable_dmidecode=true client.fingerprint"},
-    {"only a node's resources limit its allocations", "client.node_max_allocs=0"},
     {"the number of folders that are removed at once cannot be set", "client.gc_parallel_destroys"},
     {"artifacts come by HTTP and git only",
      "client.artifact.gcs_timeout client.artifact.hg_timeout client.artifact.s3_timeout"},

@@ -227,6 +227,8 @@ void check_artifact(const ArtifactConfig& artifact, Texts& out) {
 void check_client(const ClientConfig& client, Texts& out) {
   if (!client.enabled) return;
   check_artifact(client.artifact, out);
+  if (client.node_max_allocs < 0)
+    out.push_back(fmt::format("client.node_max_allocs must not be negative; got {}", client.node_max_allocs));
   if (client.min_dynamic_port < 0 || client.max_dynamic_port > highest_port ||
       client.min_dynamic_port > client.max_dynamic_port)
     out.push_back(fmt::format("Invalid dynamic port range: min_dynamic_port={} and max_dynamic_port={}",

@@ -76,9 +76,10 @@ struct PlacementSettings {
   std::vector<std::uint16_t> reserved_cores;    // that no task gets for itself
   std::string preferred_address_family;         // "ipv4", "ipv6"; empty: in the host's order
   bool default_ineligible = false;              // nothing is placed on a new node until an operator allows it
+  std::int32_t max_allocs = 0;                  // 0: as many as fit
 };
 BOOST_DESCRIBE_STRUCT(PlacementSettings, (),
-                      (reservable_cores, reserved_cores, preferred_address_family, default_ineligible))
+                      (reservable_cores, reserved_cores, preferred_address_family, default_ineligible, max_allocs))
 
 /// How the node is drained when the agent leaves.
 struct LeaveSettings {

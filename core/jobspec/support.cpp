@@ -53,7 +53,7 @@ constexpr UsedFields used_rows[] = {
     {"NetworkResource", "mode hostname dns reserved_ports dynamic_ports cni"},
     {"DnsConfig", "servers searches options"},
     {"CniConfig", "args"},
-    {"Port", "label value to host_network"},
+    {"Port", "label value to host_network ignore_collision"},
     {"Task",
      "name driver user config env constraints affinities resources restart_policy lifecycle meta kill_timeout "
      "log_config leader shutdown_delay kill_signal dispatch_payload artifacts templates volume_mounts services "
@@ -107,7 +107,6 @@ constexpr IgnoredField ignored_rows[] = {
     {"NetworkResource", "ip", "ip in a network block has no effect: a port chooses with host_network"},
     {"Service", "cluster", "there is one Consul only, and no cluster to choose"},
     {"ServiceCheck", "advertise", "the advertised address of a check has no effect"},
-    {"Port", "ignore_collision", "ignore_collision has no effect yet: a static port is reserved"},
     {"Vault", "policies", "policies have no effect: a task's token has those of the role that it logs in with"},
     {"Task", "scaling_policies", "scaling policies of tasks have no effect"},
     {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},

@@ -1,6 +1,7 @@
 #include "core/model/capacity.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace core::model {
 namespace {
@@ -15,7 +16,8 @@ Capacity capacity_of(const Node& node) {
   const NodeResources& all = node.node_resources;
   const NodeReservedResources& kept = node.reserved_resources;
   return {all.cpu.cpu_shares - kept.cpu.cpu_shares, all.memory.memory_mb - kept.memory.memory_mb,
-          all.disk.disk_mb - kept.disk.disk_mb};
+          all.disk.disk_mb - kept.disk.disk_mb,
+          node.node_max_allocs > 0 ? node.node_max_allocs : std::numeric_limits<std::int32_t>::max()};
 }
 
 Capacity used_by(const AllocatedResources& resources) {
@@ -34,6 +36,7 @@ Capacity used_by(const AllocatedResources& resources) {
   }
   Capacity total = sidecars + most(main, most(before, after));
   total.disk_mb += resources.shared.disk_mb;
+  total.allocs = 1;
   return total;
 }
 
@@ -41,6 +44,7 @@ const char* exhausted_dimension(const Capacity& total, const Capacity& used) {
   if (used.cpu > total.cpu) return "cpu";
   if (used.memory_mb > total.memory_mb) return "memory";
   if (used.disk_mb > total.disk_mb) return "disk";
+  if (used.allocs > total.allocs) return "max allocation exceeded";
   return nullptr;
 }
 

@@ -14,17 +14,20 @@ struct Capacity {
   std::int64_t cpu = 0;
   std::int64_t memory_mb = 0;
   std::int64_t disk_mb = 0;
+  std::int64_t allocs = 0;
 
   Capacity& operator+=(const Capacity& more) {
     cpu += more.cpu;
     memory_mb += more.memory_mb;
     disk_mb += more.disk_mb;
+    allocs += more.allocs;
     return *this;
   }
   Capacity& operator-=(const Capacity& less) {
     cpu -= less.cpu;
     memory_mb -= less.memory_mb;
     disk_mb -= less.disk_mb;
+    allocs -= less.allocs;
     return *this;
   }
   friend Capacity operator+(Capacity a, const Capacity& b) { return a += b; }
@@ -38,7 +41,8 @@ Capacity capacity_of(const Node& node);
 /// to them, only sidecars are. memory_max is not counted.
 Capacity used_by(const AllocatedResources& resources);
 
-/// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk"), or nullptr.
+/// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk", "max allocation exceeded"), or
+/// nullptr.
 const char* exhausted_dimension(const Capacity& total, const Capacity& used);
 
 }  // namespace core::model

@@ -184,6 +184,7 @@ struct Node {
   std::map<std::string, CsiInfo> csi_controller_plugins;  // by plugin ID
   std::map<std::string, CsiInfo> csi_node_plugins;
   bool gc_volumes_on_node_gc = false;  // its dynamic host volumes are removed from the state with it
+  std::int32_t node_max_allocs = 0;    // how many allocations it may have; 0: as many as fit
 
   /// May the scheduler place work here?
   bool ready() const {
@@ -198,7 +199,7 @@ BOOST_DESCRIBE_STRUCT(Node, (),
                        scheduling_eligibility, status, status_description, status_updated_at, events, drivers,
                        host_volumes, last_missed_heartbeat_index, last_alloc_update_index, create_index, modify_index,
                        report_life, report_number, last_drain, csi_controller_plugins, csi_node_plugins,
-                       gc_volumes_on_node_gc))
+                       gc_volumes_on_node_gc, node_max_allocs))
 
 }  // namespace core::model
 

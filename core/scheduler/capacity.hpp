@@ -21,8 +21,8 @@ using model::used_by;
 
 inline bool is_stopping(const model::Allocation& alloc) { return alloc.server_terminal() && !alloc.client_terminal(); }
 
-/// Tells what is exhausted if those of `allocs` that are to run were all on the node: "cpu", "cores", "memory", "disk"
-/// or "reserved port collision ...". Empty: they fit.
+/// Tells what is exhausted if those of `allocs` that are to run were all on the node: "cpu", "cores", "memory", "disk",
+/// "max allocation exceeded" or "reserved port collision ...". Empty: they fit.
 std::optional<std::string> fits(const model::Node& node, std::span<const model::Allocation* const> allocs);
 
 /// The same for `added`, beside all of `others` that have not ended. Two of `others` may share a port or a core: one is

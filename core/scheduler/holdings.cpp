@@ -86,31 +86,25 @@ Holdings::Holdings(const model::Node& node)
 
 std::optional<std::string> Holdings::add(const model::AllocatedResources& resources) {
   std::optional<std::string> collision;
-  const auto take = [&](std::string_view address, std::int32_t port) {
-    if (port <= 0) return;
-    if (held(address, port) && !collision) collision = fmt::format("reserved port collision: {}", port);
-    ports_[port].emplace_back(address);
-  };
-  const auto take_network = [&](const model::NetworkResource& network) {
-    for (const model::Port& port : network.reserved_ports) take(network.ip, port.value);
-    for (const model::Port& port : network.dynamic_ports) take(network.ip, port.value);
-  };
-  for (const model::AllocatedPort& port : resources.shared.ports) take(port.host_ip, port.value);
-  if (resources.shared.ports.empty()) std::ranges::for_each(resources.shared.networks, take_network);
-  for (const auto& [name, task] : resources.tasks) {
-    std::ranges::for_each(task.networks, take_network);
+  const std::vector<model::HostPort> ports = model::host_ports_of(resources);
+  for (auto port = ports.begin(); port != ports.end() && !collision; ++port) {
+    // A port that shares may repeat any other port of its own allocation.
+    const auto is_same = [&](const model::HostPort& own) { return model::is_same_port(own, *port); };
+    if (held(port->address, port->number, port->shares) || (!port->shares && std::any_of(ports.begin(), port, is_same)))
+      collision = fmt::format("reserved port collision: {}", port->number);
+  }
+  for (const model::HostPort& port : ports) ports_[port.number].push_back(port);
+  for (const auto& [name, task] : resources.tasks)
     for (const std::uint16_t core : task.cpu.reserved_cores)
       if (!cores_.insert(core).second && !collision) collision = "cores";
-  }
   return collision;
 }
 
-bool Holdings::held(std::string_view address, std::int32_t port) const {
+bool Holdings::held(std::string_view address, std::int32_t port, bool shares) const {
   const auto at = ports_.find(port);
   if (at == ports_.end()) return false;
-  // An address that is not known stands for all of them.
-  return std::ranges::any_of(
-      at->second, [&](const std::string& other) { return address.empty() || other.empty() || other == address; });
+  const model::HostPort wanted{std::string(address), port, shares};
+  return std::ranges::any_of(at->second, [&](const model::HostPort& other) { return model::collide(wanted, other); });
 }
 
 bool Holdings::reserved(std::string_view address, std::int32_t port) const {
@@ -141,7 +135,8 @@ std::string_view Holdings::address_of(std::string_view host_network) const {
 
 std::string_view Holdings::free_address_for(const model::Port& port, const Wanted& wanted) const {
   const auto is_free = [&](std::string_view address) {
-    return !reserved(address, port.value) && !held(address, port.value) && !wanted.contains({port.value, address});
+    return !reserved(address, port.value) && !held(address, port.value, port.ignore_collision) &&
+           (port.ignore_collision || !wanted.contains({port.value, address}));
   };
   if (const std::string_view first = address_of(port.host_network); is_free(first)) return first;
   // Ports of the default network may be open on all of the host's addresses, so it has each port once.
@@ -223,12 +218,19 @@ std::int32_t Holdings::draw_port(std::string_view address, Rng& rng) {
   return 0;
 }
 
-void Holdings::take_static_ports(const model::NetworkResource& ask, std::vector<model::AllocatedPort>* ports) {
-  for (const model::Port& port : ask.reserved_ports) {
-    const std::string address(free_address_for(port, {}));
-    ports_[port.value].push_back(address);
-    if (ports != nullptr) ports->push_back({port.label, port.value, port.to == -1 ? port.value : port.to, address});
-  }
+// It chooses the addresses as refuses() does.
+void Holdings::take_static_ports(const model::TaskGroup& group, std::vector<model::AllocatedPort>& ports) {
+  Wanted wanted;
+  std::vector<model::HostPort> taken;
+  for (const model::NetworkResource* ask : networks_of(group))
+    for (const model::Port& port : ask->reserved_ports) {
+      const std::string_view address = free_address_for(port, wanted);
+      wanted.emplace(port.value, address);
+      taken.push_back({std::string(address), port.value, port.ignore_collision});
+      if (ask == group_network(group))
+        ports.push_back({port.label, port.value, port.to == -1 ? port.value : port.to, std::string(address)});
+    }
+  for (const model::HostPort& port : taken) ports_[port.number].push_back(port);
 }
 
 model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& rng,
@@ -240,7 +242,7 @@ model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& 
   for (model::Port& port : got.dynamic_ports) {
     const std::string address(address_of(port.host_network));
     port.value = draw_port(address, rng);
-    ports_[port.value].push_back(address);
+    ports_[port.value].push_back({address, port.value});
     if (port.to == -1) port.to = port.value;
     if (ports != nullptr) ports->push_back({port.label, port.value, port.to, address});
   }
@@ -249,8 +251,7 @@ model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& 
 
 void Holdings::assign(const model::TaskGroup& group, Rng& rng, model::AllocatedResources& resources) {
   // Every static port first, so that none of them is drawn.
-  for (const model::NetworkResource* ask : networks_of(group))
-    take_static_ports(*ask, ask == group_network(group) ? &resources.shared.ports : nullptr);
+  take_static_ports(group, resources.shared.ports);
   if (const model::NetworkResource* ask = group_network(group)) {
     model::NetworkResource network = assign(*ask, rng, &resources.shared.ports);
     resources.shared.networks.push_back(std::move(network));

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "core/model/host_ports.hpp"
 #include "core/model/job.hpp"
 #include "core/model/node.hpp"
 
@@ -42,7 +43,8 @@ class Holdings {
   void assign(const model::TaskGroup& group, Rng& rng, model::AllocatedResources& resources);
 
  private:
-  bool held(std::string_view address, std::int32_t port) const;
+  /// A port that is asked for with `shares` is not held by those that share it, too.
+  bool held(std::string_view address, std::int32_t port, bool shares = false) const;
   bool reserved(std::string_view address, std::int32_t port) const;
   /// At least so many are free, on whichever address.
   std::int64_t free_dynamic_ports() const;
@@ -54,15 +56,16 @@ class Holdings {
   std::string_view free_address_for(const model::Port& port, const Wanted& wanted) const;
   std::vector<std::uint16_t> free_cores() const;
   std::int32_t draw_port(std::string_view address, Rng& rng);
-  void take_static_ports(const model::NetworkResource& ask, std::vector<model::AllocatedPort>* ports);
+  /// Those of the group's own network are added to `ports`.
+  void take_static_ports(const model::TaskGroup& group, std::vector<model::AllocatedPort>& ports);
   /// Draws the dynamic ports.
   model::NetworkResource assign(const model::NetworkResource& ask, Rng& rng, std::vector<model::AllocatedPort>* ports);
 
   const model::Node* node_;
   using Ranges = std::vector<std::pair<std::int32_t, std::int32_t>>;
-  Ranges reserved_;                                         // on all addresses
-  std::map<std::string, Ranges, std::less<>> reserved_on_;  // by address: of the host network that has it
-  std::map<std::int32_t, std::vector<std::string>> ports_;  // port to the addresses on which it is held
+  Ranges reserved_;                                             // on all addresses
+  std::map<std::string, Ranges, std::less<>> reserved_on_;      // by address: of the host network that has it
+  std::map<std::int32_t, std::vector<model::HostPort>> ports_;  // by number
   std::set<std::uint16_t> cores_;
 };
 

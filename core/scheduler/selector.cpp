@@ -157,8 +157,10 @@ bool Selector::can_stay(const model::TaskGroup& group, SlotIndex slot, const mod
   if (!feasibility_.refuses(group, slot).empty()) return false;
   if (!distinct_.refuses(group, slot, known.collisions[slot]).empty()) return false;
   const Slot& at = cluster_->slot(slot);
-  // It has its room already, so what is stopping there is not in its way.
-  return exhausted_dimension(at.total + at.stopping, at.used + used_by(resources)) == nullptr;
+  // It has its room already, so what is stopping there is not in its way. Nor is a lower `node_max_allocs`.
+  Capacity used = at.used + used_by(resources);
+  used.allocs = 0;
+  return exhausted_dimension(at.total + at.stopping, used) == nullptr;
 }
 
 Choice Selector::choose(Group& group, SlotIndex slot) {

@@ -54,6 +54,11 @@ class Selector {
   /// Can the node run the group at all, whatever is on it?
   bool feasible(const model::TaskGroup& group, SlotIndex slot) { return feasibility_.refuses(group, slot).empty(); }
 
+  /// Do the job's other allocations keep the group from the node, by a distinct constraint?
+  bool is_kept_apart(const model::TaskGroup& group, SlotIndex slot) {
+    return !distinct_.empty() && !distinct_.refuses(group, slot, group_of(group).collisions[slot]).empty();
+  }
+
   const Feasibility& feasibility() const { return feasibility_; }
 
  private:

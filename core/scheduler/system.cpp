@@ -100,9 +100,14 @@ class SystemGroupPass {
     return rollout_.governs(group_) && (rollout_.is_paused() || rollout_.has_failed() || has_unhealthy_);
   }
 
+  /// A node that a distinct constraint excludes is not owed an allocation. For a sysbatch job it only has to wait until
+  /// the others have ended.
+  bool is_excluded(SlotIndex slot) { return job_.type == "system" && pass_.selector().is_kept_apart(group_, slot); }
+
   /// No deployment keeps a node empty.
   void fill_vacancies() {
     for (const auto& [slot, previous] : found_.vacancies) {
+      if (is_excluded(slot)) continue;
       const bool as_canary = is_canarying() && canaries_ < part_.state.desired_canaries && previous != nullptr &&
                              rollout_.is_canary(*previous);
       if (!place(slot, previous, as_canary)) continue;
@@ -133,8 +138,13 @@ class SystemGroupPass {
         ++updates_.ignore;
         continue;
       }
+      const SlotIndex slot = pass_.cluster().find(alloc->node_id);
       pass_.stop({alloc, being_updated});
-      if (!place(pass_.cluster().find(alloc->node_id), alloc, is_canarying())) {
+      if (is_excluded(slot) && !is_canarying()) {
+        ++updates_.stop;
+        continue;
+      }
+      if (!place(slot, alloc, is_canarying())) {
         pass_.unstop(*alloc);
         ++without_room_;
         ++updates_.ignore;
@@ -245,7 +255,12 @@ void plan_system(Pass& pass, const state::State& snapshot, const model::Evaluati
     if (found == groups.end()) continue;
     const auto placed = SystemGroupPass(pass, snapshot, job, group, found->second, rollout).run(deployment.get());
     deployed.insert(deployed.end(), placed.begin(), placed.end());
-    if (explains && !found->second.has_feasible_node && !found->second.has_run()) explain_no_node(pass, group);
+    const model::DesiredUpdates& updates = pass.out().plan.annotations[group.name];
+    const bool is_excluded_everywhere = !found->second.vacancies.empty() && !pass.has_failed(group) &&
+                                        updates.place + updates.destructive_update + updates.ignore == 0 &&
+                                        found->second.in_place.empty();
+    if (explains && (!found->second.has_feasible_node || is_excluded_everywhere) && !found->second.has_run())
+      explain_no_node(pass, group);
   }
   pass.begin(rollout.finish());
   for (const auto& [index, is_canary] : deployed) {

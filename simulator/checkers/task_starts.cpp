@@ -30,6 +30,9 @@ bool any_runs(const Tasks& tasks, const std::string& alloc_id) {
 std::set<std::pair<std::string, std::int32_t>> ports_of(const model::Allocation& alloc) {
   std::set<std::pair<std::string, std::int32_t>> out;
   for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) out.emplace(port.host_ip, port.value);
+  for (const model::NetworkResource& network : alloc.allocated_resources.shared.networks)
+    for (const model::Port& port : network.reserved_ports)
+      if (port.ignore_collision) std::erase_if(out, [&](const auto& one) { return one.second == port.value; });
   return out;
 }
 

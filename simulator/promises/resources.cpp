@@ -70,8 +70,9 @@ class Resources final : public Promise {
           return fmt::format("another port {} than it asks for", asked.label);
         const auto is_same = [&](const auto& one) { return one.value == got->value && one.host_ip == got->host_ip; };
         const auto holds = [&](const Alloc& other) { return holds_port(*other, got->host_ip, got->value); };
-        if (is_reserved(node, got->host_ip, got->value) || std::ranges::count_if(ports, is_same) > 1 ||
-            (!asked.ignore_collision && std::ranges::any_of(others, holds)))
+        if (is_reserved(node, got->host_ip, got->value) ||
+            (!asked.ignore_collision &&
+             (std::any_of(ports.begin(), got, is_same) || std::ranges::any_of(others, holds))))
           return fmt::format("port {}, which is not free", got->value);
       }
     return std::nullopt;

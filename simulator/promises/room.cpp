@@ -163,6 +163,7 @@ Allocs Outlook::of_job(const model::Job& job) const {
 bool has_room(const Outlook& outlook, const model::Job& job, const model::TaskGroup& group, const model::Node& node) {
   if (!node.ready() || !has_plain_needs(group) || may_run_on(job, group, node) != true) return false;
   const Allocs others = outlook.of_node(node.id);
+  if (node.node_max_allocs > 0 && std::ssize(others) >= node.node_max_allocs) return false;
   Amount needed = needs_of(group, node);
   for (const Alloc& other : others) {
     if (!has_plain_needs(spec_of(*other))) return false;

@@ -52,6 +52,7 @@ NodeGroup group_of_client(const model::Node& node, const std::string& name, cons
   out.config.said["Name"] = name;
   out.config.said["Client"] = object{{"MinDynamicPort", has.min_dynamic_port},
                                      {"MaxDynamicPort", has.max_dynamic_port},
+                                     {"NodeMaxAllocs", node.node_max_allocs},
                                      {"HostVolume", std::move(volumes)},
                                      {"Reserved", core::describe::to_json(reserved)}};
   return out;

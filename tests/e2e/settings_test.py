@@ -84,6 +84,12 @@ class SettingsTest(support.TestCase):
         self.assertEqual(agent.nomad("node", "eligibility", "-self", "-enable")[0], 0)
         agent.running("small", 2)
 
+    def test_node_max_allocs(self):
+        agent = self.dev_agent("client { node_max_allocs = 1 }")
+        self.run_job(agent, "two", count=2)
+        wait_until(lambda: agent.read("/v1/job/two/summary")["Summary"]["work"]["Queued"] == 1, "the second waits")
+        self.assertEqual(agent.read("/v1/node/" + agent.nodes()["dev"]["ID"])["NodeMaxAllocs"], 1)
+
     def test_what_templates_may_do(self):
         def template(source):
             return {"script": "cat local/out; exec sleep 3600", "task": f'template {{\ndestination = "local/out"\n{source}\n}}'}

@@ -11,6 +11,7 @@
 
 #include "agent/config/blocks/server_join.hpp"
 #include "core/base/time.hpp"
+#include "core/describe/type.hpp"
 
 namespace agent::config {
 
@@ -150,6 +151,7 @@ struct ClientConfig {
   std::string host_volume_plugin_dir;
   bool gc_volumes_on_node_gc = false;
   std::string common_plugin_dir;
+  std::int32_t node_max_allocs = 0;
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -163,4 +165,12 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                        drain_on_shutdown, intro_token, preferred_address_family, default_ineligible, alloc_mounts_dir,
                        host_volumes_dir, host_volume_plugin_dir, gc_volumes_on_node_gc, common_plugin_dir))
 
+/// Boost.Describe takes 52 members at most. This type only names the further ones of ClientConfig.
+struct MoreOfClientConfig : ClientConfig {};
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs))
+
 }  // namespace agent::config
+
+/// Its table has the members of both lists (config.cpp).
+template <>
+core::describe::Type& core::describe::detail::make_type(::agent::config::ClientConfig*);

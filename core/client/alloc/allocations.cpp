@@ -5,26 +5,19 @@
 #include <utility>
 
 #include "core/model/capacity.hpp"
+#include "core/model/host_ports.hpp"
 #include "core/model/volume_use.hpp"
 
 namespace core::client {
 namespace {
 
-// Also those of the older `network` blocks in tasks.
-std::set<std::pair<std::int32_t, std::string_view>> host_ports_of(const model::Allocation& alloc) {
-  std::set<std::pair<std::int32_t, std::string_view>> out;
-  for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) out.emplace(port.value, port.host_ip);
-  for (const auto& [name, task] : alloc.allocated_resources.tasks)
-    for (const model::NetworkResource& network : task.networks)
-      for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports})
-        for (const model::Port& port : *ports) out.emplace(port.value, network.ip);
-  return out;
-}
-
 bool share_a_port(const model::Allocation& one, const model::Allocation& other) {
-  const auto wanted = host_ports_of(one);
-  return !wanted.empty() &&
-         std::ranges::any_of(host_ports_of(other), [&](const auto& port) { return wanted.contains(port); });
+  const std::vector<model::HostPort> wanted = model::host_ports_of(one.allocated_resources);
+  if (wanted.empty()) return false;
+  for (const model::HostPort& held : model::host_ports_of(other.allocated_resources))
+    for (const model::HostPort& port : wanted)
+      if (model::collide(port, held)) return true;
+  return false;
 }
 
 bool share_a_core(const model::Allocation& one, const model::Allocation& other) {
@@ -192,7 +185,7 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }
 
-// The servers give a port or a core to one allocation at a time, so whoever has it here is ending.
+// The servers give a core or an unshared port to one allocation at a time, so whoever has it here is ending.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
   const model::Allocation& alloc = runner.alloc();

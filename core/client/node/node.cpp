@@ -105,6 +105,7 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
   node.reserved_resources.memory.memory_mb = config.reserved_memory_mb;
   node.reserved_resources.disk.disk_mb = config.reserved_disk_mb;
   node.reserved_resources.networks.reserved_host_ports = config.reserved_ports;
+  node.node_max_allocs = config.placement.max_allocs;
   if (config.placement.default_ineligible) node.scheduling_eligibility = model::Eligibility::ineligible;
   set_hardware(node, config, host);
   for (const auto& [name, volume] : config.host_volumes) node.host_volumes[name] = volume;

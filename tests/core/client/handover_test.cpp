@@ -53,6 +53,16 @@ TEST_F(Handover, WaitsForACore) {
   expect_to_wait("new");
 }
 
+TEST_F(Handover, DoesNotWaitForAPortThatBothShare) {
+  for (const char* const id : {"one", "other"}) {
+    model::AllocatedSharedResources& shared = place(id, 10).allocated_resources.shared;
+    shared.networks.emplace_back().reserved_ports = {{"http", 8080, 0, "", true}};
+    shared.ports = {{"http", 8080, 0, "10.0.0.1"}};
+  }
+  rig.run(3s);
+  EXPECT_EQ(rig.running("one") + rig.running("other"), 2);
+}
+
 TEST_F(Handover, WaitsForThePreemptedOverARestartOfTheAgent) {
   rig.stop("old");
   place("new", 10).preempted_allocations = {"old"};
