@@ -243,6 +243,12 @@ std::string refused_here(const model::Job& job) {
   return {};
 }
 
+std::string count_warning(const model::Job& job, const model::TaskGroup& group) {
+  if (job.type != "sysbatch" || group.count.value_or(1) <= 1) return {};
+  return fmt::format("count = {} has no effect: a sysbatch group runs once on each node (group \"{}\")", *group.count,
+                     group.name);
+}
+
 std::vector<std::string> ignored_warnings(const model::Job& job) { return IgnoredFinder().find(job); }
 
 }  // namespace core::jobspec

@@ -32,6 +32,9 @@ std::span<const IgnoredField> ignored_fields();
 /// Why this version takes no such job at all; "" when it does.
 std::string refused_here(const model::Job& job);
 
+/// The warning for a group whose `count` has no effect; "" for any other.
+std::string count_warning(const model::Job& job, const model::TaskGroup& group);
+
 /// One warning for each row whose field the job uses: sets to something other than what it would have anyway. The job
 /// has been canonicalized.
 std::vector<std::string> ignored_warnings(const model::Job& job);

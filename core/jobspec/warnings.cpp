@@ -23,6 +23,10 @@ void warn_of_update(const model::TaskGroup& group, Errors& out) {
                     group.update->max_parallel, count));
 }
 
+void warn_of_count(const model::Job& job, const model::TaskGroup& group, Errors& out) {
+  if (std::string warning = count_warning(job, group); !warning.empty()) out.push_back(std::move(warning));
+}
+
 void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     if (task.resources && !task.resources->networks.empty())
@@ -101,6 +105,7 @@ void warn_of_promotion(const model::Job& job, Errors& out) {
 void warnings(const model::Job& job, Errors& out) {
   for (const model::TaskGroup& group : job.task_groups) {
     warn_of_update(group, out);
+    warn_of_count(job, group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);
     warn_of_secret_engines(group, out);

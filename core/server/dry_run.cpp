@@ -4,17 +4,23 @@
 
 namespace core::server {
 
-scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments) {
+model::SchedulerConfig settings_of_pool(const state::State& state, std::string_view node_pool) {
   model::SchedulerConfig wanted = state.scheduler_config();
-  const auto job = state.job(eval.namespace_, eval.job_id);
   // Only a pool that is described has settings, and State::node_pool looks for the others on all nodes.
-  const auto pool = job != nullptr ? state.row<state::NodePools>(model::pool_named(job->node_pool)) : nullptr;
+  const auto pool = state.row<state::NodePools>(model::pool_named(node_pool));
   if (pool != nullptr && pool->scheduler_configuration) {
     const model::NodePoolSchedulerConfig& own = *pool->scheduler_configuration;
     if (!own.scheduler_algorithm.empty()) wanted.scheduler_algorithm = own.scheduler_algorithm;
     wanted.memory_oversubscription_enabled =
         own.memory_oversubscription_enabled.value_or(wanted.memory_oversubscription_enabled);
   }
+  return wanted;
+}
+
+scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments) {
+  const auto job = state.job(eval.namespace_, eval.job_id);
+  const model::SchedulerConfig wanted =
+      job != nullptr ? settings_of_pool(state, job->node_pool) : state.scheduler_config();
   return {.algorithm =
               wanted.scheduler_algorithm == "spread" ? scheduler::Algorithm::spread : scheduler::Algorithm::binpack,
           .memory_oversubscription = wanted.memory_oversubscription_enabled,

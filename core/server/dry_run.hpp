@@ -11,6 +11,9 @@
 
 namespace core::server {
 
+/// The region's settings, with those of the node pool over them.
+model::SchedulerConfig settings_of_pool(const state::State& state, std::string_view node_pool);
+
 /// The scheduler's settings for an evaluation: the region's, and those of the job's node pool. `deployments`: all
 /// servers of the region know them.
 scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments);

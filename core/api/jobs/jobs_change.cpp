@@ -7,6 +7,7 @@
 #include "core/api/jobs/gateway_entries.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
+#include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/scheduler/reschedule.hpp"
@@ -135,6 +136,8 @@ Outcome job_revert(Call& call) {
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
   if (!volumes::may_use_volumes(call, **wanted)) return permission_denied();
+  const auto warnings = admit_job(call, **wanted);
+  if (!warnings) return warnings.error();
   if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);
   model::Job job = **wanted;
   job.version_tag.reset();
@@ -143,7 +146,7 @@ Outcome job_revert(Call& call) {
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
-  auto answer = registered(eval ? eval->id : "", "", call.query.pretty());
+  auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
   // Refused when somebody else has registered it in between: their change would be lost.
   return Write{state::RegisterJob{std::move(job),
                                   current->job_modify_index,

@@ -138,34 +138,28 @@ std::optional<std::string> consul_warning(const model::Job& job, const state::St
       groups);
 }
 
+// It begins with Nomad's words, which scripts match.
+void warn_of_memory_max(const state::State& state, const model::Job& job, std::vector<std::string>& warnings) {
+  if (server::settings_of_pool(state, job.node_pool).memory_oversubscription_enabled) return;
+  for (const model::TaskGroup& group : job.task_groups)
+    for (const model::Task& task : group.tasks)
+      if (task.resources && task.resources->memory_max_mb != 0)
+        warnings.push_back(fmt::format(
+            "Memory oversubscription is not enabled; Task \"{}.{}\" memory_max value will be ignored. Turn it on "
+            "with `nomad operator scheduler set-config -memory-oversubscription=true`, or in the node pool.",
+            group.name, task.name));
+}
+
 std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body, acl::NamespaceCapability needed) {
   auto job = job_in(call, body, needed);
   if (!job) return std::unexpected(std::move(job.error()));
   if (needed.name() == "register-job" && !volumes::may_use_volumes(call, *job))
     return std::unexpected(permission_denied());
   if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
-  Verdict verdict = judge_job(*job, call.view.job_limits());
-  if (!verdict.errors.empty()) return std::unexpected(failure(500, errors_text(verdict.errors)));
-  if (const std::string why = jobspec::refusal_by_vault(*job, call.view.vaults(), verdict.warnings); !why.empty())
-    return std::unexpected(failure(500, why));
-  if (auto warning = consul_warning(*job, call.state())) verdict.warnings.push_back(std::move(*warning));
-  if (auto warning = held_warning(call.state(), *job)) verdict.warnings.push_back(std::move(*warning));
-  const auto in = call.state().find_namespace(job->namespace_);
-  if (in == nullptr)
-    return std::unexpected(
-        failure(500, fmt::format("job \"{}\" is in nonexistent namespace \"{}\"", job->id, job->namespace_)));
-  if (const std::string why = refusal_of(*job, *in); !why.empty()) return std::unexpected(failure(500, why));
-  if (const std::string why = refusal_of(*job); !why.empty()) return std::unexpected(failure(400, why));
-  const auto before = call.state().job(job->namespace_, job->id);
-  // One whose last node is gone is no mistake of who registers its job again.
-  if (call.state().node_pool(job->node_pool) == nullptr && (before == nullptr || before->node_pool != job->node_pool))
-    return std::unexpected(
-        failure(500, fmt::format("job \"{}\" is in nonexistent node pool \"{}\"", job->id, job->node_pool)));
-  if (before != nullptr)
-    if (const std::string why = refusal_of_change(*before, *job); !why.empty())
-      return std::unexpected(failure(500, why));
-  keep_if_equivalent(*job, before.get());
-  return Intake{std::move(*job), std::move(verdict.warnings)};
+  auto warnings = admit_job(call, *job);
+  if (!warnings) return std::unexpected(std::move(warnings.error()));
+  keep_if_equivalent(*job, call.state().job(job->namespace_, job->id).get());
+  return Intake{std::move(*job), std::move(*warnings)};
 }
 
 // "EnforceIndex" and "JobModifyIndex" together; an error names the member.
@@ -238,6 +232,31 @@ json::value preempted_json(const model::Plan& plan, const state::State& state) {
 }
 
 }  // namespace
+
+std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, const model::Job& job) {
+  Verdict verdict = judge_job(job, call.view.job_limits());
+  if (!verdict.errors.empty()) return std::unexpected(failure(500, errors_text(verdict.errors)));
+  if (const std::string why = jobspec::refusal_by_vault(job, call.view.vaults(), verdict.warnings); !why.empty())
+    return std::unexpected(failure(500, why));
+  if (auto warning = consul_warning(job, call.state())) verdict.warnings.push_back(std::move(*warning));
+  if (auto warning = held_warning(call.state(), job)) verdict.warnings.push_back(std::move(*warning));
+  warn_of_memory_max(call.state(), job, verdict.warnings);
+  const auto in = call.state().find_namespace(job.namespace_);
+  if (in == nullptr)
+    return std::unexpected(
+        failure(500, fmt::format("job \"{}\" is in nonexistent namespace \"{}\"", job.id, job.namespace_)));
+  if (const std::string why = refusal_of(job, *in); !why.empty()) return std::unexpected(failure(500, why));
+  if (const std::string why = refusal_of(job); !why.empty()) return std::unexpected(failure(400, why));
+  const auto before = call.state().job(job.namespace_, job.id);
+  // One whose last node is gone is no mistake of who registers its job again.
+  if (call.state().node_pool(job.node_pool) == nullptr && (before == nullptr || before->node_pool != job.node_pool))
+    return std::unexpected(
+        failure(500, fmt::format("job \"{}\" is in nonexistent node pool \"{}\"", job.id, job.node_pool)));
+  if (before != nullptr)
+    if (const std::string why = refusal_of_change(*before, job); !why.empty())
+      return std::unexpected(failure(500, why));
+  return std::move(verdict.warnings);
+}
 
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
   return [eval_id = std::move(eval_id), warnings = std::move(warnings), pretty](
@@ -354,6 +373,12 @@ Outcome job_validate(Call& call) {
   Verdict verdict = judge_job(*job, call.view.job_limits());
   if (std::string why = refusal_of(*job); !why.empty()) verdict.errors.push_back(std::move(why));
   if (std::string why = refusal_of_size(*job); !why.empty()) verdict.errors.push_back(std::move(why));
+  if (const state::State* const state = call.view.state()) {
+    warn_of_memory_max(*state, *job, verdict.warnings);
+    // A job may be checked before its namespace is made.
+    if (const auto in = state->find_namespace(job->namespace_))
+      if (std::string why = refusal_of(*job, *in); !why.empty()) verdict.errors.push_back(std::move(why));
+  }
   json::value errors = nullptr;
   if (!verdict.errors.empty()) {
     errors = json::array{};

@@ -11,9 +11,11 @@
 
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
+#include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
+#include "core/jobspec/support.hpp"
 #include "core/server/row_limits.hpp"
 #include "core/state/watch.hpp"
 
@@ -194,7 +196,10 @@ Outcome job_scale(Call& call) {
     if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_scaling);
     if (eval) order->event.eval_id = eval->id;
   }
-  auto answer = order->event.count ? registered(order->event.eval_id, "", call.query.pretty())
+  std::vector<std::string> warnings;
+  if (std::string warning = jobspec::count_warning(job, *group); !warning.empty())
+    warnings.push_back(std::move(warning));
+  auto answer = order->event.count ? registered(order->event.eval_id, warnings_text(warnings), call.query.pretty())
                                    : noted(stored->job_modify_index, call.query.pretty());
   // Refused when somebody else has registered it in between: their change would be lost.
   const auto events = call.state().scaling_events(job.namespace_, job.id);
