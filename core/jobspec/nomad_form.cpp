@@ -164,7 +164,13 @@ void to_own_form(model::Task& task, const model::Job& job) {
     task.vault->change_signal.clear();
   if (task.vault && task.vault->namespace_ == job.vault_namespace) task.vault->namespace_.clear();
   for (model::Service& service : task.services) to_own_form(service, task.name);
-  for (model::ScalingPolicy& policy : task.scaling_policies) to_own_form(policy);
+  for (model::ScalingPolicy& policy : task.scaling_policies) {
+    to_own_form(policy);
+    // Nomad's servers fill these in, and ours do so only for groups.
+    policy.target.clear();
+    policy.namespace_.clear();
+    if (policy.min == 0) policy.min.reset();
+  }
   for (model::Secret& secret : task.secrets) null_if_empty(secret.config);
   if (!task.identity) return;
   task.identity->name.clear();

@@ -1,20 +1,20 @@
 #include "core/api/jobs/parsed_job.hpp"
 
 #include <algorithm>
-#include <string_view>
+#include <map>
+#include <string>
+#include <utility>
 
 #include <boost/json/array.hpp>
 
+#include "core/api/call.hpp"
+#include "core/describe/json.hpp"
 #include "core/model/job.hpp"
 
 namespace core::api {
 namespace {
 
 namespace json = boost::json;
-
-// In these blocks a string, number or boolean that is left out is zero.
-constexpr std::string_view blocks_with_zeros[] = {"Action",  "Constraint",   "Affinity", "NetworkResource", "Port",
-                                                  "Service", "ServiceCheck", "Task",     "VolumeRequest"};
 
 json::value zero_of(describe::Kind kind) {
   switch (kind) {
@@ -31,6 +31,36 @@ json::value zero_of(describe::Kind kind) {
   }
 }
 
+template <class Block>
+std::pair<std::string, json::value> new_block() {
+  return {describe::type_of<Block>().name, describe::to_json(Block{})};
+}
+
+// In these blocks a string, number or boolean that is left out is zero. Where the model's default is another, it is
+// null as elsewhere, because a zero would replace that default when the job is registered.
+json::value unwritten(const describe::Type& type, const describe::Field& field) {
+  static const auto& blocks = *new std::map<std::string, json::value>{
+      new_block<model::Action>(), new_block<model::Constraint>(),      new_block<model::Affinity>(),
+      new_block<model::Port>(),   new_block<model::NetworkResource>(), new_block<model::Service>(),
+      new_block<model::Task>(),   new_block<model::ServiceCheck>(),    new_block<model::VolumeRequest>()};
+  const auto block = blocks.find(type.name);
+  if (block == blocks.end()) return nullptr;
+  const json::value zero = zero_of(field.type().kind);
+  const json::value* const usual = block->second.get_object().if_contains(field.json_name);
+  return usual == nullptr || *usual == zero ? zero : json::value();
+}
+
+// The API reads names in any case. A null beside a member that is spelt differently would erase it.
+void respell(json::object& block, const std::string& name) {
+  if (block.contains(name)) return;
+  const json::value* const written = member(block, name);
+  const auto other = std::ranges::find_if(block, [&](const auto& item) { return &item.value() == written; });
+  if (other == block.end()) return;
+  json::value moved = std::move(other->value());
+  block.erase(other);
+  block[name] = std::move(moved);
+}
+
 void add_unwritten(const describe::Type& type, json::value& value) {
   if (type.kind == describe::Kind::optional || type.kind == describe::Kind::shared)
     return add_unwritten(type.element(), value);
@@ -39,12 +69,12 @@ void add_unwritten(const describe::Type& type, json::value& value) {
   if (type.kind == describe::Kind::map && value.is_object())
     for (auto& item : value.get_object()) add_unwritten(type.element(), item.value());
   if (type.kind != describe::Kind::structure || !value.is_object()) return;
-  const bool has_zeros = std::ranges::find(blocks_with_zeros, type.name) != std::end(blocks_with_zeros);
   for (const describe::Field& field : type.fields) {
+    respell(value.get_object(), field.json_name);
     if (json::value* const written = value.get_object().if_contains(field.json_name))
       add_unwritten(field.type(), *written);
     else
-      value.get_object()[field.json_name] = has_zeros ? zero_of(field.type().kind) : json::value();
+      value.get_object()[field.json_name] = unwritten(type, field);
   }
 }
 

@@ -56,6 +56,18 @@ TEST_F(Registration, OfAJobAsItWasReadChangesNothing) {
   }
 }
 
+TEST_F(Registration, OfATasksScalingPolicyThatNomadHasCompletedChangesNothing) {
+  const auto with_policy = [](const json::object& policy) {
+    json::object out = job(1);
+    out["TaskGroups"].at(0).at("Tasks").at(0).as_object()["ScalingPolicies"] = json::array{policy};
+    return json::object{{"Job", out}};
+  };
+  const json::object target{{"Namespace", "default"}, {"Job", "hello"}, {"Group", "g"}, {"Task", "t"}};
+  ASSERT_EQ(post(with_policy({{"Type", "vertical_cpu"}, {"Max", 500}, {"Min", 0}, {"Target", target}})).status, 200);
+  ASSERT_EQ(post(with_policy({{"Type", "vertical_cpu"}, {"Max", 500}})).status, 200);
+  EXPECT_EQ(stored()->version, 0U);
+}
+
 TEST_F(Registration, VersionsHaveNamesAndAreComparedByThem) {
   for (int count = 1; count < 4; ++count) post({{"Job", job(count)}});
   const std::string tag = "/v1/job/hello/versions/all%20is%20well/tag";

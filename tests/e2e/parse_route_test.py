@@ -1,0 +1,115 @@
+"""Every job file of the repository gives the same job by `job run` and by /v1/jobs/parse."""
+
+from __future__ import annotations
+
+import pathlib
+import unittest
+from typing import Any
+
+import support
+from support import wait_until
+
+SERVER = """server {
+  enabled = true
+  bootstrap_expect = 1
+  num_schedulers = 0
+}
+vault {
+  enabled = true
+  default_identity { aud = ["vault.io"] }
+}"""
+SET_BY_THE_SERVER = {"CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime"}
+# Settings that the model gives a default other than zero, or spells in an unusual way.
+RARE_SETTINGS = support.job("rare", group="""
+    network {
+      mode = "cni/lan"
+      cni { args = { MAC = "02:00:00:00:00:07" } }
+      dns { servers = ["192.0.2.1"] }
+    }
+    affinity {
+      attribute = "${attr.cpu.arch}"
+      value     = "arm64"
+    }
+    spread { attribute = "${node.datacenter}" }""", task="""
+    scaling "cpu" {
+      max = 500
+      policy {
+        cooldown = "1m"
+        check "95pct" {
+          strategy "app-sizing-percentile" { percentile = 95 }
+        }
+      }
+    }
+    scaling "mem" {
+      min     = 10
+      max     = 20
+      enabled = false
+    }""")
+
+
+def job_files() -> list[pathlib.Path]:
+    root = pathlib.Path(support.ROOT)
+    return sorted(file for folder in ("tests", "scenarios/jobs") for pattern in ("*.nomad", "*.nomad.hcl")
+                  for file in (root / folder).rglob(pattern))
+
+
+def differences(one: Any, other: Any, path: str = "Job") -> list[str]:
+    if isinstance(one, list) and isinstance(other, list):
+        one, other = dict(enumerate(one)), dict(enumerate(other))
+    if isinstance(one, dict) and isinstance(other, dict):
+        return [line for key in {**one, **other} if key not in SET_BY_THE_SERVER
+                for line in differences(one.get(key), other.get(key), f"{path}.{key}")]
+    return [] if one == other else [f"{path}: {one!r} by job run, {other!r} by the route"]
+
+
+class ParseRouteTest(support.TestCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.server = self.agent("server", SERVER).start().answers()
+        wait_until(self.server.leader, "it leads")
+
+    def taken_out(self, job: dict[str, Any]) -> Any:
+        """The stored job, which is purged."""
+        path = f"/v1/job/{job['ID']}?namespace={job['Namespace'] or 'default'}"
+        stored = self.server.read(path)
+        self.assertEqual(self.server.request("DELETE", path + "&purge=true").status, 200)
+        return stored
+
+    def compare(self, file: pathlib.Path) -> bool:
+        """False if there is no job to compare."""
+        text = file.read_text(encoding="utf-8")
+        parsed = [self.server.request("POST", "/v1/jobs/parse", {"JobHCL": text, "Canonicalize": complete})
+                  for complete in (False, True)]
+        if parsed[0].status != 200:
+            # The route reads no files, and knows no file of variables beside the job's.
+            if "file" not in parsed[0].text():
+                self.assertNotEqual(self.server.nomad("job", "run", "-output", str(file))[0], 0, parsed[0].text())
+            return False
+        job = parsed[0].json()
+        for kind, name in ("namespace", job["Namespace"]), ("node/pool", job["NodePool"]):
+            if name not in (None, "default", "all"):
+                self.assertEqual(self.server.request("PUT", f"/v1/{kind}/{name}", {"Name": name}).status, 200)
+        code, _, errors = self.server.nomad("job", "run", "-detach", str(file))
+        # The same job makes no new version.
+        self.server.request("POST", "/v1/jobs", {"Job": job})
+        by_command = self.taken_out(job) if code == 0 else None
+        for answer in parsed:
+            registered = self.server.request("POST", "/v1/jobs", {"Job": answer.json()})
+            self.assertEqual(registered.status == 200, code == 0, errors + registered.text())
+            if code == 0:
+                self.assertEqual(differences(by_command, self.taken_out(job)), [])
+        return bool(code == 0)
+
+    def test_each_job_file(self) -> None:
+        files, compared = job_files(), 0
+        for file in files:
+            with self.subTest(str(file)):
+                compared += self.compare(file)
+        self.assertGreater(compared, 0.8 * len(files))
+
+    def test_rare_settings(self) -> None:
+        self.assertTrue(self.compare(pathlib.Path(self.write("rare.nomad", RARE_SETTINGS))))
+
+
+if __name__ == "__main__":
+    unittest.main()
