@@ -185,6 +185,14 @@ Outcome read(const Call& call, std::uint64_t index, std::vector<state::Touched> 
   return out;
 }
 
+Outcome read_from_zero(const Call& call, std::uint64_t index, std::vector<state::Touched> on,
+                       const std::function<Answer()>& make) {
+  Outcome out = read(call, index, std::move(on), make);
+  if (auto* const answer = std::get_if<Answer>(&out); answer != nullptr && index == 0)
+    answer->headers["X-Nomad-Index"] = "0";
+  return out;
+}
+
 std::expected<std::optional<std::uint64_t>, Answer> enforced_by_query(const Call& call) {
   if (!call.query.has("cas")) return std::nullopt;
   const auto index = call.query.number("cas", 0);

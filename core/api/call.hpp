@@ -111,6 +111,10 @@ boost::json::value content_hash(Row row) {
 /// A read of state whose result last changed at `index`: made now, or waited for until a row of `on` changes.
 Outcome read(const Call& call, std::uint64_t index, std::vector<state::Touched> on,
              const std::function<Answer()>& make);
+/// The same for the lists of allocations and evaluations that have index 0 until the first one is stored. Nomad's
+/// client library is tested for that. All other reads have at least index 1.
+Outcome read_from_zero(const Call& call, std::uint64_t index, std::vector<state::Touched> on,
+                       const std::function<Answer()>& make);
 /// The same key as a prefix, as the agent understands it.
 state::Touched prefix(state::Touched touched);
 state::Touched everything(state::Table table);

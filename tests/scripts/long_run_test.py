@@ -14,7 +14,8 @@ class LongRunTest(checkout.TestCase):
         for name in ("lint", "check", "test", "sanitize", "soak", "fuzz", "coverage", "build-release"):
             self.program(f"scripts/{name}", f'echo "{name} $*" >> build/calls\n[ ! -e build/{name} ] || . build/{name}')
         self.program("build/bin/go", "")
-        self.environment |= {"OTHER_NOMAD_BIN": "nomad", "PATH": f"{self.root}/build/bin:{self.environment['PATH']}"}
+        self.environment |= {"OTHER_NOMAD_BIN": "nomad", "OTHER_NOMAD_SOURCE": "nomad",
+                             "PATH": f"{self.root}/build/bin:{self.environment['PATH']}"}
         self.commit()
 
     def calls(self, *arguments: str, code: int) -> list[str]:

@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t max_reply_part_bytes = 4 << 20;
 // What waits to be sent on a connection is bounded, and past that bound the connection ends. This is below it.
 constexpr std::size_t max_forwarded_answer_bytes = 48 << 20;
+static_assert(world::max_alloc_file_read <= max_forwarded_answer_bytes);
 
 }  // namespace
 

@@ -26,7 +26,7 @@ Outcome allocations_list(Call& call) {
                    fmt::format("Failed to parse value of \"task_states\" (\"{}\") as a bool", task_states.error()));
   const bool resources = call.query.flag("resources");
   const std::string wanted = id_prefix(call);
-  return read(call, call.state().table_index(Table::allocs), {prefix(watch::alloc(wanted))}, [&] {
+  return read_from_zero(call, call.state().table_index(Table::allocs), {prefix(watch::alloc(wanted))}, [&] {
     const Page::Shapes shapes{alloc_stub_shape(resources, *task_states), alloc_shape()};
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     const auto scan = [&](const auto& offer) { call.state().scan_allocs(wanted, wants, offer); };

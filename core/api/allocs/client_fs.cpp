@@ -1,5 +1,6 @@
 // Files of allocations: wherever the allocation runs, there they are read (http-api.md §5).
 #include <algorithm>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -16,8 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-// A file is answered in one piece; larger ones are read part by part with `readat`.
-constexpr std::uint64_t max_file_bytes = 64 * 1024 * 1024;
+constexpr std::uint64_t to_the_end = std::numeric_limits<std::uint64_t>::max();
 
 // `path` without what leads nowhere; nothing when it leads out of the allocation's directory.
 std::optional<std::string> clean_path(std::string_view path) {
@@ -72,23 +72,30 @@ Answer stat_answer(const world::AllocFile& file, std::string_view head, bool pre
   return json_answer(out, pretty);
 }
 
-Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit, bool whole) {
+Answer too_much_at_once(std::uint64_t file_size) {
+  return failure(500, fmt::format("file has {} bytes: read it in parts of at most {} bytes with readat, or use stream",
+                                  file_size, world::max_alloc_file_read));
+}
+
+// The answer has all that was asked for, or is an error.
+Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit) {
   const std::string given = call.query.get("path");
   if (given.empty()) return failure(400, "must provide a file name");
   const auto path = clean_path(given);
   if (!path) return escapes();
   if (auto there = other_client(call)) return std::move(*there);
-  return ReadFile{{.alloc_id = call.id, .path = *path, .offset = offset, .limit = limit},
-                  [whole](const world::AllocFileRead& read) {
-                    if (!read.error.empty()) return host_failure(read.code, read.error);
-                    if (whole && read.file_size > read.bytes.size())
-                      return failure(500, fmt::format("file has {} bytes: read it in parts", read.file_size));
-                    return Answer{200,
-                                  {{"Content-Type", "text/plain"},
-                                   {"Content-Security-Policy", "sandbox"},
-                                   {"X-Content-Type-Options", "nosniff"}},
-                                  read.bytes};
-                  }};
+  return ReadFile{
+      {.alloc_id = call.id, .path = *path, .offset = offset, .limit = std::min(limit, world::max_alloc_file_read)},
+      [offset, limit](const world::AllocFileRead& read) {
+        if (!read.error.empty()) return host_failure(read.code, read.error);
+        if (read.bytes.size() < std::min(limit, read.file_size - std::min(offset, read.file_size)))
+          return too_much_at_once(read.file_size);
+        return Answer{200,
+                      {{"Content-Type", "text/plain"},
+                       {"Content-Security-Policy", "sandbox"},
+                       {"X-Content-Type-Options", "nosniff"}},
+                      read.bytes};
+      }};
 }
 
 Answer not_boolean(std::string_view name) {
@@ -136,19 +143,19 @@ Outcome fs_stream(Call& call) {
   return stream(call, {.alloc_id = call.id, .path = *path, .follow = *follow});
 }
 
-Outcome fs_cat(Call& call) { return read_file(call, 0, max_file_bytes, true); }
+Outcome fs_cat(Call& call) { return read_file(call, 0, to_the_end); }
 
 Outcome fs_read_at(Call& call) {
   const auto offset = call.query.number("offset", 0);
   if (!offset || !call.query.has("offset")) return failure(400, "error parsing offset");
-  // Without a limit, or with 0 or -1, as much as fits one answer.
-  std::uint64_t limit = max_file_bytes;
+  // Without a limit, or with 0 or -1, the rest of the file.
+  std::uint64_t limit = to_the_end;
   if (const std::string given = call.query.get("limit"); !given.empty() && given != "-1") {
     const auto parsed = call.query.number("limit", 0);
     if (!parsed) return failure(400, "error parsing limit");
-    if (*parsed > 0) limit = std::min(limit, *parsed);
+    if (*parsed > 0) limit = *parsed;
   }
-  return read_file(call, *offset, limit, false);
+  return read_file(call, *offset, limit);
 }
 
 Outcome fs_list(Call& call) {

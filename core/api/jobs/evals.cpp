@@ -61,7 +61,7 @@ void for_each_eval(const Call& call, const state::State::WantsCold& wants,
 Outcome evaluations_list(Call& call) {
   auto page = Page::of(call, Page::Order::by_creation, Page::From::the_query);
   if (!page) return page.error();
-  return read(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
+  return read_from_zero(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
     const Page::Shapes shapes{eval_shape(), eval_shape()};
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     for_each_eval(call, wants, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {
@@ -74,7 +74,7 @@ Outcome evaluations_list(Call& call) {
 Outcome evaluations_count(Call& call) {
   auto filter = filter_of(call);
   if (!filter) return filter.error();
-  return read(call, call.state().table_index(Table::evals), {everything(Table::evals)}, [&] {
+  return read_from_zero(call, call.state().table_index(Table::evals), {everything(Table::evals)}, [&] {
     std::uint64_t count = 0;
     std::optional<Answer> wrong;
     for_each_eval(call, state::every_cold_row, [&](const model::Evaluation& eval, const auto& /*owner*/) {
@@ -109,7 +109,7 @@ Outcome evaluation_read(Call& call) {
 }
 
 Outcome evaluation_allocations(Call& call) {
-  return read(call, call.state().table_index(Table::allocs), {watch::eval_allocs(call.id)}, [&] {
+  return read_from_zero(call, call.state().table_index(Table::allocs), {watch::eval_allocs(call.id)}, [&] {
     JsonList out(call);
     call.state().allocs_of_eval(
         call.id, [&](const auto& alloc) { return out.add({&alloc_stub_shape(false, true), alloc.get()}); });

@@ -82,7 +82,7 @@ Outcome job_allocations(Call& call) {
   const state::State& state = call.state();
   const auto job = state.job(call.namespace_(), call.id);
   const bool all = call.query.flag("all");
-  return read(call, state.table_index(Table::allocs), {watch::job_allocs(call.namespace_(), call.id)}, [&] {
+  return read_from_zero(call, state.table_index(Table::allocs), {watch::job_allocs(call.namespace_(), call.id)}, [&] {
     state.allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
       const bool of_this_job = job == nullptr || alloc->job == nullptr || alloc->job->create_index == job->create_index;
       if (!all && !of_this_job) return true;
@@ -96,7 +96,7 @@ Outcome job_evaluations(Call& call) {
   auto page = Page::of(call);
   if (!page) return page.error();
   const state::State& state = call.state();
-  return read(call, state.table_index(Table::evals), {watch::job_evals(call.namespace_(), call.id)}, [&] {
+  return read_from_zero(call, state.table_index(Table::evals), {watch::job_evals(call.namespace_(), call.id)}, [&] {
     state.evals_of_job(call.namespace_(), call.id, [&](const auto& eval) {
       return page->add(*eval, eval->id, eval->create_index, {eval_shape(), eval_shape()});
     });

@@ -103,7 +103,7 @@ AllocFileRead read_alloc_file(const fs::path& alloc_dir, const core::world::Read
   answer.file_size = static_cast<std::uint64_t>(status.st_size);
   if (read.offset >= answer.file_size) return answer;
 
-  answer.bytes.resize(std::min({read.limit, max_read_bytes, answer.file_size - read.offset}));
+  answer.bytes.resize(std::min({read.limit, core::world::max_alloc_file_read, answer.file_size - read.offset}));
   std::size_t got = 0;
   while (got < answer.bytes.size()) {
     const auto count = ::pread(file->get(), answer.bytes.data() + got, answer.bytes.size() - got,

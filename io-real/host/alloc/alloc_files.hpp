@@ -9,8 +9,7 @@
 
 namespace io_real::host {
 
-inline constexpr std::uint64_t max_read_bytes = 4 * 1024 * 1024;  // of one ReadAllocFile
-inline constexpr std::size_t max_listed_files = 20'000;           // of one ListAllocDir
+inline constexpr std::size_t max_listed_files = 20'000;  // of one ListAllocDir
 
 core::world::AllocFileRead read_alloc_file(const std::filesystem::path& alloc_dir,
                                            const core::world::ReadAllocFile& read);

@@ -68,7 +68,8 @@ TEST_F(Routes, TablesThatNothingWasWrittenToCanBeWaitedFor) {
                              "/v1/services", "/v1/vars", "/v1/scaling/policies"}) {
     const Answer answer = get(target);
     EXPECT_EQ(answer.status, 200) << target;
-    EXPECT_EQ(answer.headers.at("X-Nomad-Index"), "1") << target;
+    const bool is_zero = target == std::string_view("/v1/allocations") || target == std::string_view("/v1/evaluations");
+    EXPECT_EQ(answer.headers.at("X-Nomad-Index"), is_zero ? "0" : "1") << target;
     EXPECT_TRUE(std::holds_alternative<Wait>(ask("GET", std::string(target) + "?index=1"))) << target;
     EXPECT_EQ(answer.body, "[]") << target;
   }
@@ -195,6 +196,31 @@ TEST_F(Routes, FileRequestsNameWhatIsMissing) {
   EXPECT_EQ(std::get<ReadFile>(cat).read.path, "alloc/logs/x");
   EXPECT_EQ(std::get<ReadFile>(cat).answer({{}, "hello", 5, ""}).body, "hello");
   EXPECT_EQ(std::get<ReadFile>(cat).answer({{}, "hel", 5, ""}).status, 500);
+}
+
+TEST_F(Routes, AFileReadIsWholeOrRefused) {
+  fill();
+  const std::string of_file = "/013d598a-b28f-452a-a784-e2ca1668756f?path=x";
+  constexpr std::uint64_t most = world::max_alloc_file_read;
+  const auto status = [&](const std::string& route, const std::string& query, std::uint64_t file_size) {
+    const auto wanted = std::get<ReadFile>(ask("GET", "/v1/client/fs/" + route + of_file + query));
+    EXPECT_LE(wanted.read.limit, most);
+    const std::uint64_t bytes = std::min(wanted.read.limit, file_size - std::min(wanted.read.offset, file_size));
+    return wanted.answer({{}, std::string(bytes, 'x'), file_size, ""}).status;
+  };
+  EXPECT_EQ(status("cat", "", most), 200);
+  EXPECT_EQ(status("cat", "", most + 1), 500);
+  EXPECT_EQ(status("readat", "&offset=0", most + 1), 500);
+  EXPECT_EQ(status("readat", "&offset=0&limit=" + std::to_string(most + 1), most + 1), 500);
+  EXPECT_EQ(status("readat", "&offset=1", most + 1), 200);
+  EXPECT_EQ(status("readat", "&offset=0&limit=10", most + 1), 200);
+  EXPECT_EQ(status("readat", "&offset=20&limit=10", 5), 200);
+}
+
+TEST_F(Routes, ListsOfAllocationsAndEvaluationsBeginWithIndexZero) {
+  for (const char* target : {"/v1/job/none/allocations", "/v1/job/none/evaluations", "/v1/evaluations?prefix=ab",
+                             "/v1/evaluation/8e231cf4-ca48-43ff-b694-5801e69e22fa/allocations"})
+    EXPECT_EQ(get(target).headers.at("X-Nomad-Index"), "0") << target;
 }
 
 TEST_F(Routes, PrettyIsIndented) {
