@@ -9,6 +9,7 @@
 #include "core/describe/compare.hpp"
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
+#include "core/model/node_pool.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/server/evaluations.hpp"
 #include "core/server/node_leave.hpp"
@@ -95,7 +96,8 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   const auto known = leader_.state().node(node.id);
   if (known && known->secret_id != node.secret_id)
     return refuse(caller, FailureCode::wrong_secret, wire::rpc::other_secret_text, effects);
-  if (!known && !is_introduced(now, caller, body, effects)) return;
+  const bool is_in_its_pool = known && model::pool_named(known->node_pool) == model::pool_named(node.node_pool);
+  if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
   if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
   state::RegisterNode command{node, {}, now.wall};
@@ -146,12 +148,18 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
   const std::string& enforcement = leader_.config().introduction.enforcement;
   if (enforcement != "warn" && enforcement != "strict") return true;
   const model::Node& node = *body.node;
-  // It was here before, and was forgotten meanwhile.
-  if (leader_.credentials().identity(leader_.state(), node, body.identity, now.wall) != nullptr) return true;
+  // It was in this pool before, and was forgotten meanwhile.
+  const auto known = leader_.state().node(node.id);
+  const auto* const identity = leader_.credentials().identity(leader_.state(), node, body.identity, now.wall);
+  if (!known && identity != nullptr && identity->node_pool == model::pool_named(node.node_pool)) return true;
   const bool shows_one = !body.introduction.empty();
   if (shows_one && keyring::introduces(leader_.state(), body.introduction, node, now.wall)) return true;
-  const std::string why =
+  std::string why =
       shows_one ? "the introduction token of the node is not valid for it" : "the node has no introduction token";
+  if (known || identity != nullptr)
+    why += fmt::format(". It needs a new one to move from the pool \"{}\" to \"{}\"",
+                       model::pool_named(known ? known->node_pool : identity->node_pool),
+                       model::pool_named(node.node_pool));
   // Nomad's line, level and keys: alerts look for them before an operator moves from `warn` to `strict`.
   log(effects, enforcement == "warn" ? world::LogLevel::warn : world::LogLevel::error, "nomad.client",
       shows_one ? "node registration introduction claims mismatch" : "node registration without introduction token",

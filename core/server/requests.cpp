@@ -141,12 +141,16 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
 bool Server::Impl::answer_allocs(Now, const Asked& asked, const wire::rpc::NodeAllocsWanted& body, bool timed_out,
                                  Effects& effects) {
   std::uint64_t newest = 0;
-  each_alloc_index(state(), body.node_id,
-                   [&](std::string_view, std::uint64_t index) { newest = std::max(newest, index); });
+  std::uint64_t count = 0;
+  each_alloc_index(state(), body.node_id, [&](std::string_view, std::uint64_t index) {
+    newest = std::max(newest, index);
+    ++count;
+  });
   // What the client saw last is not in this state's future, unless the servers were given an older one: then all is
   // news.
   const bool knows = body.min_index <= consensus_->state().index();
-  if (newest <= body.min_index && body.min_index != 0 && knows && !timed_out) return false;
+  const bool has_news = newest > body.min_index || count < body.listed;
+  if (!has_news && body.min_index != 0 && knows && !timed_out) return false;
   wire::rpc::NodeAllocs out;
   each_alloc_index(state(), body.node_id,
                    [&](std::string_view id, std::uint64_t index) { out.alloc_modify_indexes.emplace(id, index); });

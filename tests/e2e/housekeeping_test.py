@@ -41,6 +41,20 @@ class HousekeepingTest(support.TestCase):
                    "the other is collected")
         self.assertTrue(has_files(running))
 
+    def test_system_gc_reaches_the_client(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "ends", script="head -c 9000000 /dev/zero > local/large", kind="batch")
+        alloc = agent.in_state("ends", "complete")[0]["ID"]
+        for route in f"cat/{alloc}?", f"readat/{alloc}?offset=0&":
+            self.assertEqual(len(agent.get(f"/v1/client/fs/{route}path=main/local/large").body), 9000000)
+
+        def has_folder() -> bool:
+            return any(alloc in folders for _, folders, _ in os.walk(agent.folder))
+
+        self.assertTrue(has_folder())
+        wait_until(lambda: self.ok(agent, "system", "gc") == "" and not agent.read("/v1/allocations"), "the servers forget it")
+        wait_until(lambda: not has_folder(), "its folder is gone")
+
     def test_a_plan_names_what_it_would_evict(self) -> None:
         agent = self.dev_agent()
         self.ok(agent, "operator", "scheduler", "set-config", "-preempt-service-scheduler=true")

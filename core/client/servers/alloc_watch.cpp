@@ -47,7 +47,7 @@ void AllocWatch::wake(Turn& turn) {
   if (!registration_.is_registered() || list_call_.is_open() || pull_call_.is_open() || !link_.can_call()) return;
   const Duration wait = has_waiting_ ? predecessor_poll : max_wait;
   list_call_.send<wire::rpc::NodeAllocs>(
-      turn, wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait},
+      turn, wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait, watch_size_},
       {"a server to list this node's allocations", wait + watch_timeout},
       [this](Turn& next, const wire::rpc::NodeAllocs& list) { listed(next, list); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
@@ -91,6 +91,7 @@ void AllocWatch::pull(Turn& turn) {
     has_waiting_ = !pulling.list.waiting.empty();
     if (!pulling.is_incomplete) {
       watch_index_ = pulling.list.index;
+      watch_size_ = pulling.list.alloc_modify_indexes.size();
       if (!std::exchange(has_listed_, true)) turn.tell(AllocsListed{});
     }
     watch_at_ = turn.now.instant + (pulling.is_incomplete ? link_.backoff(turn, missing_retry) : Duration{});

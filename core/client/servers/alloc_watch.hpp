@@ -55,6 +55,7 @@ class AllocWatch {
   std::optional<Pulling> pulling_;
   Instant watch_at_ = Instant::never();
   std::uint64_t watch_index_ = 0;  // of the last list that was taken up whole
+  std::uint64_t watch_size_ = 0;   // of the same list
   std::uint64_t seen_index_ = 0;   // of the newest state that something held here is from
   std::size_t batch_ = max_batch;  // smaller while answers are too large
   bool has_listed_ = false;

@@ -105,6 +105,8 @@ struct NodeAllocsWanted {
   std::string secret_id;
   std::uint64_t min_index = 0;
   Duration max_wait{};
+  /// How many allocations the last list had. A shorter list is news, too: a deletion raises no index.
+  std::uint64_t listed = 0;
 };
 /// All allocations that the node should know of, with the index of each one's last change by the servers, and of the
 /// state that says so.
@@ -232,7 +234,7 @@ BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wan
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (), (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
-BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait))
+BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))

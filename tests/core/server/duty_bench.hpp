@@ -19,6 +19,7 @@ class DutyBench final : public core::server::Leader {
   std::vector<std::pair<state::Command, core::server::Proposal>> proposed;
 
   core::Now now() const { return {instant_, world.now}; }
+  core::server::Config& settings() { return config_; }
   void begin() { duty.begin(now(), effects_); }
   /// Applies a command, and tells the duty.
   std::string apply(const state::Command& command) {
