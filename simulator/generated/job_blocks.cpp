@@ -61,6 +61,10 @@ void add_templates(const Drawing& drawing, json::object& task) {
   const auto& attributes = drawing.nodes.front()->attributes;
   const bool has_vault = attributes.contains("vault.version");
   if (!has_vault && !task.at("Env").at("BUILD").as_string().ends_with('1')) return;
+  if (has_vault) {
+    task["Vault"] = json::object{{"ChangeMode", "noop"}};
+    task["Identity"] = json::object{{"File", true}};
+  }
   json::array& all = task["Templates"].emplace_array();
   const auto add = [&](const char* path, const char* text, const char* change_mode) -> json::object& {
     return all.emplace_back(json::object{{"DestPath", path}, {"EmbeddedTmpl", text}, {"ChangeMode", change_mode}})
@@ -71,8 +75,6 @@ void add_templates(const Drawing& drawing, json::object& task) {
   if (attributes.contains("consul.version"))
     add("local/colour", R"({{ keyOrDefault "colour" "none" }} {{ timestamp }})", "noop");
   if (!has_vault) return;
-  task["Vault"] = json::object{{"ChangeMode", "noop"}};
-  task["Identity"] = json::object{{"File", true}};
   add("secrets/cert", R"({{ with pkiCert "pki/issue/lasting" }}{{ .Cert }}{{ end }})", "restart");
   add("secrets/db", R"({{ with secret "database/creds/app" }}{{ .Data.password }}{{ end }})", "noop");
 }
