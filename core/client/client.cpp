@@ -93,7 +93,8 @@ using ClientParts = parts::Parts<
     Wired<HealthWatch, Config, Calls, Allocations, ConsulSync>,
     Wired<VaultPresence, Config, Calls, LocalNode>,
     // the servers
-    Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Drivers, Allocations>,
+    Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Drivers, ConsulLink, VaultPresence,
+          Allocations>,
     Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
     Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,

@@ -36,6 +36,8 @@ struct NodeIdsReplaced {};
 struct DriverDetected {};
 /// The CNI plugins of the host are known.
 struct CniPluginsDetected {};
+/// Consul or a Vault cluster has answered its first request since the agent started, or has failed to.
+struct ServiceProbed {};
 
 /// The client had no server to call, and has one now.
 struct ServersKnown {};
@@ -81,11 +83,11 @@ struct ConsulChecksRead {};
 /// With what drivers tell (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
-                         CniPluginsDetected, ServersKnown, Registered, HeartbeatAnswered, AllocsPulled, AllocsListed,
-                         AllocProgressed, AllocChanged, AllocReportLost, AllocRemoved, TaskDataChanged, VolumesChanged,
-                         ConsulChecksRead, drivers::Found, drivers::Said, drivers::NotStarted, drivers::NetworkHeld,
-                         world::TaskStarted, world::TaskExited, world::TaskLost, world::ProgramRan,
-                         world::SessionOutput, world::SessionEnded, world::TaskMeasured> {};
+                         CniPluginsDetected, ServiceProbed, ServersKnown, Registered, HeartbeatAnswered, AllocsPulled,
+                         AllocsListed, AllocProgressed, AllocChanged, AllocReportLost, AllocRemoved, TaskDataChanged,
+                         VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said, drivers::NotStarted,
+                         drivers::NetworkHeld, world::TaskStarted, world::TaskExited, world::TaskLost,
+                         world::ProgramRan, world::SessionOutput, world::SessionEnded, world::TaskMeasured> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

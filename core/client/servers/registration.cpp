@@ -10,6 +10,11 @@ constexpr Duration register_timeout = 30s;
 constexpr Duration longest_wait_for_drivers = 5s;
 constexpr Duration longest_wait_for_attributes = 250ms;
 
+bool runs_per_node(const AllocRunner& runner) {
+  const auto& job = runner.alloc().job;
+  return !runner.ended() && job != nullptr && (job->type == "system" || job->type == "sysbatch");
+}
+
 }  // namespace
 
 void Registration::on(Turn& turn, const ClientStarted&) {
@@ -52,6 +57,8 @@ void Registration::on(Turn& turn, const CniPluginsDetected&) {
   on(turn, DriverDetected{});
 }
 
+void Registration::on(Turn& turn, const ServiceProbed&) { on(turn, DriverDetected{}); }
+
 void Registration::lost(Instant when) {
   if (state_ == State::without_stored_ids) return;
   state_ = State::unregistered;
@@ -60,8 +67,12 @@ void Registration::lost(Instant when) {
 
 Instant Registration::held_until() const {
   if (has_ever_registered_) return started_at_;
-  // Servers stop the system tasks of a node that lacks their driver. After a restart they run on meanwhile.
-  if (std::ranges::any_of(allocs_.all(), [](const auto& entry) { return entry.second->waits_for_drivers(); }))
+  // Servers stop the system tasks of a node that lacks their driver, or an attribute that their constraints name. After
+  // a restart they run on meanwhile.
+  const bool lacks_attributes = !has_cni_answered_ || !consul_.is_probed() || !vault_.is_probed();
+  if (std::ranges::any_of(allocs_.all(), [&](const auto& entry) {
+        return entry.second->waits_for_drivers() || (lacks_attributes && runs_per_node(*entry.second));
+      }))
     return started_at_ + longest_wait_for_drivers;
   // Each later answer would write the whole node to the servers' log again. A development agent is ready at once.
   const bool is_complete = has_cni_answered_ && drivers_.are_all_detected();

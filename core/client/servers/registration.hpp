@@ -7,18 +7,22 @@
 #include "core/client/alloc/allocations.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/servers/server_link.hpp"
+#include "core/client/services/consul_link.hpp"
+#include "core/client/services/vault_presence.hpp"
 
 namespace core::client {
 
 class Registration {
  public:
   Registration(const Config& config, Calls& calls, LocalNode& node, NodeIdentity& identity, ServerLink& link,
-               const Drivers& drivers, const Allocations& allocs)
+               const Drivers& drivers, const ConsulLink& consul, const VaultPresence& vault, const Allocations& allocs)
       : config_(config),
         node_(node),
         identity_(identity),
         link_(link),
         drivers_(drivers),
+        consul_(consul),
+        vault_(vault),
         allocs_(allocs),
         call_(calls, link) {}
 
@@ -30,6 +34,7 @@ class Registration {
   void on(Turn& turn, const NodeChanged&);
   void on(Turn& turn, const DriverDetected&);
   void on(Turn& turn, const CniPluginsDetected&);
+  void on(Turn& turn, const ServiceProbed&);
   void on(Turn& turn, const NodeIdsInUse&);
   void on(Turn& turn, const NodeIdsReplaced&);
   void wake(Turn& turn);
@@ -55,6 +60,8 @@ class Registration {
   NodeIdentity& identity_;
   ServerLink& link_;
   const Drivers& drivers_;
+  const ConsulLink& consul_;
+  const VaultPresence& vault_;
   const Allocations& allocs_;
   ServerCall call_;
   State state_ = State::without_stored_ids;

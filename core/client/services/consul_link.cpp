@@ -1,6 +1,7 @@
 #include "core/client/services/consul_link.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/client/node/node.hpp"
 
@@ -58,6 +59,7 @@ void ConsulLink::answered(Turn& turn, const world::HttpAnswered& answer) {
   if (news.attributes) node_.change(turn, [&](model::Node& node) { set_consul(node, *news.attributes); });
   for (world::TaskKey& task : news.heard) turn.tell(TaskDataChanged{std::move(task)});
   has_answered_ = has_answered_ || consul_->is_there();
+  if (!std::exchange(is_probed_, true)) turn.tell(ServiceProbed{});
   if (news.results || (was_there && !consul_->is_there())) turn.tell(ConsulChecksRead{});
 }
 

@@ -20,6 +20,7 @@ void VaultPresence::wake(Turn& turn) {
 
 void VaultPresence::answered(Turn& turn, vault::Presence& cluster, const world::HttpAnswered& answer) {
   const vault::Presence::News news = cluster.answered(turn.now, answer, turn.rng);
+  if (probed_.insert(cluster.name()).second) turn.tell(ServiceProbed{});
   if (!news.failure.empty())
     turn.log(world::LogLevel::warn, "Vault does not answer: no job that needs it is placed here",
              {{"cluster", cluster.name()}, {"error", news.failure}});

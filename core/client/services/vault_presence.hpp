@@ -1,6 +1,8 @@
 // Asks each Vault cluster of the configuration whether it is there, and sets the node's attributes when it is.
 #pragma once
 
+#include <set>
+#include <string>
 #include <vector>
 
 #include "core/client/calls.hpp"
@@ -16,6 +18,8 @@ class VaultPresence {
   void on(Turn& turn, const ClientStarted&);
   void wake(Turn& turn);
   Instant deadline() const;
+  /// Each cluster has answered once, or has failed to.
+  bool is_probed() const { return probed_.size() == config_.vaults.size(); }
 
  private:
   void answered(Turn& turn, vault::Presence& cluster, const world::HttpAnswered& answer);
@@ -24,6 +28,7 @@ class VaultPresence {
   LocalNode& node_;
   Calls::Owner calls_;
   std::vector<vault::Presence> clusters_;  // does not change after the start
+  std::set<std::string> probed_;
 };
 
 }  // namespace core::client

@@ -73,7 +73,7 @@ TEST_F(CatalogueTest, TokensAreRenewedInTime) {
 TEST_F(CatalogueTest, ARefusalIsFollowedByANewToken) {
   catalogue.ask_as("/v1/var/a", web);
   exchange(200, R"({"Tokens": {"default": "old"}, "RenewAfter": 0})");
-  EXPECT_EQ(exchange(403, "Permission denied").second, Keys{});
+  EXPECT_EQ(exchange(403, "Permission denied").second, Keys{web}) << "it logs the refusal";
   now.instant += 10s;
   EXPECT_EQ(exchange(403, "Permission denied").first.method, "GET") << "the task may come to be allowed to read it";
   now.instant += 5min;

@@ -36,6 +36,7 @@ class BesideVault : public Rig {
       one.once = once;
     }
     run(2s);
+    forget_history();  // the rig has listed its one program output as a provider
     place("a1", Rig::job_of({task}));
   }
   void restart_agent() {

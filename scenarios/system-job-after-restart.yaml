@@ -1,0 +1,14 @@
+# An agent restarts, and its system job, which needs Vault, keeps running.
+name: system-job-after-restart
+about: >
+  The servers stop a system task whose node registers without the attribute vault.version. So a restarted client asks
+  Vault before it registers.
+cluster: {servers: 1, clients: 1, vault: true}
+timeline:
+  - {at: 10s, run: jobs/system-with-vault.nomad}
+  - {at: 40s, crash: client-1, for: 100ms..3s}
+  - {at: 60s, restart: client-1}
+until: 90s
+expect:
+  - {always: tasks running = 1 and count of allocation placed <= 1, from: 30s, to: 90s}
+require: [a restarted client looked for its tasks]
