@@ -47,7 +47,8 @@ TEST(Scenario, IsTheOnlyDocumentOfItsFile) {
 TEST(Scenario, BytesThatNoTextHasAreRefused) {
   const std::string nul = "cluster: {servers: 3}\nuntil: 3s\n" + std::string(1, '\0') + "\ntimline: []\n";
   EXPECT_EQ(read_scenario("a.yaml", nul).error(), "a.yaml:3:1: found the byte 0x00, wanted text in UTF-8");
-  EXPECT_EQ(read_scenario("a.yaml", "\xff\xfe-").error(), "a.yaml:1:1: found the byte 0xff, wanted text in UTF-8");
+  EXPECT_EQ(read_scenario("a.yaml", "\xff\xfe-").error(),
+            "a.yaml:1:1: found a character that is not UTF-16, wanted text in UTF-8");
 }
 
 TEST(Scenario, BombsAndDepthAreRefused) {
