@@ -6,6 +6,7 @@ about: >
 cluster: {servers: 1, clients: 1, vault: true}
 timeline:
   - {at: 10s, run: jobs/system-with-vault.nomad}
+  - {at: 35s, trouble: vault, takes: 500ms..1s, for: 50s}
   - {at: 40s, crash: client-1, for: 100ms..3s}
   - {at: 60s, restart: client-1}
 until: 90s

@@ -69,22 +69,26 @@ Secrets::Answer Secrets::ask(const Question& question) {
 }
 
 json::value Secrets::save() const {
-  json::array answers;
+  // In one order, so that the text stays the same while restored answers are taken into use.
+  std::map<Question, const One*> kept;
   for (const auto* const list : {&all_, &restored_})
-    for (const auto& [question, one] : *list) {
-      if (one.answer == nullptr || one.is_repeatable) continue;
-      json::object data;
-      for (const auto& [name, value] : question.data) data[name] = value;
-      answers.emplace_back(json::object{{"writes", question.kind == Question::Kind::write},
-                                        {"path", question.path},
-                                        {"query", question.query},
-                                        {"data", std::move(data)},
-                                        {"full_path", one.path},
-                                        {"wraps_data", one.wraps_data},
-                                        {"text", *one.text},
-                                        {"given_at", one.given_at.unix_ns},
-                                        {"good_for", one.good_for.count()}});
-    }
+    for (const auto& [question, one] : *list)
+      if (one.answer != nullptr && !one.is_repeatable) kept.emplace(question, &one);
+  json::array answers;
+  for (const auto& [question, held] : kept) {
+    const One& one = *held;
+    json::object data;
+    for (const auto& [name, value] : question.data) data[name] = value;
+    answers.emplace_back(json::object{{"writes", question.kind == Question::Kind::write},
+                                      {"path", question.path},
+                                      {"query", question.query},
+                                      {"data", std::move(data)},
+                                      {"full_path", one.path},
+                                      {"wraps_data", one.wraps_data},
+                                      {"text", *one.text},
+                                      {"given_at", one.given_at.unix_ns},
+                                      {"good_for", one.good_for.count()}});
+  }
   if (answers.empty()) return nullptr;
   return json::object{{"token", access_.token}, {"namespace", access_.name_space}, {"answers", std::move(answers)}};
 }
