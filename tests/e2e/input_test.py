@@ -91,6 +91,8 @@ class Input(support.TestCase):
                     else:
                         self.assertEqual(code, 0, errors)
                         self.assertIn(value, json.dumps(agent.read(route), ensure_ascii=False))
+        code, _, errors = agent.nomad("var", "put", "d", "k=@" + self.write_bytes("value", "Renée".encode("latin-1")))
+        self.assertEqual((code, errors.strip()), (1, 'The item "k" is not valid UTF-8. Convert it, or encode it in base64.'))
 
     def test_standard_input_is_not_cut_short(self):
         code, _, errors = support.run(["job", "run", "-output", "-"], stdin=" " * (32 * MIB + 1))

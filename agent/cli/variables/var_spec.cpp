@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 
 #include "agent/cli/files.hpp"
+#include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 #include "core/hcl/hcl.hpp"
 #include "core/jobspec/reader.hpp"
@@ -163,6 +164,9 @@ std::expected<void, std::string> VarSpecReader::add_items(const std::vector<std:
       return std::unexpected(fmt::format("Failed to parse K=V data: invalid key/value pair {}: {}",
                                          quoted(argument.substr(0, argument.find('='))), added.error()));
   for (auto& [name, value] : given) {
+    if (!core::base::is_utf8(name) || !core::base::is_utf8(value))
+      return std::unexpected(fmt::format("The item {} is not valid UTF-8. Convert it, or encode it in base64.",
+                                         quoted(core::base::valid_utf8(name))));
     if (value.empty()) {
       note_(into.items.erase(name) > 0 ? fmt::format("Removed item {}", quoted(name))
                                        : fmt::format("Item {} does not exist, continuing...", quoted(name)));
