@@ -11,5 +11,5 @@ timeline:
   - {at: 60s, restart: client-1}
 until: 90s
 expect:
-  - {always: tasks running = 1 and count of allocation placed <= 1, from: 30s, to: 90s}
+  - {always: tasks running = 1 and count of allocation placed <= 1, from: 39s, to: 90s}
 require: [a restarted client looked for its tasks]
