@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
 
 #include "core/base/base64.hpp"
 #include "core/client/options.hpp"
@@ -88,6 +89,18 @@ std::expected<SecretItems, std::string> secret_items_in(const templates::Value& 
     if (bytes > max_secret_bytes) return std::unexpected(fmt::format("it has more than {} bytes", max_secret_bytes));
   }
   return items;
+}
+
+// A provider that fails may have printed its secret already, and may repeat it among its errors.
+std::string errors_without_output(const world::ProgramRan& ran, std::size_t max_bytes) {
+  SecretFilter printed;
+  boost::system::error_code error;
+  const boost::json::value output = boost::json::parse(ran.output, error);
+  if (!output.is_object())
+    printed.add(ran.output);
+  else if (const boost::json::value* const result = output.get_object().if_contains("result"))
+    printed.add_strings(*result);
+  return printed.apply(ran.errors.substr(0, max_bytes));
 }
 
 class SecretsStep final : public Step {
@@ -210,7 +223,7 @@ class SecretsStep final : public Step {
                       {{"alloc_id", turn.place.alloc.id},
                        {"task", turn.place.task.name},
                        {"provider", secret.provider},
-                       {"stderr", turn.secrets.apply(ran.errors.substr(0, max_logged))}});
+                       {"stderr", turn.secrets.apply(errors_without_output(ran, max_logged))}});
     }
     if (!items) return fail(turn, items.error());
     add(turn, secret, *items);
