@@ -60,7 +60,8 @@ AuthorityFiles files_of_system() {
                            ? AuthorityFiles{bundle}
                            : AuthorityFiles{::X509_get_default_cert_file(), "/etc/ssl/certs/ca-certificates.crt"};
   std::istringstream list(folders);
-  for (std::string folder; std::getline(list, folder, ':');) static_cast<void>(add_files_below(folder, out));
+  for (std::string folder; std::getline(list, folder, ':');)
+    add_files_below(folder, out);  // NOLINT(bugprone-unused-return-value): see above
   return out;
 }
 

@@ -95,7 +95,10 @@ std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir
   Folder all;
   if (*is_from_mount || *is_to_mount) {
     if (const Folder above = Folder::at(alloc_dir)) all = Folder(clone_mount(above.fd(), false));
-    if (!(from = all.exact_folder(make.data_from)) || !(to = all.exact_folder(make.alloc_id))) return not_opened();
+    from = all.exact_folder(make.data_from);
+    if (!from) return not_opened();
+    to = all.exact_folder(make.alloc_id);
+    if (!to) return not_opened();
   }
   if (auto failed = move_folder(from, to, "alloc", "data"); !failed.empty()) return failed;
   for (const auto& task : make.tasks)

@@ -27,7 +27,9 @@ using core::world::AllocFileRead;
 // `<task>/secrets/...` and `<task>/private/...`; the shared folder `alloc` may have folders of these names.
 bool is_secret(const fs::path& inside) {
   auto part = inside.begin();
-  if (part == inside.end() || *part == "alloc" || ++part == inside.end()) return false;
+  if (part == inside.end() || *part == "alloc") return false;
+  ++part;
+  if (part == inside.end()) return false;
   // In any letter case: the file system may ignore it.
   return ::strcasecmp(part->c_str(), "secrets") == 0 || ::strcasecmp(part->c_str(), "private") == 0;
 }

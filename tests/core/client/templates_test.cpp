@@ -225,13 +225,13 @@ void start_with(Templated& rig, const std::map<std::string, std::string>& files)
   ASSERT_EQ(rig.running("a1"), 1);
 }
 
-TEST(Templates, WithTheTimeInThemComeToRestAfterARestartOfTheAgent) {
+TEST(Templates, WithTheTimeInThemStayAfterARestartOfTheAgent) {
   Templated rig({made_of("{{ timestamp }}", "local/a.txt")});
   rig.run(seconds(10));
   rig.crash();
   rig.boot();
   rig.run(seconds(120));
-  EXPECT_EQ(rig.starts(), 2u);
+  EXPECT_EQ(rig.starts(), 1u);
 }
 
 TEST(Templates, AreRenderedOnlyForTheirOwnInputs) {

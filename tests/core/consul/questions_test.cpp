@@ -24,10 +24,9 @@ struct Asking {
     return out;
   }
   std::size_t answer(world::WorkToken token, std::uint16_t status, const std::string& index, const std::string& body) {
-    world::Effects effects;
     const auto heard = questions.answered(
-        now, {.token = token, .status = status, .headers = {{"x-consul-index", index}}, .body = body, .error = {}}, rng,
-        effects);
+        now, {.token = token, .status = status, .headers = {{"x-consul-index", index}}, .body = body, .error = {}},
+        rng);
     return heard ? heard->size() : 99;
   }
 };
@@ -63,7 +62,7 @@ TEST(ConsulQuestions, KnowWhatIsNotThere) {
 TEST(ConsulQuestions, AreAskedAgainAfterAFailureAndNotForNobody) {
   Asking asking;
   asking.questions.ask("/v1/kv/a", one);
-  EXPECT_EQ(asking.answer(asking.due().at(0).token, 500, "", "no leader"), 0U);
+  EXPECT_EQ(asking.answer(asking.due().at(0).token, 500, "", "no leader"), 1U) << "the task logs the failure";
   EXPECT_GT(asking.questions.deadline(), asking.now.instant);
   EXPECT_LT(asking.questions.deadline(), asking.now.instant + 10s);
   asking.questions.forget("/v1/kv/a", one);
@@ -73,7 +72,7 @@ TEST(ConsulQuestions, AreAskedAgainAfterAFailureAndNotForNobody) {
 TEST(ConsulQuestions, DoNotTakeTheNotFoundOfAProxyForAnEmptyList) {
   Asking asking;
   asking.questions.ask("/v1/health/service/web", one);
-  EXPECT_EQ(asking.answer(asking.due().at(0).token, 404, "", "no route"), 0U);
+  EXPECT_EQ(asking.answer(asking.due().at(0).token, 404, "", "no route"), 1U);
   EXPECT_EQ(asking.questions.ask("/v1/health/service/web", one), nullptr);
 }
 
