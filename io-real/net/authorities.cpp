@@ -23,6 +23,8 @@
 namespace io_real::net {
 namespace {
 
+namespace fs = std::filesystem;
+
 constexpr std::size_t max_folder_entries = 10'000;
 constexpr std::size_t max_authority_bytes = 16 << 20;  // of one file, and of all certificates together
 constexpr std::size_t max_cached_authorities = 16;
@@ -33,7 +35,6 @@ std::string cannot_open(const std::string& path, int error) { return "open " + p
 
 // Links to files are followed, and links to folders are not.
 std::expected<void, std::string> add_files_below(const std::string& folder, AuthorityFiles& out) {
-  namespace fs = std::filesystem;
   std::error_code error;
   std::error_code ignored;
   if (fs::is_regular_file(folder, ignored)) {
