@@ -27,7 +27,7 @@ class ConsulLink {
   consul::Consul* get() const { return consul_.get(); }
   /// The operator has set a Consul up, or one has answered since the agent started. It may be away now.
   bool has_consul() const { return consul_ && (config_.consul->expected || has_answered_); }
-  /// Its attributes are as known as they can be for now.
+  /// Consul has answered its first request, or has failed to.
   bool is_probed() const { return !config_.consul || is_probed_; }
   /// Sends the requests that `make` appends to its argument. Only where get() is not null.
   void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);

@@ -2,7 +2,7 @@
 //
 // It lies in the task's folder `secrets`, which is in memory, and so lasts as long as the task can run. It is sealed
 // with a key that is derived from the node's secret ID, so the task can neither read nor forge it. The task can delete
-// it or fill the folder: then the step finds nothing, and starts anew.
+// it or fill the folder: then the step finds nothing, and starts again.
 #pragma once
 
 #include <functional>
