@@ -1,5 +1,6 @@
 #include "tests/io-real/fetch/fetch_fixture.hpp"
 
+#include <fcntl.h>
 #include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
