@@ -19,7 +19,7 @@ import run_tests
 from cpp_files import INCLUDE, ROOT
 
 TABLE = "tests/levels.toml"
-MANUAL = "docs/building.md"
+MANUAL = "docs/internals/building.md"
 # The levels, quickest first, with the options of scripts/setup that install their packages.
 LEVELS: dict[str, list[str]] = {"test": ["--test"], "ci": ["--ci"], "long-run": []}
 PROPERTY_SEED = "seed=20261126"

@@ -1,4 +1,4 @@
-// What one request may bring and cost. docs/security.md states these for operators.
+// What one request may bring and cost. docs/operating/security.md states these for operators.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-# Alert rules for one region. They expect the scrape job to be named "nomad" (docs/monitoring.md).
+# Alert rules for one region. They expect the scrape job to be named "nomad" (docs/operating/monitoring.md).
 groups:
   - name: nomad
     rules:

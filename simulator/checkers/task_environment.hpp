@@ -1,6 +1,6 @@
 // ENV: a process or container starts with what its job and its allocation say.
 //
-// Its variables are those of docs/job-reference/environment.md, and it has no other of Nomad's and no token that the
+// Its variables are those of docs/jobs/environment.md, and it has no other of Nomad's and no token that the
 // job does not ask for. Its arguments are interpolated. It has its user, its memory limit, its network, its ports, its
 // host name, /etc/hosts and /etc/resolv.conf.
 //

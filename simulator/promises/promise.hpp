@@ -1,4 +1,4 @@
-// What a checker of one promise of the job reference (docs/job-reference) sees, and how it answers.
+// What a checker of one promise of the job reference (docs/jobs) sees, and how it answers.
 //
 // It sees what an operator could see: the rows that the API answers with, the requests that operators sent, and the
 // processes on the hosts. It does not see commands, plans or the leader's memory, and calls no function of the

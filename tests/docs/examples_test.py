@@ -1,6 +1,6 @@
 """Does what a page of the manual tells its reader to do, and compares what comes of it with what the page shows.
 
-    python3 tests/docs/examples_test.py docs/install.md
+    python3 tests/docs/examples_test.py docs/operating/install.md
 """
 
 from __future__ import annotations

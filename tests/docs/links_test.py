@@ -86,7 +86,7 @@ def main() -> int:
     measured = (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
     for figure in _FIGURE.findall(front):
         if figure not in measured:
-            print(f"README.md: docs/performance.md does not say {figure}")
+            print(f"README.md: docs/internals/performance.md does not say {figure}")
             failed = True
     for path in sorted((ROOT / "docs").rglob("*.md")):
         name = str(path.relative_to(ROOT))

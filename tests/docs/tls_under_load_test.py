@@ -1,4 +1,4 @@
-"""Takes a running cluster to TLS as docs/tls.md says, and on to ACLs as docs/acl.md does, word by word, while jobs run and are
+"""Takes a running cluster to TLS as docs/operating/tls.md says, and on to ACLs as docs/operating/acl.md does, word by word, while jobs run and are
 registered on all machines: no request fails that had the right to succeed, and no task is touched."""
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A cluster at work is turned to ACLs, as docs/acl.md says it: jobs are registered all the time, and nobody is refused."""
+"""A cluster at work is turned to ACLs, as docs/operating/acl.md says it: jobs are registered all the time, and nobody is refused."""
 
 from __future__ import annotations
 

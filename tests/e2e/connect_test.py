@@ -25,7 +25,7 @@ PATIENCE = 90  # Consul first asks a sidecar after up to 10 s, and the built-in 
 
 
 def stored_by_nomad(name: str) -> Any:
-    """Without two defaults that Nomad writes into all jobs, with or without Connect (docs/compatibility.md)."""
+    """Without two defaults that Nomad writes into all jobs, with or without Connect (docs/reference/compatibility.md)."""
     groups = copy.deepcopy(NOMADS["jobs"][name])
     for task in (task for group in groups for task in group["Tasks"]):
         assert task.pop("Identity") == {"Audience": ["nomadproject.io"], "Name": "default"}

@@ -122,7 +122,7 @@ setup vault -check -json
 NOT_COMPARED = re.compile(
     # Maps whose keys depend on the machine and on the drivers.
     r"\.(Attributes|Drivers|Meta|Static|Details)\."
-    # What is not kept here: docs/compatibility.md lists it.
+    # What is not kept here: docs/reference/compatibility.md lists it.
     r"|\.(Scaling\.(ID|\w+Index)|Services\[\]\.Namespace|Identity\.(Audience|Name)|PlanAnnotations|\w*SigningKeyID"
     r"|ReservableCpuCores|Processors|CgroupParent|Metrics\.(AllocationTime|NodePool)|Resources\.MemoryMaxMB"
     r"|SchedulerConfig\.\w+Index|NodeIdentityTTL)"

@@ -1,4 +1,4 @@
-"""A cluster of HashiCorp's Nomad is moved as docs/moving.md says, and moved back, while its service is asked all the time.
+"""A cluster of HashiCorp's Nomad is moved as docs/operating/migration.md says, and moved back, while its service is asked all the time.
 
 OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
 

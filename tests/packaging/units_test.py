@@ -34,7 +34,7 @@ def main() -> int:
             found[unit.name] = exposure(unit)
     told = dict(ROW.findall((ROOT / "docs" / "security.md").read_text(encoding="utf-8")))
     if told != found:
-        print(f"docs/security.md has {told}, and systemd-analyze says {found}")
+        print(f"docs/operating/security.md has {told}, and systemd-analyze says {found}")
         return 1
     return 0
 

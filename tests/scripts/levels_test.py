@@ -33,7 +33,7 @@ class LevelsTest(checkout.TestCase):
         self.environment |= {"PATH": f"{self.root}/bin:{self.environment['PATH']}", "CONSUL_BIN": "", "VAULT_BIN": ""}
         self.write("tests/levels.toml", TABLE)
         self.write("tests/allowed_skips.toml", "")
-        self.write("docs/building.md", "`traces` `end-to-end` `unit`")
+        self.write("docs/internals/building.md", "`traces` `end-to-end` `unit`")
         self.write("build/release/compile_commands.json", "[]")
         self.register("e2e.one", "unit.one", "unit.in_clang", "unit.two", "e2e.two")
 
@@ -89,7 +89,7 @@ class LevelsTest(checkout.TestCase):
 
     def test_the_check_names_an_unused_pattern_and_a_group_that_the_manual_lacks(self) -> None:
         self.register("unit.one", "unit.in_clang")
-        self.write("docs/building.md", "`end-to-end` `unit`")
+        self.write("docs/internals/building.md", "`end-to-end` `unit`")
         self.assertRegex(self.check(code=1), r"does not name the group `traces`\n.*no test is left for 'e2e")
 
 

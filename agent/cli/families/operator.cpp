@@ -241,7 +241,7 @@ constexpr Command operator_commands[] = {
              "is. Jobs that were registered since are gone, and clients end the tasks that the\nsaved state does not "
              "know: save the present state first.\n\nA snapshot of HashiCorp's Nomad 1.9 to 2.0 is imported: its "
              "nodes are down until their clients\nhave moved, and jobs that must not run twice are held. See "
-             "docs/moving.md.\n\nA snapshot of more than 32 MiB, up to 1 GiB, only the leader itself takes: name it by "
+             "docs/operating/migration.md.\n\nA snapshot of more than 32 MiB, up to 1 GiB, only the leader itself takes: name it by "
              "-address.",
      .run = snapshot_restore},
     {.name = "operator snapshot save",

@@ -1,4 +1,4 @@
-// Requests that another region answers (docs/federation.md). A server forwards them to a server of that region, which
+// Requests that another region answers (docs/operating/federation.md). A server forwards them to a server of that region, which
 // gossip knows; a client to its own servers first. A write that may have arrived is never sent twice.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Routes that Nomad does not have: they answer the web UI's questions in one small reply each (docs/ui.md).
+// Routes that Nomad does not have: they answer the web UI's questions in one small reply each (docs/operating/ui.md).
 #pragma once
 
 #include "core/api/call.hpp"

@@ -1,4 +1,4 @@
-// How the client talks to an external secret provider: a program in one folder (docs/job-reference/secrets.md).
+// How the client talks to an external secret provider: a program in one folder (docs/jobs/secrets.md).
 //
 // What a provider prints may hold secrets. No error quotes any of it, except for the `error` of its own answer.
 #pragma once

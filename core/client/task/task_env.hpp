@@ -1,4 +1,4 @@
-// The environment of a task or a group, and what `${...}` stands for in its part of the job (docs/job-reference/
+// The environment of a task or a group, and what `${...}` stands for in its part of the job (docs/jobs/
 // environment.md). It is a function of a TaskPlace, so all who read it get the same.
 //
 // Of two variables with one name, the later in this list counts:

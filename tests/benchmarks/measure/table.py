@@ -1,4 +1,4 @@
-"""A row of the table: what was measured, and by which command. The budgets are in docs/performance.md."""
+"""A row of the table: what was measured, and by which command. The budgets are in docs/internals/performance.md."""
 import dataclasses
 
 

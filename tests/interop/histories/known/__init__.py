@@ -1,4 +1,4 @@
-"""The differences that docs/compatibility.md lists, one rule each, in the order in which they are tried."""
+"""The differences that docs/reference/compatibility.md lists, one rule each, in the order in which they are tried."""
 
 from . import api, deployments, repair, system
 
