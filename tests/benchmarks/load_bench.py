@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Three real servers under `nomad-sim load`: CPU, memory and the time of heartbeats in each phase.
+"""Measures CPU, memory and heartbeat latency of three real servers under `nomad-sim load`.
 
     NOMAD_BIN=build/release/bin/nomad NOMAD_SIM_BIN=build/release/bin/nomad-sim \\
         python3 tests/benchmarks/load_bench.py [--clients N] [--allocs N]
 
-The phases: the clients register; service jobs are placed and become healthy; nothing happens; the leader is killed and
-started again; all servers are killed and started again. In the end every node must be ready, every allocation must run,
-and no task may have been started twice. Otherwise the exit code is 1.
+The phases are: clients register; service jobs are placed and become healthy; the cluster idles; the leader is killed
+and restarted; all servers are killed and restarted. At the end, every node must be ready, every allocation must be
+running, and no task may have started twice. Otherwise the exit code is 1.
 """
 import argparse
 import contextlib
@@ -50,14 +50,14 @@ server {{
 
 
 def job(name, count, allocs_a_node):
-    """Its allocations fill 90 % of the nodes' memory, so that bin packing uses nearly all nodes."""
+    """Returns a job sized to fill 90 % of the nodes' memory, so that bin packing uses nearly all nodes."""
     task = {"Name": "main", "Driver": "raw_exec", "Config": {"command": "/bin/sleep", "args": ["86400"]},
             "Resources": {"CPU": 10, "MemoryMB": max(10, int(8192 * 0.9 / allocs_a_node))}}
     return json.dumps({"Job": {"ID": name, "NodePool": "load", "TaskGroups": [{"Name": "g", "Count": count, "Tasks": [task]}]}})
 
 
 def usage_of(process):
-    """CPU seconds, and resident MiB now and at most."""
+    """Returns CPU seconds, and current and peak resident memory in MiB."""
     with open(f"/proc/{process.pid}/stat") as file:
         ticks = file.read().rsplit(")", 1)[1].split()[11:13]
     with open(f"/proc/{process.pid}/status") as file:
@@ -67,7 +67,7 @@ def usage_of(process):
 
 
 class Load:
-    """The process `nomad-sim load`, and what it has printed."""
+    """The `nomad-sim load` process and its output."""
 
     def __init__(self, program, servers, clients):
         addresses = [word for server in servers for word in ("-server", f"127.0.0.1:{server.rpc}")]
@@ -108,7 +108,7 @@ class Bench:
                           self.arguments.patience)
 
     def leader(self):
-        """The server that leads and answers for the cluster, or None."""
+        """Returns the leader if it is serving requests, or None."""
         for server in self.servers:
             if server.alive() and server.ask("GET", "/v1/status/leader?stale")[1] == f"127.0.0.1:{server.rpc}":
                 return server if server.ask("GET", "/v1/namespaces")[0] == 200 else None
@@ -133,7 +133,7 @@ class Bench:
         server.process = None
 
     def recover(self, index):
-        """Until the servers have all that they had, and each client waits at one of them again."""
+        """Waits until the servers have recovered their state and every client has a blocking query open again."""
         self.wait("the servers to catch up", lambda: all(self.applied_index(server) >= index for server in self.servers))
         caught_up = time.monotonic()
         self.wait("the clients to return", lambda: self.load.last["watching"] == self.arguments.clients)
@@ -147,7 +147,8 @@ class Bench:
         allocs, count = self.arguments.allocs, self.arguments.count
         began = time.monotonic()
         for number in range(self.jobs):
-            # One process plays all clients: with more at once it would fall behind, and miss their heartbeats.
+            # One process simulates all clients. With more tasks starting at once, it would fall behind and miss
+            # heartbeats.
             self.wait("tasks", lambda: number * count - self.load.last["tasks_running"] <= self.arguments.window, pause=0.02)
             body = job(f"job-{number}", min(count, allocs - number * count), allocs / self.arguments.clients)
             self.wait("a job's registration", lambda: self.servers[0].ask("PUT", "/v1/jobs", body, timeout=30)[0] == 200)

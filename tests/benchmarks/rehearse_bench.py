@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The processor time of a rehearsal on 1,000 nodes with 10,000 allocations, and of a survey of 100 nodes with 1,000.
+"""Measures the CPU time of a rehearsal (1,000 nodes, 10,000 allocations) and a survey (100 nodes, 1,000 allocations).
 
     python3 tests/benchmarks/rehearse_bench.py build/release/bin [story] [survey]
 
-A development agent runs one allocation. A stand-in for the HTTP API then serves copies of its node, job and allocation,
-so the figures include reading answers of their real size. They leave out the servers' time to answer.
+A dev agent runs one allocation. A fake HTTP API then serves copies of its node, job and allocation, so the figures
+include parsing responses of realistic size. They exclude the servers' response time.
 """
 import argparse
 import contextlib
@@ -24,7 +24,7 @@ from typing import Any
 
 NODES_A_RACK = 20
 ALLOCS_A_NODE = 10
-COUNT = 10  # of each job
+COUNT = 10  # allocations per job
 JOB = {"ID": "JOB-NAME", "TaskGroups": [{
     "Name": "work", "Update": {"MinHealthyTime": 1_000_000_000}, "Networks": [{"DynamicPorts": [{"Label": "http"}]}],
     "Services": [{"Name": "work", "Provider": "nomad", "PortLabel": "http"}],
@@ -39,7 +39,7 @@ def free_port() -> int:
 
 
 def samples(nomad: str) -> dict[str, Any]:
-    """What a real agent answers of a node, a job, its allocation and its deployment."""
+    """Returns a real agent's responses for a node, a job, its allocation and its deployment."""
     port = free_port()
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -68,7 +68,7 @@ def samples(nomad: str) -> dict[str, Any]:
 
 
 def answers(real: dict[str, Any], nodes: int) -> dict[str, bytes]:
-    """The body for each path, of a cluster with five servers."""
+    """Returns the response body for each path, for a cluster with five servers."""
     for spec in (real["job"], real["alloc"]["Job"]):
         spec["TaskGroups"][0]["Count"] = COUNT
 
@@ -105,7 +105,7 @@ def answers(real: dict[str, Any], nodes: int) -> dict[str, bytes]:
 
 
 def measure(simulator: str, bodies: dict[str, bytes], flags: list[str]) -> tuple[float, Any]:
-    """The seconds of processor time, and the answer."""
+    """Returns the CPU seconds and the simulator's result."""
     class Api(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             body = bodies.get(self.path.partition("?")[0], b"[]")

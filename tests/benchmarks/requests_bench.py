@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""How long /v1/agent/health waits while a server answers expensive requests. The goal is at most 50 ms.
+"""Measures the latency of /v1/agent/health while a server handles expensive requests. The goal is at most 50 ms.
 
     NOMAD_BIN=build/release/bin/nomad python3 tests/benchmarks/requests_bench.py [--jobs N] [KIND ...]
 
-Each kind gets a new server with a data folder. A separate process asks for its health without a pause.
+Each kind gets a new server with a data directory. A separate process polls its health continuously.
 """
 import argparse
 import bisect
@@ -39,7 +39,7 @@ def job(name="large", of_job=None, of_group=None, of_task=None):
 
 
 def jobs_at_the_limit(make, too_many=32_768):
-    """The largest valid job, and the next one. Each is registered, planned against itself and read."""
+    """Registers, plans and reads the largest valid job and the smallest job over the limit."""
     def requests(port):
         def is_refused(size):
             with connect(port) as connection:
@@ -92,7 +92,7 @@ def lists():
         ("PUT", "/v1/search/fuzzy", encoded({"Text": "job", "Context": "all"}))]
 
 
-# Each makes its requests for the server at a port.
+# Each function builds its requests, given the server's port.
 KINDS = {
     "idle": lambda _: [("GET", "/v1/status/leader", None)] * 2000,
     "bodies": lambda _: bodies(),
@@ -121,7 +121,7 @@ def connect(port):
 
 
 def send(port, method, path, body):
-    """The status. It is 0 if the server closed the connection before it had the whole body."""
+    """Returns the HTTP status, or 0 if the server closed the connection before reading the whole body."""
     with connect(port) as connection:
         try:
             connection.request(method, path, body, {"Accept-Encoding": "gzip"})
@@ -134,7 +134,7 @@ def send(port, method, path, body):
 
 
 def ask_health(port, pipe):
-    """Asks until the pipe has a message. Then it sends the longest wait in seconds and the number of answers."""
+    """Polls until the pipe has a message. Then sends the highest latency in seconds and the number of responses."""
     longest, count = 0.0, 0
     with connect(port) as connection:
         pipe.send("ready")

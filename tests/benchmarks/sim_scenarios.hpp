@@ -1,5 +1,4 @@
-// The scenarios by which the simulator's cost is measured: its time in sim_bench.cpp, its allocations in
-// tests/simulator/cost.
+// Scenarios for measuring the simulator's run time (sim_bench.cpp) and heap allocations (tests/simulator/cost).
 #pragma once
 
 #include <cstddef>
@@ -9,7 +8,7 @@
 
 namespace tests {
 
-/// Five servers and so many clients. `changes` times a second a job gets another count from `low` to `high`.
+/// Five servers and a number of clients. A job is scaled to a count between `low` and `high`, `changes` times a second.
 struct SimulatedLoad {
   std::size_t clients = 0;
   int seconds = 180;
@@ -28,7 +27,7 @@ inline std::string busy_cluster(const SimulatedLoad& load) {
                      load.seconds);
 }
 
-// Every kind of fault, often: a seed of the hunt for bugs.
+// Frequent faults of every kind, as in a typical run of a bug search.
 inline constexpr const char* fault_laden_servers =
     "cluster: {servers: 5, clients: 0}\n"
     "network: {latency: 200us..5ms, loss: 0..2%, duplication: 1%, reordering: 1%}\n"

@@ -1,6 +1,5 @@
-// From StartTask to TaskStarted, and to the first line of the task's output in its log: for a task that runs as the
-// host's processes do, and for one with a root of its own. Then what its supervisor weighs. `bench_tasks [STARTS]`, as
-// root.
+// Measures the time from StartTask to TaskStarted and to the task's first log line, with and without an isolated root
+// file system. Also measures the supervisor's memory. Run `bench_tasks [STARTS]` as root.
 #include <sys/prctl.h>
 #include <unistd.h>
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""What the web UI costs: first paint, bytes, and the time of pages in a large cluster. Prints a Markdown table.
+"""Measures the web UI's first paint, size and page load times in a large cluster. Prints a Markdown table.
 
     NOMAD_BIN=build/release/bin/nomad python3 tests/benchmarks/ui_bench.py [--jobs N] [--without PROGRAM]
 
-One real server holds the jobs, each with ten allocations. Its clients are real, too, but are killed once they have
-registered, so the allocations stay pending. `--without` is a build without the UI, to compare size and idle memory with.
+One real server holds the jobs, each with ten allocations. Real clients register and are then killed, so the allocations
+stay pending. `--without` names a build without the UI, for comparing size and idle memory.
 """
 import argparse
 import concurrent.futures
@@ -25,7 +25,7 @@ NODES = 100
 SERVER = 'server {\n enabled = true\n bootstrap_expect = 1\n min_heartbeat_ttl = "2h"\n}\n'
 CLIENT = ('client {\n enabled = true\n servers = ["127.0.0.1:%d"]\n cpu_total_compute = 100000\n memory_total_mb = 100000\n'
           ' options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }\n}\n')
-# From the action to the frame after the one that shows the text.
+# Measures the time from the action until the frame after the text appears.
 TIMED = """(async () => {
   const began = performance.now(), frame = () => new Promise(requestAnimationFrame);
   %s;

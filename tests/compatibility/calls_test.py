@@ -1,5 +1,5 @@
-"""Programs that were written against an earlier release go on working: its commands, flags, exit codes, routes, fields and
-the keys of its scenarios are there (RELEASE-calls.json, written by `keep.py`)."""
+"""Checks that the commands, flags, exit codes, routes, fields and scenario keys of earlier releases still exist.
+`keep.py` records them in RELEASE-calls.json."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from kept import CLIENT, HERE, SERVER
 
 
 def lacking(wanted: Any, found: Any, place: str) -> list[str]:
-    """The fields of `wanted` that `found` has not."""
+    """Returns the fields of `wanted` that are missing from `found`."""
     if not isinstance(wanted, dict) or found is None:
-        return []  # what is absent there may be null here
+        return []  # an unset value may be null in this release
     if not isinstance(found, dict):
         return [f"{place} holds no fields"]
     out = [f"{place}.{key}" for key in wanted.keys() - found.keys()]

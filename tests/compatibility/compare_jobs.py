@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Reads job files with our `nomad` and, where one is given, with HashiCorp's, and tells by kind what differs.
+"""Parses job files with our `nomad` and optionally with HashiCorp's, and reports the differences by kind.
 
     compare_jobs.py --ours build/release/bin/nomad --nomad /usr/bin/nomad FOLDER_OR_FILE...
 
-Both programs print the job they read (`job run -output`), which needs no agent. The two are compared by meaning: defaults are
-filled in, and what is empty counts as absent. A variable without a value gets "1", in both. Ends with 1 when something differs.
+Both programs print the parsed job with `job run -output`, which needs no agent. Before the comparison, defaults are
+filled in and empty values are dropped. Unset variables get the value "1". The exit code is 1 if anything differs.
 """
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 SUFFIXES = {".nomad", ".hcl", ".job", ".json"}
 JOB_BLOCK = re.compile(rb'^\s*(job\s+"?[^"\n{]+"?\s*\{|\{\s*"job"\s*:)', re.MULTILINE)
 
-# What a block has where the file says nothing: by its place, with the indexes left out.
+# The default values of each block, keyed by its path without indexes.
 DEFAULTS: dict[str, dict[str, Any]] = {
     "Job": {"Region": "global", "Namespace": "default", "Type": "service", "Priority": 50},
     "Job.Periodic": {"Enabled": True, "SpecType": "cron", "TimeZone": "UTC"},
@@ -69,7 +69,7 @@ RESTART = {"service": {"Attempts": 2, "Interval": 30 * MINUTE, "Delay": 15 * SEC
            "batch": {"Attempts": 3, "Interval": 24 * 60 * MINUTE, "Delay": 15 * SECOND, "Mode": "fail"}}
 RESCHEDULE = {"service": {"Delay": 30 * SECOND, "DelayFunction": "exponential", "MaxDelay": 60 * MINUTE, "Unlimited": True},
               "batch": {"Attempts": 1, "Interval": 24 * 60 * MINUTE, "Delay": 5 * SECOND, "DelayFunction": "constant"}}
-# What registration makes of these is the same for all jobs.
+# The server sets these fields at registration, so they are not compared.
 SERVER_FIELDS = {"Status", "TaskName"}
 OPAQUE = {"Config", "Meta", "Env", "Policy"}
 
@@ -84,7 +84,7 @@ def fill(block: dict[str, Any], defaults: dict[str, Any]) -> None:
 
 
 def fill_all(value: Any, place: str) -> None:
-    """Fills the defaults of `value`, which stands at `place`, and of all that is in it."""
+    """Recursively fills in the defaults of `value`, whose path is `place`."""
     if isinstance(value, list):
         for item in value:
             fill_all(item, place)
@@ -133,7 +133,7 @@ def fill_policies(job: dict[str, Any]) -> None:
 
 
 def flat(value: Any, place: str) -> Iterator[tuple[str, Any]]:
-    """The leaves that say something, by their places."""
+    """Yields the path and value of each non-empty leaf."""
     if isinstance(value, dict):
         for key, item in value.items():
             yield from flat(item, f"{place}.{key}")
@@ -149,13 +149,13 @@ def meaning(printed: str) -> Flat:
     fill(job, DEFAULTS["Job"])
     fill_policies(job)
     fill_all(job, "Job")
-    # `uuidv4()` gives each program another one.
+    # `uuidv4()` returns a different value in each program.
     return {place: UUID.sub("<uuid>", value) if isinstance(value, str) else value
             for place, value in flat(job, "Job") if place.rsplit(".", 1)[-1] not in SERVER_FIELDS}
 
 
 def read(program: str, path: Path, variables: list[str]) -> tuple[Flat | None, str]:
-    """The job in the file as `program` reads it, or why it does not."""
+    """Returns the job as parsed by `program`, or the error."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("NOMAD_")}
     flags = [f"-var={name}=1" for name in variables]
     done = subprocess.run([program, "job", "run", "-output", *flags, path.name], cwd=path.parent, env=environment,
@@ -166,7 +166,7 @@ def read(program: str, path: Path, variables: list[str]) -> tuple[Flat | None, s
 
 
 def read_with_variables(program: str, path: Path, variables: list[str]) -> tuple[Flat | None, str]:
-    """Gives each variable that is missed a value, and notes it in `variables`."""
+    """Assigns a value to each unset variable and records it in `variables`."""
     while True:
         job, error = read(program, path, variables)
         missing = re.search(r'Unset variable "([^"]+)"', error)
@@ -176,19 +176,19 @@ def read_with_variables(program: str, path: Path, variables: list[str]) -> tuple
 
 
 def kind_of(place: str) -> str:
-    """The place without indexes and without what the author named."""
+    """Returns the path without indexes and user-defined names."""
     bare = re.sub(r"\[\d+\]", "", place)
     return re.sub(rf"\.({'|'.join(OPAQUE)})\..*", r".\1", bare)
 
 
 def reason_of(error: str) -> str:
-    """An error without its file, places and names, to count alike ones together."""
+    """Strips file, positions and names from an error, so that similar errors are counted together."""
     after_place = re.sub(r"^.*?:\d+,\d+-[\d,]+: ", "", error)
     return re.sub(r'"[^"]*"', '"..."', after_place)[:120]
 
 
 def job_files(folder: Path) -> list[Path]:
-    """The files in the folder that have a job block; others may be there for the jobs to read."""
+    """Returns the files in the folder that have a job block. Other files may be inputs of the jobs."""
     named = [path for path in sorted(folder.rglob("*")) if path.suffix in SUFFIXES and path.is_file()]
     return [path for path in named if JOB_BLOCK.search(path.read_bytes())]
 

@@ -1,4 +1,4 @@
-"""Jobs with `connect` and `consul` blocks that an earlier release runs go on under this agent (README.md)."""
+"""Jobs with `connect` and `consul` blocks keep running after an upgrade from an earlier release (README.md)."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ consul {
   auto_advertise = false
 }
 """
-AT_ONCE = "update { max_parallel = 0 }"  # no deployment stands in the way of scaling
+AT_ONCE = "update { max_parallel = 0 }"  # avoids a deployment, which would block scaling
 SERVICE = 'network {\nport "http" {}\n}\nservice {\nname = "%s"\nport = "http"\n%s\n}'
 WITHOUT_PROXY = SERVICE % ("sidecar", 'identity { aud = ["consul.io"] }\nconnect {\nsidecar_service {}\n}')
-# A shell stands in for Envoy: only the life of its process matters here.
+# A shell replaces Envoy, because only the process lifetime matters here.
 WITH_PROXY = """
 network {
   mode = "bridge"
@@ -65,7 +65,7 @@ GROUPS = {"sidecar": WITH_PROXY if HAS_PROXIES else WITHOUT_PROXY,
 
 
 class RecentConsul(ConsulDouble):
-    """What a proxy needs before it starts: Consul 1.8 or later, which lists the sidecar of a service as a service."""
+    """Imitates Consul 1.8 or later and lists sidecars as services, which a proxy needs before it starts."""
 
     def _register(self, asked: dict[str, Any]) -> None:
         super()._register(asked)

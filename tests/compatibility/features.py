@@ -60,7 +60,7 @@ operator root keyring list
 
 
 def start_agent(test: kept.TestCase) -> tuple[Any, dict[str, str]]:
-    """The agent, and the IDs of its objects."""
+    """Returns the agent and the IDs of its objects."""
     agent = test.agent("features", kept.SERVER + CLIENT + kept.ACL).start().answers()
     wait_until(agent.leader, "the server leads")
     agent.token = json.loads(test.command(agent, "acl", "bootstrap", "-json"))["SecretID"]
@@ -90,7 +90,7 @@ def answers(agent: Any, ids: dict[str, str]) -> dict[str, Any]:
 
 
 def labels(output: str) -> list[str]:
-    """What scripts look for in a command's output: the names before `=`, and the column names of tables."""
+    """Returns the labels that scripts look for in a command's output: names before `=`, and table column names."""
     found = set(re.findall(r"^([A-Z][A-Za-z ]*?) += ", output, re.MULTILINE))
     for line in output.splitlines():
         columns = re.split(r"  +", line.strip())

@@ -1,9 +1,9 @@
-"""Lets a release's own program write what its users have, for later releases to open and answer.
+"""Runs a release's binaries to record the data and interfaces that later releases must support.
 
     NOMAD_BIN=... NOMAD_SIM_BIN=... PYTHONPATH=tests/e2e python3 tests/compatibility/keep.py RELEASE
 
-writes RELEASE-cluster.tar.xz, RELEASE-tasks.tar.xz and RELEASE-calls.json beside this file (README.md). The list of all
-routes comes from the manual of this checkout, which must be the release's. As root: it runs in namespaces of its own.
+Writes RELEASE-cluster.tar.xz, RELEASE-tasks.tar.xz and RELEASE-calls.json next to this file (README.md). The list of
+routes comes from the manual, so this checkout must be at the release. Requires root, because it creates namespaces.
 """
 
 from __future__ import annotations
@@ -44,9 +44,9 @@ server {{
 
 
 def skeleton(value: Any) -> Any:
-    """The names of the fields and, where they hold more, theirs; of lists the first element's."""
+    """Returns the field names of a value, recursively. For a list, it uses the first element."""
     if isinstance(value, dict):
-        # Names that the content chose are nobody's call.
+        # Keys that come from user data are not part of the API.
         return {key: skeleton(inner) for key, inner in value.items() if re.fullmatch(r"[A-Z][A-Za-z]*|stats", key)}
     if isinstance(value, list):
         return skeleton(value[0]) if value else None

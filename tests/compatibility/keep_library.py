@@ -1,9 +1,9 @@
-"""Records what a release installs for other projects, for later releases to install too.
+"""Records the library files that a release installs, which later releases must also install.
 
     python3 tests/compatibility/keep_library.py RELEASE BUILD
 
-writes RELEASE-library.txt and RELEASE-examples.tar.xz beside this file (README.md). BUILD is a build folder of a checkout of
-that release. It must be configured; nothing needs to be compiled.
+Writes RELEASE-library.txt and RELEASE-examples.tar.xz next to this file (README.md). BUILD is a build folder of that
+release. It must be configured, but nothing needs to be compiled.
 """
 
 from __future__ import annotations

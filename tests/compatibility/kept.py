@@ -1,4 +1,4 @@
-"""What the tests of stored data share: unpacking an archive, and comparing with what its release answered."""
+"""Helpers for tests of stored data: unpack an archive and compare with the responses that its release gave."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 import support
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-# Stored data has absolute paths below this folder: of host volumes, of tasks, of what containers mount.
+# Stored data contains absolute paths under this folder, for host volumes, tasks and container mounts.
 FOLDER = "/tmp/nomad-kept"
 # The stored data gets older every day. With these thresholds of 100 years, nothing is rotated or collected for its age.
 SERVER = """
@@ -27,12 +27,12 @@ server {
 """
 CLIENT = "client {\n  enabled = true\n}\n"
 ACL = "acl {\n  enabled = true\n}\n"
-# Of a job's row these depend on what has happened since.
+# These fields of a job list entry may have changed since the archive was written.
 CHANGING = {"JobSummary", "ModifyIndex", "Status"}
 
 
 def differences(was: Any, now: Any, place: str) -> list[str]:
-    """Where the JSON value `now` differs from `was`. New fields are allowed."""
+    """Returns the differences between the JSON values `was` and `now`. New fields are allowed."""
     if isinstance(was, dict) and isinstance(now, dict):
         return [one for key in was
                 for one in (differences(was[key], now[key], f"{place}.{key}") if key in now else [f"{place}.{key} is missing"])]
@@ -42,7 +42,7 @@ def differences(was: Any, now: Any, place: str) -> list[str]:
 
 
 class TestCase(support.TestCase):
-    """Its own folder is mounted at FOLDER. It must run in a mount namespace of its own (`namespaces.isolate`)."""
+    """Mounts the test's folder at FOLDER. Must run in a private mount namespace (`namespaces.isolate`)."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -60,7 +60,8 @@ class TestCase(support.TestCase):
             return file.read()
 
     def kept_agent(self, name: str, config: str, data: str = "data", first_port: int = 4646) -> Any:
-        """An agent for a kept data folder, not started yet. Servers know each other by the ports that they had."""
+        """Returns an unstarted agent for a stored data directory. Servers need their original ports to find each
+        other."""
         agent = self.agent(name, data=os.path.join(self.kept, data))
         agent.http, agent.rpc, agent.serf = first_port, first_port + 1, first_port + 2
         agent.configure(config)
@@ -76,7 +77,7 @@ class TestCase(support.TestCase):
         return [event["Type"] for event in self.task_state(agent, alloc, task)["Events"]]
 
     def assert_jobs(self, agent: Any) -> None:
-        """Every job is as it was, and each field that its row had is there."""
+        """Asserts that every job is unchanged and that its list entry still has every field."""
         before = {job["ID"]: job for job in json.loads(self.read_kept("jobs.json"))}
         # A periodic job is launched if it has come due since the archive was written.
         after = {job["ID"]: job for job in agent.read("/v1/jobs")

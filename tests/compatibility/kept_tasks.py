@@ -1,7 +1,7 @@
-"""A client with a running Docker task and a running `exec` task, as a release leaves it when its agent is replaced.
+"""The state that a release leaves at an upgrade: a client with a running Docker task and a running `exec` task.
 
-`leave_tasks` lets a release's own program do that, and `keep.py` stores the result. Processes cannot be stored, so
-`revive_tasks` starts them again and puts their new IDs into the stored files. All other bytes stay as the release wrote them.
+`leave_tasks` creates this state with the release's binary, and `keep.py` stores it. Processes cannot be stored, so
+`revive_tasks` restarts them and writes their new IDs into the stored files. All other bytes are unchanged.
 """
 
 from __future__ import annotations
@@ -50,7 +50,8 @@ job "{JOB}" {{
   }}
 }}
 """
-# Field numbers in a client's file `tasks-ALLOC`, the same in all releases: from the file to a task's handle, and within it.
+# Field numbers in a client's `tasks-ALLOC` file: the path to a task handle, and the handle's fields. They are the same
+# in all releases.
 PATH_TO_HANDLE = (2, 2, 3)
 PID, START_TICKS, BOOT_ID, CONTAINER = 1, 2, 3, 4
 
@@ -60,7 +61,7 @@ def varint(number: int) -> bytes:
 
 
 def read_varint(data: bytes, at: int) -> tuple[int, int]:
-    """The number at `at`, and where it ends."""
+    """Returns the varint at offset `at`, and its end offset."""
     if data[at] < 0x80:
         return data[at], at + 1
     rest, end = read_varint(data, at + 1)
@@ -68,7 +69,7 @@ def read_varint(data: bytes, at: int) -> tuple[int, int]:
 
 
 def with_fields(message: bytes, path: tuple[int, ...], values: dict[int, Any]) -> bytes:
-    """A protobuf message with other values in those fields of the inner messages at `path` that are present."""
+    """Returns the protobuf message with existing fields of the nested messages at `path` replaced by `values`."""
     out, at = b"", 0
     while at < len(message):
         tag, at = read_varint(message, at)
@@ -113,7 +114,7 @@ class TestCase(kept.TestCase):
         return self.docker("GET", f"/containers/{container['Id']}/json")
 
     def record(self) -> pathlib.Path:
-        """Where the supervisor of the `exec` task keeps its record."""
+        """Returns the path of the record that the `exec` task's supervisor writes."""
         path, = pathlib.Path(self.kept).glob("data/client/tasks/*/process/record")
         return path
 

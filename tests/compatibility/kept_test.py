@@ -1,4 +1,4 @@
-"""What earlier releases stored opens whole: data folders, an archive, a recording (README.md)."""
+"""Data directories, snapshots and recordings of earlier releases can be read without loss (README.md)."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from support import wait_until
 
 class KeptTest(kept.TestCase):
     def assert_common_data(self, agent: Any) -> None:
-        """What the data folders of all releases have: job versions, the node, ended tasks and one that was running."""
+        """Checks the data common to all releases: job versions, the node, finished tasks and one running task."""
         wait_until(agent.leader, "the server leads")
         self.assert_jobs(agent)
         versions = agent.read("/v1/job/kept-1/versions")["Versions"]
@@ -29,7 +29,7 @@ class KeptTest(kept.TestCase):
         self.assertEqual([agent.logs(alloc) for alloc in agent.in_state("ended", "complete", 2)], ["done\n"] * 2)
 
     def assert_answers(self, agent: Any) -> None:
-        """The API answers what it answered then: ACLs, variables, keys, the namespace, the pool, a job's source."""
+        """Compares API responses with the recorded ones: ACLs, variables, keys, namespace, node pool and job source."""
         lines = [line.split("\t") for line in self.read_kept("answers.tsv").splitlines()]
         self.assertEqual(len(lines), 9)
         self.assertEqual([one for path, was in lines for one in kept.differences(json.loads(was), agent.read(path), path)], [])
@@ -141,7 +141,8 @@ class LaterReleaseCases:
         self.assertFalse(agent.read("/v1/job/web/deployment")["TaskGroups"]["g"]["Promoted"])
 
     def test_a_recording_is_replayed_or_named_as_of_this_release(self) -> None:
-        # A program that decides differently must have another version than the release, or it reports a difference.
+        # A binary that behaves differently must have a different version from the release, or the replay reports a
+        # mismatch.
         self.assertRegex(self.replay(self.release.commit),
                          rf"SAME as recorded|release {re.escape(self.release.version)} recorded it")
 

@@ -13,12 +13,12 @@ from cluster import SPREAD, Cluster
 from support import wait_until
 
 RELEASE = releases.PROGRAM
-# Release 0.2.0 differs in three known ways. Later releases get no such allowance.
+# Release 0.2.0 differs in three known ways. No differences are allowed for later releases.
 BEFORE_0_3 = bool(RELEASE) and releases.of_program(RELEASE).before(releases.V0_3)
 OF_THE_RELEASE = {"server0", "server2", "client0"}
 UPDATE = 'update {\n max_parallel = 1\n min_healthy_time = "200ms"\n %s\n}'
 MIGRATE = 'migrate {\n min_healthy_time = "200ms"\n}'
-# Empty, these are `null` in the answers of 0.2.0 and `{}` in ours, as in Nomad's.
+# When empty, these maps are `null` in 0.2.0, and `{}` in this release and in Nomad.
 NODE_MAPS = (".CSIControllerPlugins", ".CSINodePlugins", ".HostVolumes", ".Links")
 
 
@@ -27,7 +27,7 @@ def program_of(name: str) -> str:
 
 
 def differences(old: Any, new: Any, path: str) -> list[str]:
-    """Where two answers differ. Fields that only one release shows do not count."""
+    """Returns the differences between two responses. Ignores fields that only one release has."""
     if BEFORE_0_3 and old is None and new == {} and path.startswith(".nodes[") and path.endswith(NODE_MAPS):
         return []
     if BEFORE_0_3 and (old, new) == ("AA==", None) and path.endswith(".Payload"):  # 0.2.0 shows an empty payload compressed
@@ -42,7 +42,7 @@ def differences(old: Any, new: Any, path: str) -> list[str]:
 
 
 def state_of(server: Any) -> dict[str, Any]:
-    """What the server itself holds, by stale reads."""
+    """Returns the server's local state, using stale reads."""
     out = {}
     for table, one in (("jobs", "job"), ("nodes", "node"), ("allocations", "allocation"), ("evaluations", "evaluation"),
                        ("deployments", "deployment")):
@@ -126,7 +126,7 @@ class MixedTest(support.TestCase):
         self.run_job(self.server, "once", kind="batch", count=2, script=script)
         self.run_job(self.server, "each", kind="sysbatch", script=script)
         self.run_job(self.server, "asked", kind="batch", script=script, more="parameterized {}")
-        # Through a server of each release.
+        # Dispatch through a server of each release.
         children = {server.request("PUT", "/v1/job/asked/dispatch?idempotency_token=t", {}).json()["DispatchedJobID"]
                     for server in self.cluster.servers}
         self.assertEqual(len(children), 1)
@@ -153,7 +153,7 @@ class MixedTest(support.TestCase):
             self.runs_version("logs", 1, 3)
 
     def go_back(self) -> None:
-        """The release's program stops at an entry or a snapshot of a level that it does not know."""
+        """The older release stops at a log entry or snapshot whose feature level it does not support."""
         newer = self.cluster.servers[1]
         newer.crash()
         newer.start(program=RELEASE).answers()

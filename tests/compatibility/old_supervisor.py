@@ -1,10 +1,10 @@
-"""Stands in for a task supervisor of release 520e35f or 2255b62, which goes on running when the agent is upgraded.
+"""Imitates a task supervisor of release 520e35f or 2255b62, which keeps running when the agent is upgraded.
 
-It is started with that supervisor's arguments, `__supervise ALLOC TASK RECORD`, and reads the task's command as JSON from
-its input. It behaves as that supervisor does towards an agent: a queued SIGRTMIN carries the signal for the task, other
-signals are ignored, and the task's end is added to the record. It does not isolate the task.
+It takes the same arguments, `__supervise ALLOC TASK RECORD`, and reads the task's command as JSON from stdin. It
+follows the same protocol: a queued SIGRTMIN carries the signal for the task, other signals are ignored, and the task's
+exit is appended to the record. It does not isolate the task.
 
-Do not adapt this file to a newer agent: it is what that agent finds on a machine.
+Do not adapt this file to a newer agent. Newer agents must work with the old supervisor.
 """
 
 import json
@@ -28,7 +28,7 @@ def main() -> None:
     while task.poll() is None:
         got = signal.sigwaitinfo({signal.SIGRTMIN, signal.SIGCHLD})
         if got.si_signo == signal.SIGRTMIN and got.si_code == SI_QUEUE:
-            os.kill(task.pid, got.si_status)  # Python has no si_value, which shares its place with si_status
+            os.kill(task.pid, got.si_status)  # Python has no si_value, but si_status is at the same offset
     try:
         os.killpg(task.pid, signal.SIGKILL)
     except ProcessLookupError:

@@ -1,4 +1,4 @@
-"""The releases that the tests hold, oldest first. A new release adds a row here and its files (README.md)."""
+"""The releases that the tests cover, oldest first. For a new release, add a row here and its files (README.md)."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 
 class Release(NamedTuple):
-    commit: str  # the names of its files start with it
+    commit: str  # prefix of the release's file names
     version: str
 
     def before(self, other: Release) -> bool:
@@ -23,12 +23,12 @@ ALL = (V0_1, V0_2, V0_3)
 # The first release had no ACLs, variables, deployments or Docker tasks, so it has fewer files and tests of its own.
 AFTER_FIRST = ALL[1:]
 
-# The program of one of AFTER_FIRST, for the tests that run it. Empty if there is none.
+# The binary of a release in AFTER_FIRST, for the tests that run it. Empty if there is none.
 PROGRAM = os.environ.get("RELEASE_NOMAD_BIN", "")
 
 
 def of_program(program: str) -> Release:
-    """Asks `program` which release it is."""
+    """Returns the release that `program` reports."""
     output = subprocess.run([program, "version"], check=True, text=True, stdout=subprocess.PIPE).stdout
     for release in AFTER_FIRST:
         if re.search(rf"^Revision cpp-{re.escape(release.version)}$", output, re.MULTILINE):

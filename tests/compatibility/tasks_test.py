@@ -1,7 +1,7 @@
-"""Docker and `exec` tasks that an earlier release started go on under this agent (README.md).
+"""Docker and `exec` tasks started by an earlier release keep running after an upgrade (README.md).
 
-With RELEASE_NOMAD_BIN, that program starts the tasks of its release, in place of the stored client and the stand-in for its
-supervisor.
+If RELEASE_NOMAD_BIN is set, that binary starts the tasks for its release. Otherwise the test uses the stored client
+state and an imitation of the supervisor.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class TaskCases:
     def test_running_tasks_are_taken_over(self) -> None:
         agent = self.client()
         if releases.PROGRAM and releases.of_program(releases.PROGRAM) == self.release:
-            with unittest.mock.patch.object(support, "NOMAD", releases.PROGRAM):  # for the commands, too
+            with unittest.mock.patch.object(support, "NOMAD", releases.PROGRAM):  # also used for CLI commands
                 self.leave_tasks(agent, releases.PROGRAM)
             log = ["ready"]
         else:
@@ -61,7 +61,7 @@ class TaskCases:
         self.assertTrue(process.lives())
         self.assertEqual(self.only_container()["State"], container["State"])
 
-        # The agent learns how each task ends, and starts it again in the folders that the old release made.
+        # The agent detects each task's exit and restarts it in the directories that the old release created.
         for task in TASKS:
             self.command(agent, "alloc", "signal", "-s", "SIGUSR2", "-task", task, alloc["ID"])
             self.log_is(agent, alloc, task, [*log, "signalled", "ready"])

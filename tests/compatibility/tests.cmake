@@ -1,4 +1,4 @@
-# What releases have stored, and the calls that programs make: later releases go on opening and answering them.
+# Tests that the stored data and interfaces of earlier releases still work.
 if(TARGET nomad AND TARGET nomad-sim)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   file(GLOB compatibility_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/compatibility/*_test.py)

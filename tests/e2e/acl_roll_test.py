@@ -1,4 +1,4 @@
-"""A cluster at work is turned to ACLs, as docs/operating/acl.md says it: jobs are registered all the time, and nobody is refused."""
+"""Enables ACLs on a running cluster as described in docs/operating/acl.md. No concurrent job registration may fail."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ JOB = {"ID": "steady", "Datacenters": ["*"], "Type": "service", "TaskGroups": [
 
 
 class Callers(threading.Thread):
-    """Register a job and read it. A server that cannot be reached is left for another, as tools with several do."""
+    """Registers and reads a job in a loop, switching to another server if one is unreachable."""
 
     def __init__(self, servers: list[Any]) -> None:
         super().__init__(daemon=True)
@@ -60,7 +60,7 @@ class AclRollTest(support.TestCase):
         def restart(agent: Any) -> None:
             with open(agent.config, "a", encoding="utf-8") as file:
                 file.write('acl {\n  enabled = true\n}\n')
-            with callers.asking:  # nobody can know what became of a write in the middle of which the leader was killed
+            with callers.asking:  # the result of a write is unknown if the leader is killed during it
                 agent.crash()
             agent.start().answers()
 
@@ -74,7 +74,7 @@ class AclRollTest(support.TestCase):
         secret = first.request("PUT", "/v1/acl/token", {"Type": "client", "Policies": ["ci"]}).json()["SecretID"]
         for agent in cluster.servers + cluster.clients:
             agent.token = secret
-        # What was asked without a token while there was none yet had no right to be answered by the first server.
+        # The first server was right to reject requests made before a token existed.
         callers.failed.clear()
         for server in cluster.servers:
             if server is not first:

@@ -1,4 +1,4 @@
-"""A region whose agents ask for tokens: a server and a client that is no server."""
+"""Tests a region with ACLs enabled, using one server and a separate client."""
 
 from __future__ import annotations
 
@@ -62,13 +62,13 @@ class AclTest(support.TestCase):
             self.assertEqual(agent.get("/v1/agent/self").status, 403)
             self.assertEqual(agent.get("/v1/agent/health").status, 200)
 
-        # The client asks servers for its tasks' templates, and is let in as the node that it is.
+        # The client authenticates as its node when it queries the servers for its tasks' templates.
         self.server.token = self.root
         self.run_job(self.server, "reader", support.job("reader", "cat local/web; sleep 3600", task=READER))
         reads = self.server.running("reader")[0]
         wait_until(lambda: "found " in self.server.logs(reads), "the template has the service")
 
-        # A token that is gone is good for nothing, on the client soon.
+        # A deleted token is rejected, on the client after a short delay.
         accessor = self.server.get("/v1/acl/tokens").json()
         for one in accessor:
             if one["Policies"] == ["files"]:

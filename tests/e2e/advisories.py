@@ -1,6 +1,6 @@
-"""The cluster and the web server that the tests of Nomad's security advisories share.
+"""The cluster and web server shared by the tests for Nomad's security advisories.
 
-tests/security/nomad_changelog.toml says which advisory each test stands for.
+tests/security/nomad_changelog.toml maps the advisories to tests.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ NOMAD_LICENSE_PATH NOMAD_TOKEN VAULT_LICENSE VAULT_LICENSE_PATH VAULT_TOKEN""".s
 
 
 class Handler(http.server.SimpleHTTPRequestHandler):
-    """Serves a folder. A function in the server's `routes` answers for its path instead."""
+    """Serves a folder. A function in the server's `routes` overrides the response for its path."""
 
     def do_GET(self) -> None:
         route = self.server.routes.get(self.path.partition("?")[0])
@@ -122,7 +122,7 @@ class TestCase(unittest.TestCase):
             agent.token = before
 
     def open(self, path: str, token: str = "") -> Any:
-        """An answer whose body is still to be read."""
+        """Returns a response whose body has not been read yet."""
         request = urllib.request.Request(self.server.address + path, headers={"X-Nomad-Token": token or self.server.token})
         answer = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=support.PATIENCE)
         self.addCleanup(answer.close)

@@ -1,4 +1,4 @@
-"""Faults of ACLs and of the API that HashiCorp's Nomad once had."""
+"""Regression tests for past ACL and API vulnerabilities in HashiCorp's Nomad."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ class RightsTest(advisories.TestCase):
         for path, key in (("/v1/search", "Prefix"), ("/v1/search/fuzzy", "Text")):
             for context, name in (("plugins", "hidden-plugin"), ("vars", "hidden-variable")):
                 with self.subTest(path=path, context=context):
-                    if (key, context) != ("Prefix", "vars"):  # the prefix search does not know variables
+                    if (key, context) != ("Prefix", "vars"):  # prefix search does not support variables
                         self.assertIn(name, str(self.put(path, {key: "hidden", "Context": context})))
                     for asked in (context, "all"):
                         for namespace in ("default", "*"):

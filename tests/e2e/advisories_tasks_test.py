@@ -1,4 +1,4 @@
-"""Faults of jobs, artifacts, templates and migration that HashiCorp's Nomad once had."""
+"""Regression tests for past job, artifact, template and migration vulnerabilities in HashiCorp's Nomad."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Commands that operators run inside of tasks, and what tasks and hosts use."""
+"""Tests `alloc exec` and the resource usage of tasks and hosts."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ job "shop" {
 
 
 class Terminal:
-    """The command line at a terminal of its own."""
+    """Runs the CLI in a pseudo-terminal."""
 
     def __init__(self, agent: Any, *arguments: str) -> None:
         self.other_end, end = pty.openpty()
@@ -74,7 +74,7 @@ class Terminal:
 
 class AllocExecTest(support.TestCase):
     def cluster(self) -> tuple[Any, Any]:
-        """A server and a client that is no server: what the server is asked goes on to the client."""
+        """Starts a server and a separate client, so that the server forwards requests to the client."""
         server = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}").start().answers()
         client = self.agent("client", f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{server.rpc}"]\n}}')
         client.start().answers()
@@ -82,7 +82,7 @@ class AllocExecTest(support.TestCase):
         return server, client
 
     def processes_with(self, argument: bytes) -> list[Any]:
-        """Those of tasks whose last argument this is."""
+        """Returns the task processes whose last argument is `argument`."""
         found = []
         for process in support.processes_in(self.folder):
             try:

@@ -1,4 +1,4 @@
-"""What an operator tells running tasks: to start again, and signals."""
+"""Tests restarting and signalling running tasks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the HTTP API and the configuration promise, seen through a running agent."""
+"""Tests the HTTP API and the configuration against a running agent."""
 
 import json
 import signal

@@ -1,4 +1,4 @@
-"""A bare Debian that starts as a machine does, with systemd, in namespaces of its own: what installing is tried on."""
+"""A minimal Debian system that boots with systemd in private namespaces, for installation tests."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import time
 
 
 class BareMachine:
-    """`packages` are installed from the mirror beside what every Debian has; nothing else is there."""
+    """Contains only Debian's essential packages and `packages`, installed from the mirror."""
 
     def __init__(self, packages: list[str]) -> None:
         self._folder = pathlib.Path(tempfile.mkdtemp(prefix="bare-debian-"))
@@ -18,7 +18,7 @@ class BareMachine:
         self._machine: subprocess.Popen[bytes] | None = None
         release = subprocess.run(["sh", "-c", ". /etc/os-release && echo $VERSION_CODENAME"], check=True,
                                  capture_output=True, text=True).stdout.strip()
-        # What is written here need not outlive the machine.
+        # Writes do not need to be durable, because the machine is temporary.
         subprocess.run(["mmdebstrap", "--quiet", "--variant=essential", f"--include={','.join(packages)}",
                         "--dpkgopt=force-unsafe-io", release, str(self.root)], check=True)
 
@@ -35,18 +35,18 @@ class BareMachine:
             time.sleep(0.1)
 
     def enter(self, folder: str) -> list[str]:
-        """What a command begins with to be run there, in `folder`."""
+        """Returns the prefix that runs a command on the machine, in `folder`."""
         assert self._machine is not None
         waits = self._machine.pid
         systemd = pathlib.Path(f"/proc/{waits}/task/{waits}/children").read_text(encoding="utf-8").split()[0]
         return ["nsenter", "--target", systemd, "--all", f"--wdns={folder}"]
 
     def run(self, command: str, check: bool = True, patience: float = 60) -> str:
-        """What a command prints that root types there."""
+        """Runs a command as root on the machine and returns its output."""
         try:
             enter = self.enter("/root")
         except (IndexError, FileNotFoundError):
-            return ""  # it has only begun to start
+            return ""  # the machine is still booting
         done = subprocess.run([*enter, "sh", "-c", command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True, timeout=patience)
         if check and done.returncode != 0:

@@ -1,4 +1,4 @@
-"""Certificates for tests: an authority's folder, filled by `nomad tls`; openssl makes those that are over already."""
+"""Test certificates. `nomad tls` creates the CA and valid certificates, and openssl creates expired ones."""
 
 import os
 import subprocess
@@ -39,7 +39,7 @@ class Authority:
         assert code == 0, output + errors
 
     def make(self, role, region="global", *flags):
-        """A certificate and its key: two paths. One that was there is replaced."""
+        """Creates or replaces a certificate and its key, and returns both paths."""
         files = [os.path.join(self.folder, f"{region}-{role}-nomad{end}.pem") for end in ("", "-key")]
         for path in files:
             if os.path.exists(path):
@@ -48,7 +48,7 @@ class Authority:
         return files
 
     def make_old(self, name):
-        """The same for one whose time is over."""
+        """Creates an expired certificate and its key, and returns both paths."""
         old = os.path.join(self.folder, "old")
         config = os.path.join(self.folder, "openssl.cnf")
         with open(config, "w", encoding="utf-8") as file:

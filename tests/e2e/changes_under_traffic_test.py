@@ -1,5 +1,5 @@
-"""Three servers and four clients under traffic: a drain of two clients, a canary, a version that is broken. The leader is
-killed in the middle of each, and no request fails."""
+"""Runs a drain of two clients, a canary and a broken update on three servers and four clients under traffic. The leader
+is killed during each, and no request may fail."""
 
 from __future__ import annotations
 
@@ -52,17 +52,17 @@ reschedule {
   unlimited = false
 }
 """
-# It takes longer than min_healthy_time to listen on every machine, not only on a slow one.
+# The task takes longer than min_healthy_time to start listening, even on a fast machine.
 SERVE = "sleep 0.5; exec python3 -m http.server $NOMAD_PORT_http"
 
 
 class Visitors(threading.Thread):
-    """Ask for the instances and then one of them; another one, where that does not answer, as a load balancer does."""
+    """Looks up the instances and sends a request to one. Retries on another instance, like a load balancer."""
 
     def __init__(self, servers: list[Any]) -> None:
         super().__init__(daemon=True)
         self.servers = servers
-        self.index = 0  # of the newest list that a server has given
+        self.index = 0  # index of the newest list received
         self.listed: list[tuple[str, int]] = []
         self.served = 0
         self.failed: list[str] = []
@@ -118,7 +118,7 @@ class ChangesUnderTrafficTest(support.TestCase):
         return self.write("web.nomad.hcl", text)
 
     def replace_leader(self) -> None:
-        """It is killed, and comes back when another one leads."""
+        """Kills the leader and restarts it after a new leader is elected."""
         leader = self.cluster.leader()
         leader.crash()
         self.cluster.leader()

@@ -1,4 +1,4 @@
-"""Health checks of services of the provider "nomad": what they come to, whose task they start again, what is refused."""
+"""Tests health checks of the "nomad" service provider: results, task restarts and validation."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def service(port: int, *checks: str) -> str:
 
 
 class Web:
-    """A server that answers by path, and keeps what it was asked."""
+    """An HTTP server that responds by path and records requests."""
 
     def __init__(self) -> None:
         self.status: dict[str, int] = {}
@@ -63,7 +63,7 @@ class Web:
 
         class Server(http.server.ThreadingHTTPServer):
             def handle_error(self, *_: Any) -> None:
-                pass  # who hangs up is no surprise
+                pass  # clients may disconnect at any time
 
         server = Server(("127.0.0.1", 0), Handler)
         if tls is not None:
@@ -133,7 +133,7 @@ class ChecksTest(support.TestCase):
             self.assertRegex(output, r"Service +Task +Name +Mode +Status\n")
             self.assertRegex(output, r"web +\(group\) +missing +healthiness +failure\n")
 
-            # A failing instance stays in the catalogue, as in Nomad; one that is to stop is not checked any more.
+            # A failing instance stays in the catalog, as in Nomad. A stopping instance is no longer checked.
             self.assertEqual(len(agent.read("/v1/service/web")), 1)
             agent.nomad("job", "stop", "-detach", "web")
             wait_until(lambda: self.results(agent, alloc) == {}, "the checks are gone")

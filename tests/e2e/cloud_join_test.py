@@ -1,4 +1,4 @@
-"""Cloud auto-join, against doubles of the clouds' APIs on loopback. Each list has two pages, and machines that are not meant."""
+"""Tests cloud auto-join against fake cloud APIs on loopback. Each list has two pages and some non-matching machines."""
 
 import base64
 import http.server
@@ -14,7 +14,7 @@ from namespaces import isolate_or_skip
 from support import wait_until
 
 FIRST, SECOND, OTHER = "127.0.7.1", "127.0.7.2", "127.0.7.9"
-# Debian's Python has AWS's own library, which says what the signature of a request is.
+# AWS's library, installed for Debian's Python, computes the expected request signature.
 SIGNATURE = """
 import json, sys
 from botocore import auth, awsrequest, credentials
@@ -88,7 +88,7 @@ class CloudJoinTest(support.TestCase):
         self.url = f"http://127.0.0.1:{self.cloud.server_port}"
 
     def client(self, query):
-        """With none of this machine's credentials, and every address of a cloud replaced by the double's."""
+        """Returns a client that has none of this machine's credentials and uses the fake for every cloud endpoint."""
         flags = ["-client", f"-retry-join={query} endpoint={self.url} login_endpoint={self.url}"] if query else ["-client"]
         return self.agent(f"c{len(self.agents)}", flags=flags).start(through=[
             "env", "-i", f"PATH={os.environ['PATH']}", f"CONSUL_HTTP_ADDR={os.environ['CONSUL_HTTP_ADDR']}",

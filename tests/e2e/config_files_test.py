@@ -1,12 +1,12 @@
-"""An agent is started with each file of tests/e2e/configs, on a host with four interfaces.
+"""Starts an agent with each file in tests/e2e/configs, on a host with four interfaces.
 
-A file says what must come of it, in comments (of a JSON file: in NAME.expect):
+Comments in each file state the expected result. For a JSON file, they are in NAME.expect:
 
-    # shows PATH = JSON     in the configuration of /v1/agent/self
-    # warns KEY ...         these keys, each in the line where it stands, and no others
-    # refused TEXT          the agent ends with this
+    # shows PATH = JSON     the configuration in /v1/agent/self has this value
+    # warns KEY ...         exactly these keys cause warnings, each with its line number
+    # refused TEXT          the agent exits with this error
 
-Where OTHER_NOMAD_BIN names HashiCorp's program, its `config validate` has to agree on what is refused.
+If OTHER_NOMAD_BIN is set to HashiCorp's binary, its `config validate` must reject the same files.
 """
 
 import functools
@@ -22,7 +22,7 @@ from hosts import HostsTest, ip
 from namespaces import isolate
 
 FILES = sorted(path for path in pathlib.Path(__file__).resolve().with_name("configs").iterdir() if path.suffix != ".expect")
-# Files name the folders that people use. A cloud's metadata service is a closed port.
+# The files use common system directories, so mount over them. Cloud metadata requests go to a closed port.
 OWN_FOLDERS = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /srv && mount -t tmpfs own /var/log && "
                'exec env -i PATH="$PATH" AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:9 "$@"', "sh"]
 

@@ -1,5 +1,5 @@
-"""Default sidecars in containers of a real Podman: the image of Consul's Envoy version is pulled, and its user reaches the
-bootstrap file and the socket. The image has Consul's built-in proxy in Envoy's place (connect/envoy.sh)."""
+"""Tests default sidecars on a real Podman. The image for Consul's Envoy version is pulled, and its user can access the
+bootstrap file and the socket. The image runs Consul's built-in proxy instead of Envoy (connect/envoy.sh)."""
 
 from __future__ import annotations
 

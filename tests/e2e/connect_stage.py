@@ -1,6 +1,6 @@
-"""An agent beside a Consul with Connect and ACLs, and what it stores and asks there, in a form that can be compared.
+"""Runs an agent against a Consul with Connect and ACLs, and normalizes its jobs and requests for comparison.
 
-`connect/nomad_answers.json` holds the same of HashiCorp's Nomad. To record it anew, as root:
+`connect/nomad_answers.json` has the same data from HashiCorp's Nomad. To record it again, run as root:
 NOMAD_BIN=PATH/OF/nomad python3 connect_stage.py
 """
 
@@ -22,7 +22,7 @@ JOBS = pathlib.Path(__file__).parent / "connect"
 ANSWERS = JOBS / "nomad_answers.json"
 RUNNING = {"shop": 2, "ledger": 1, "edge": 3, "search": 1}  # allocations
 ALL_JOBS = [*RUNNING, "report", "forms"]
-EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # say something by being there
+EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # significant even when empty
 HOST = "10.77.0.1"
 SETTINGS = """
 disable_update_check = true
@@ -65,7 +65,7 @@ def own_host_with_address() -> None:
 
 
 def what_is_set(value: Any, without: tuple[str, ...] = ()) -> Any:
-    """Go writes null, "", 0, false, [] and {} for the same thing: nothing."""
+    """Removes unset values, which Go writes as null, "", 0, false, [] or {}."""
     if isinstance(value, list):
         return [what_is_set(one, without) for one in value]
     if not isinstance(value, dict):
@@ -75,7 +75,7 @@ def what_is_set(value: Any, without: tuple[str, ...] = ()) -> Any:
 
 
 def without_defaults(service: dict[str, Any]) -> dict[str, Any]:
-    """Weights of 1 are Consul's own, and it has no use for the timeout of a check that others run."""
+    """Removes Consul's default weights of 1, and the timeouts of checks that Consul does not run itself."""
     checks = [{key: value for key, value in check.items() if key != "Timeout" or "TTL" not in check}
               for check in service["Checks"]]
     weights = service.get("Weights")
@@ -132,7 +132,7 @@ class Stage(support.TestCase):
         return str(self.consul.tokens[token]["login"]["Meta"]["requested_by"])
 
     def requests(self) -> Any:
-        """What Consul, its program and its CNI plugin were told. IDs and dynamic ports are replaced by names."""
+        """Returns the calls to Consul's API, CLI and CNI plugin. IDs and dynamic ports are replaced by names."""
         out: dict[str, Any] = {"logins": {}, "services": {}, "bootstraps": {}, "entries": self.consul.entries}
         for one in self.consul.tokens.values():
             claims = {key: value for key, value in one["claims"].items() if key not in ("exp", "iat", "nbf", "jti")}
@@ -144,13 +144,13 @@ class Stage(support.TestCase):
                 out["script"] = self.whose(token)
         for file in pathlib.Path(self.nomad.data, "alloc").glob("*/*/secrets/.envoy_bootstrap.cmd"):
             token = (file.parent / "si_token").read_text()
-            flags = file.read_text().strip().replace(f" -token {token}", "")  # ours passes it by the environment
+            flags = file.read_text().strip().replace(f" -token {token}", "")  # our agent uses an environment variable
             self.assertIn(token, (file.parent / "envoy_bootstrap.json").read_text())
             out["bootstraps"][file.parent.parent.name] = [flags, self.whose(token)]
         arguments = dict(one.split("=", 1) for one in pathlib.Path(self.folder, "cni-args").read_text().split(";"))
         out["consul-cni"] = json.loads(arguments["CONSUL_IPTABLES_CONFIG"])
         self.assertTrue(os.path.exists(out["consul-cni"].pop("NetNS")))
-        # Checks have IDs of another hash here, and services have two more keys in their meta (core/consul/README.md).
+        # Our check IDs use a different hash, and our services have two extra meta keys (core/consul/README.md).
         text = json.dumps(what_is_set(out, ("CheckID", "nomad-node", "nomad-proxy")))
         return json.loads(self.with_names(text))
 

@@ -1,6 +1,6 @@
-"""Consul Connect and Consul's ACLs: what is stored and asked is what Nomad stores and asks, and real traffic flows.
+"""Tests Consul Connect and Consul ACLs: stored jobs and Consul requests match Nomad's, and real traffic flows.
 
-No Envoy runs here. Consul's built-in proxy carries the traffic (connect/envoy.py)."""
+Consul's built-in proxy carries the traffic instead of Envoy (connect/envoy.py)."""
 
 from __future__ import annotations
 
@@ -21,11 +21,12 @@ from host_network import fetch
 from support import wait_until
 
 NOMADS = json.loads(ANSWERS.read_text())
-PATIENCE = 90  # Consul first asks a sidecar after up to 10 s, and the built-in proxy waits for that
+PATIENCE = 90  # Consul's first sidecar check takes up to 10 s, and the built-in proxy waits for it
 
 
 def stored_by_nomad(name: str) -> Any:
-    """Without two defaults that Nomad writes into all jobs, with or without Connect (docs/reference/compatibility.md)."""
+    """Returns the job as Nomad stores it, minus two defaults that Nomad adds to all jobs
+    (docs/reference/compatibility.md)."""
     groups = copy.deepcopy(NOMADS["jobs"][name])
     for task in (task for group in groups for task in group["Tasks"]):
         assert task.pop("Identity") == {"Audience": ["nomadproject.io"], "Name": "default"}
@@ -78,7 +79,7 @@ class MeshTest(Stage):
         return one
 
     def ask_ledger(self, shows_certificate: bool) -> str:
-        """By mutual TLS, with what the templates `caLeaf` and `caRoots` have rendered."""
+        """Sends a request over mutual TLS, using the certificates rendered by `caLeaf` and `caRoots`."""
         context = ssl.create_default_context(cafile=self.file_of("ledger", "ledger", "books/local/ca.pem"))
         context.check_hostname = False  # the mesh has SPIFFE names
         if shows_certificate:

@@ -1,7 +1,7 @@
-"""Consul for tests: the real program where there is one, and a double that answers as the real one did.
+"""Consul for tests: the real binary if available, and a test double that imitates its responses.
 
-`consul_answers.json` holds questions with the real program's answers, and its version. The test that comes with it puts the
-same questions to the double. To record them anew: python3 consul_double.py PATH/OF/consul
+`consul_answers.json` contains requests, the real Consul's responses and its version. A test sends the same requests to
+the double. To record them again: python3 consul_double.py PATH/OF/consul
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ _direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def ask(address: str, method: str, path: str, body: str | None = None) -> tuple[int, str]:
-    """The status and the text of an answer."""
+    """Returns the status and body of the response."""
     request = urllib.request.Request(address + path, data=None if body is None else body.encode(), method=method)
     try:
         with _direct.open(request, timeout=support.PATIENCE) as answer:
@@ -42,7 +42,7 @@ def ask(address: str, method: str, path: str, body: str | None = None) -> tuple[
 
 
 class Consul:
-    """What tests ask of either."""
+    """The interface shared by the real Consul and the double."""
 
     address: str
 
@@ -52,7 +52,7 @@ class Consul:
         return json.loads(text)
 
     def services(self) -> dict[str, Any]:
-        """Those of tasks, by id."""
+        """Returns the services of tasks, keyed by ID."""
         return {key: one for key, one in self.read("/v1/agent/services").items() if key.startswith("_nomad-task-")}
 
     def agents(self) -> list[tuple[str, str]]:
@@ -61,7 +61,7 @@ class Consul:
                       if key.startswith(("_nomad-server-", "_nomad-client-")))
 
     def checks(self, service: str) -> dict[str, str]:
-        """Name to status."""
+        """Returns the status of each check, keyed by name."""
         return {one["Name"]: one["Status"] for one in self.read("/v1/agent/checks").values()
                 if one["ServiceName"] == service}
 
@@ -71,7 +71,7 @@ class Consul:
 
 
 class RealConsul(Consul):
-    """The real program, in memory or with a folder, on ports of its own."""
+    """Runs the real Consul on its own ports, in memory or with a data directory."""
 
     program = os.environ.get("CONSUL_BIN") or shutil.which("consul")
 
@@ -90,7 +90,7 @@ class RealConsul(Consul):
         self.process: subprocess.Popen[bytes] | None = None
 
     def start(self, query: str = "") -> RealConsul:
-        """`query` has the token, where it has ACLs."""
+        """`query` contains the token if ACLs are enabled."""
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL)
         wait_until(lambda: self.read("/v1/catalog/nodes" + query), "Consul answers")
@@ -103,7 +103,7 @@ class RealConsul(Consul):
 
 
 class ConsulDouble(Consul):
-    """Answers as the recorded program did. Checks have the status that a test gives them."""
+    """Imitates the recorded responses. Tests set the status of checks."""
 
     def __init__(self) -> None:
         self.port = support.free_port()
@@ -149,7 +149,7 @@ class ConsulDouble(Consul):
             allow_reuse_address = True
 
             def handle_error(self, request: Any, client_address: Any) -> None:
-                pass  # who asked has gone
+                pass  # the client disconnected
 
         self.server = Server(("127.0.0.1", self.port), Handler)
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
@@ -162,7 +162,7 @@ class ConsulDouble(Consul):
             self.server = None
 
     def set_check(self, service: str, name: str, status: str) -> None:
-        """What the check of this name says from now on."""
+        """Sets the status of the named check."""
         with self.changed:
             for one in self.results.values():
                 if (one["ServiceName"], one["Name"]) == (service, name):
@@ -305,7 +305,7 @@ def answers_of(consul: Consul) -> list[dict[str, Any]]:
             said = json.loads(text)
         except ValueError:
             said = text
-        if path == "/v1/agent/self":  # of its settings, only what is looked at
+        if path == "/v1/agent/self":  # returns only the settings that the agent reads
             said = {"Config": {key: said["Config"][key] for key in ("Datacenter", "NodeName", "Server", "Version")}}
         out.append({"question": f"{method} {path}", "status": status, "answer": said})
     return out

@@ -1,7 +1,7 @@
-"""A recent Consul for tests of Connect: the real 1.7.3 with ACLs, behind a double for all that it is too old for.
+"""Consul for Connect tests: the real 1.7.3 with ACLs, behind a test double that adds newer features.
 
-The double reports a newer version, checks the signed identities of logins, and keeps gateways and their configuration entries.
-The tokens that it gives out are real ones, so the real Consul decides what each may do. It notes what it is asked.
+The double reports a newer version, verifies the identities used to log in, stores gateways and their configuration
+entries, and records requests. It issues real tokens, so the real Consul enforces their permissions.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from support import wait_until
 
 ROOT_TOKEN = "00000000-0000-4000-8000-000000000001"
 POLICIES = {
-    # It cannot read keys, so a template that has one has used its task's token.
+    # The agent's token cannot read keys, so a template that renders a key must have used its task's token.
     "agent": 'agent_prefix "" { policy = "read" } node_prefix "" { policy = "read" } service_prefix "" { policy = "write" }',
     "tasks": 'key_prefix "reports/" { policy = "read" } node_prefix "" { policy = "read" } '
              'service_prefix "" { policy = "read" } service "auditor" { policy = "write" }'}
@@ -35,7 +35,7 @@ def decoded(part: str) -> bytes:
 
 
 def claims_of(jwt: str, keys: list[dict[str, str]]) -> dict[str, Any] | None:
-    """Nothing unless one of the RSA keys has signed it."""
+    """Returns the claims, or None if none of the RSA keys signed the token."""
     head, claims, signature = jwt.split(".")
     digest = SHA256_PREFIX + hashlib.sha256(f"{head}.{claims}".encode()).digest()
     for key in keys:
@@ -50,12 +50,12 @@ def claims_of(jwt: str, keys: list[dict[str, str]]) -> dict[str, Any] | None:
 class MeshConsul:
     def __init__(self) -> None:
         self.real: RealConsul | None = None
-        self.nomad = ""  # where the public keys are
-        self.refuses = ""  # a path
+        self.nomad = ""  # the address that serves the public keys
+        self.refuses = ""  # requests for this path are rejected
         self.agent_token = ""
         self.tokens: dict[str, dict[str, Any]] = {}  # by secret: the login, its claims, and whether it is logged out
         self.entries: dict[str, Any] = {}  # by "KIND/NAME"
-        self.gateways: dict[str, Any] = {}  # by ID: what the real one does not keep of them
+        self.gateways: dict[str, Any] = {}  # gateway fields that the real Consul does not store, by ID
         self.writes: list[tuple[str, str, Any]] = []  # path, token and body
         double = self
 
@@ -80,7 +80,7 @@ class MeshConsul:
             request_queue_size = 128
 
             def handle_error(self, request: Any, client_address: Any) -> None:
-                pass  # who asked has gone
+                pass  # the client disconnected
 
         self.server = Server(("127.0.0.1", support.free_port()), Handler)
         self.address = f"127.0.0.1:{self.server.server_port}"
@@ -108,7 +108,7 @@ class MeshConsul:
         return json.loads(data or "null")
 
     def services(self) -> list[str]:
-        """The names of those of tasks, sorted."""
+        """Returns the sorted names of the tasks' services."""
         listed = self.as_root("GET", "/v1/agent/services")
         return sorted(one["Service"] for key, one in listed.items() if key.startswith("_nomad-task-"))
 
@@ -181,7 +181,7 @@ class MeshConsul:
         return said
 
 
-# Consul 1.7.3 has no flag -gateway. For those the same file is written by hand.
+# Consul 1.7.3 has no -gateway flag, so this script writes the bootstrap file for gateways itself.
 CONSUL_PROGRAM = """#!/bin/sh
 case " $* " in *" -gateway "*) ;; *) exec {real} "$@" ;; esac
 token=$CONSUL_HTTP_TOKEN
@@ -191,7 +191,7 @@ while [ $# -gt 0 ]; do
 done
 echo '{{"node": {{"id": "'$id'"}}, "path": "'$socket'", "key": "x-consul-token", "value": "'$token'"}}'
 """
-# It writes no rules: it notes its arguments, and passes on what the plugins before it have made.
+# This plugin creates no rules. It records its arguments and returns the previous plugin's result.
 CNI_PLUGIN = """#!/usr/bin/env python3
 import json, os, sys
 if "CNI_COMMAND" not in os.environ:
@@ -204,7 +204,7 @@ elif os.environ["CNI_COMMAND"] == "ADD":
 
 
 def install_programs(folder: str) -> None:
-    """`bin/consul`, `bin/envoy` and `cni/consul-cni`, which writes `cni-args`."""
+    """Installs `bin/consul`, `bin/envoy` and `cni/consul-cni`. The CNI plugin writes `cni-args`."""
     for path, text in (("bin/consul", CONSUL_PROGRAM.format(real=RealConsul.program)),
                        ("cni/consul-cni", CNI_PLUGIN.format(noted=os.path.join(folder, "cni-args")))):
         os.makedirs(os.path.dirname(os.path.join(folder, path)))

@@ -1,4 +1,4 @@
-"""Services of the provider "consul": registered with the Consul beside the agent, whatever either side forgets."""
+"""Services of the "consul" provider stay registered with the local Consul, even if either side loses its state."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def settings(consul: Consul, more: str = "") -> str:
 
 
 class Matters(support.TestCase):
-    """What holds beside the double and beside the real program."""
+    """Tests that run against both the double and the real Consul."""
 
     consul: Consul
 
@@ -126,7 +126,7 @@ class DoubleTest(Matters):
             recorded = json.load(file)["answers"]
 
         def fits(mine: Any, theirs: Any) -> bool:
-            """Whatever the double says, the real one said, too. Indexes are each one's own."""
+            """Returns True if the double's response is a subset of the real response. Indexes are ignored."""
             if isinstance(mine, dict) and isinstance(theirs, dict):
                 return all(key in theirs and (key.endswith("Index") or fits(value, theirs[key]))
                            for key, value in mine.items() if key != "DebugConfig")

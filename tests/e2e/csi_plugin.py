@@ -22,7 +22,7 @@ def varint(number):
 
 
 def encode(message):
-    """{field number: a number, a text, a message or a list of these}"""
+    """Encodes a dict that maps field numbers to a number, string, message or a list of these."""
     out = b""
     for field, values in message.items():
         for value in values if isinstance(values, list) else [values]:

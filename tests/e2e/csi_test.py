@@ -1,4 +1,4 @@
-"""CSI volumes with a plugin that speaks real gRPC and really mounts (csi_plugin.py)."""
+"""Tests CSI volumes with a plugin that uses real gRPC and real mounts (csi_plugin.py)."""
 
 import json
 import signal
@@ -147,7 +147,7 @@ class CsiTest(volumes.TestCase):
         self.run_job(agent, "web", volumes.writer("web", request(mode="multi-node-multi-writer"), count=1))
         self.claims(agent, 1)
         self.assertEqual(self.calls(DOWN), ["NodeUnpublishVolume"])
-        # A -dev agent removes its folders when it ends, but not what is on a volume.
+        # A -dev agent removes its directories on exit, but not the data on a volume.
         agent.signal(signal.SIGINT)
         agent.ended()
         self.assertEqual(self.mounts(agent), [])

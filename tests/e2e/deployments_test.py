@@ -1,4 +1,4 @@
-"""New versions of a job step by step, going back to an old one, and jobs that are launched by the clock or by hand."""
+"""Tests rolling updates, reverts, and periodic and dispatched jobs."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class DeploymentsTest(support.TestCase):
         return self.write("web.nomad.hcl", text)
 
     def versions(self, agent: support.Agent) -> list[int]:
-        """Of the allocations that run."""
+        """Returns the job versions of the running allocations."""
         return sorted(one["JobVersion"] for one in agent.allocs("web", "running") if one["DesiredStatus"] == "run")
 
     def latest(self, agent: support.Agent) -> dict[str, str]:
@@ -139,7 +139,7 @@ class DeploymentsTest(support.TestCase):
         alloc = wait_until(lambda: agent.allocs(child.replace("/", "%2F"), "complete"), "it has run")[0]
         self.assertEqual(agent.logs(alloc).strip(), "Ada brings a würfel")
 
-        # What has ended is cleaned up at once when somebody asks for it.
+        # A forced garbage collection removes terminal objects immediately.
         self.done(agent, "system", "gc")
         wait_until(lambda: not agent.read("/v1/jobs?prefix=carry/dispatch-"), "it is cleaned up")
 

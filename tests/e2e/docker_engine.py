@@ -1,14 +1,14 @@
-"""A private Docker engine for tests: Debian's dockerd and docker-registry in namespaces and folders of their own.
+"""A private Docker engine for tests: Debian's dockerd and docker-registry in their own namespaces and folders.
 
-A Python test that needs one calls `isolate()` first thing in its `__main__`, so that all of it runs in a network, a
-process and a mount namespace that end with it, and then makes an `Engine`. Any other program runs
+A Python test calls `isolate()` at the start of its `__main__` to enter temporary network, PID and mount namespaces, and
+then creates an `Engine`. Other programs run
 
     python3 docker_engine.py
 
-which prints one line of JSON (socket, registry, image) and then obeys the lines it reads, answering `done` to each:
-stop, start, kill, registry-stop, registry-start. It ends, with everything it started, at the end of its input.
+This prints one line of JSON (socket, registry, image), then reads commands from stdin and replies `done` to each: stop,
+start, kill, registry-stop, registry-start. At end of input, it stops everything it started and exits.
 
-The engine is this test's alone: nothing here, and nothing that uses it, may speak to another.
+Neither this module nor its users may connect to any other Docker engine.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ PATIENCE = 60.0
 
 
 def missing() -> str:
-    """Why there can be no engine here; nothing when there can."""
+    """Returns the reason why the engine cannot run here, or an empty string."""
     if not namespaces.possible():
         return namespaces.NEEDED
     absent = [program for program in PROGRAMS if shutil.which(program) is None]
@@ -43,7 +43,7 @@ def missing() -> str:
 
 
 def isolate() -> None:
-    """Runs this program again in namespaces of its own, if there can be an engine."""
+    """Re-executes this program in private namespaces, if the engine can run here."""
     if not missing():
         namespaces.isolate()
 
@@ -60,7 +60,7 @@ class _UnixConnection(http.client.HTTPConnection):
 
 
 def busybox_root() -> bytes:
-    """The root folder of an image that is busybox and nothing else."""
+    """Returns the root file system of an image that contains only busybox."""
     out = io.BytesIO()
     with tarfile.open(fileobj=out, mode="w") as archive:
         for folder in ("bin", "etc", "tmp", "usr/bin"):
@@ -84,7 +84,8 @@ def busybox_root() -> bytes:
 
 
 class Engine:
-    """dockerd on a Unix socket, and a registry on loopback that has the image `image`; the engine itself has it not."""
+    """dockerd on a Unix socket, and a registry on loopback. The registry has `image`, but the engine has not pulled
+    it."""
 
     def __init__(self) -> None:
         self.folder = tempfile.mkdtemp(prefix="nomad-docker-")
@@ -97,7 +98,7 @@ class Engine:
         self._dockerd: subprocess.Popen[bytes] | None = None
         self._registry: subprocess.Popen[bytes] | None = None
         with open(f"{self.folder}/daemon.json", "w", encoding="utf-8") as config:
-            config.write("{}")  # and not the one of the machine
+            config.write("{}")  # avoids the machine's own configuration
         try:
             self.start_registry()
             self.start()
@@ -120,7 +121,7 @@ class Engine:
         self._wait(lambda: self.call("GET", "/_ping")[0] == 200, self._dockerd, "dockerd")
 
     def stop(self, how: int = signal.SIGTERM) -> None:
-        """Ends dockerd, which ends its containers; killed, it leaves them to the next start."""
+        """Stops dockerd and its containers. With SIGKILL, the containers remain until the next start."""
         if self._dockerd is not None:
             self._dockerd.send_signal(how)
             self._dockerd.wait(PATIENCE)
@@ -128,8 +129,8 @@ class Engine:
             self._clear_away_containerd()
 
     def _clear_away_containerd(self) -> None:
-        """Killed with dockerd, it becomes this process's child where this is process 1, and looks alive until it has
-        been waited for."""
+        """Reaps the containerd that was killed with dockerd. If this process is PID 1, containerd becomes its child and
+        appears alive until it is reaped."""
         try:
             with open(f"{self.folder}/exec/containerd/containerd.pid", encoding="utf-8") as file:
                 pid = int(file.read())
@@ -161,19 +162,19 @@ class Engine:
         self._wait(answers, self._registry, "docker-registry")
 
     def stop_registry(self) -> None:
-        """Ends the registry; its images stay."""
+        """Stops the registry and keeps its images."""
         if self._registry is not None:
             self._registry.terminate()
             self._registry.wait(PATIENCE)
             self._registry = None
 
     def signal_registry(self, number: int) -> None:
-        """SIGSTOP: it takes connections and answers nobody."""
+        """Signals the registry. After SIGSTOP, it accepts connections but never responds."""
         assert self._registry is not None
         self._registry.send_signal(number)
 
     def call(self, method: str, target: str, body: Any = None) -> tuple[int, Any]:
-        """A request to the engine: status, and the answer's JSON, or its text where it is none."""
+        """Sends a request to the engine. Returns the status and the JSON body, or the text if it is not JSON."""
         connection = _UnixConnection(self.socket)
         try:
             headers = {"Content-Type": "application/json", "X-Registry-Auth": "e30="}
@@ -189,17 +190,17 @@ class Engine:
             return response.status, text
 
     def containers(self) -> list[Any]:
-        """All there are, ended ones too."""
+        """Returns all containers, including exited ones."""
         return list(self.call("GET", "/containers/json?all=1")[1])
 
     def close(self) -> None:
-        """Ends everything and removes what it left."""
+        """Stops all processes and cleans up."""
         try:
             if self._dockerd is not None:
                 for container in self.containers():
                     self.call("DELETE", f"/containers/{container['Id']}?force=1&v=1")
         except (OSError, http.client.HTTPException):
-            pass  # it is ended all the same
+            pass  # the engine is stopped anyway
         self.stop()
         self.stop_registry()
         with open("/proc/self/mounts", encoding="utf-8") as mounts:
@@ -222,7 +223,7 @@ class Engine:
 
     def _publish(self) -> None:
         repository, tag = self.image.rsplit(":", 1)
-        forever = urllib.parse.quote('CMD ["tail", "-f", "/dev/null"]')  # what a container does that is told nothing
+        forever = urllib.parse.quote('CMD ["tail", "-f", "/dev/null"]')  # the default command
         steps = (("POST", f"/images/create?fromSrc=-&repo={repository}&tag={tag}&changes={forever}", busybox_root()),
                  ("POST", f"/images/{repository}/push?tag={tag}", b""), ("DELETE", f"/images/{self.image}", None))
         for method, target, body in steps:

@@ -1,4 +1,4 @@
-"""Job files with the docker driver, as their authors wrote them, on a dockerd of the test's own."""
+"""Runs unmodified Docker job files on a private dockerd."""
 
 from __future__ import annotations
 
@@ -148,7 +148,7 @@ plugin "docker" {{
         wait_until(lambda: "welcome to shop\n" in agent.nomad("alloc", "logs", "-task", "neighbour", alloc["ID"])[1],
                    "the neighbour in the same network has read it, and its output is told")
         self.assertEqual(len(self.containers_of(alloc)), 3, "two tasks and their network")
-        # A Driver event tells of the image, if it had to be pulled.
+        # There is a Driver event if the image had to be pulled.
         wait_until(lambda: [event["Type"] for event in self.task_state(agent, alloc, "server")["Events"]
                             if event["Type"] != "Driver"] == ["Received", "Task Setup", "Started"], "its events are told")
         self.assertRegex(self.alloc(agent, alloc)["NetworkStatus"]["Address"], r"^172\.26\.")
@@ -251,7 +251,7 @@ plugin "docker" {{
             return str(agent.nomad("alloc", "logs", "-task", "neighbour", alloc["ID"])[1]).count("welcome to both\n")
 
         wait_until(lambda: greetings() == 1, "the program reads what the container serves")
-        # The tasks go on while the agent is away, and what it starts afterwards is in the same network.
+        # The tasks keep running while the agent is down, and tasks started later join the same network.
         agent.crash()
         agent.start().answers()
         agent.running("both")

@@ -1,4 +1,4 @@
-"""What a task finds, from inside: each driver in each network mode, with a dockerd and CNI plugins of the test's own."""
+"""Checks tasks from the inside for each driver in each network mode, with a private dockerd and CNI plugins."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ NETWORKS = {
     "old": {"cniVersion": "0.2.0", "subnet": "10.8.0.0/24"},
     "six": {"cniVersion": "1.0.0", "subnet": "fd00:6::/64"},
 }
-# How the address of an allocation begins, by network mode.
+# The prefix of an allocation's address, by network mode.
 MODES = {"host": None, "none": None, "bridge": "172.26.", "cni/lan": "10.9.", "cni/old": "10.8.", "cni/six": "fd00:6:"}
 
 LOOK = """#!/bin/sh

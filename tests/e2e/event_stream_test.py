@@ -1,4 +1,4 @@
-"""Programs that follow what happens in a cluster hear of it at any agent."""
+"""Tests that every agent serves the cluster's event stream."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import support
 
 
 class Stream:
-    """What an agent tells on /v1/event/stream, line by line."""
+    """Reads /v1/event/stream line by line."""
 
     def __init__(self, test: unittest.TestCase, agent: Any, query: str = "") -> None:
         self.connection = http.client.HTTPConnection("127.0.0.1", agent.http, timeout=support.PATIENCE)
@@ -21,14 +21,14 @@ class Stream:
         self.answer = self.connection.getresponse()
 
     def until(self, kind: str) -> list[dict[str, Any]]:
-        """All events up to the first of this type, with those of its command."""
+        """Returns all events up to and including the first batch that contains this type."""
         events: list[dict[str, Any]] = []
         while not any(event["Type"] == kind for event in events):
             events += json.loads(self.answer.readline()).get("Events", [])
         return events
 
     def rest(self) -> str:
-        """What comes until the agent ends it."""
+        """Reads until the agent closes the stream."""
         return self.answer.read().decode()
 
 
@@ -66,7 +66,7 @@ class EventStreamTest(support.TestCase):
         everything, of_the_job = Stream(self, client), Stream(self, server, "topic=Allocation:greeter&topic=Job")
         self.run_job(server, "greeter")
         events = everything.until("PlanResult")
-        # What happened before somebody asked is still known.
+        # Events from before the subscription are still available.
         self.assertEqual(events[0]["Type"], "NodeRegistration")
         self.assertEqual(events[0]["Payload"]["Node"]["ID"], node)
         self.assertEqual([event["Index"] for event in events], sorted(event["Index"] for event in events))

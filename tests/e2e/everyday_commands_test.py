@@ -1,5 +1,5 @@
-"""What operators change while a cluster runs: evaluations that wait, a client's metadata and servers, jobs that were stopped;
-the commands that a job has for them."""
+"""Tests operator commands on a running cluster: pending evaluations, client metadata and servers, stopped jobs and job
+actions."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class EverydayCommandsTest(support.TestCase):
         output = self.ok(agent, "eval", "delete", "-yes", "-filter", 'JobID == "flood"')
         self.assertEqual(output, "Successfully deleted 1 evaluation\n")
         self.ok(agent, "operator", "scheduler", "set-config", "-pause-eval-broker=false")
-        # The next one is dealt with, so the deleted one was passed over, and has not come back.
+        # The next evaluation is processed, so the deleted one was skipped and not recreated.
         self.run_job(agent, "after")
         agent.running("after")
         self.assertEqual(agent.allocs("flood"), [])

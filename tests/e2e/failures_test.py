@@ -1,4 +1,4 @@
-"""What tasks want and do not get: an event says what and where, the restart policy is followed, the agent goes on."""
+"""Tests task failures: an event names the cause, the restart policy applies, and the agent keeps working."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class FailuresTest(support.TestCase):
                 try:
                     self.wfile.write(body)
                 except OSError:
-                    pass  # who asked has had enough
+                    pass  # the client disconnected
 
             def log_message(self, format: str, *args: Any) -> None:  # pylint: disable=redefined-builtin
                 pass
@@ -79,7 +79,8 @@ plugin "docker" {{
         return agent
 
     def fails(self, agent: Any, name: str, task: str, pattern: str, group: str = "", restarts: int = 1) -> None:
-        """The job fails after so many restarts, and an event says why each time; then the agent runs another."""
+        """Asserts that the job fails after `restarts` restarts, each with an event for the cause, and that another job
+        runs."""
         self.run_job(agent, name, f"""
 job "{name}" {{
   type = "batch"

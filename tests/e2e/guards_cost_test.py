@@ -1,4 +1,4 @@
-"""Work whose size a caller chooses gives its result or names a limit, and the agent goes on answering."""
+"""Expensive requests either succeed or fail with an error that names a limit, and the agent stays responsive."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def batch_job(name: str, count: int = 1, task: dict[str, Any] | None = None, **f
 
 
 def filtered_jobs(condition: str, depth: int = 0) -> str:
-    """The path that lists the job `filtered` if it meets the condition, which is tried 10 ** depth times if it fails."""
+    """Returns a path that lists the job `filtered` if it matches. A false condition is evaluated 10 ** depth times."""
     for level in range(depth):
         condition = f"any Datacenters as x{level} {{ {condition} }}"
     return "/v1/jobs?" + urllib.parse.urlencode({"prefix": "filtered", "filter": condition})
@@ -59,7 +59,7 @@ class CostTest(advisories.TestCase):
         self.assertEqual(select.select([endless.sock], [], [], 0)[0], [], "the filter was answered before the others")
         endless.close()
 
-        # This one is too large for the budget of small requests, so it needs the turn that the endless one had.
+        # This filter exceeds the budget for small requests, so it needs the slot that the endless request held.
         self.assertEqual(len(self.server.read(filtered_jobs(" and ".join(['ID matches "^f"'] * 20)))), 1)
         answer = self.server.get(filtered_jobs(" and ".join(['ID matches "^f"'] * 300)))
         self.assertEqual(answer.status, 400)
@@ -127,7 +127,7 @@ class CostTest(advisories.TestCase):
         text = "".join(f"{number:09} " for number in range(90_000))
         self.put("/v1/jobs", batch_job("long", 0, Meta={"text": text}))
         for agent in (self.server, self.client):
-            # One connection carries all requests, so each answer must also end in the right place.
+            # All requests share one connection, so each response must also be framed correctly.
             connection = self.connect(agent)
             for encoding in ("gzip", "identity", "gzip"):
                 with self.subTest(agent=agent.name, encoding=encoding):

@@ -1,4 +1,4 @@
-"""A job reaches no file, user, driver or variable of the host beyond those that its client gives it."""
+"""A job can access only the host files, users, drivers and variables that its client allows."""
 
 from __future__ import annotations
 

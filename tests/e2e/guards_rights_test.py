@@ -1,4 +1,4 @@
-"""A token, a node and a job have their own rights and no others, and what those rights allow still works."""
+"""Tokens, nodes and jobs have exactly the permissions granted to them."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class RightsTest(advisories.TestCase):
 
     @classmethod
     def agent(cls, name: str, config: str) -> support.Agent:
-        # Tokens may be short-lived, and a client remembers them for longer than any test runs.
+        # Allow short-lived tokens, and make clients cache them for longer than any test runs.
         return super().agent(name, config.replace("acl {", 'acl {\n  token_min_expiration_ttl = "1s"\n  token_ttl = "1h"'))
 
     @classmethod
@@ -149,7 +149,7 @@ class RightsTest(advisories.TestCase):
             self.assertEqual(sorted(match["Scope"][0] for match in answer.json()["Matches"]["jobs"]), expected)
 
     def begin_upload(self, agent: support.Agent, path: str, token: str, *headers: str) -> socket.socket:
-        """Sends the head of a request and nothing of its body."""
+        """Sends the request headers without the body."""
         connection = socket.create_connection(("127.0.0.1", agent.http), timeout=support.PATIENCE)
         self.addCleanup(connection.close)
         lines = [f"PUT {path} HTTP/1.1", "Host: nomad", *([f"X-Nomad-Token: {token}"] if token else []), *headers, "", ""]
@@ -157,14 +157,14 @@ class RightsTest(advisories.TestCase):
         return connection
 
     def next_status(self, connection: socket.socket) -> int:
-        """Reads the head of one answer, which may be a `100 Continue`."""
+        """Reads the headers of one response, which may be a `100 Continue`."""
         with connection.makefile("rb", buffering=0) as stream:
             status = int(stream.readline().split()[1])
             http.client.parse_headers(stream)
         return status
 
     def test_body_is_not_kept_without_a_token(self) -> None:
-        # No body is ever complete here, so an agent that waits for it gives no answer.
+        # The body is never completed, so an agent that waits for it would not respond.
         reader = self.token_with("reads", 'namespace "default" { policy = "read" }')
         unknown = "11111111-2222-3333-4444-555555555555"
         for agent in (self.server, self.client):

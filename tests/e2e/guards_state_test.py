@@ -1,4 +1,4 @@
-"""A server reads back what it accepted, and no agent takes foreign or rolled-back state for valid."""
+"""A server can read back everything it accepted, and agents reject foreign or rolled-back state."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def variables(agent: Agent) -> set[str]:
 
 
 def voters(agent: Agent) -> dict[str, str]:
-    """Address to Raft ID."""
+    """Returns the Raft ID of each voter, keyed by address."""
     servers = agent.read("/v1/operator/raft/configuration")["Servers"]
     return {server["Address"]: server["ID"] for server in servers if server["Voter"]}
 
@@ -42,7 +42,7 @@ def contents(folder: pathlib.Path) -> dict[str, bytes | None]:
 class RestartTest(support.TestCase):
     def test_accepted_scaling_messages_survive_a_snapshot_a_restart_and_a_restore(self) -> None:
         server = self.agent("alone", ALONE % 'raft_snapshot_threshold = 4\n  raft_snapshot_interval = "100ms"').start().answers()
-        put(server, "ready")  # at once, when there may be no root key yet
+        put(server, "ready")  # immediately, when there may be no root key yet
         self.run_job(server, "scaled", count=0)
 
         def scale(message: str) -> support.Response:
@@ -119,7 +119,7 @@ class RejoinTest(support.TestCase):
 
 class OlderCopyTest(support.TestCase):
     def copy_of(self, cluster: Cluster, server: Agent) -> str:
-        """Copies the data directory of a follower, which then runs on."""
+        """Copies the data directory of a follower, which then continues to run."""
         put(cluster.leader(), "before")
         cluster.caught_up(server)
         server.crash()
@@ -184,7 +184,7 @@ class OlderCopyTest(support.TestCase):
             self.assertRegex(copied.output()[seen:], "data is an older copy.*Move the folder .*server away")
 
         is_refused()
-        # It remembers, and needs no leader to be told again.
+        # The server has stored the result and does not need a leader to detect the problem again.
         others = cluster.living()
         for server in others:
             server.crash()

@@ -1,4 +1,4 @@
-"""Work that moves between clients: a successor waits for its predecessor, and a client that has left returns."""
+"""Tests allocations that move between clients: a replacement waits for its predecessor, and a client rejoins."""
 
 from __future__ import annotations
 

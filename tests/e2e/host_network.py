@@ -1,4 +1,4 @@
-"""The host's side of allocations' networks, in namespaces of a test's own: what there is of them, and what is left."""
+"""Inspects the host side of allocation networks in private namespaces, and finds leaked resources."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def _said(*command: str) -> list[str]:
 
 
 def left_of_networks() -> list[str]:
-    """Whatever belongs to the network of some allocation: namespaces, rules, bridge ports, addresses, mounts."""
+    """Lists the resources of all allocation networks: namespaces, rules, bridge ports, addresses and mounts."""
     found = []
     for folder in ("/run/netns", "/run/nomad/networks", ADDRESSES):
         if os.path.isdir(folder):
@@ -39,7 +39,7 @@ def left_of_networks() -> list[str]:
 
 
 def fetch(address: str, timeout: float = 2) -> str:
-    """What an HTTP server says, without any proxy."""
+    """Returns the body of an HTTP response, without using a proxy."""
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     with direct.open(f"http://{address}/", timeout=timeout) as answer:
         return str(answer.read().decode())

@@ -1,4 +1,4 @@
-"""Agents on hosts of their own: network namespaces on one bridge, with a real name server. For tests that are isolated."""
+"""Runs agents in separate network namespaces on one bridge, with a real DNS server. The test must be isolated."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import subprocess
 import namespaces
 import support
 
-OWN_ADDRESS = "10.7.0.1"  # of the test itself, on the bridge
+OWN_ADDRESS = "10.7.0.1"  # the test's address on the bridge
 
 
 def ip(words: str) -> None:
@@ -18,7 +18,7 @@ def ip(words: str) -> None:
 
 
 def replace_file(test: support.TestCase, path: str, text: str) -> None:
-    """A file of the system, as this test and its agents see it."""
+    """Replaces a system file for this test and its agents only."""
     subprocess.run(["mount", "--bind", test.write(os.path.basename(path), text), path], check=True)
     test.addCleanup(subprocess.run, ["umount", path], check=False)
 
@@ -73,7 +73,7 @@ class HostsTest(support.TestCase):
         return host
 
     def publish(self, *records: str) -> None:
-        """All that the name server knows from now on, as options of dnsmasq: "host-record=a.test,10.7.0.2"."""
+        """Replaces all DNS records. Each is a dnsmasq option such as "host-record=a.test,10.7.0.2"."""
         self._name_server.close()
         process = self._name_server.enter_context(subprocess.Popen(
             ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/test/",

@@ -1,4 +1,4 @@
-"""Operators free a client's disk, see what a job would evict, page through lists, and share saved states without keys."""
+"""Tests client garbage collection, preemptions in plans, pagination, and redacted snapshots."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Requests that two readers could understand differently, pages of other sites, and headers that operators add."""
+"""Tests ambiguous HTTP requests, cross-site requests and custom response headers."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HEAD = b"PUT /v1/system/gc HTTP/1.1\r\nHost: a\r\n"
 
 class HttpEdgesTest(support.TestCase):
     def raw(self, agent: Any, request: bytes) -> bytes:
-        """All that comes until the agent closes."""
+        """Sends raw bytes and reads until the agent closes the connection."""
         with socket.create_connection(("127.0.0.1", agent.http), timeout=support.PATIENCE) as stream:
             stream.sendall(request)
             answer = b""
@@ -24,7 +24,7 @@ class HttpEdgesTest(support.TestCase):
 
     def test_ambiguous_requests(self) -> None:
         agent = self.dev_agent()
-        behind = b"GET /v1/agent/self HTTP/1.1\r\nHost: a\r\n\r\n"  # what an attacker would smuggle in
+        behind = b"GET /v1/agent/self HTTP/1.1\r\nHost: a\r\n\r\n"  # the smuggled request
         for headers, body in (
                 (b"Content-Length: 5\r\nTransfer-Encoding: chunked\r\n", b"0\r\n\r\n"),
                 (b"Transfer-Encoding: chunked\r\nContent-Length: 5\r\n", b"0\r\n\r\n"),

@@ -1,4 +1,4 @@
-"""Identities of clients, and the socket at which tasks find the API."""
+"""Tests node identities and the Task API socket."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ from support import wait_until
 SERVER = "server {\n  enabled          = true\n  bootstrap_expect = 1\n}\n"
 CLIENT = "client {\n  enabled = true\n}\n"
 
-# What a task asks at its socket. By the folder, because the whole path may be too long for an address.
+# Sends a request to the task's socket. It uses a relative path, because the full path may be too long for a socket
+# address.
 ASK = """
 cd $NOMAD_SECRETS_DIR
 ask() { curl -s -o $NOMAD_TASK_DIR/answer -w '%%{http_code} ' --unix-socket api.sock "$@" localhost/v1/job/$NOMAD_JOB_ID; }
@@ -36,7 +37,7 @@ exec sleep 3600
 
 
 def ask_socket(secrets: str, token: str, path: str = "/v1/jobs") -> int:
-    """The status of the answer, as the process sees it that listens in the folder `secrets`."""
+    """Sends a request to the socket in the folder `secrets` and returns the response status."""
     folder = os.open(secrets, os.O_PATH)
     try:
         with socket.socket(socket.AF_UNIX) as asked:
@@ -77,7 +78,7 @@ class IdentitiesTest(support.TestCase):
         self.assertEqual(stat.S_IMODE(os.stat(kept).st_mode), 0o600)
         self.assertIn("nomad_node_pool", self.ok(client, "node", "identity", "get", node[:8]))
 
-        # In time: it never ends while the client can ask.
+        # The identity is renewed before it expires while the servers are reachable.
         seen = {first["jti"]}
         until = first["exp"] + 15
         while server.read("/v1/agent/self") and support.time.time() < until:
@@ -91,7 +92,7 @@ class IdentitiesTest(support.TestCase):
         self.ok(server, "node", "identity", "renew", node)
         wait_until(lambda: self.identity(server, node)["jti"] != before, "it is renewed when it is told to")
 
-        # It was away for longer than its identity is valid.
+        # The client stays down until its identity has expired.
         client.crash()
         support.time.sleep(13)
         client.start().answers()
@@ -113,7 +114,7 @@ class IdentitiesTest(support.TestCase):
         wait_until(lambda: self.identity(agent, node)["jti"] != before["jti"], "a key that signs no more is left behind")
 
     def test_a_task_asks_at_its_socket(self) -> None:
-        # Long enough for the path to fit in no address.
+        # The path is too long for a socket address.
         agent = self.agent("one", SERVER + CLIENT, data=os.path.join(self.folder, "data-" + "x" * 90)).start().answers()
         agent.node_is("one", "ready")
         alloc = self.running(agent, "asks", script=ASK, task="identity {\n  env = true\n}")

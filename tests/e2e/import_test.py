@@ -1,4 +1,4 @@
-"""An archive that HashiCorp's Nomad has saved is imported at the command line, and exported again."""
+"""Imports a snapshot saved by HashiCorp's Nomad with the CLI, and exports it again."""
 
 from __future__ import annotations
 

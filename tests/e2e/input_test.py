@@ -1,4 +1,4 @@
-"""Users' files in other encodings, archives that are damaged or far too large, and users' text in `monitor`."""
+"""Tests input files in other encodings, corrupt or oversized archives, and user text in `monitor` output."""
 import hashlib
 import io
 import json
@@ -12,7 +12,7 @@ import urllib.request
 import support
 
 MIB = 1 << 20
-# Each command that reads a file of text, with a file in which NAME ends up in the answer of the route.
+# Each command that reads a text file, with a file whose NAME appears in the route's response.
 READERS = (
     (("var", "put", "-force", "-in", "json", "@FILE"), "v.json", '{"Path": "a",\n"Items": {"k": "NAME"}}\n', "/v1/var/a"),
     (("var", "put", "-force", "-in", "hcl", "@FILE"), "v.hcl", 'path = "b"\nitems { k = "NAME" }\n', "/v1/var/b"),
@@ -32,7 +32,7 @@ def packed_text(word):
 
 
 class Padded(io.RawIOBase):
-    """Some bytes, and zeros after them without end."""
+    """A stream of the given bytes followed by endless zeros."""
 
     def __init__(self, beginning):
         self.beginning = beginning
@@ -50,7 +50,7 @@ class Input(support.TestCase):
         return path
 
     def archive(self, beginning, size, damaged=False):
-        """Its state.bin is filled with zeros up to `size`."""
+        """Builds an archive whose state.bin is padded with zeros to `size`."""
         meta = json.dumps({"Version": 1, "ID": "2-9-1", "Index": 9, "Term": 2, "Size": size}).encode()
         digest, state = hashlib.sha256(b"x" if damaged else b""), Padded(beginning)
         for offset in range(0, size, MIB):
@@ -66,7 +66,7 @@ class Input(support.TestCase):
         return path
 
     def measured(self, *command):
-        """What the command prints, and the most memory that it took."""
+        """Returns the command's output and peak memory."""
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
             said = process.stdout.read()
             usage = os.wait4(process.pid, 0)[2]

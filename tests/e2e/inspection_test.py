@@ -1,4 +1,4 @@
-"""Looking into agents: profiles, the host report, exported logs, and the bundle of `nomad operator debug`."""
+"""Tests profiles, the host report, log export, and the `nomad operator debug` bundle."""
 
 from __future__ import annotations
 

@@ -1,18 +1,18 @@
-"""Job files written the way people write them (tests/e2e/jobs/*.nomad.hcl) run and do what their first lines say.
+"""Runs the job files tests/e2e/jobs/*.nomad.hcl and checks the expectations in their header comments.
 
-The lines of a file's head that hold a colon:
+Each header line with a colon is an expectation:
 
-    needs: docker exec        what the machine must have; otherwise the file is skipped, with the reason
-    ends: running 2           running, complete, failed (so many allocations), or unplaced
+    needs: docker exec        required features; the file is skipped with a reason if one is missing
+    ends: running 2           running, complete or failed (with the number of allocations), or unplaced
     log TASK: REGEX           a line of the task's standard output
-    event TASK: REGEX         one of its events, "Type: message"; `not event TASK: ...` for none
-    env TASK: NAME=REGEX      of its environment
+    event TASK: REGEX         a task event, "Type: message"; `not event TASK: ...` requires no match
+    env TASK: NAME=REGEX      an environment variable of the task
     file TASK/PATH: REGEX     a file of the allocation
     host NAME/PATH: REGEX     a file of a host volume
-    get LABEL: REGEX          the answer of an HTTP server on the port of that label
-    says: REGEX               what `nomad job run` prints
+    get LABEL: REGEX          the response of an HTTP server on the port with that label
+    says: REGEX               the output of `nomad job run`
 
-Each file runs in the simulator, too, and its tasks must have the same events there, in the same order.
+Each file also runs in the simulator, where its tasks must have the same events in the same order.
 """
 
 import concurrent.futures
@@ -41,7 +41,7 @@ AT_ONCE = 6
 
 
 class Wanted:
-    """What the head of a job file says."""
+    """The expectations in a job file's header."""
 
     def __init__(self, path):
         self.path = path
@@ -64,7 +64,7 @@ class Wanted:
 
 
 class Downloads(http.server.SimpleHTTPRequestHandler):
-    """What jobs fetch; /private wants a header."""
+    """Serves artifacts. /private requires a header."""
 
     def do_GET(self):
         if self.path.startswith("/private/") and self.headers.get("X-Auth") != "s3cret":
@@ -76,7 +76,7 @@ class Downloads(http.server.SimpleHTTPRequestHandler):
 
 
 def make_downloads(folder):
-    """The files that the jobs name. Gives the variables that some of them want."""
+    """Creates the artifacts that the jobs use. Returns the variables that some jobs need."""
     def write(name, text, mode=0o644):
         path = os.path.join(folder, name)
         os.makedirs(os.path.dirname(path), exist_ok=True)
@@ -129,7 +129,8 @@ def make_jar(folder, write):
                    check=True)
 
 
-# Images under the names that people use, each busybox with a program that behaves as far as these jobs look.
+# Fake images with well-known names. Each is busybox plus a script that imitates enough of the real program for these
+# jobs.
 IMAGES = {
     "busybox:1.36": ("sh", ""),
     "redis:7": ("redis-server", "echo 'Ready to accept connections'; exec tail -f /dev/null"),
@@ -141,7 +142,7 @@ IMAGES = {
 
 
 def add_images(engine):
-    """Gives the engine the images, and its registry one that only it has."""
+    """Loads the images into the engine, and adds one image to the registry only."""
     def create(name, command, script):
         root = io.BytesIO(docker_engine.busybox_root())
         with tarfile.open(fileobj=root, mode="a") as archive:
@@ -168,7 +169,7 @@ def add_images(engine):
 class JobFiles(support.TestCase):
     def setUp(self):
         super().setUp()
-        os.chmod(self.folder, 0o755)  # tasks of other users reach their folders through it
+        os.chmod(self.folder, 0o755)  # tasks of other users must be able to traverse this folder
         self.downloads = os.path.join(self.folder, "downloads")
         os.makedirs(self.downloads)
         self.variables = make_downloads(self.downloads)
@@ -186,7 +187,7 @@ class JobFiles(support.TestCase):
             file.write("from the host\n")
 
     def missing(self, needs):
-        """Why the machine cannot run a job that needs these."""
+        """Returns the reason why this machine does not meet `needs`, if any."""
         root = None if namespaces.possible() else namespaces.NEEDED
         reasons = {
             "root": root,
@@ -260,13 +261,13 @@ client {{
         return self.server.read(f"/v1/node/{self.server.nodes()['jobs']['ID']}")
 
     def problem_of(self, wanted):
-        """What is not as the file says; nothing when all is."""
+        """Returns the unmet expectation, if any."""
         try:
             self.check_job(wanted)
             self.compare_events(wanted.name, self.settled)
             self.server.nomad("job", "stop", "-detach", wanted.name)
             self.compare_events(wanted.name, self.stopped)
-        except Exception as error:  # of one file among forty: the others are still looked at
+        except Exception as error:  # continue with the remaining files
             return f"{wanted.name}: {error}\n{self.events_text(wanted)}"
         finally:
             self.server.nomad("job", "stop", "-detach", "-purge", wanted.name)
@@ -277,7 +278,7 @@ client {{
             allocs = self.server.allocs(wanted.name)
             return "\n".join(f"  {task}: {line}" for alloc in allocs for task in alloc["TaskStates"] or {}
                              for line in self.events(alloc, task))
-        except Exception as error:  # it may never have been registered
+        except Exception as error:  # the job may never have been registered
             return f"  (no events: {error})"
 
     def compare_events(self, job, simulated):

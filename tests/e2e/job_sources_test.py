@@ -15,7 +15,7 @@ JOB = 'variable "who" {\n  default = "nobody"\n}\n' + support.job("web", count=0
 
 
 class Files(http.server.BaseHTTPRequestHandler):
-    """Serves the job at /jobs/web.nomad, and remembers what it was asked."""
+    """Serves the job at /jobs/web.nomad and records requests."""
 
     asked: list[tuple[str, Any]] = []
 
@@ -38,7 +38,7 @@ class JobSourcesTest(support.TestCase):
         self.dev = self.dev_agent()
 
     def registered(self, *arguments: str, stdin: str | None = None) -> str:
-        """The value of the job's variable once it has been run."""
+        """Runs the job and returns the value of its variable."""
         code, output, errors = self.dev.nomad("job", "run", "-detach", *arguments, stdin=stdin)
         self.assertEqual(code, 0, output + errors)
         return str(self.dev.read("/v1/job/web")["Meta"]["who"])

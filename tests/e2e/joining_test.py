@@ -43,7 +43,7 @@ class JoiningTest(HostsTest):
         self.publish(f"host-record=nomad.test,{servers[0].ip}")
         servers[0].start()
         wait_until(lambda: "retry join completed" in servers[0].output(), "it has joined itself")
-        # The others never hear of the first: it has to look again.
+        # The other servers never discover the first one, so it must repeat its lookup.
         self.publish(*(f"host-record=nomad.test,{server.ip}" for server in servers[1:]))
         for server in servers[1:]:
             server.start()

@@ -1,4 +1,4 @@
-"""kill -9 of an agent while a task is made ready: the next start ends with the task running once, and nothing is left."""
+"""Kills an agent with SIGKILL during task setup. After a restart, the task runs exactly once and nothing is leaked."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ client {
 
 
 class Downloads(http.server.BaseHTTPRequestHandler):
-    """Half of the file at once, and the rest when the test says so."""
+    """Sends half of the file immediately, and the rest when the test allows it."""
 
     def do_GET(self) -> None:
         gate: threading.Event = getattr(self.server, "gate")
@@ -44,7 +44,7 @@ class Downloads(http.server.BaseHTTPRequestHandler):
             gate.wait(support.PATIENCE)
             self.wfile.write(body[len(body) // 2:])
         except OSError:
-            pass  # who asked was killed
+            pass  # the client was killed
 
     def log_message(self, format: str, *args: Any) -> None:  # pylint: disable=redefined-builtin
         pass
@@ -61,7 +61,7 @@ def archive() -> bytes:
 
 
 class KilledAgents(support.TestCase):
-    """A server of the artifacts that the jobs here fetch, and what is asked after an agent was killed."""
+    """Provides an artifact server and the assertions to run after an agent was killed."""
 
     before = ""
 
@@ -111,12 +111,13 @@ job "{name}" {{
     def started_agent(self) -> Any:
         agent = self.agent("one", CONFIG).start().answers()
         agent.node_is("one", "ready")
-        self.before = os.path.join(self.folder, "before")  # a saved state without any job
+        self.before = os.path.join(self.folder, "before")  # a snapshot without jobs
         self.assertEqual(agent.nomad("operator", "snapshot", "save", self.before)[0], 0)
         return agent
 
     def runs_once_and_leaves_nothing(self, agent: Any, jobs: list[str]) -> None:
-        """Each of the jobs has one task, which runs once. Every other one is stopped while the agent is killed."""
+        """Asserts that each job's task runs exactly once. Every second job is stopped while the agent is being
+        killed."""
         allocs = [agent.running(name)[0]["ID"] for name in jobs]
         for name, alloc in zip(jobs, allocs):
             running = tasks_of(alloc)
@@ -134,8 +135,8 @@ job "{name}" {{
         self.assertEqual(os.listdir(os.path.join(agent.data, "alloc", ".fetch")), [])
 
     def forget_jobs(self, agent: Any, allocs: list[str]) -> None:
-        """The servers collect no garbage yet. Given back the state of before the jobs, they know as little of them; and
-        when they have written as much as the client has seen, it takes their word for it."""
+        """Removes the jobs by restoring a snapshot from before they existed. The client accepts that state once the
+        servers' index reaches the last index it saw."""
         code, _, errors = agent.nomad("operator", "snapshot", "restore", self.before)
         self.assertEqual(code, 0, errors)
         for number in range(100):
@@ -227,14 +228,14 @@ def tasks_of(alloc: str) -> list[support.Process]:
 
 
 def folders_of(allocs: list[str], top: str) -> list[str]:
-    """Files and folders below `top` that are called for one of these allocations."""
+    """Returns the files and folders under `top` that are named after one of these allocations."""
     return [os.path.join(where, name) for where, folders, files in os.walk(top) for name in folders + files
             if any(alloc in name for alloc in allocs)]
 
 
 def left_of(allocs: list[str], folder: str) -> list[str]:
-    """What still runs of these allocations, their control groups, and every mount below the agent's folder, but those of
-    their folders themselves and of their secrets, which last as long as the folders."""
+    """Lists the allocations' remaining processes and cgroups, and the mounts under the agent's folder. Excludes the
+    mounts of the allocation and secrets directories, which last as long as those directories."""
     with open("/proc/self/mountinfo", encoding="utf-8") as file:
         lasting = ("/secrets", *(f"/alloc/{alloc}" for alloc in allocs))
         mounts = [line for line in file if f" {folder}/" in line and not line.split()[4].endswith(lasting)]
@@ -242,7 +243,7 @@ def left_of(allocs: list[str], folder: str) -> list[str]:
 
 
 class KilledWithIsolatedTasksTest(KilledAgents):
-    """Tasks with roots, mounts and control groups of their own."""
+    """Tasks with their own root file systems, mounts and cgroups."""
 
     def test_at_any_moment_of_a_start(self) -> None:
         if not namespaces.possible():

@@ -1,5 +1,5 @@
-"""What one address may take of an agent: connections and requests a second, and time to say what it wants. Health checks
-from the agent's own machine are answered all the same."""
+"""Tests the per-address limits on connections, request rate and time to send a request. Health checks from the agent's
+own machine are exempt."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from support import wait_until
 
 
 def closed_by_peer(stream: socket.socket) -> bytes:
-    """What came until the other side closed."""
+    """Reads until the peer closes the connection."""
     came = b""
     try:
         while piece := stream.recv(65536):
@@ -42,7 +42,7 @@ class LimitsTest(support.TestCase):
         agent = self.dev_agent("limits {\n  http_max_conns_per_client = 5\n}\n")
         held = [self.connection(agent) for _ in range(5)]
         for connection in held:
-            # The places of older requests become free once the agent has seen their ends.
+            # The slots of earlier requests are freed once the agent notices that they have ended.
             wait_until(lambda: self.ask(connection, "/v1/status/leader")[0] == 200, "there is a place")
         refused = agent.get("/v1/jobs")
         self.assertEqual(refused.status, 429)
@@ -55,7 +55,7 @@ class LimitsTest(support.TestCase):
 
     def test_requests_of_one_address(self) -> None:
         agent = self.dev_agent("limits {\n  http_max_requests_per_second = 20\n}\n")
-        time.sleep(1)  # the requests until here are paid for
+        time.sleep(1)  # lets the rate limiter recover from the earlier requests
         connection = self.connection(agent)
         began = time.monotonic()
         statuses = [self.ask(connection, "/v1/status/leader")[0] for _ in range(200)]

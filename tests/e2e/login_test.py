@@ -1,4 +1,4 @@
-"""Logins by way of an OpenID provider, which plays its part here over HTTP."""
+"""Tests logins against a fake OIDC provider over HTTP."""
 
 from __future__ import annotations
 
@@ -49,19 +49,19 @@ class Key:
         text = ".".join(plain(json.dumps(part).encode()) for part in ({"alg": self.algorithm, "kid": "one"}, claims))
         padding = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if self.algorithm == "PS256" else []
         signed = openssl("dgst", f"-sha{self.algorithm[2:]}", *padding, "-sign", self.file, given=text.encode())
-        if self.algorithm == "ES384":  # a token has the two numbers side by side, not in DER
+        if self.algorithm == "ES384":  # a JWT concatenates r and s instead of using DER
             numbers = re.findall(r"INTEGER +:(\w+)", openssl("asn1parse", "-inform", "DER", given=signed).decode())
             signed = b"".join(int(number, 16).to_bytes(48, "big") for number in numbers)
         return f"{text}.{plain(signed)}"
 
 
 class Provider:
-    """Knows one client and one user, who agrees to everything."""
+    """An OIDC provider with one client and one user, who always consents."""
 
     def __init__(self, folder: str) -> None:
         self.key = Key(folder, "RS256")
         self.signer: Key | None = None  # signs in place of the published key
-        self.claims: dict[str, Any] = {}  # added to those of the ID token
+        self.claims: dict[str, Any] = {}  # extra claims for the ID token
         self.user: dict[str, Any] = {"sub": "ada", "team": "ops"}
         self.wants_secret_in_form = False
         self.redirects: dict[str, str] = {}

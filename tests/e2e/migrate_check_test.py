@@ -1,4 +1,4 @@
-"""`nomad operator migrate check`, against a double that answers as Nomad 2.0.5 does, and on an archive that Nomad has saved."""
+"""Tests `nomad operator migrate check` against a fake Nomad 2.0.5 API and a snapshot saved by Nomad."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ import certificates
 import support
 
 ARCHIVE = pathlib.Path(__file__).resolve().parents[1] / "core/migration/data/shop.snap"
-PAGE = 2  # Nomad may give fewer than are asked for
+PAGE = 2  # Nomad may return fewer items than requested
 
 
 def stored(name, namespace="default", task=None, **more):
-    """A job as Nomad's API gives it, with what its servers fill in."""
+    """Returns a job in the format of Nomad's API, including server defaults."""
     return {
         "ID": name, "Name": name, "Namespace": namespace, "Region": "global", "Type": "service", "Status": "running",
         "ParentID": "", "Datacenters": ["*"], "Multiregion": None, "Update": {"MaxParallel": 1, "Stagger": 30 * 10**9},
@@ -31,7 +31,7 @@ def stored(name, namespace="default", task=None, **more):
 
 
 class NomadDouble(http.server.ThreadingHTTPServer):
-    """The tokens are "management" and "reader", who sees the namespace "default" and nothing else."""
+    """Accepts the tokens "management" and "reader". The reader can only see the "default" namespace."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)

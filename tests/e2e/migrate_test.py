@@ -1,4 +1,4 @@
-"""The data of an ephemeral disk follows its allocation: to the next one on the node, and to another node."""
+"""Ephemeral disk data migrates to the replacement allocation, on the same node or on another."""
 
 import os
 import unittest
@@ -17,7 +17,7 @@ ln -sf deep/file local/link; head -c 9000000 /dev/zero >$NOMAD_ALLOC_DIR/data/la
 
 class MigrateTest(support.TestCase):
     def place(self, agent, node, number):
-        """Runs the job on this node: its allocation."""
+        """Runs the job on this node and returns its allocation."""
         text = support.job("keeper", SCRIPT.replace("${round}", str(number)),
                            group='constraint {\n      attribute = "${node.unique.name}"\n      value = "%s"\n    }' % node)
         text = text.replace("size = 10", "size    = 50\n      sticky  = true\n      migrate = true")
@@ -42,7 +42,7 @@ class MigrateTest(support.TestCase):
         folder = os.path.join(cluster.clients[1].data, "alloc", third["ID"], "alloc", "data", "large")
         self.assertEqual(os.path.getsize(folder), 9000000)
 
-        # The node that has it is gone: the work goes on without it.
+        # If the node with the data is down, the replacement starts without the data.
         cluster.clients[1].crash()
         fourth = self.place(agent, "client0", 3)
         self.assertNotIn("found", agent.logs(fourth))

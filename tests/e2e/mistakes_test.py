@@ -1,5 +1,5 @@
-"""What operators do by mistake, and what must not cost them work: a wrong address, a copied or removed folder, a machine that
-sleeps, a server that leaves while it is needed."""
+"""Operator mistakes must not lose work: a wrong address, a copied or deleted data directory, a suspended machine, or a
+needed server that leaves."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ server {{
 
 
 def copy_folder(source: str, target: str) -> None:
-    """With all that is in it: tasks have sockets there."""
+    """Copies a folder with all its contents, including task sockets."""
     subprocess.run(["cp", "-a", f"{source}/.", target], check=True)
 
 
@@ -77,7 +77,7 @@ class MistakesTest(support.TestCase):
         leader = cluster.leader()
         dead, last = cluster.followers()
         dead.crash()
-        time.sleep(1.5)  # until it is missed
+        time.sleep(1.5)  # wait until the outage is detected
         leader.signal(signal.SIGTERM)
         wait_until(lambda: "without this server the others could decide nothing" in leader.output(), "it says so")
         self.assertIn(f"silent={dead.name}.global", leader.output())

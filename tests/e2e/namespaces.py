@@ -1,4 +1,4 @@
-"""Runs a test in network, process and mount namespaces of its own, which end with all that is in them."""
+"""Runs a test in private network, PID and mount namespaces, which are destroyed when it exits."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import sys
 import skips
 
 _MARK = "NOMAD_TEST_ISOLATED"
-NEEDED = "needs mounts and namespaces"  # the reason of a skip
+NEEDED = "needs mounts and namespaces"  # the skip reason
 
 
 @functools.cache
@@ -23,7 +23,7 @@ def isolate() -> bool:
     """Called first thing in a test's `__main__`: runs the program again in its namespaces, if that is possible."""
     if os.environ.get(_MARK):
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-        subprocess.run(["mount", "-t", "tmpfs", "own", "/run"], check=True)  # where networks have their names
+        subprocess.run(["mount", "-t", "tmpfs", "own", "/run"], check=True)  # named network namespaces live here
         return True
     if not possible():
         return False
@@ -33,6 +33,6 @@ def isolate() -> bool:
 
 
 def isolate_or_skip() -> None:
-    """The same for a test that can do nothing without its namespaces."""
+    """Like isolate(), but skips the test if namespaces are unavailable."""
     if not isolate():
         skips.skip_all(NEEDED)

@@ -1,6 +1,6 @@
-"""An agent, its Consul and its machine's network are killed at random moments, while jobs come and go: nothing is left.
+"""Kills the agent, Consul and the host network at random while jobs start and stop, and checks for leaks.
 
-The client, Docker's engine and Consul are on the test's own host, the server on a machine beside it."""
+The client, Docker and Consul run on the test's host. The server runs on a separate one."""
 
 from __future__ import annotations
 

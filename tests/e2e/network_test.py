@@ -1,4 +1,4 @@
-"""Networks of allocations: a namespace of their own, reached through the host's ports, and gone with them."""
+"""Tests that allocation networks have their own namespace, are reachable through host ports, and are cleaned up."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ network {
   }
 }
 """
-# Says its own address and what it was told of its ports.
+# Responds with its own address and its port variables.
 SERVER = """
 cd "$NOMAD_TASK_DIR"
 env | grep ^NOMAD_ | sort >index.html
@@ -32,7 +32,7 @@ client {
   network_interface = "lo"
 }
 """
-# Of the driver exec, whose tasks have a root of their own.
+# Uses the exec driver, whose tasks have their own root file system.
 TWO_TASKS = """
 job "shop" {
   group "shop" {
@@ -79,7 +79,7 @@ EOF
 
 class NetworkTest(support.TestCase):
     def tearDown(self) -> None:
-        # The next test finds a host without any.
+        # Leave no networks behind for the next test.
         for agent in self.agents:
             if agent.runs():
                 for job in agent.read("/v1/jobs"):

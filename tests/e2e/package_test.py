@@ -21,7 +21,8 @@ import examples_test  # noqa: E402
 import machines  # noqa: E402
 import page  # noqa: E402
 
-# What somebody reads first who has the package. Where a page speaks of the project's folder, the package has one, too.
+# The first pages that a user of the package reads. The package has an equivalent of the project folder that they refer
+# to.
 FIRST_PAGES = ["jobs.md", "simulator/start.md"]
 FOLDER = "/usr/share/nomad"
 SECOND_KEY = "tniAi2vqX5N9rPCYFbyhD+I2h4/ijTZm43X68b3PF3E="
@@ -43,14 +44,14 @@ RAW_EXEC = 'plugin "raw_exec" {\n  config { enabled = true }\n}\n'
 
 
 def make_package() -> pathlib.Path:
-    """Of the programs that are tested."""
+    """Builds a package from the programs under test."""
     build = pathlib.Path(NOMAD).resolve().parents[1]
     subprocess.run([f"{ROOT}/scripts/package", "--programs", str(build)], check=True, stdout=subprocess.DEVNULL)
     return next(pathlib.Path(ROOT, "build", "package").glob("*.deb"))
 
 
 def next_version(package: pathlib.Path, out: pathlib.Path) -> None:
-    """The same package with a version that dpkg takes for a later one."""
+    """Copies the package with a higher version number."""
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(["dpkg-deb", "--raw-extract", str(package), f"{folder}/tree"], check=True)
         control = pathlib.Path(folder, "tree", "DEBIAN", "control")
@@ -66,7 +67,7 @@ def needed_packages(package: pathlib.Path) -> list[str]:
 
 
 class Terminal(machines.Machine):
-    """A shell of root's on a bare machine."""
+    """A root shell on a bare machine."""
 
     def __init__(self, machine: BareMachine) -> None:
         self.work = machine.root / FOLDER[1:]
@@ -89,7 +90,7 @@ class Terminal(machines.Machine):
 
 
 class Reader(examples_test.Reader):
-    """Somebody who works through one page with nothing but the package."""
+    """Follows one page of the manual with only the package installed."""
 
     def __init__(self, path: pathlib.Path, terminal: Terminal) -> None:
         super().__init__(path, terminal.work)
@@ -101,7 +102,7 @@ class Reader(examples_test.Reader):
 
 @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 class PackageTest(unittest.TestCase):
-    """The tests of a class go by their names: each begins where the one before it ended."""
+    """The tests run in name order, and each continues from the state that the previous one left."""
 
     machine: BareMachine
     package: pathlib.Path
@@ -109,7 +110,7 @@ class PackageTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.package = make_package()
-        # The pages' example is run by Python.
+        # The example job in the manual needs Python.
         cls.machine = BareMachine([*needed_packages(cls.package), "systemd", "python3"])
         cls.addClassCleanup(cls.machine.remove)
         (cls.machine.root / "root" / "nomad.deb").write_bytes(cls.package.read_bytes())
@@ -126,8 +127,8 @@ class PackageTest(unittest.TestCase):
         return self.run_there("systemctl show --property MainPID --value nomad").strip()
 
     def task(self) -> str:
-        """The process of the job that runs, and when it started."""
-        # Others end while they are looked at.
+        """Returns the PID and start time of the running job's process."""
+        # Other processes may exit during the scan.
         pid = self.run_there("{ grep -lz '^GREETING=hello$' /proc/[0-9]*/environ | while read -r file; do"
                              " grep -qz 'while true' ${file%environ}cmdline && echo $file; done; } 2>/dev/null",
                              check=False).split()
@@ -161,7 +162,7 @@ class PackageTest(unittest.TestCase):
                     self.addCleanup(self.run_there, f"rm {FOLDER}/{step.name}")
 
     def test_4_runs_a_server_without_privileges(self) -> None:
-        # It goes on with what an agent of root's has kept.
+        # The server must be able to use data written by an agent that ran as root.
         self.run_there("mv /etc/nomad.d/client.hcl . && systemctl start nomad")
         wait_until(self.has_leader, "a leader")
         self.run_there("nomad job run -detach /usr/share/nomad/scenarios/jobs/hello.nomad && systemctl stop nomad")
@@ -175,7 +176,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(self.run_there("systemctl is-failed nomad-server", check=False), "inactive\n")
 
     def do_what_operators_do(self) -> None:
-        """With a server whose unit takes all away from it that it does not need."""
+        """Runs common operator commands against a server with the hardened systemd unit."""
         # Files that only root and the service's group may read.
         self.run_there("cd /etc/nomad.d && nomad tls ca create && nomad tls cert create -server && chgrp nomad *.pem"
                        " && chmod 640 *.pem")
@@ -230,7 +231,7 @@ class PackageTest(unittest.TestCase):
         subprocess.run(["tar", "--extract", "--file", str(tarball), "--directory", str(self.machine.root / "opt")], check=True)
         run = "cd /opt/nomad-* && bin/nomad-sim --quiet share/nomad/scenarios/first-election.yaml"
         self.assertIn("HELD", self.run_there(run))
-        # It needs no library but glibc.
+        # The program depends only on glibc.
         libraries = self.run_there("ldd /opt/nomad-*/bin/nomad | grep '=>'")
         self.assertLessEqual(set(re.findall(r"(\S+) =>", libraries)), {"libc.so.6", "libm.so.6", "libresolv.so.2"})
 

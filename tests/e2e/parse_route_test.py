@@ -1,4 +1,4 @@
-"""Every job file of the repository gives the same job by `job run` and by /v1/jobs/parse."""
+"""Every job file in the repository gives the same job through `job run` and through /v1/jobs/parse."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class ParseRouteTest(support.TestCase):
         wait_until(self.server.leader, "it leads")
 
     def taken_out(self, job: dict[str, Any]) -> Any:
-        """The stored job, which is purged."""
+        """Returns the stored job and purges it."""
         path = f"/v1/job/{job['ID']}?namespace={job['Namespace'] or 'default'}"
         stored = self.server.read(path)
         self.assertEqual(self.server.request("DELETE", path + "&purge=true").status, 200)
@@ -81,7 +81,7 @@ class ParseRouteTest(support.TestCase):
         parsed = [self.server.request("POST", "/v1/jobs/parse", {"JobHCL": text, "Canonicalize": complete})
                   for complete in (False, True)]
         if parsed[0].status != 200:
-            # The route reads no files, and knows no file of variables beside the job's.
+            # The route reads no files, including variable files next to the job.
             if "file" not in parsed[0].text():
                 self.assertNotEqual(self.server.nomad("job", "run", "-output", str(file))[0], 0, parsed[0].text())
             return False
@@ -90,7 +90,7 @@ class ParseRouteTest(support.TestCase):
             if name not in (None, "default", "all"):
                 self.assertEqual(self.server.request("PUT", f"/v1/{kind}/{name}", {"Name": name}).status, 200)
         code, _, errors = self.server.nomad("job", "run", "-detach", str(file))
-        # The same job makes no new version.
+        # Registering the same job creates no new version.
         self.server.request("POST", "/v1/jobs", {"Job": job})
         by_command = self.taken_out(job) if code == 0 else None
         for answer in parsed:

@@ -1,7 +1,7 @@
-"""Private Podman services for tests: Debian's podman, as root and as a user, with folders and settings of their own.
+"""Private Podman services for tests: Debian's podman, rootful and rootless, with their own folders and settings.
 
-A test calls `namespaces.isolate()` first thing in its `__main__`, and then makes a `Registry` and its `Service`s. They
-are this test's alone: nothing here, and nothing that uses it, may speak to another engine or registry.
+A test calls `namespaces.isolate()` at the start of its `__main__`, and then creates a `Registry` and its `Service`s.
+Neither this module nor its users may connect to any other engine or registry.
 """
 
 from __future__ import annotations
@@ -33,14 +33,14 @@ import support
 PROGRAMS = ("podman", "runc", "catatonit", "slirp4netns", "newuidmap", "busybox", "iptables", "unshare", "ip")
 USER = "shop"
 USER_ID = 20500
-HOME = "/run/home"  # the user's; /home may hold the program under test
+HOME = "/run/home"  # the rootless user's home; /home may contain the program under test
 
 _GROUPS = "/sys/fs/cgroup"
 _MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
 
 def missing() -> str:
-    """Why there can be no Podman here; nothing when there can."""
+    """Returns the reason why Podman cannot run here, or an empty string."""
     if not namespaces.possible():
         return namespaces.NEEDED
     absent = [program for program in PROGRAMS if shutil.which(program) is None]
@@ -70,7 +70,7 @@ class Image:
         return {"mediaType": kind, "digest": _digest(content), "size": len(content)}
 
     def write_archive(self, path: str, name: str) -> None:
-        """As `podman save --format oci-archive` writes it."""
+        """Writes the image in the format of `podman save --format oci-archive`."""
         named = {**self._entry(_MANIFEST, self.manifest), "annotations": {"org.opencontainers.image.ref.name": name}}
         files = {"oci-layout": b'{"imageLayoutVersion": "1.0.0"}',
                  "index.json": json.dumps({"schemaVersion": 2, "manifests": [named]}).encode(),
@@ -83,13 +83,13 @@ class Image:
 
 
 class Registry(http.server.ThreadingHTTPServer):
-    """The reading half of a registry, on loopback. What is below `private/` needs the login `ci:swordfish`."""
+    """A read-only registry on loopback. Images under `private/` require the login `ci:swordfish`."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), _RegistryHandler)
         self.address = f"127.0.0.1:{self.server_address[1]}"
         self.root = docker_engine.busybox_root()
-        self.images: dict[str, Image] = {}  # by "library/redis:7"
+        self.images: dict[str, Image] = {}  # keyed by name, such as "library/redis:7"
         self.pulled: list[str] = []
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -150,8 +150,8 @@ def _write(path: str, text: str) -> None:
 
 
 def prepare_host(registry: Registry) -> None:
-    """In the test's own mount namespace: Podman's folders and settings, a user for it, and a device for slirp4netns.
-    All names of images lead to `registry`."""
+    """Sets up Podman's folders and settings, a user, and a device for slirp4netns in the test's mount namespace. All
+    image names resolve to `registry`."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
     for folder in ("/etc", "/var/lib"):
         upper, work = f"/run/upper{folder}", f"/run/work{folder}"
@@ -191,7 +191,7 @@ network_backend = "cni"
 
 
 def _empty_control_group(group: str) -> None:
-    """Kills its processes. Those outside this process namespace are listed as 0, and stay."""
+    """Kills the cgroup's processes. Processes outside this PID namespace are listed as 0 and are skipped."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
     with open(f"{group}/cgroup.procs", encoding="utf-8") as file:
         members = [int(pid) for pid in file if int(pid) > 1]
@@ -202,8 +202,8 @@ def _empty_control_group(group: str) -> None:
 
 
 class _DelegatedGroup:
-    """A control group of cgroup v2 that belongs to the user, as systemd would give one. Every task has a memory limit,
-    and runc refuses to start a container with a limit unless it can create a group beside the one that it runs in."""
+    """A cgroup v2 group delegated to the user, as systemd would do. Every task has a memory limit, and runc only starts
+    a container with a limit if it can create a sibling of its own cgroup."""
 
     def __init__(self) -> None:
         _write(f"{_GROUPS}/cgroup.subtree_control", "+memory")
@@ -215,7 +215,7 @@ class _DelegatedGroup:
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
-        """Processes that are started meanwhile stay in the group. The user could not move them there."""
+        """Processes started inside this context stay in the cgroup. The user lacks permission to move them there."""
         with open("/proc/self/cgroup", encoding="utf-8") as file:
             own = next(line[3:].strip() for line in file if line.startswith("0::"))
         _write(f"{self._path}/service/cgroup.procs", "0")
@@ -247,7 +247,7 @@ class Service:
                                 extra_groups=[], cwd="/", stdin=subprocess.DEVNULL, **how)
 
     def podman(self, *arguments: str) -> str:
-        """What the command prints."""
+        """Runs podman and returns its output."""
         with self._run(*arguments, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
             output, errors = process.communicate(timeout=docker_engine.PATIENCE)
         assert process.returncode == 0, errors.decode()
@@ -259,10 +259,10 @@ class Service:
         support.wait_until(lambda: self.get("/version"), f"podman answers; see {self.log}")
 
     def stop(self) -> None:
-        """Kills the service. Its containers go on."""
+        """Kills the service. Its containers keep running."""
         if self._process is None:
             return
-        with socket.socket(socket.AF_UNIX) as probe:  # as a user it has started itself again, in a user namespace
+        with socket.socket(socket.AF_UNIX) as probe:  # rootless Podman has re-executed itself in a user namespace
             probe.connect(self.socket)
             credentials = probe.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
         os.kill(int.from_bytes(credentials[:4], "little"), signal.SIGKILL)
@@ -271,7 +271,7 @@ class Service:
         os.unlink(self.socket)
 
     def get(self, target: str) -> Any:
-        """The JSON of an answer of Podman's own API."""
+        """Returns the JSON response from Podman's native API."""
         connection = _UnixConnection(self.socket)
         try:
             connection.request("GET", "/v4.0.0/libpod" + target)
@@ -280,7 +280,7 @@ class Service:
             connection.close()
 
     def containers(self, alloc: Any) -> list[str]:
-        """The tasks of the allocation that have one, ended ones too."""
+        """Returns the allocation's tasks that have a container, including exited containers."""
         names = [one["Names"][0] for one in self.get("/containers/json?all=true")]
         return sorted(name.removesuffix("-" + alloc["ID"]) for name in names if name.endswith(alloc["ID"]))
 
@@ -295,8 +295,8 @@ class Service:
 
 
 def remove_control_groups() -> None:
-    """They are the machine's, and stay if another Podman uses them. After a command in a container, its conmon stays for
-    minutes; this process namespace shows only those of this test."""
+    """Removes Podman's machine-wide cgroups, unless another Podman uses them. A conmon process lingers for minutes
+    after an exec; only this test's processes are visible in this PID namespace."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
     for group in glob.glob("/sys/fs/cgroup/*/libpod_parent/conmon") + glob.glob("/sys/fs/cgroup/libpod_parent/conmon"):
         _empty_control_group(group)

@@ -1,4 +1,4 @@
-"""The job files of tests/e2e/podman_jobs, on a rootful and a rootless Podman of the test's own."""
+"""Runs the job files in tests/e2e/podman_jobs on a private rootful and rootless Podman."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from support import wait_until
 
 JOBS = pathlib.Path(__file__).resolve().with_name("podman_jobs")
 
-# As a machine has it that comes from HashiCorp's Nomad.
+# A typical configuration of a machine migrated from HashiCorp's Nomad.
 CONFIG = """
 plugin_dir = "/opt/nomad/plugins"
 server {
@@ -60,7 +60,7 @@ BOTH_SOCKETS = f"""
       socket_path = "unix:/run/podman/podman.sock"
     }}
 """
-# Its container reads one template both in /alloc and by a mount.
+# The container reads one template both in /alloc and through a mount.
 LATE = """
 job "late" {
   type = "batch"
@@ -122,7 +122,7 @@ class PodmanTest(support.TestCase):
         return CONFIG.replace("SOCKETS", sockets).replace("DATA", str(self.data))
 
     def begin(self, sockets: str = "") -> Any:
-        os.chmod(self.folder, 0o711)  # as /var/lib is: rootless containers mount what lies below
+        os.chmod(self.folder, 0o711)  # traversable like /var/lib, because rootless containers mount paths below it
         self.data = pathlib.Path(self.folder, "volume")
         self.data.mkdir()
         self.data.chmod(0o777)
@@ -341,7 +341,7 @@ class PodmanTest(support.TestCase):
         self.nomad("alloc", "restart", cache["ID"])
         self.expect_log(cache, "redis", "ready\nsaving\nready\n")
 
-        # The next task's own service is away when it is to start.
+        # The next task's Podman service is down when the task should start.
         gate = pathlib.Path(self.folder, "gate")
         self.rootless.start()
         wait_until(lambda: self.driver()["Healthy"], "the driver is healthy again")
@@ -379,7 +379,7 @@ class PodmanTest(support.TestCase):
     def test_worker_of_an_agent_without_root_runs_scripts_after_a_restart(self) -> None:
         consul = consul_double.ConsulDouble().start()
         self.addCleanup(consul.stop)
-        program = str(shutil.copy(support.NOMAD, self.folder))  # the build's folder may be closed to the user
+        program = str(shutil.copy(support.NOMAD, self.folder))  # the user may not have access to the build folder
         self.data = pathlib.Path(self.folder)
         node = self.node = self.agent("node", self.config() + f'consul {{ address = "{consul.address}" }}')
         subprocess.run(["chown", "-R", str(podman_engine.USER_ID), self.folder], check=True)

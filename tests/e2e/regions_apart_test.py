@@ -1,4 +1,4 @@
-"""Two regions of three servers, each server on a host of its own, and the network between the regions drops everything."""
+"""Tests a network partition between two regions of three servers, each server on its own host."""
 
 import concurrent.futures
 import statistics
@@ -42,7 +42,7 @@ server {{
         wait_until(lambda: self.write_time(west[0]), "the region has its root key")
         before = wait_until(lambda: self.write_time(east[0]), "the region has its root key")
 
-        # Packets go to a hardware address that nobody has: no error comes back.
+        # Packets go to an unused MAC address, so the sender gets no error.
         pairs = [pair for one in east for other in west for pair in ((one, other), (other, one))]
         for one, other in pairs:
             ip(f"-n {one.name} neighbour replace {other.ip} lladdr 02:07:00:00:00:ff dev eth0")

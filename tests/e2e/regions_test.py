@@ -1,4 +1,4 @@
-"""Two regions of three servers each that share their tokens: one writes them, each answers for itself, and one is cut off."""
+"""Tests two federated regions of three servers: token replication, request forwarding, and the loss of one region."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ server {{
         for server in self.home + self.away:
             wait_until(lambda server=server: server.get("/v1/status/leader").text() != '""' and  # type: ignore[misc]
                        server.read("/v1/regions") == ["away", "home"], "the regions are led and know each other")
-        # Asked in the other region: the first token is made where it belongs.
+        # A bootstrap request in the other region is forwarded to the authoritative region.
         first = self.write("first.token", SECRET)
         wait_until(lambda: self.away[0].nomad("acl", "bootstrap", first)[0] == 0, "the first token is made")
         wait_until(lambda: self.away[0].get("/v1/acl/token/self").status == 200, "the other region knows it")
@@ -76,7 +76,7 @@ client {{
         wait_until(lambda: self.away[0].nodes()["client"]["Status"] == "ready", "the client is ready")
         home, away = self.home[1], self.away[2]
 
-        # By the file, by the flag and by the environment, from either side and from a client.
+        # Select the region by job file, flag and environment variable, from both regions and from a client.
         action = 'action "say" {\n command = "/bin/echo"\n args = ["said"]\n}'
         self.run_job(home, "web", support.job("web", "echo hello; exec sleep 3600", task=action, more='region = "away"'))
         alloc = away.running("web")[0]
@@ -91,7 +91,7 @@ client {{
         refused = self.types(home, "job", "status", "-region", "mars", code=1)
         self.assertIn("No path to region", refused)
 
-        # What goes on for as long as one reads, and what is typed into a task.
+        # Streaming responses and exec input work across regions.
         wait_until(lambda: "hello" in self.types(home, "alloc", "logs", "-region", "away", alloc["ID"]), "its output is there")
         told = self.types(home, "alloc", "exec", "-region", "away", alloc["ID"], "echo", "inside")
         self.assertIn("inside", told)
@@ -102,7 +102,7 @@ client {{
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(events, timeout=support.PATIENCE) as stream:
             self.assertIn("Events", json.loads(next(line for line in stream if line.strip() not in (b"", b"{}"))))
 
-        # Written once, from anywhere; it counts in both.
+        # A policy written through any region applies in both.
         rules = self.write("reads.hcl", 'namespace "default" { policy = "read" }')
         self.types(away, "acl", "policy", "apply", "reads", rules)
         wait_until(lambda: all(server.get("/v1/acl/policy/reads").status == 200 for server in (home, away)), "both have it")
@@ -122,7 +122,7 @@ client {{
         everywhere, there = made.json()["SecretID"], local.json()["SecretID"]
         wait_until(lambda: may(home, everywhere, "home") and may(away, everywhere, "away"), "it is a token of both regions")
         self.assertTrue(may(home, everywhere, "away"))
-        # Who may is judged where the answer comes from.
+        # The region that handles a request authorizes it.
         self.assertTrue(may(home, there, "away"))
         self.assertFalse(may(away, there, "home"))
         self.types(home, "acl", "token", "delete", made.json()["AccessorID"])
@@ -131,7 +131,7 @@ client {{
     def test_a_region_that_is_cut_off_slows_nobody(self) -> None:
         home, away = self.home[0], self.away[0]
         self.assertEqual(home.get("/v1/jobs?region=away").status, 200)
-        # One that hangs is passed by.
+        # A hung server is skipped.
         leader = next(server for server in self.away if away.leader() == f"127.0.0.1:{server.rpc}")
         hangs = next(server for server in self.away if server is not leader)
         hangs.signal(signal.SIGSTOP)
@@ -150,7 +150,7 @@ client {{
             server.signal(signal.SIGCONT)
         wait_until(lambda: home.get("/v1/jobs?region=away").status == 200, "it is back", timeout=90)
 
-        # Its own leader goes on with what is written meanwhile where tokens belong.
+        # The region keeps working while the authoritative region is down, and replication resumes afterwards.
         for server in self.home:
             server.crash()
         wait_until(lambda: "cannot copy namespaces" in "".join(server.output() for server in self.away),
@@ -193,7 +193,7 @@ tls {{
         for one, region in ((home, "away"), (away, "home")):
             wait_until(lambda one=one, region=region:  # type: ignore[misc]
                        one.get(f"/v1/jobs?region={region}").status == 200, "each hands on to the other")
-        # One that says it is of a region and has another's certificate hears nothing.
+        # A server that claims one region but has another region's certificate receives no requests.
         start("false", "third", "home")
         wait_until(lambda: "third" in home.read("/v1/regions"), "gossip knows it")
         refused = home.get("/v1/jobs?region=third")

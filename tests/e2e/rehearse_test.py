@@ -1,4 +1,4 @@
-"""nomad operator rehearse: each kind of story, the answer's forms and exit codes, and bad input."""
+"""Tests `nomad operator rehearse`: each kind of story, output formats, exit codes and invalid input."""
 import json
 import os
 import shutil

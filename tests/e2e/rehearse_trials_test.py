@@ -1,7 +1,7 @@
-"""Rehearses a story, then does the same to twelve real agents, and compares which groups lose instances and which find no room.
+"""Rehearses a story, repeats it on twelve real agents, and compares which groups lose instances or cannot be placed.
 
-By default there is one trial of each story, with jobs whose fate does not depend on chance, and each must be foretold.
-REHEARSE_TRIALS=10 runs so many on a nearly full cluster, of which nine in ten must be.
+By default, each story has one trial with a deterministic outcome, and every prediction must be correct.
+REHEARSE_TRIALS=10 runs ten trials on a nearly full cluster, where 90 % of the predictions must be correct.
 """
 import datetime
 import json
@@ -89,7 +89,7 @@ client {{
         wait_until(look, "the cluster is calm", PATIENCE)
 
     def fill(self, dice):
-        """Large jobs first, each placed before the next, so that all fit."""
+        """Places the jobs one at a time, largest first, so that all fit."""
         self.jobs = {"db": (2, 500, DISTINCT + in_rack(dice.choice(list(RACKS)))), "edge": (9, 20, DISTINCT)}
         sizes = (300, 250, 200, 150, 100, 50) if TRIALS else (30, 20, 10)
         self.jobs |= {f"app{size}": (dice.randint(3, 6), size, "") for size in sizes}
@@ -112,7 +112,7 @@ client {{
         wait_until(lambda: all(alloc["ClientStatus"] not in ("pending", "running")
                                for alloc in self.server.read("/v1/allocations")), "all allocations have ended", PATIENCE)
 
-    # Each story gives the flags that rehearse it, and a function that does it.
+    # Each story returns the flags that rehearse it, and a function that performs it on the real cluster.
 
     def killed_rack(self, dice):
         rack = dice.choice(list(RACKS))

@@ -1,4 +1,4 @@
-"""`secret` blocks: each provider and driver, providers that fail, a restart of the agent, and where values must not be."""
+"""Tests `secret` blocks: each provider and driver, provider failures, agent restarts, and leaks of secret values."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         self.put("nomad/jobs", **{"user": "hidden-user", "odd-key": 'a#b "c"\nd'})
         self.prints("all", "fetch all hidden-user |${secret.shared.user}|0\n")
         self.prints("all", '[hidden-vault a#b "c"\nd ${secret.shared.absent}]')
-        # As Nomad 2.0.5 stores them.
+        # The stored blocks match Nomad 2.0.5.
         group, = agent.read("/v1/job/all")["TaskGroups"]
         self.assertEqual([f"{one['LTarget']} {one['Operand']} {one['RTarget']}" for one in group["Constraints"]], [
             "${attr.vault.version} semver >= 0.6.1", "${attr.plugins.secrets.vault.version} is_set ",
@@ -173,7 +173,8 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         for state in ("down", "slow"):
             self.write(f"plugins/secrets/own.{state}", "")
         agent.crash()
-        os.remove(os.path.join(agent.data, "alloc", alloc["ID"], "main/secrets/.nomad-secrets"))  # so it must fetch them
+        # Force the agent to fetch the secrets again.
+        os.remove(os.path.join(agent.data, "alloc", alloc["ID"], "main/secrets/.nomad-secrets"))
         agent.start().answers()
         wait_until(lambda: "exit status 1" in self.events("steady"), "the restarted agent cannot fetch the secret")
         self.assertEqual(tags(), ["blue"])
@@ -208,7 +209,7 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         self.assert_nothing_leaked()
 
     def test_podman_pulls_with_a_secret_login(self):
-        if podman_engine.missing() or docker_engine.missing():  # the second gives this file its namespaces
+        if podman_engine.missing() or docker_engine.missing():  # docker_engine provides this file's namespaces
             raise unittest.SkipTest(podman_engine.missing() or docker_engine.missing())
         registry = podman_engine.Registry()
         registry.publish("private/billing:hidden-tag")

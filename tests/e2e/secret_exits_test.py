@@ -1,4 +1,5 @@
-"""A marker from every source of secrets is sent to every use that can quote it. No answer, log or saved state may hold it."""
+"""Passes a marker from every secret source to every field that could echo it. No response, log or snapshot may contain
+it."""
 
 from __future__ import annotations
 
@@ -38,7 +39,7 @@ def by_block(provider, path, more=""):
     return secret("s", provider, path, more) + 'env { KEY = "${secret.s.key}" }\n'
 
 
-# Each gives the task a variable KEY, and a template an expression for the same value.
+# Each source gives the task the variable KEY, and gives a template an expression for the same value.
 SOURCES = {
     "variable": (by_template(FROM_VARIABLE), FROM_VARIABLE),
     "vault": ("vault {}\n" + by_template(FROM_VAULT), FROM_VAULT),
@@ -60,7 +61,7 @@ CHECK = """service {
   }
 }
 """
-# What a job does with the value, and a word of the event that would quote it. The command is changed below.
+# Each use of the value in a job, with a word from the event that would echo it. The command is changed below.
 USES = {
     "check": (CHECK, "Started"),
     "command": ("", "Driver Failure"),
@@ -71,7 +72,7 @@ USES = {
 
 
 def forms(value):
-    """The start of the value as it is, escaped, in hex, and in base64 at each alignment."""
+    """Returns the start of the value in plain, escaped and hex form, and in base64 at each alignment."""
     start = value.encode()[:12]
     in_base64 = [base64.b64encode(b" " * shift + value.encode())[4:16] for shift in range(3)]
     return [start, urllib.parse.quote(start).encode(), start.hex().encode(), *in_base64]
@@ -117,7 +118,7 @@ vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["
             checks = f"/v1/client/allocation/{alloc['ID']}/checks"
             wait_until(lambda checks=checks: "/health?key=" in agent.get(checks).text(), "the check quotes its request")
         self.assertLessEqual(set(MARKERS.values()), set(values))
-        # All identity tokens start with the same header, and that is no secret.
+        # All identity tokens start with the same header, which is not secret.
         return [value.rpartition(".")[2] if value.count(".") == 2 else value for value in values]
 
     def exits(self, agent):

@@ -1,4 +1,4 @@
-"""What an agent says of itself has no secrets: neither those of its configuration nor those that requests bring."""
+"""An agent's diagnostic output contains no secrets from its configuration or from requests."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class SecretsTest(support.TestCase):
         self.secrets = [GOSSIP_KEY, "planted-", made["SecretID"]]
 
     def use(self) -> None:
-        """Requests of every kind that bring or fetch something secret."""
+        """Sends every kind of request that contains or returns a secret."""
         agent = self.target
         token = agent.request("PUT", "/v1/acl/token", {"Type": "management", "Name": "another"}).json()
         self.secrets.append(token["SecretID"])
@@ -102,7 +102,7 @@ template {
         self.assertGreater(seen, 3)
 
     def test_a_recording_is_for_its_owner_alone(self) -> None:
-        # It has all that the agent was told: see docs/simulator/recordings.md.
+        # The recording contains all of the agent's input, including secrets. See docs/simulator/recordings.md.
         self.assertEqual(stat.S_IMODE(os.stat(self.recording).st_mode), 0o600)
 
 

@@ -1,4 +1,4 @@
-"""Services of the provider "nomad": jobs find each other by name, and only those that are there."""
+"""Tests the "nomad" service provider: jobs discover each other by name, and only running instances are listed."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class ServicesTest(support.TestCase):
             port = next(one for one in ports if one["Label"] == "http")
             self.assertIn(f"{port['HostIP']}:{port['Value']}", shown)
 
-        # One whose process ends is not offered while it waits to start again, and one that is stopped no more at all.
+        # An instance is unlisted while its task waits to restart, and permanently once it is stopped.
         first = self.instances(agent, "greeter")[0]
         chosen = agent.read("/v1/service/greeter?choose=1%7Ckey")
         self.assertEqual(chosen, agent.read("/v1/service/greeter?choose=1%7Ckey"))
@@ -81,7 +81,7 @@ class ServicesTest(support.TestCase):
         wait_until(lambda: agent.read("/v1/services") == [], "nothing is offered any more")
 
     def follow(self, agent: Any) -> None:
-        """A template that lists the instances of a service has what `agent` knows of them."""
+        """Checks that a template lists the same service instances as `agent`."""
         self.run_job(agent, "balancer", task=LISTS)
         alloc, = agent.running("balancer")
 

@@ -1,4 +1,4 @@
-"""Settings of the agent, each seen at work in a real one."""
+"""Tests the effect of each agent setting on a real agent."""
 
 import http.server
 import json

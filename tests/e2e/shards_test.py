@@ -35,7 +35,7 @@ def running_shard(agent):
 
 
 class Campaign:
-    """`nomad-sim run` in a folder of its own."""
+    """Runs `nomad-sim run` in a separate folder."""
 
     def __init__(self, test, *arguments, environment=None):
         test.campaigns += 1
@@ -75,7 +75,7 @@ class Case(support.TestCase):
         self.scenarios = os.path.join(self.folder, "scenarios")
 
     def worker(self, script):
-        """A program for --worker: `script`, and then the real one."""
+        """Returns a program for --worker that runs `script` and then the real worker."""
         path = self.write("worker", f'#!/bin/sh\n{script}\nexec {support.SIMULATOR} "$@"\n')
         os.chmod(path, 0o755)
         return path
@@ -120,14 +120,14 @@ class OnACluster(Case):
     def test_a_worker_with_another_build_is_excluded(self):
         cluster = Cluster(self)
         excluded = os.path.join(self.folder, "excluded")
-        # The good worker keeps its shards until the other has been found out.
+        # The good worker holds its shards until the outdated worker has been detected.
         worker = self.worker('case "$NOMAD_TASK_DIR" in */client0/*) echo "build 0.0.1-old"; exit 2;; esac\n'
                              f"until [ -e {excluded} ]; do sleep 0.1; done")
         leader = cluster.leader()
         memory = leader.read(f"/v1/node/{leader.nodes()['client1']['ID']}")["NodeResources"]["Memory"]["MemoryMB"]
         same = [self.scenarios, "--seeds", "60", "--shard-seeds", "20"]
         campaign = Campaign(self, *same, "--on", leader.address, "--worker", worker,
-                            "--shard-memory", str(memory * 2 // 3))  # one shard a node
+                            "--shard-memory", str(memory * 2 // 3))  # one shard per node
         wait_until(lambda: "node client0 is excluded: its nomad-sim is build 0.0.1-old" in campaign.read("err"), "it is noticed")
         self.write("excluded", "")
         self.assertEqual(campaign.report(), Campaign(self, *same).report(), campaign.read("err"))

@@ -1,4 +1,4 @@
-"""Runs the job files of tests/e2e/jobs in the simulator, and says what their tasks' events were."""
+"""Runs the job files in tests/e2e/jobs in the simulator and returns their task events."""
 
 import json
 import os
@@ -12,10 +12,10 @@ ALLOCATIONS = "operator api /v1/allocations"
 
 
 def event_text(event, is_stopping):
-    """The event without what differs from host to host: numbers, and the words of other programs."""
+    """Formats the event without host-specific parts, such as numbers and the messages of other programs."""
     kind, message = event["Type"], event["DisplayMessage"]
     if kind == "Terminated":
-        # How a program ends when it is told to is its own business.
+        # The exit status after a stop depends on the program, so it is not compared.
         return kind if is_stopping else f"{kind}: {message}"
     if kind in ("Driver Failure", "Failed Artifact Download"):
         message = message.split(": ")[0]
@@ -23,7 +23,7 @@ def event_text(event, is_stopping):
 
 
 def events_of(allocations, job):
-    """By allocation's name and task: the events in order."""
+    """Returns the ordered events, keyed by allocation name and task."""
     out = {}
     for allocation in allocations:
         if allocation["JobID"] != job:
@@ -36,7 +36,8 @@ def events_of(allocations, job):
 
 
 def simulate(folder, commands, unplaced):
-    """`commands`: by job, the words after `job run`. Gives the allocations when all have settled, and after all were stopped."""
+    """`commands` maps each job to its `job run` arguments. Returns the allocations once settled, and again once
+    stopped."""
     timeline = [{"at": "40s", "operator": f"job run -detach {' '.join(words)}", "exit": 0} for words in commands.values()]
     timeline.append({"at": "60s", "operator": ALLOCATIONS, "show": True})
     timeline += [{"at": "61s", "operator": f"job stop -detach {job}", "exit": 0} for job in commands]

@@ -10,7 +10,7 @@ EXIT_CODE = 77  # ctest's SKIP_RETURN_CODE
 
 
 def report(case: str, reason: str) -> None:
-    """For a part of a test that is left out while the rest runs."""
+    """Reports that one part of a test is skipped while the rest runs."""
     print(f"\nSKIPPED [{case}] {reason}", flush=True)
 
 

@@ -1,4 +1,4 @@
-"""Whoever reads a long log slowly gets all of it, and no agent holds it for him."""
+"""A slow reader receives all of a long log, and no agent buffers the whole log."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import support
 from support import wait_until
 
 LINE = "0123456789" * 7 + "\n"
-BYTES = 80_000_000  # more than an agent would hold for whoever reads
+BYTES = 80_000_000  # more than an agent buffers for a reader
 SCRIPT = f"yes {LINE.strip()} | head -c {BYTES}; exec sleep 3600"
 
 
 def read_slowly(agent: Any, path: str) -> int:
-    """How many bytes of the body come, to one who stops for a while at its beginning."""
+    """Reads the body with a pause at the start, and returns the number of bytes received."""
     with socket.create_connection(("127.0.0.1", agent.http), timeout=support.PATIENCE) as connection:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
         connection.sendall(f"GET {path} HTTP/1.0\r\nHost: x\r\n\r\n".encode())

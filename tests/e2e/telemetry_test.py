@@ -19,7 +19,7 @@ import support
 from support import wait_until
 
 MONITORING = os.path.join(support.ROOT, "packaging", "monitoring")
-# What promtool objects to in Nomad's own names.
+# promtool's complaints about metric names that come from Nomad.
 OF_NOMADS_NAMES = ('nomad_.* counter metrics should have "_total" suffix|nomad_(raft|serf|memberlist|state)_.* .camelCase.|'
                    'nomad_.*_total_ticks_count .* "_count" suffix|nomad_serf_coordinate_adjustment_ms .* abbreviated units|'
                    'nomad_client_host_(cpu|memory)_total non-counter .*|'

@@ -1,4 +1,4 @@
-"""Templates that change while a task runs: what each change_mode does to it."""
+"""Tests each change_mode for templates that change while a task runs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 import support
 from support import wait_until
 
-# The task tells its number, its signals and its end; `reload` is what a change_script runs.
+# The task prints its PID, its signals and its exit. A change_script runs `reload`.
 SCRIPT = """
 trap 'echo hangup with $(cat local/settings)' HUP
 echo pid $$
@@ -44,7 +44,7 @@ def template(destination: str, more: str) -> str:
 
 class TemplatesTest(support.TestCase):
     def begin(self, agent: Any, name: str, templates: str) -> tuple[Any, support.Process]:
-        """Runs a job whose templates read "first": its allocation and its process."""
+        """Runs a job whose templates render "first". Returns its allocation and process."""
         self.run_job(agent, name, script=SCRIPT, task=templates)
         alloc, = agent.in_state(name, "pending")
         self.tell(agent, alloc, "first")
@@ -111,7 +111,7 @@ class TemplatesTest(support.TestCase):
         self.tell(agent, alloc, "second")
         wait_until(lambda: self.text(agent, alloc, "more") == "the second", "it is written")
         agent.task_process(alloc, start=2)
-        time.sleep(3.5)  # as long as another restart could take
+        time.sleep(3.5)  # long enough for a second restart to show
         self.assertEqual(agent.logs(alloc).count("begun with the second"), 1)
         self.assertEqual(agent.logs(alloc).count("begun"), 2)
 

@@ -1,6 +1,6 @@
-"""TLS is turned off again while jobs run and are registered, and turned on beside an agent of the first release.
+"""Disables TLS while jobs run and are registered, and enables it in a cluster with agents of the first release.
 
-OLD_NOMAD_BIN names that release's program (commit 291b285); without it the second test is skipped."""
+OLD_NOMAD_BIN must be set to that release's binary (commit 291b285), or the second test is skipped."""
 
 import os
 import shutil
@@ -33,7 +33,7 @@ client {{
 """
 STRICT = "rpc = true\n  verify_server_hostname = true"
 UPGRADE = STRICT + "\n  rpc_upgrade_mode = true"
-# What is connected in the old way is heard for ten seconds more.
+# Connections with the old settings stay usable for another ten seconds.
 RECONNECTED = 11
 JOB = {"Type": "batch", "Datacenters": ["*"], "TaskGroups": [{
     "Name": "work", "EphemeralDisk": {"SizeMB": 10}, "Count": 1, "Tasks": [{
@@ -42,7 +42,7 @@ JOB = {"Type": "batch", "Datacenters": ["*"], "TaskGroups": [{
 
 
 class Load:
-    """Registers jobs by way of every server until its block ends; all of them have to be taken."""
+    """Registers jobs through every server until the `with` block ends. All registrations must succeed."""
 
     def __init__(self, test, servers):
         self._test, self._over = test, threading.Event()
@@ -80,7 +80,7 @@ class TlsChangesTest(TestCase):
                 shutil.copy(source, target)
 
     def configure(self, agent, tls):
-        """With these words for the block `tls`; without any there is none."""
+        """Configures the agent with `tls` as the body of its `tls` block. If empty, the block is omitted."""
         others = ", ".join(f'"127.0.0.1:{server.serf}"' for server in self.servers)
         listed = ", ".join(f'"127.0.0.1:{server.rpc}"' for server in self.servers)
         role = "server" if agent in self.servers else "client"
@@ -119,7 +119,7 @@ class TlsChangesTest(TestCase):
             wait_until(lambda: len(load.made) > count + 10, "jobs are taken without TLS")
         self.assertTrue(task.lives())
         self.servers[0].node_is("c1", "ready")
-        # Somebody who has no certificate is one of them now.
+        # An agent without a certificate can now join.
         listed = ", ".join(f'"127.0.0.1:{server.rpc}"' for server in self.servers)
         self.agent("plain", CLIENT.format(servers=listed)).start()
         self.servers[0].node_is("plain", "ready")
@@ -129,7 +129,7 @@ class TlsChangesTest(TestCase):
             self.skipTest("OLD_NOMAD_BIN is not set")
         self.assertTrue(os.access(OLD, os.X_OK), "OLD_NOMAD_BIN must name a program")
         self.cluster(3, "")
-        # A client and a server that know nothing of TLS.
+        # A client and a server without TLS support.
         old = [self.agent("c-old"), self.servers[2]]
         old[1].crash()
         for agent in old:
@@ -147,7 +147,7 @@ class TlsChangesTest(TestCase):
                          {"c1": "ready", "c-old": "ready"})
         self.run_job(self.servers[0], "steady")
         self.assertEqual(set(self.servers[0].member_states().values()), {"alive"})
-        # From here on TLS is asked of all, and they are shut out until they are replaced.
+        # TLS is now required, so the old agents are rejected until they are replaced.
         self.change(others, STRICT)
         wait_until(lambda: any("non-TLS connection attempted" in agent.output() for agent in self.servers[:2]),
                    "the log says why")

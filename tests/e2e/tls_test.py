@@ -1,4 +1,4 @@
-"""TLS between agents and for the API: who is let in, who is not and why, and certificates that are renewed under load."""
+"""Tests TLS for RPC and HTTP: accepted and rejected peers, error messages, and certificate renewal under load."""
 
 import os
 import shutil
@@ -38,7 +38,7 @@ class TlsTest(TestCase):
         self.ours = Authority(os.path.join(self.folder, "ours"))
 
     def files_of(self, name, made):
-        """The agent's own copies, to be replaced later."""
+        """Copies the certificate files for one agent, so that they can be replaced later."""
         files = [os.path.join(self.folder, f"{name}{end}") for end in (".pem", "-key.pem")]
         for source, target in zip(made, files):
             shutil.copy(source, target)
@@ -111,7 +111,8 @@ class TlsTest(TestCase):
         why = "certificate is valid for client.global.nomad, localhost, not server.global.nomad"
         for agent in (impostor, servers[0]):
             wait_until(lambda: why in agent.output(), f"the log of {agent.name} says why")
-        # Gossip is not under TLS, so it is heard of; but no log reaches it, and it never gets a vote.
+        # Gossip does not use TLS, so the server is discovered. But it receives no log entries and never becomes a
+        # voter.
         raft = servers[0].read("/v1/operator/raft/configuration")["Servers"]
         self.assertEqual([one["Node"] for one in raft if one["Voter"]], ["s1.global"])
 
@@ -125,7 +126,7 @@ class TlsTest(TestCase):
         self.assertEqual(servers[0].nodes(), {})
 
     def rpc_serial(self, server, files):
-        """The serial number of the certificate that a new RPC connection is shown."""
+        """Returns the serial number of the certificate presented on a new RPC connection."""
         context = ssl.create_default_context(cafile=self.ours.ca)
         context.load_cert_chain(*files)
         with socket.create_connection(("127.0.0.1", server.rpc), timeout=10) as plain:
@@ -171,7 +172,7 @@ class TlsTest(TestCase):
         for agent in self.agents:
             self.assertNotIn("closing connection", agent.output(), "no connection was lost")
             self.assertNotIn("heartbeat missed", agent.output())
-        # A file that is wrong changes nothing.
+        # Reloading an invalid file changes nothing.
         with open(os.path.join(self.folder, "s1.pem"), "w", encoding="utf-8") as file:
             file.write("no certificate")
         shown = self.rpc_serial(servers[0], mine)

@@ -1,4 +1,4 @@
-"""What other programs need of a running agent: streams that stay open, searches, and the machine's time zones."""
+"""Tests features that external tools rely on: long-lived streams, search, and system time zones."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import support
 
 
 def fixed_zone(hours: int) -> bytes:
-    """A file of tzdata for a zone that is always so far ahead of UTC."""
+    """Returns a TZif file for a zone with a fixed UTC offset of `hours`."""
     block = b"TZif2" + bytes(15) + struct.pack(">6i", 0, 0, 0, 0, 1, 4) + struct.pack(">iBB", hours * 3600, 0, 0) + b"AAA\0"
     return block + block + f"\nAAA{-hours}\n".encode()
 
@@ -41,7 +41,7 @@ class ToolsTest(support.TestCase):
         agent = self.dev_agent()
         self.run_job(agent, "hook", script="true", group="update { max_parallel = 0 }", task='lifecycle { hook = "prestart" }')
         agent.in_state("hook", "complete")
-        # The report and an evaluation that it causes are one entry of the log.
+        # The client update and any evaluation that it causes are in the same log entry.
         self.assertNotIn("alloc-failure", [one["TriggeredBy"] for one in agent.read("/v1/job/hook/evaluations")])
 
     def test_a_namespace_is_deleted_right_after_its_job_is_purged(self) -> None:

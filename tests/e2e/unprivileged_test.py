@@ -1,5 +1,5 @@
-"""Agents that root does not run: a server loses nothing, a client says what it does. Whatever the umask, keys and state are
-their owner's alone."""
+"""Tests agents that do not run as root: a server works fully, and a client reports its limitations. Only the owner can
+access keys and state, regardless of the umask."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from certificates import Authority, tls_block
 from support import NOMAD, TestCase, wait_until
 
 NOBODY = 65534
-# The widest umask: what is closed then is closed by the program.
+# Use the most permissive umask, so that any restriction must come from the program.
 AS_NOBODY = ("setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", "--no-new-privs", "--bounding-set=-all",
              "sh", "-c", 'umask 0; exec "$@"', "sh")
 SERVER = """

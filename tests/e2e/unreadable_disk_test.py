@@ -1,5 +1,5 @@
-"""Agents that start on a disk from which something cannot be read: each start ends, says what and why, and leaves the
-disk as it was; the next one finds everything again."""
+"""If a disk read fails at startup, the agent exits with the path and cause, and leaves the disk unchanged. The next
+start recovers all data."""
 
 import errno
 import hashlib
@@ -25,7 +25,7 @@ client {
 
 
 def tree(folder: str) -> dict[str, str]:
-    """All that is below the folder, by its path: a file's contents are told by their hash."""
+    """Returns all entries under the folder, keyed by path, with a hash of each file's contents."""
     found = {}
     for where, folders, files in os.walk(folder):
         for name in folders:
@@ -45,7 +45,7 @@ def failing(call: str, path: str, error: int = errno.EIO, times: int = 1) -> lis
 
 class UnreadableDiskTest(support.TestCase):
     def ends(self, agent: support.Agent, call: str, path: str, wanted: str) -> None:
-        """A start in which `path` cannot be read ends with this in its output."""
+        """Asserts that the agent exits with `wanted` in its output when `path` cannot be read."""
         before, told = tree(agent.data), len(agent.output())
         agent.start(through=failing(call, path))
         self.assertEqual(agent.ended(), 1, f"{call} {path}: {agent.output()[told:]}")
@@ -74,7 +74,7 @@ class UnreadableDiskTest(support.TestCase):
                            ("read", segment), ("list", f"{raft}/snapshots"), ("read", snapshot),
                            ("list", "client"), ("stat", "client/client-id"), ("read", "client/secret-id")):
             self.ends(agent, call, os.path.join(agent.data, path), f"{call} {path}: Input/output error")
-        # The record by which the task is found again.
+        # The record that the agent uses to reattach to the task.
         records = [path for path in tree(os.path.join(agent.data, "client", "tasks")) if path.endswith("/record")]
         self.assertEqual(len(records), 1)
         self.ends(agent, "read", records[0], f"read {records[0]}: input/output error")

@@ -1,4 +1,4 @@
-"""Variables, root keys and workload identities: the commands, the API, and what tasks get of them."""
+"""Tests variables, root keys and workload identities through the CLI, the API and tasks."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ class VariablesTest(support.TestCase):
         self.assertEqual(agent.request("PUT", "/v1/var/app/leader?lock-renew", mine).status, 200)
         self.assertEqual(agent.request("PUT", "/v1/var/app/leader?lock-release", mine).status, 200)
 
-        # Two who want it run one after the other.
+        # Two commands that need the same lock run one after the other.
         path = os.path.join(self.folder, "log")
         script = f"echo begin >>{path}; sleep 0.3; echo end >>{path}"
         lock_flags = ("var", "lock", "-ttl", "10s", "-backoff", "100ms", "app/leader")

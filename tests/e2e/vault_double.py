@@ -1,7 +1,7 @@
-"""Vault for tests: the real program where there is one, and a double that answers as the real one did.
+"""Vault for tests: the real binary if available, and a test double that imitates its responses.
 
-`vault_answers.json` holds the real program's answers, and its version; the double gives them with what differs put in: tokens,
-leases, secrets. To record them anew: python3 vault_double.py PATH/OF/vault
+`vault_answers.json` contains the real Vault's responses and its version. The double replays them with its own tokens,
+leases and secrets. To record them again: python3 vault_double.py PATH/OF/vault
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def ask(address: str, method: str, path: str, body: Any = None, token: str = "root") -> tuple[int, Any]:
-    """The status and what the answer's JSON holds; None: nothing."""
+    """Returns the status and the parsed JSON body, or None for an empty body."""
     request = urllib.request.Request(f"{address}/v1/{path}", data=None if body is None else json.dumps(body).encode(),
                                      method=method, headers={"X-Vault-Token": token} if token else {})
     try:
@@ -46,7 +46,7 @@ def ask(address: str, method: str, path: str, body: Any = None, token: str = "ro
 
 
 class Vault:
-    """What tests ask of either."""
+    """The interface shared by the real Vault and the double."""
 
     address: str
 
@@ -67,7 +67,7 @@ class Vault:
 
 
 class RealVault(Vault):
-    """The real program, in memory, on a port of its own."""
+    """Runs the real Vault in memory on its own port."""
 
     program = os.environ.get("VAULT_BIN") or shutil.which("vault")
 
@@ -108,7 +108,7 @@ class RealVault(Vault):
 
 
 class VaultDouble(Vault):
-    """Answers as the recorded program did, but for what a test sets: `sealed`, `refuses_renewals`, `delay`."""
+    """Replays the recorded responses. Tests can inject faults with `sealed`, `refuses_renewals` and `delay`."""
 
     def __init__(self) -> None:
         with open(ANSWERS, encoding="utf-8") as file:
@@ -117,7 +117,7 @@ class VaultDouble(Vault):
         self.address = f"http://127.0.0.1:{self.port}"
         self.server: ThreadingHTTPServer | None = None
         self.lock = threading.Lock()
-        self.tokens: dict[str, float] = {"root": float("inf")}  # and when they end
+        self.tokens: dict[str, float] = {"root": float("inf")}  # expiration time by token
         self.secrets: dict[str, dict[str, str]] = {}
         self.asked: list[tuple[str, str]] = []
         self.lease = 3600
@@ -220,7 +220,7 @@ class VaultDouble(Vault):
 
 
 def _signed(folder: str, audience: str) -> tuple[str, str]:
-    """A token as a cluster signs them, and the public key."""
+    """Returns a JWT like those that a cluster signs, and its public key."""
     key, data = os.path.join(folder, "key.pem"), os.path.join(folder, "data")
     if not os.path.exists(key):
         subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True, capture_output=True)

@@ -1,4 +1,4 @@
-"""Tasks with a `vault` block: their token, the secrets that their templates read, and a Vault that is sealed, away or says no."""
+"""Tests the `vault` block: task tokens, secrets in templates, and a Vault that is sealed, down or denies access."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def settings(vault: Vault, identity: bool = True) -> str:
 
 
 class Matters(support.TestCase):
-    """What holds with the double and with the real program."""
+    """Tests that run against both the double and the real Vault."""
 
     vault: Vault
 
@@ -144,7 +144,7 @@ class DoubleTest(Matters):
         self.a_refused_login_fails_the_task()
 
     def test_a_changed_secret_reaches_the_task(self) -> None:
-        """With a token of its own the template reads anew; by itself only after minutes."""
+        """A new token makes the template read the secret again. Otherwise that would take minutes."""
         self.vault.lease = 4
         agent = self.trusted_agent("4s")
         self.vault.put_secret("db", password="first")
@@ -240,7 +240,7 @@ class RealTest(Matters):
         self.a_refused_login_fails_the_task()
 
     def test_a_leased_secret_is_renewed_and_then_read_anew(self) -> None:
-        """Vault makes tokens of the cluster itself: that engine needs nothing else to give leases that can be renewed."""
+        """Uses Vault's Nomad secrets engine, which issues renewable leases without needing another service."""
         agent = self.trusted_agent(more="acl {\n  enabled = true\n}\n")
         self.vault.write("sys/policies/acl/tasks", {"policy": 'path "nomad/creds/*" { capabilities = ["read"] }'})
         self.vault.write("sys/mounts/nomad", {"type": "nomad"})

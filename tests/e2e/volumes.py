@@ -1,4 +1,4 @@
-"""What the tests of host volumes and of CSI share."""
+"""Helpers for the host volume and CSI tests."""
 
 import json
 import unittest

@@ -1,6 +1,5 @@
-"""A web application of three jobs on a cluster of four machines, each with a network, host name and folders its own: a
-balancer that knows its backends by a template, backends in networks of their own with health checks, and a store whose
-data is a volume of one machine."""
+"""Runs a three-job web application on four machines, each with its own network, host name and folders. It has a load
+balancer configured by a template, backends with their own networks and health checks, and a store on a host volume."""
 
 from __future__ import annotations
 
@@ -57,7 +56,7 @@ job "backend" {
 }
 """
 
-# Asks the backends of its list in turn, and passes on what one says.
+# Forwards requests to the listed backends in turn.
 BALANCER = """
 job "balancer" {
   datacenters = ["*"]
@@ -153,7 +152,7 @@ class WebApplicationTest(support.TestCase):
         return one
 
     def cluster(self) -> machines.Machine:
-        """The server's machine; each client has a volume `data` but for the last."""
+        """Starts the cluster and returns the server's machine. Every client except the last has a `data` volume."""
         common = 'data_dir = "/var/lib/nomad"\nplugin "raw_exec" {\n  config {\n    enabled = true\n  }\n}\n'
         server = self.machine("server", SERVER, common + f'bind_addr = "{SERVER}"\nserver {{\n  enabled = true\n'
                               "  bootstrap_expect = 1\n}")
@@ -204,9 +203,9 @@ class WebApplicationTest(support.TestCase):
             support.tell(f"scaled to {count}: the balancer knows after {time.monotonic() - began:.1f} s")
         wait_until(all_answer, "all three answer again")
 
-        # Until then too few are known to be healthy, and the drain would wait.
+        # Until the deployment finishes, too few allocations are known to be healthy, and the drain would wait.
         wait_until(lambda: " running " not in server.type("nomad job deployments backend")[1], "the deployment is over")
-        # Not where the balancer is, nor the volume.
+        # Choose a client that has neither the load balancer nor the volume.
         drained = next(client for client in self.clients[1:] if client.name != node.strip())
         drain = f"nomad node drain -yes -detach $(nomad node status -filter 'Name == \"{drained.name}\"' -quiet)"
         began = time.monotonic()
@@ -221,7 +220,7 @@ class WebApplicationTest(support.TestCase):
         killed = next(client for client in self.clients if client.name != node.strip())
         address = next(one for one in backends() if one.startswith(f"10.77.0.1{killed.name[-1]}:"))
         began = time.monotonic()
-        killed.type("kill -9 $(pgrep -f 'http.server 8080')")  # it is in a PID namespace with its machine alone
+        killed.type("kill -9 $(pgrep -f 'http.server 8080')")  # each machine has its own PID namespace
         wait_until(lambda: address not in backends(), "a backend that was killed is not in the list")
         support.tell(f"killed: the balancer knows after {time.monotonic() - began:.1f} s")
         wait_until(all_answer, "it runs again, and answers")

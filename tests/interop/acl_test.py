@@ -1,7 +1,7 @@
-"""The commands of ACLs, logins and namespaces, typed at this program and at HashiCorp's Nomad, print the same: at agents of
-HashiCorp's, and each at its own.
+"""The ACL, login and namespace commands print the same output as HashiCorp's CLI, both against HashiCorp's agents and
+with each CLI against its own agent.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -45,14 +45,14 @@ KEYS = """{"JWTValidationPubKeys": ["KEY"], "BoundAudiences": ["nomad"], "ClaimM
 
 
 class Guarded(Side):
-    """A side whose agent asks for tokens. Nobody has one."""
+    """A side whose agent has ACLs enabled but not yet bootstrapped."""
 
     def begin(self) -> None:
         wait_until(lambda: self.agent.read("/v1/status/leader"), "its server leads")
 
 
 class AclCommands(Comparison):
-    """Two tests for those who say whose agents they ask."""
+    """Base class with two tests. Subclasses choose the agents."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -61,7 +61,7 @@ class AclCommands(Comparison):
         self.write("prod.hcl", NAMESPACE)
 
     def own(self, path: str, key: str, **wanted: str) -> Callable[[Side], str]:
-        """The ID that an agent has given to what is wanted."""
+        """Returns a function that looks up the ID of the matching object on a side."""
         def look(side: Side) -> str:
             found = side.read(path)
             return str(next(one[key] for one in found if all(one[name] == value for name, value in wanted.items())))
@@ -129,7 +129,8 @@ class AclCommands(Comparison):
         self.write("web.nomad.hcl", support.job("web", kind="batch", more=NOWHERE))
         self.write("db.nomad.hcl", support.job("db", kind="batch", more=NOWHERE + 'namespace = "shop"'))
         self.compare("job", "run", "-detach", "-namespace", "none", "web.nomad.hcl")
-        self.compare("job", "run", "-detach", "-namespace", "prod", "web.nomad.hcl")  # it may use other drivers only
+        # the namespace does not allow this driver
+        self.compare("job", "run", "-detach", "-namespace", "prod", "web.nomad.hcl")
         self.compare("job", "run", "-detach", "-namespace", "shop", "web.nomad.hcl")
         self.compare("job", "run", "-detach", "-namespace", "default", "db.nomad.hcl")
         self.both(lambda side: side.read("/v1/job/web/evaluations?namespace=shop")[0]["Status"] != "pending", "it waits")
@@ -209,7 +210,7 @@ class AtTheirAgents(AclCommands):
 
 
 class AtOwnAgents(AclCommands):
-    # What this program's servers answer otherwise, and why.
+    # Known differences in our servers' responses, with reasons.
     OTHERWISE = {
         "$ nomad login -login-token none": "what is no token is refused before keys are looked at",
         "$ nomad namespace apply a b": "one error is told in one line",
@@ -228,7 +229,7 @@ class AtOwnAgents(AclCommands):
         self.sides = [Guarded(self, "ours", support.NOMAD, GUARDED), Guarded(self, "theirs", OTHER, GUARDED)]
 
 
-del AclCommands  # of itself it is no test
+del AclCommands  # keeps unittest from running the base class
 
 if __name__ == "__main__":
     main()

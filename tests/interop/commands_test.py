@@ -1,6 +1,6 @@
-"""The same commands, typed at this program and at HashiCorp's Nomad, each with an agent of its own, print the same.
+"""Commands print the same output with this program and with HashiCorp's Nomad, each against its own agent.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from namespaces import isolate_or_skip  # noqa: E402
 from support import wait_until  # noqa: E402
 
 OTHER = os.environ.get("OTHER_NOMAD_BIN", "")
-# The other program would ask for clouds' metadata, and looks for CNI plugins where Debian has none.
+# By default, HashiCorp's Nomad queries cloud metadata and uses a CNI path that Debian does not have.
 QUIET = """
 disable_update_check = true
 client {
@@ -40,7 +40,7 @@ plugin "raw_exec" {
 LAUNCHED = """parameterized {
     meta_required = ["who"]
   }"""
-# What differs from run to run.
+# Output that differs between runs.
 CHANGING = [
     (re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? \+0000 UTC"), "TIME"),
     (re.compile(r"reset index: \d+"), "reset index: N"),
@@ -59,14 +59,14 @@ CHANGING = [
     (re.compile(r"modify index \d+"), "modify index N"),
     (re.compile(r"stat /\S+/alloc/nothing"), "stat nothing"),
     (re.compile(r"\b(ours|theirs)\b"), "NAME"),
-    # What servers of ours do not keep: the sources of jobs, and the annotations of evaluations.
+    # Known differences that come from job sources and evaluation annotations.
     (re.compile(r"^All scaling policies for this job were disabled .*\n", re.MULTILINE), ""),
     (re.compile(r"^Plan Annotations\nTask Group .*\nwork .*\n", re.MULTILINE), ""),
     (re.compile(r"^==> View .* Web UI: .*\n", re.MULTILINE), ""),  # printed on terminals only
     (re.compile(r" +"), " "),
     (re.compile(r"\s+$", re.MULTILINE), ""),
 ]
-# Of what is followed, what is seen of it depends on when the agent is asked.
+# Progress lines depend on when the command polls the agent.
 PASSING = re.compile(r"status changed|Evaluation within deployment|Alloc \"ID\"|^ ?work |^ ?TIME$|^$"
                      r"|= (Deployment is )?running$")
 
@@ -78,11 +78,11 @@ def steady(text: str) -> list[str]:
 
 
 class Side:
-    """One program at the command line, and as the agent that it asks, unless that is another `server`."""
+    """One program's CLI and its agent. `server` selects a different program for the agent."""
 
     def __init__(self, test: support.TestCase, name: str, program: str, config: str = QUIET, server: str = "") -> None:
         self.test, self.program = test, program
-        self.folder = test.folder  # where it types
+        self.folder = test.folder  # the CLI's working directory
         self.agent = test.agent(name, config, dev=True)
         command = [server or program, "agent", "-dev", "-config", self.agent.config]
         with open(self.agent.log, "ab") as log:
@@ -92,7 +92,7 @@ class Side:
         self.begin()
 
     def begin(self) -> None:
-        """Waits until there is no more to be done before anything is asked."""
+        """Waits until the agent is ready for commands."""
         wait_until(lambda: self.agent.read("/v1/nodes")[0]["Status"] == "ready", "its client is ready")
 
     def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
@@ -101,14 +101,14 @@ class Side:
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, cwd=self.folder)
 
     def with_ids(self, text: str) -> str:
-        """With the IDs of this side in place of ALLOC, EVAL, DEPLOYMENT and NODE: the oldest of each."""
+        """Replaces ALLOC, EVAL, DEPLOYMENT and NODE with the ID of this side's oldest object of each kind."""
         lists = {"ALLOC": "/v1/job/web/allocations", "EVAL": "/v1/job/web/evaluations",
                  "DEPLOYMENT": "/v1/job/web/deployments", "NODE": "/v1/nodes"}
         return re.sub("|".join(lists), lambda word: str(min(self.read(lists[word[0]]), key=lambda one: one["CreateIndex"])["ID"]),
                       text)
 
     def type(self, *arguments: str) -> list[str]:
-        """What is printed, with the exit code as the last line."""
+        """Runs a command and returns its output, with the exit code as the last line."""
         done = self.run(*map(self.with_ids, arguments))
         return [*steady(done.stdout), f"exit code {done.returncode}"]
 
@@ -126,7 +126,7 @@ class Side:
 
 
 class Comparison(support.TestCase):
-    """What a test of commands needs; it fills `sides`."""
+    """Base class for command comparisons. Each test fills in `sides`."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -135,7 +135,8 @@ class Comparison(support.TestCase):
         self.addCleanup(lambda: print("\n\n".join(self.differing), flush=True))
 
     def compare(self, *arguments: str | Callable[[Side], str], follows: bool = False, code_only: bool = False) -> None:
-        """Types one command at both; an argument may depend on the side. `follows`: it tells what happens."""
+        """Runs one command on both sides. An argument may depend on the side. Set `follows` if the command monitors
+        progress."""
         ours, theirs = [side.type(*[one if isinstance(one, str) else one(side) for one in arguments])
                         for side in self.sides]
         if code_only:
@@ -155,8 +156,8 @@ class Comparison(support.TestCase):
         self.assertEqual(len(self.differing), 0, "so many commands print something else here")
 
 
-# What operators type every day, in this order, at an agent where the job web runs. JOB, ALLOC, EVAL, DEPLOYMENT and NODE
-# stand for what there is at each side.
+# Common operator commands, run in this order against an agent that runs the job "web". JOB, ALLOC, EVAL, DEPLOYMENT and
+# NODE are placeholders for each side's objects.
 EVERYDAY = """
 status
 status web
@@ -261,7 +262,7 @@ job stop -detach web
 job start -detach web
 job stop -purge -detach web
 """
-# These tell of the agent and its machine, so they are compared where both programs ask the same agent.
+# These commands describe the agent and its machine, so they are compared only when both CLIs use the same agent.
 OF_ONE_AGENT = """
 server members
 status nothing
@@ -284,7 +285,7 @@ operator autopilot get-config
 operator root keyring list
 license get
 """
-# Of these the exit code alone is compared: their words are each program's own.
+# Only the exit codes of these commands are compared, because their wording differs.
 CODES = """
 nosuch
 job
@@ -304,10 +305,10 @@ agent-info
 
 
 class EverydayTest(Comparison):
-    """One list of commands, at agents of ours, at agents of theirs, and at one of each program."""
+    """Runs one list of commands against our agents, against HashiCorp's agents, and against one of each."""
 
     def write(self, name: str, text: str) -> str:
-        """A file for each side."""
+        """Writes the file for each side."""
         for side in self.sides:
             with open(os.path.join(side.folder, name), "w", encoding="utf-8") as file:
                 file.write(text)
@@ -368,7 +369,7 @@ class CommandsTest(Comparison):
         ours, theirs = [[line.replace("Wait {", "Template {") for line in side.type("job", "plan", "-var", "n=2", file)
                          if line.lstrip().startswith(("+", "-", "exit code"))] for side in self.sides]
         self.assertGreater(len(theirs), 100)
-        # Ours has more: Nomad leaves spread, lifecycle and the restart policies of tasks out.
+        # Our diff has more lines, because Nomad omits spread, lifecycle and task restart policies.
         self.assertEqual([line for line in difflib.ndiff(theirs, ours) if line.startswith("- ")], [])
 
     def test_deployments_drains_and_launches(self) -> None:

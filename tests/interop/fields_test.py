@@ -1,6 +1,6 @@
-"""Answers of the HTTP API and what commands print with -json have the fields to which HashiCorp's Nomad gives a value.
+"""HTTP responses and -json output contain every field that HashiCorp's Nomad sets.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ SERVICE = """network {
     scaling {
       max = 5
     }"""
-# Method, target and body. ALLOC, EVAL, DEPLOYMENT and NODE stand for what there is at each side.
+# Method, target and body. ALLOC, EVAL, DEPLOYMENT and NODE are placeholders for each side's IDs.
 REQUESTS = """
 GET /v1/jobs?meta=true
 GET /v1/jobs?per_page=1&reverse=true
@@ -122,7 +122,7 @@ setup vault -check -json
 NOT_COMPARED = re.compile(
     # Maps whose keys depend on the machine and on the drivers.
     r"\.(Attributes|Drivers|Meta|Static|Details)\."
-    # What is not kept here: docs/reference/compatibility.md lists it.
+    # Fields that we do not store, as listed in docs/reference/compatibility.md.
     r"|\.(Scaling\.(ID|\w+Index)|Services\[\]\.Namespace|Identity\.(Audience|Name)|PlanAnnotations|\w*SigningKeyID"
     r"|ReservableCpuCores|Processors|CgroupParent|Metrics\.(AllocationTime|NodePool)|Resources\.MemoryMaxMB"
     r"|SchedulerConfig\.\w+Index|NodeIdentityTTL)"
@@ -130,7 +130,7 @@ NOT_COMPARED = re.compile(
 
 
 def fields(value: Any, path: str = "") -> Iterator[tuple[str, Any]]:
-    """Each value that is no object or list, with its path. All items of a list have the same path."""
+    """Yields each scalar value with its path. All items of a list have the same path."""
     if isinstance(value, dict):
         for key, one in value.items():
             yield from fields(one, f"{path}.{key}")

@@ -1,6 +1,6 @@
-"""Every command of HashiCorp's Nomad is a command of this program, and takes the same flags.
+"""This program has every command of HashiCorp's Nomad, with the same flags.
 
-The other program's help and completion name its commands and flags. OTHER_NOMAD_BIN names it; without it the test is skipped."""
+The commands and flags come from the help and completion of OTHER_NOMAD_BIN. The test is skipped if it is not set."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from commands_test import OTHER, main, support
 UNLISTED = ["alloc-status", "check", "client-config", "debug", "eval-status", "exec", "fs", "init", "inspect", "logs",
             "node-drain", "node-status", "plan", "run", "server-force-leave", "server-join", "server-members", "start", "stop",
             "validate", "operator client-state"]
-NOT_COMPARED = ("-autocomplete", "-eventlog")  # of the program as a whole; of Windows
+NOT_COMPARED = ("-autocomplete", "-eventlog")  # top-level flags and Windows-only flags
 
 
 class FlagsTest(support.TestCase):
@@ -29,7 +29,7 @@ class FlagsTest(support.TestCase):
         return {word for word in offered if re.fullmatch(r"-\w[\w-]*", word)}
 
     def their_commands(self, words: list[str]) -> Iterator[tuple[list[str], set[str]]]:
-        """The command and all below it, each with the flags that it names."""
+        """Yields the command and all its subcommands, each with its flags."""
         text = self.printed(OTHER, *words, "-help")
         own, _, listed = text.partition("Subcommands:\n" if words else "commands:\n")
         named = set(re.findall(r"^\s+(-\w[\w-]*)", own, re.MULTILINE))
@@ -49,7 +49,7 @@ class FlagsTest(support.TestCase):
         self.assertGreater(len(theirs), 200)
         missing = []
         for words, flags in theirs:
-            # An unknown command gets the usage of its family, and an older name that of the command it stands for.
+            # An unknown command prints its parent's usage, and an alias prints the usage of its target.
             usage = self.printed(support.NOMAD, *words, "-help").splitlines()[0]
             if not usage.startswith("Usage:") or (len(words) > 1 and words[-1] not in usage.split()):
                 missing.append(" ".join(words))

@@ -1,4 +1,4 @@
-"""The comparison of histories reports what it must, and its rules are in the manual. No agent runs."""
+"""Tests that the history comparison reports differences, and that the manual lists its rules. No agent runs."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""A few generated histories come to the same states here and in HashiCorp's Nomad. histories/README.md has the long form.
+"""A few generated histories reach the same states here and in HashiCorp's Nomad. See histories/README.md for longer
+runs.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -12,7 +13,8 @@ from histories.compare import Outcome, judge, report
 from histories.generate import ROUNDS
 from histories.play import play_all
 
-# One batch, with a drain and a collection: services with canaries and a rollback; batch, periodic and dispatched jobs.
+# One batch with a drain and a garbage collection. It covers canaries, a rollback, and batch, periodic and dispatched
+# jobs.
 SEEDS = [1, 9, 11, 12, 21, 23]
 
 

@@ -1,6 +1,6 @@
-"""A job file gives the same job whichever program reads it, at an agent of either kind.
+"""A job file produces the same job with either CLI and either agent.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 

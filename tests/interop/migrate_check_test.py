@@ -1,6 +1,6 @@
-"""`operator migrate check` says the same of a live HashiCorp Nomad and of its archive, and the import bears it out.
+"""`operator migrate check` reports the same for a live HashiCorp Nomad and for its snapshot, and the import agrees.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 

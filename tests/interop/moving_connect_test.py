@@ -1,7 +1,7 @@
-"""Jobs with Consul Connect and Consul's identities move between HashiCorp's Nomad and this program in saved states, and their
-files change nothing there.
+"""Jobs with Consul Connect and Consul identities migrate between HashiCorp's Nomad and this program through snapshots.
+Their job files cause no changes afterwards.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -50,7 +50,8 @@ class MovingConnectTest(support.TestCase):
         self.run_files(self.theirs)
         archive = os.path.join(self.folder, "theirs.snap")
         self.theirs.type("operator", "snapshot", "save", archive)
-        self.ours.type("operator", "snapshot", "restore", "-leave-behind", archive)  # deployments: no node is there
+        # without nodes, the deployments are unfinished
+        self.ours.type("operator", "snapshot", "restore", "-leave-behind", archive)
         self.expect_files_change_nothing(self.ours, ALL_JOBS)
         self.move_to_nomad()
 

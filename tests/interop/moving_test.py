@@ -1,6 +1,7 @@
-"""A cluster of HashiCorp's Nomad is moved as docs/operating/migration.md says, and moved back, while its service is asked all the time.
+"""Migrates a HashiCorp Nomad cluster as described in docs/operating/migration.md, and back again, under constant
+traffic.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -35,7 +36,7 @@ class LoadBalancer(threading.Thread):
                 try:
                     self.backends[catalog.name] = catalog.read("/v1/service/web")
                 except (OSError, http.client.HTTPException, AssertionError):
-                    pass  # it keeps those that it had
+                    pass  # keep the previous backends
             tried = (self.ask(backend) for backends in self.backends.values() for backend in backends)
             self.answers[next((text for text in tried if text), "")] += 1
 
@@ -124,7 +125,7 @@ class MovingTest(support.TestCase):
         self.assertEqual({node["Status"] for node in new.server.nodes().values()}, {"down"})
         imported = self.launches(new)
 
-        # The batch job ends where it has begun, and must not run again.
+        # The batch job finishes in the cluster where it started, and must not run again.
         self.write("journal.go", "")
         wait_until(lambda: old.jobs()["backfill"]["Status"] == "dead", "backfill has ended")
         volume, = old.server.read("/v1/volumes?type=host&namespace=*")

@@ -1,4 +1,4 @@
-"""Plays generated histories and compares their records. histories/README.md has the method."""
+"""Runs generated histories and compares their records. histories/README.md describes the method."""
 
 from __future__ import annotations
 

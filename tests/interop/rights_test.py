@@ -1,6 +1,6 @@
-"""Who may do what: every route, asked with every kind of small token, refuses whom HashiCorp's Nomad refuses.
+"""Calls every route with each kind of restricted token, and expects the same denials as from HashiCorp's Nomad.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ acl {
 }
 """
 
-# By the name of the policy.
+# Rules by policy name.
 RULES = {
     "reads-default": 'namespace "default" { policy = "read" }',
     "writes-default": 'namespace "default" { policy = "write" }',
@@ -42,7 +42,8 @@ NOBODY = "00000000-1111-2222-3333-444444444444"
 JOB = {"Job": {"ID": "probe", "Datacenters": ["none"], "TaskGroups": [
     {"Name": "g", "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "true"}}]}]}}
 
-# ALLOC, EVAL, DEPLOYMENT and NODE stand for the IDs of each side. Writes name what is not there, so that nothing changes.
+# ALLOC, EVAL, DEPLOYMENT and NODE are placeholders for each side's IDs. Writes target missing objects, so nothing
+# changes.
 READS = """/v1/jobs /v1/jobs?namespace=* /v1/job/web /v1/job/web/versions /v1/job/web/allocations /v1/job/web/evaluations
 /v1/job/web/deployments /v1/job/web/deployment /v1/job/web/summary /v1/job/web/services /v1/job/web/scale
 /v1/nodes /v1/node/NODE /v1/node/NODE/allocations /v1/node/pools /v1/node/pool/default /v1/node/pool/default/nodes
@@ -83,7 +84,7 @@ WRITES: list[tuple[str, str, Any]] = [
 
 
 class Guarded(Side):
-    """A side whose agent asks for tokens."""
+    """A side whose agent has ACLs enabled."""
 
     tokens: dict[str, str]
     ids: dict[str, str]
@@ -131,7 +132,7 @@ class RightsTest(support.TestCase):
         for side in sides:
             side.prepare()
 
-        # Nomad says it with other codes where an answer has begun, and hides allocations that nobody may see.
+        # Nomad uses other status codes once a response has started, and hides allocations that the caller may not read.
         def refused(answer: Any) -> bool:
             return answer.status == 403 or answer.text().endswith("Permission denied") or "Unknown alloc" in answer.text()
         differing = []

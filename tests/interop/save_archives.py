@@ -1,6 +1,6 @@
-"""Saves the archives of tests/core/migration/data anew, with the HashiCorp Nomad that OTHER_NOMAD_BIN names. Needs root.
+"""Regenerates the snapshots in tests/core/migration/data with the HashiCorp Nomad in OTHER_NOMAD_BIN. Requires root.
 
-Its agents run in namespaces of their own, under /var/lib/shop, so that the archives tell nothing of this machine."""
+The agents run in private namespaces under /var/lib/shop, so that the snapshots reveal nothing about this machine."""
 
 from __future__ import annotations
 

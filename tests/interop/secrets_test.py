@@ -1,6 +1,6 @@
-"""The same jobs with `secret` blocks, and the same restarts and updates, give their tasks the same on both programs.
+"""Tasks with `secret` blocks get the same values on both programs, including after restarts and updates.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; without it, or without Vault, the test is skipped."""
+OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped. It also needs Vault."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ vault {{
   }}
 }}
 """
-# The template reads a variable of `env`, and names a secret in two ways that give nothing.
+# The template reads an `env` variable, and references a secret in two ways that do not resolve.
 USES = """
 vault {}
 env {
@@ -105,7 +105,7 @@ class SecretsTest(support.TestCase):
         wait_until(lambda: self.cluster.put(f"/v1/var/{path}", {"Items": items}), "the variable is stored")
 
     def line(self, alloc, number):
-        """What the task has printed at that start."""
+        """Returns the task's output from start number `number`."""
         log = pathlib.Path(self.client.data, "alloc", alloc["ID"], "alloc/logs/main.stdout.0")
         wait_until(lambda: log.read_text().count("\n") > number, f"the task has started {number + 1} times")
         return log.read_text().splitlines()[number]
@@ -161,7 +161,7 @@ class SecretsTest(support.TestCase):
         self.client.crash()
         self.client.start(program=program)
         text = pathlib.Path(self.client.data, "alloc", successor["ID"], "main/local/text")
-        if program == OTHER:  # here a restart of the agent changes nothing for a task
+        if program == OTHER:  # with our program, an agent restart does not affect the task
             wait_until(lambda: "third" in text.read_text(), "the restarted agent has fetched the secrets again")
         return seen
 

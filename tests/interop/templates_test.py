@@ -1,7 +1,7 @@
-"""The templates of templates/ render the same bytes under this program and under HashiCorp's Nomad, from one real Consul and
-one real Vault, also after their inputs change or vanish.
+"""The templates in templates/ render the same bytes here and in HashiCorp's Nomad, from one real Consul and one real
+Vault, including after their inputs change or are deleted.
 
-OTHER_NOMAD_BIN names the other program, of a version 2.0; CONSUL_BIN and VAULT_BIN name those, unless they are in PATH."""
+Set OTHER_NOMAD_BIN to a HashiCorp Nomad 2.0 binary. Set CONSUL_BIN and VAULT_BIN if those programs are not in PATH."""
 
 from __future__ import annotations
 
@@ -145,7 +145,7 @@ vault {{
         return {one["TaskGroup"]: one for one in side.read(f"/v1/job/{job}/allocations")}
 
     def settled(self, side: Side, job: str, count: int) -> dict[str, tuple[str, str]]:
-        """By group: its status and its last event that tells of a template."""
+        """Returns each group's status and last template event."""
         def look() -> Any:
             found = self.allocs(side, job)
             return len(found) == count and all(one["ClientStatus"] != "pending" for one in found.values()) and found
@@ -160,7 +160,7 @@ vault {{
         return str(side.agent.get(f"/v1/client/fs/cat/{alloc}?path=main/local/{len(templates_in(name))}").text())
 
     def files(self, folders: dict[str, str]) -> Files:
-        """By template."""
+        """Returns the rendered files, keyed by template."""
         out: Files = {}
         for name, folder in folders.items():
             for number, text in enumerate(templates_in(name)):
@@ -169,7 +169,8 @@ vault {{
         return out
 
     def agree(self, folders: list[dict[str, str]], before: Files, changes: int) -> Files:
-        """Waits until both have the same, and at least `changes` files differ from `before`, for longer than any `wait`."""
+        """Waits until both sides match for longer than any `wait`, and at least `changes` files differ from
+        `before`."""
         end = time.monotonic() + 60
         steady_since, last = time.monotonic(), before
         while True:
@@ -199,9 +200,9 @@ vault {{
         self.submit("api", [group("api", [], Services=[service], Networks=[{"DynamicPorts": [{"Label": "http"}]}])])
         for side in self.sides:
             support.wait_until(lambda side=side: side.read("/v1/service/api"), "the service is listed")
-        # One more template tells where the files are.
+        # An extra template renders the location of the files.
         groups = [group(name, [*templates_in(name), '{{ env "NOMAD_TASK_DIR" }}']) for name in RENDERED]
-        # `given` has to be there first: Nomad fails a template whose file is missing.
+        # `given` must exist first, because Nomad fails a template whose file is missing.
         nomad = groups[RENDERED.index("nomad")]["Tasks"]
         nomad.append({**nomad[0], "Name": "before", "Templates": [], "Lifecycle": {"Hook": "prestart"},
                       "Config": {"command": "/bin/sh",
@@ -216,7 +217,7 @@ vault {{
         folders = self.start_rendering()
         files = self.agree(folders, {}, 200)
 
-        # Some inputs vanish, and others come.
+        # Delete some inputs and add others.
         self.tell_consul("DELETE", "kv/shop/leaves")
         self.tell_consul("DELETE", "kv/brief?recurse")
         self.tell_consul("PUT", "kv/shop/comes", "new")
@@ -229,7 +230,7 @@ vault {{
         self.tell_both("DELETE", "/v1/job/api")
         files = self.agree(folders, files, 30)
 
-        # What is left changes, also in templates that have lost another input.
+        # Change the remaining inputs, including those of templates that have lost another input.
         self.tell_consul("PUT", "kv/shop/colour", "green")
         self.tell_consul("PUT", "kv/shop/pointer", "shop/sizes/large")
         self.register("far", {"ID": "web-2", "Service": "web", "Port": 83, "Tags": ["v3"]}, "critical")

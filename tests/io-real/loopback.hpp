@@ -1,4 +1,4 @@
-// Where the tests' sockets are.
+// The address for test sockets.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What the machine has, for tests that must skip without it. None of this asks the code under test, so a fault in
-// that code cannot become a skip. tests/allowed_skips.toml checks the same facts.
+// Detects machine features for tests that must skip without them. It does not use the code under test, so a bug there
+// cannot cause a skip. tests/allowed_skips.toml checks the same features.
 #pragma once
 
 #include <sched.h>
@@ -40,7 +40,7 @@ inline bool can_write_cgroups() {
   return can_write_cgroups(".") || can_write_cgroups("unified") || can_write_cgroups("freezer");
 }
 
-/// In cgroup v1 or v2.
+/// Checks both cgroup v1 and v2.
 inline bool has_cgroup_controller(const std::string& name) {
   std::ifstream controllers("/sys/fs/cgroup/cgroup.controllers");
   for (std::string word; controllers >> word;)

@@ -1,4 +1,4 @@
-// FileContent against a string, whether or not it is packed in between.
+// Compares FileContent with std::string, with and without packing between operations.
 #include "io-sim/file_content.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Wakes against a map that is searched for the earliest.
+// Compares Wakes with a linear search for the earliest entry in a map.
 #include "io-sim/wakes.hpp"
 
 #include <algorithm>

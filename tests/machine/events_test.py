@@ -1,6 +1,7 @@
-"""Jobs of four drivers keep their promises through a seeded series of restarts, reboots and faults.
+"""Checks the jobs of four drivers through a seeded series of restarts, reboots and faults.
 
-MACHINE_SEED chooses the series, and MACHINE_EVENTS its length. After each event the kernel is asked, not the agent.
+MACHINE_SEED selects the series, and MACHINE_EVENTS sets its length. After each event, the test reads the state from the
+kernel instead of trusting the agent.
 """
 
 from __future__ import annotations
@@ -18,13 +19,13 @@ from machine import ALLOCS, SECRET, SECRET_TEXT, Job
 SEED = int(os.environ.get("MACHINE_SEED", "1"))
 EVENTS = int(os.environ.get("MACHINE_EVENTS", "100"))
 PORTS = {"raw_exec": 8081, "exec": 8082, "docker": 8083, "podman": 8084}
-# One round of events, which is shuffled. Those that take an emulated machine minutes come once.
+# One round of events, which is shuffled. Events that take minutes under emulation occur only once.
 ROUND = (["restart_agent", "kill_agent", "reload_systemd"] * 3 + ["step_clock", "replace_job"] * 3
          + ["restart_docker", "restart_podman", "reboot", "reset", "fill_disk"])
 MEMORY = str(32 * 2**20)
-# The kernel's weight for 100 MHz. The engines convert by a line or a curve, whichever their runtime has.
+# The cgroup CPU weight for 100 MHz. The engines' conversion is linear or non-linear, depending on their runtime.
 WEIGHTS = {"raw_exec": {"17"}, "exec": {"17"}, "docker": {"4", "17"}, "podman": {"4", "17"}}
-# Each line starts with what it tells of. One script asks all, because each question takes the emulated processor's time.
+# Each output line starts with its kind. One script collects everything, because commands are slow under emulation.
 SURVEY = f"""
 for pid in $(pgrep -f '^busybox httpd' || true); do
   group=$(cut -d: -f3 /proc/$pid/cgroup) && cd /sys/fs/cgroup${{group%/container}} || continue
@@ -44,7 +45,7 @@ unshare -m sh -c 'mount --make-rprivate /; mount --bind / /mnt; grep -rls {SECRE
 
 
 def work(driver: str) -> Job:
-    """Batch work that never finishes, answers at a port, and ends with 0 on SIGTERM."""
+    """Returns a batch job that never finishes, listens on a port, and exits with 0 on SIGTERM."""
     port = PORTS[driver]
     mode = "host" if driver == "raw_exec" else "bridge"
     return Job(driver, driver, f"trap 'exit 0' TERM INT; cd $NOMAD_TASK_DIR; busybox httpd -f -p {port} & wait", type="batch",
@@ -91,7 +92,7 @@ class EventsTest(machine.TestCase):
         self.machine.reset()
 
     def fill_disk(self) -> None:
-        """While it is full, a task is killed and the agent is restarted."""
+        """Fills the disk, then kills a task and restarts the agent."""
         port = self.random.choice(list(PORTS.values()))
         self.machine.run(f"""
             fallocate -l $(($(stat -f -c '%a * %S' /))) /filler; cat /dev/zero >/filler2 || true
@@ -99,7 +100,7 @@ class EventsTest(machine.TestCase):
             sleep 5; systemctl restart --no-block nomad; sleep 20; rm /filler /filler2""")
 
     def problems(self) -> list[str]:
-        """What is not yet as it should be. Fails at once if work has ended."""
+        """Returns the expectations that are not met yet. Fails immediately if a job has ended."""
         for driver, alloc in self.allocs.items():
             status = (self.machine.api(f"allocation/{alloc}") or {}).get("ClientStatus")
             self.assertNotIn(status, ("complete", "failed", "lost"), f"{driver}: {self.machine.events(driver)}")
@@ -123,7 +124,7 @@ class EventsTest(machine.TestCase):
             "ports answer": of("port") == [f"{PORTS[driver]} {self.allocs[driver]}" for driver in PORTS],
             "secrets are in memory": set(ids(*PORTS)) <= set(alloc_ids(of("memory"))),
             "no cgroup is left": alloc_ids(of("cgroup")) == ids("raw_exec", "exec"),
-            "no container is left": len(of("container")) == 3,  # two tasks, and the holder of Docker's network
+            "no container is left": len(of("container")) == 3,  # two tasks and Docker's pause container
             "no namespace is left": alloc_ids(of("namespace")) == bridged,
             "no packet rule is left": alloc_ids(of("rule")) == bridged,
         }

@@ -1,6 +1,6 @@
-"""A Debian machine under QEMU's software emulation, which a test can command, reboot and reset.
+"""A Debian machine under QEMU software emulation. Tests can run commands on it, reboot it and reset it.
 
-No packet leaves QEMU. Two ports of 127.0.0.1 lead into the guest: to a shell of root, and to the agent's API.
+No packet leaves QEMU. Two ports on 127.0.0.1 are forwarded to the guest: a root shell and the agent's API.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ from typing import TypeVar
 HERE = pathlib.Path(__file__).resolve().parent
 IMAGES = HERE.parents[1] / "build/machine"
 SUITE = os.environ.get("GUEST_SUITE", "trixie")
-# Seconds after which a guest counts as hanging. They are far above what a slow and busy host needs.
+# Seconds after which a guest is considered hung. This is far more than a slow, busy host needs.
 HANGS_AFTER = 1500
 END_MARK = "\n--- exit code "
 KERNEL_OPTIONS = ("root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off nowatchdog no_timer_check tsc=reliable "
                   "cryptomgr.notests init_on_alloc=0 norandmaps")
 # Without CMPXCHG16B: under QEMU 7.2 the guest's kernel has crashed right after that instruction, with garbage in its flags.
 CPU = "Nehalem,-cx16"
-# A command's first line is its length, because QEMU does not pass on that one direction of a connection has ended.
+# A command's first line is its length, because QEMU does not forward a half-close.
 SHELL = f"""#!/bin/sh
 read -r length
 script=$(busybox head -c "$length")
@@ -42,7 +42,7 @@ class GuestError(AssertionError):
 
 
 def image() -> pathlib.Path:
-    """Builds it once for each version of its script."""
+    """Returns the disk image, which is built once for each version of its script."""
     script = HERE / "make-image"
     folder = IMAGES / f"{SUITE}-{hashlib.sha256(script.read_bytes()).hexdigest()[:12]}"
     IMAGES.mkdir(parents=True, exist_ok=True)
@@ -60,7 +60,7 @@ def free_port() -> int:
 
 
 def wait_until(what: Callable[[], T | None], name: str | Callable[[], str], timeout: float = HANGS_AFTER) -> T:
-    """It asks seldom, because each question takes the emulated processor's time."""
+    """Polls infrequently, because each poll uses the emulated CPU."""
     end = time.monotonic() + timeout
     while not (found := what()):
         if time.monotonic() > end:
@@ -71,7 +71,7 @@ def wait_until(what: Callable[[], T | None], name: str | Callable[[], str], time
 
 class Guest:
     def __init__(self, files: dict[str, pathlib.Path]) -> None:
-        """The guest finds `files` by their names in /payload. What it writes to its disk ends with it."""
+        """`files` appear under their names in the guest's /payload. Disk writes are discarded when the guest exits."""
         disk = image()
         self._work = pathlib.Path(tempfile.mkdtemp(prefix="nomad-guest-"))
         self._shell_port, self.api_port = free_port(), free_port()
@@ -114,7 +114,7 @@ class Guest:
             raise GuestError("the guest has crashed:\n" + said[-4000:])
 
     def _ask(self, script: str, timeout: float) -> tuple[int, str] | None:
-        """Nothing if no shell has answered."""
+        """Returns None if the guest's shell does not respond."""
         self._check_is_alive()
         said = b""
         try:
@@ -144,7 +144,7 @@ class Guest:
         self.run(f"mkdir -p {os.path.dirname(path)}; cat >{path} <<'END_OF_FILE'\n{text}\nEND_OF_FILE")
 
     def await_boot(self) -> None:
-        """Until a boot answers that has not answered before."""
+        """Waits until the guest responds from a new boot."""
         def new_boot() -> str | None:
             answer = self._ask("cat /proc/sys/kernel/random/boot_id", 10)
             return answer[1] if answer and answer[1] != self.boot_id else None
@@ -155,7 +155,7 @@ class Guest:
         self.await_boot()
 
     def reset(self) -> None:
-        """A power loss: what the kernel has not written to the disk is lost."""
+        """Imitates a power loss. Data that the kernel has not written to disk is lost."""
         assert self._qemu.stdin is not None
         self._qemu.stdin.write(b"system_reset\n")
         self._qemu.stdin.flush()

@@ -61,7 +61,7 @@ def make_package() -> pathlib.Path:
 
 @dataclasses.dataclass
 class Job:
-    """One task with the job's name, which is a shell command."""
+    """A job with one task of the same name, which runs a shell command."""
     name: str
     driver: str
     command: str = FOR_EVER
@@ -91,7 +91,8 @@ class Job:
 
 
 def graceful(name: str, driver: str) -> Job:
-    """Batch work that never finishes, may not be restarted, and ends with 0 some time after its kill signal."""
+    """Returns a batch job that never finishes, must not be restarted, and exits with 0 some time after its kill
+    signal."""
     note = "echo >>$NOMAD_TASK_DIR/notes"
     return Job(name, driver, f"trap 'sleep 2; {note} stopped; sync; exit 0' USR1; {note} began; {FOR_EVER}", type="batch",
                task='kill_signal = "SIGUSR1"\nkill_timeout = "20s"\n' + SECRET,
@@ -99,7 +100,7 @@ def graceful(name: str, driver: str) -> Job:
 
 
 def web(name: str, driver: str, port: int) -> Job:
-    """A service in a network of its group, which answers "hello" at that port of the host."""
+    """Returns a service job with a group network, which responds with "hello" on the given host port."""
     return Job(name, driver, "trap exit TERM INT; cd $NOMAD_TASK_DIR; busybox httpd -f -p 8080 & wait",
                task='template {\n data = "hello"\n destination = "local/index.html"\n}\n' + SECRET,
                group='restart { delay = "1s" }\n'
@@ -108,7 +109,7 @@ def web(name: str, driver: str, port: int) -> Job:
 
 class Machine(Guest):
     def install(self) -> None:
-        """The package with its first settings, and those that the tests need. The agent is not started."""
+        """Installs the package with its default configuration and the test settings. Does not start the agent."""
         self.await_boot()
         self.run("dpkg -i /payload/nomad.deb; sed -i 's/enabled = false/enabled = true/' /etc/nomad.d/client.hcl")
         self.write("/etc/nomad.d/tests.hcl", SETTINGS)
@@ -118,7 +119,7 @@ class Machine(Guest):
         self.run(f"systemctl enable --quiet --now {unit}; engine={engine}; {MAKE_IMAGE}")
 
     def api(self, path: str, body: object = None, method: str = "") -> Any:
-        """None if the agent does not answer with 200."""
+        """Returns None unless the agent responds with status 200."""
         connection = http.client.HTTPConnection("127.0.0.1", self.api_port, timeout=120)
         try:
             connection.request(method or ("GET" if body is None else "POST"), "/v1/" + path,
@@ -157,7 +158,7 @@ class Machine(Guest):
             self.await_status(name, "complete", "failed")
 
     def alloc(self, job: str) -> Any:
-        """The newest, or an empty one."""
+        """Returns the job's newest allocation, or an empty one."""
         return max(self.api(f"job/{job}/allocations") or [{}], key=lambda one: one.get("CreateIndex", 0))
 
     def task(self, job: str) -> Any:
@@ -167,7 +168,7 @@ class Machine(Guest):
         return [f"{event['Type']}: {event['DisplayMessage']}" for event in self.task(job)["Events"]]
 
     def await_status(self, job: str, *wanted: str) -> None:
-        """Fails at once if the allocation has ended in another way."""
+        """Fails immediately if the allocation ends with a different status."""
         def has_status() -> bool:
             status = self.alloc(job).get("ClientStatus")
             if status not in wanted and status in ("complete", "failed", "lost"):
@@ -182,11 +183,11 @@ class Machine(Guest):
         return self.attempt(f"cat {self.folder(job)}/alloc/logs/{job}.stdout.0")[1]
 
     def notes(self, job: str) -> list[str]:
-        """What the task has appended to the file `notes` of its NOMAD_TASK_DIR."""
+        """Returns the entries that the task has appended to `notes` in its NOMAD_TASK_DIR."""
         return self.run(f"cat {self.folder(job)}/{job}/local/notes 2>/dev/null || true").split()
 
     def await_run(self, job: str, run: int) -> list[str]:
-        """Until a graceful() job has begun so often. Returns its notes."""
+        """Waits until a graceful() job has started `run` times, and returns its notes."""
         def has_begun() -> list[str] | None:
             self.await_status(job, "running", "pending")
             notes = self.notes(job)
@@ -194,7 +195,7 @@ class Machine(Guest):
         return wait_until(has_begun, lambda: f"{job} begins run {run}: {self.events(job)}")
 
     def secret(self, job: str) -> list[str]:
-        """The file system of its folder, and the text of SECRET's file."""
+        """Returns the file system type of the secrets directory, and the contents of SECRET's file."""
         folder = f"{self.folder(job)}/{job}/secrets"
         return self.run(f"stat -f -c %T {folder}; cat {folder}/key").split()
 
@@ -208,7 +209,8 @@ class Machine(Guest):
         return found and "/sys/fs/cgroup" + found.removeprefix("0::")
 
     def limits(self, job: str) -> dict[str, str]:
-        """As the kernel has them. Podman's runtime puts a container below the group that has its limits."""
+        """Reads the limits from the kernel. Podman's runtime puts a container in a child of the cgroup that has the
+        limits."""
         files = ("memory.max", "cpu.weight", "cpuset.cpus.effective")
         group = self.cgroup(job).removesuffix("/container")
         values = self.run(f"cd '{group}'; for file in {' '.join(files)}; do cat $file 2>/dev/null || echo none; done")

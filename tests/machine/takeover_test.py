@@ -14,7 +14,7 @@ from guest import wait_until
 from machine import graceful
 
 MIB = 2**20
-# The settings in which that unit differs from ours: no watchdog, no delegation, no order after engines.
+# Unlike ours, that unit has no watchdog, no cgroup delegation and no ordering after the container engines.
 UNIT = """[Unit]
 Wants=network-online.target
 After=network-online.target

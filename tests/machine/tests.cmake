@@ -1,4 +1,5 @@
-# The Debian package in an emulated machine with systemd; README.md has the method. They take longest, so they begin first.
+# Tests the Debian package in an emulated machine with systemd (README.md). These tests take longest, so they start
+# first.
 if(TARGET nomad AND TARGET nomad-sim)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   foreach(name service_test engines_test takeover_test events_test)

@@ -1,6 +1,6 @@
-"""The README's two commands in a bare root that has only apt and git, on what is committed.
+"""Runs the README's two commands on the current commit, in a minimal root that has only apt and git.
 
-The root shares this machine's compiler cache. It has the network only while packages are installed.
+The root shares this machine's compiler cache. It has network access only while packages are installed.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ import traces  # noqa: E402
 from support import ROOT, SIMULATOR  # noqa: E402
 
 OWN_PROCESSES = ["unshare", "--pid", "--fork", "--kill-child"]
-# A client has ports to give only on the interface of the default route. This one leads nowhere.
+# A client assigns ports only on the default route's interface, so add a dummy route.
 NO_NETWORK = ["unshare", "--net", "sh", "-ec", """
 ip link set lo up
 ip link add eth0 up type veth peer name unused
@@ -64,7 +64,7 @@ class Readme(unittest.TestCase):
         self.assertIn(b"GCC: (Debian 14.", (root / "root/nomad/build/release/bin/nomad-sim").read_bytes())
         traces.assert_same(self, [SIMULATOR], [*roots.enter(root, ROOT), "nomad/build/release/bin/nomad-sim"])
 
-        # GCC 14's warnings do not stop a user's build. They stop that of CI.
+        # GCC 14's warnings are errors in CI, but not in a user's build.
         commands = root / "root/nomad/build/release/compile_commands.json"
         self.assertFalse(b"-Werror" in commands.read_bytes())
         subprocess.run([*roots.enter(root, ROOT), "NOMAD_WERROR=1", "cmake", "nomad/build/release"], check=True)

@@ -1,4 +1,4 @@
-"""Bare roots of Debian's releases, and commands that run in them."""
+"""Creates minimal Debian root file systems and runs commands in them."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 RELEASES = {12: "bookworm", 13: "trixie"}
-# The cloud fingerprints would ask the metadata address.
+# The cloud fingerprints would query the metadata address.
 NO_CLOUDS = 'client {\n  options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }\n}\n'
 
 # Its mounts exist only in the command's own namespace, so a root can be deleted without touching /dev or a shared folder.
@@ -43,5 +43,6 @@ def make(test: unittest.TestCase, release: int, variant: str, *packages: str) ->
 
 
 def enter(root: pathlib.Path, shared: str, inside: str = "") -> list[str]:
-    """The start of a command that runs in `root`. It sees this machine's folder `shared`, at `inside` or under the same name."""
+    """Returns the prefix that runs a command in `root`. The host folder `shared` is mounted at `inside`, or at the same
+    path."""
     return ["unshare", "--mount", "sh", "-c", _ENTER, "enter", str(root), shared, inside or shared]

@@ -1,6 +1,7 @@
-"""The programs that scripts/package makes need nothing but glibc: on Debian 12 and 13, and for arm64 under emulation.
+"""The programs from scripts/package depend only on glibc. Tested on Debian 12 and 13, and on arm64 under emulation.
 
-NOMAD_PACKAGES may name a folder with what scripts/package has made. Otherwise the test runs that script, on the build under test.
+NOMAD_PACKAGES may name a folder with the output of scripts/package. Otherwise the test runs that script on the build
+under test.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ atexit.register(shutil.rmtree, WORK)
 MAX_BYTES = 28_000_000
 OLDEST_GLIBC = 34  # 2.34
 GLIBC_FILES = {"libc.so.6", "libm.so.6", "libresolv.so.2", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"}
-ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # the cross-compiler's
+ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # installed with the cross-compiler
 ALONE = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n" + roots.NO_CLOUDS
 NO_RETRY = "reschedule {\n  attempts = 0\n}"
 # An ELF file for arm64 begins with these bytes; the mask leaves out the OS ABI and whether it is position-independent.
@@ -74,7 +75,7 @@ class Files(unittest.TestCase):
             needed = set(re.findall(r"\(NEEDED\).*\[(.*)\]", output_of("readelf", "--dynamic", program)))
             self.assertIn("libc.so.6", needed)
             self.assertLessEqual(needed, GLIBC_FILES)
-            # In the bytes, not in readelf's table: this also finds those of the supervisor, which `nomad` contains.
+            # Search the raw bytes instead of readelf's output, to include the supervisor that is embedded in `nomad`.
             versions = {int(minor) for minor in re.findall(rb"GLIBC_2\.(\d+)", program.read_bytes())}
             self.assertEqual(max(versions), OLDEST_GLIBC)
         licences = WORK / architecture / "share/doc/nomad/licences"
@@ -110,7 +111,7 @@ class Amd64(AgentCase):
         self.run_batch_job(agent, "plain")
         self.run_batch_job(agent, "isolated", "exec")
 
-        # An artifact needs libcurl, which is not there. The task's events say so, and no request is made.
+        # Artifacts need libcurl, which is not installed. A task event reports this, and no request is made.
         self.run_job(agent, "fetching", kind="batch", group=NO_RETRY,
                      task=f'artifact {{\n  source = "{agent.address}/v1/status/leader"\n}}')
         (alloc,) = agent.in_state("fetching", "failed")
@@ -141,7 +142,7 @@ class Amd64(AgentCase):
 @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 class Arm64(AgentCase):
     def emulator(self) -> list[str]:
-        """Debian 13's qemu-aarch64, which is linked statically. That of Debian 12 lacks openat2, which a client needs."""
+        """Uses Debian 13's statically linked qemu-aarch64. Debian 12's version lacks openat2, which a client needs."""
         program = WORK / "qemu-aarch64"
         if not program.exists():
             shutil.copy(roots.make(self, 13, "extract", "qemu-user") / "usr/bin/qemu-aarch64", program)
@@ -154,7 +155,7 @@ class Arm64(AgentCase):
         rule = f":arm64:M::{ARM64_MAGIC}:{ARM64_MASK}:{interpreter}:"
         agent.start(through=["unshare", "--user", "--mount", "sh", "-c", WITH_EMULATOR, "emulated", rule],
                     program=str(WORK / "arm64/bin/nomad"))
-        # The namespace gets this machine's users, because a client gives folders to `nobody`.
+        # Map this machine's users into the namespace, because a client changes the owner of directories to `nobody`.
         process = pathlib.Path(f"/proc/{agent.process.pid}")
         wait_until(lambda: os.readlink(process / "ns/user") != os.readlink("/proc/self/ns/user"), "a new user namespace")
         for name in ("uid_map", "gid_map"):

@@ -1,10 +1,10 @@
-# What the package brings, without installing it (tests/e2e/package_test.py does that).
+# Tests the package's files without installing it. tests/e2e/package_test.py tests the installation.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME packaging.units COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/packaging/units_test.py)
 set_tests_properties(packaging.units PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 add_test(NAME packaging.setup COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/packaging/setup_test.py -v)
 
-# The single files, and the README's commands, in bare roots of Debian 12 and 13.
+# Tests the single-file programs and the README's commands in minimal Debian 12 and 13 roots.
 if(TARGET nomad)
   set(folder ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
   add_test(NAME packaging.single_file COMMAND ${Python3_EXECUTABLE} -B ${folder}/single_file_test.py -v)

@@ -1,4 +1,4 @@
-"""The manual says how exposed the services are that the package brings, and systemd says the same."""
+"""Checks that the manual's exposure scores for the packaged units match those from systemd."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ROW = re.compile(r"^\| `(nomad[a-z-]*\.service)` \|.*\| ([0-9.]+) \|$", re.MULTI
 
 
 def exposure(unit: pathlib.Path) -> str:
-    """From 0, the least, to 10."""
+    """Returns the unit's exposure score, from 0 (best) to 10."""
     said = subprocess.run(["systemd-analyze", "security", "--offline=true", "--no-pager", str(unit)], check=True,
                           capture_output=True, text=True).stdout
     found = re.search(r"Overall exposure level for \S+: ([0-9.]+)", said)

@@ -54,7 +54,7 @@ class RunnerTest(unittest.TestCase):
         program.chmod(0o755)
 
     def run_tests(self, *arguments: str, passes: bool) -> str:
-        """What the runner prints after the last output of ctest."""
+        """Returns the runner's output that follows the last output of ctest."""
         done = subprocess.run([sys.executable, self.root / "scripts" / "run_tests.py", self.root / "build", *arguments],
                               env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertNotIn("run_tests.py\", line", done.stdout)

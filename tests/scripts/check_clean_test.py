@@ -1,4 +1,4 @@
-"""scripts/check-clean notices what a test run leaves in the checkout."""
+"""scripts/check-clean detects files that a test run leaves in the checkout."""
 
 import unittest
 

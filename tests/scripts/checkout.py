@@ -17,7 +17,7 @@ class TestCase(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="nomad-scripts-")
         self.addCleanup(folder.cleanup)
         self.root = pathlib.Path(folder.name)
-        # A git hook that runs the tests names the real repository in these variables.
+        # When a git hook runs the tests, these variables point to the real repository.
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
         self.run_here("git", "init", "--quiet", code=0)
         self.write(".gitignore", "/build/\n")

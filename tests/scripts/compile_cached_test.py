@@ -1,4 +1,4 @@
-"""Checkouts share the compiler's cache, also for units with a precompiled header. With the real CMake, GCC and ccache."""
+"""Checkouts share the compiler cache, even with precompiled headers. Uses the real CMake, GCC and ccache."""
 
 import subprocess
 import unittest

@@ -36,7 +36,7 @@ class CoverageTest(checkout.TestCase):
         self.write("main.cpp", MAIN)
         self.write("scenarios/one.yaml", "")
         self.program("scripts/build", BUILD)
-        # It fails because this program has no core/client.
+        # The script fails because this program has no core/client.
         self.assertRegex(self.run_here("scripts/coverage", code=1), r"100\.0 % +8 +0 +75\.0 % +8 +2 +core/server\n")
         printed = self.run_here("scripts/coverage", "--reuse", "--files", "core/server", code=1)
         self.assertEqual([line for line in printed.splitlines() if "never" in line],

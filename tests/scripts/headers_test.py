@@ -19,7 +19,7 @@ class HeadersTest(checkout.TestCase):
             self.program(f"scripts/{other}", "")
         for other in ("layering", "aliases", "purity", "levels"):
             self.write(f"scripts/{other}.py", "")
-        # The build's precompiled header would hide what BAD lacks.
+        # The build's precompiled header would hide the missing include in BAD.
         precompiled = self.write("build/release/cmake_pch.hxx", "#include <cstddef>\n")
         command = {"file": str(self.root / "core/a.cpp"), "command": f"g++ -I{self.root} -include {precompiled} -c a.cpp"}
         self.write("build/release/compile_commands.json", json.dumps([command]))

@@ -1,11 +1,11 @@
-"""Which files scripts/lint gives to its linters, and when it moves the record of the last full run."""
+"""Tests which files scripts/lint checks, and when it updates the record of the last full run."""
 
 import re
 import unittest
 
 import checkout
 
-# In place of clang-tidy: prints its files, and fails if one contains "wrong".
+# A fake clang-tidy that prints its files, and fails if one contains "wrong".
 TIDY = """import sys
 print("tidy:", *sorted(sys.argv[1:]))
 sys.exit(any("wrong" in open(file).read() for file in sys.argv[1:]))

@@ -1,4 +1,4 @@
-"""scripts/mutate finds the right mutants, each does what its name says, and outcomes go to the right classes."""
+"""Tests that scripts/mutate finds the right mutants, applies each as named, and classifies the outcomes correctly."""
 
 import json
 import os
@@ -96,7 +96,7 @@ class RewritingTest(checkout.TestCase):
         self.assertNotEqual(sample.draw(mutants, 40, 1), sample.draw(mutants, 40, 2))
 
 
-# A nomad-sim whose only rules are in core/server. Seed 1 holds, and seed 2 fails without any mutant.
+# A fake nomad-sim whose only logic is in core/server. Seed 1 passes, and seed 2 fails even without a mutant.
 SERVER = """\
 #include <cstdlib>
 void step(int seed, int& sum, int& trace, bool& crashes, volatile bool& waits, int& unused) {

@@ -1,4 +1,4 @@
-"""scripts/soak passes its seed on, keeps what failed, and does not pass when something was not run."""
+"""scripts/soak forwards its seed, saves failures, and does not pass if any part was not run."""
 
 import unittest
 

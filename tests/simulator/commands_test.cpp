@@ -1,4 +1,4 @@
-// COMMAND: what operators type is carried out by a healthy cluster, or the run fails and says what was answered.
+// Tests the COMMAND rule: a healthy cluster must execute operator commands, or the run fails and reports the response.
 #include <gtest/gtest.h>
 
 #include "tests/simulator/told.hpp"
@@ -38,7 +38,7 @@ TEST(Commands, FaultsElsewhereDoNot) {
   EXPECT_TRUE(fell.starts_with("COMMAND: ")) << fell;
 }
 
-// It is typed at the last moment, and fails when the faults have ended.
+// The command starts at the last moment, and fails after the faults have ended.
 TEST(Commands, TheRunWaitsForTheLast) {
   const std::string fell = fallen_by("  - {at: 30s, operator: " + refused_command + "}\n");
   EXPECT_TRUE(fell.starts_with("COMMAND: ")) << fell;

@@ -1,4 +1,4 @@
-// What the checkers know of a server's disk is what a recovery would read from it after a loss of power.
+// The checkers' view of a server's disk must match what recovery would read after a power loss.
 #include <gtest/gtest.h>
 
 #include "core/storage/wal.hpp"
@@ -13,7 +13,7 @@ namespace world = core::world;
 
 const std::string wal_folder = "server/raft/wal";
 
-// Effects as Raft has them: terms that rise, votes, entries, and cuts of the log's end.
+// Generates valid Raft effects: increasing terms, votes, entries and truncations.
 class EffectWriter {
  public:
   explicit EffectWriter(io_sim::Stream& chance) : chance_(chance) {}
@@ -48,7 +48,7 @@ class EffectWriter {
   raft::PersistSequence sequence_;
 };
 
-// Of everything that was not synced nothing is left.
+// All unsynced data is lost.
 storage::Wal::Recovered after_a_power_loss(const io_sim::Disk& disk) {
   io_sim::Disk copy = disk;
   copy.watch(nullptr);
@@ -79,7 +79,7 @@ TEST(DurableLog, KnowsAtEachMomentWhatARecoveryWouldRead) {
       storage::Wal wal({.directory = wal_folder, .segment_bytes = 4096});
       auto found = wal.recover({{}, disk.read(wal_folder), ""});
       ASSERT_TRUE(found) << found.error().text(wal_folder);
-      // As a server does at its start.
+      // Sync all files, as a server does at startup.
       for (const auto& [path, size] : disk.sizes()) disk.carry_out({world::Sync{path}});
       disk.carry_out({world::SyncDirectory{wal_folder}});
       writer.begin(found->state);
@@ -94,7 +94,7 @@ TEST(DurableLog, KnowsAtEachMomentWhatARecoveryWouldRead) {
         }
         wal.on({batch.token, ""});
       }
-      // Its process is killed over a batch.
+      // The process is killed in the middle of a batch.
       wal.persist(writer.draw());
       const world::DiskBatch last = wal.take_batch({++token});
       const std::size_t done = chance.below(last.ops.size() + 1);
@@ -118,7 +118,7 @@ TEST(DurableLog, AFileWhoseNameIsNotOnThePlatterIsNotThere) {
   EXPECT_EQ(known.last_index().value, 1U);
 }
 
-// Its server may have promised what it held a moment before.
+// The server may have acknowledged entries just before it lost the disk.
 TEST(DurableLog, ADiskThatWasTakenAwayCountsUntilAnotherLogBegins) {
   io_sim::Disk disk;
   const DurableLog known(disk);

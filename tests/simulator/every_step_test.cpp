@@ -1,4 +1,4 @@
-// scenarios/every-step.yaml with each of its faults alone, after each step of the task's start in turn.
+// Runs scenarios/every-step.yaml with one fault at a time, injected after each step of the task's start.
 #include <algorithm>
 #include <string>
 
@@ -12,7 +12,7 @@ namespace simulator {
 namespace {
 
 constexpr std::size_t faults_of_every_step = 5;
-constexpr std::uint64_t fewest_steps = 40;  // a start with fewer has left something out
+constexpr std::uint64_t fewest_steps = 40;  // fewer steps would mean that part of the start was skipped
 
 class EveryStep : public testing::TestWithParam<std::size_t> {};
 
@@ -39,13 +39,13 @@ TEST_P(EveryStep, LeavesOneHealthyTaskAndNothingElse) {
                                      [&](const Operation& done) { return done.entry + 1 == timeline.size(); });
   }
   EXPECT_GE(step, fewest_steps);
-  // The scenario's seeds can draw each of them.
+  // The scenario's random range must cover every step.
   EXPECT_GE(chosen.skip.high + 2, step);
 }
 
 INSTANTIATE_TEST_SUITE_P(Faults, EveryStep, testing::Range(std::size_t{0}, faults_of_every_step));
 
-// It takes several failed calls in a row for a task to wait for a network that the engine says nothing about.
+// Several consecutive calls must fail before a task waits for a network whose status the engine never reports.
 TEST(FailingEngine, LeavesNoTaskWaitingForItsNetwork) {
   const auto scenario = load_scenario(tests::source_dir() + "/scenarios/engine-bridge.yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();

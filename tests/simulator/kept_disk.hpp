@@ -1,4 +1,4 @@
-// A server's disk for the checkers to look at, written to in the format of the write-ahead log.
+// A server's disk in write-ahead log format, as input for the checkers.
 #pragma once
 
 #include "core/storage/frame.hpp"
@@ -8,7 +8,7 @@
 
 namespace simulator::checkers {
 
-/// Writes the log of one segment anew: this term and vote, and entries of these terms.
+/// Replaces the log with one segment that has the given term and vote, and entries with the given terms.
 inline void write_log(io_sim::Disk& disk, const core::raft::HardState& state,
                       const std::vector<core::raft::Term>& terms) {
   namespace storage = core::storage;
@@ -25,12 +25,12 @@ inline void write_log(io_sim::Disk& disk, const core::raft::HardState& state,
                   core::world::Sync{file}, core::world::SyncDirectory{folder}});
 }
 
-/// Disks of servers, and what is known of each.
+/// The servers' disks, and the checkers' view of each.
 struct KeptDisks {
   explicit KeptDisks(std::size_t servers) : disks(servers) {
     for (io_sim::Disk& disk : disks) logs.push_back(std::make_unique<DurableLog>(disk));
   }
-  /// The disk has all that the server's Raft has.
+  /// Writes the server's complete Raft state to its disk.
   void write(std::size_t number, const core::raft::Raft& raft) {
     std::vector<core::raft::Term> terms;
     for (core::raft::Index at = raft.log().first_index(); at <= raft.last_index(); ++at)

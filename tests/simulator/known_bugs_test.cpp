@@ -1,5 +1,5 @@
-// The checkers find each known bug, and nothing without one. The "Hunted in:" line of a patch says which test here
-// looks for its bug (simulator/mutants/README.md). Only suites named KnownBug... may need the Clang build.
+// The checkers find each known bug, and report nothing when no bug is enabled. A patch's "Hunted in:" line names the
+// test that looks for its bug (simulator/mutants/README.md). Only suites named KnownBug... may need the Clang build.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -67,7 +67,7 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug, testing::ValuesIn(mutants::hunts_i
                            return name;
                          });
 
-// Bugs of the scheduler and the leader that break a promise of the job reference.
+// Scheduler and leader bugs that violate a guarantee in the job reference.
 class KnownBugOfJobs : public testing::TestWithParam<std::string> {};
 
 TEST_P(KnownBugOfJobs, IsFoundInGeneratedHistories) {
@@ -78,7 +78,7 @@ TEST_P(KnownBugOfJobs, IsFoundInGeneratedHistories) {
 INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfJobs, testing::ValuesIn(mutants::bugs_hunted_in(Suite::job_histories)),
                          id_of);
 
-// Those of gossip, in drawn histories of small pools, where hundreds of them take seconds.
+// Gossip bugs are tested with random histories of small pools, hundreds of which run in seconds.
 class KnownBugOfGossip : public testing::TestWithParam<std::string> {};
 
 TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
@@ -88,7 +88,7 @@ TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
   ASSERT_NE(known, nullptr);
   const std::string fallen = hunt.text.substr(0, hunt.text.find(" fell")).substr(std::string("gossip: ").size());
   EXPECT_TRUE(known->is_found_by(fallen)) << hunt.text;
-  // What is printed can be run again, and is the same.
+  // The printed history replays with the same result.
   const std::string file = testing::TempDir() + "gossip-" + GetParam() + ".history";
   std::ofstream(file) << hunt.text.substr(hunt.text.rfind("\nseed ") + 1);
   const Output again = run_with_known_bugs("gossip --history " + file + " --mutant " + GetParam());
@@ -99,8 +99,8 @@ TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
 INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfGossip,
                          testing::ValuesIn(mutants::bugs_hunted_in(Suite::gossip_histories)), id_of);
 
-// The short bench: for each of these invariants a bug that makes it fail. The invariants of gossip (VIEW, NOFALSE, RATE
-// and LEFT) fail in the histories above.
+// A quick check that each of these invariants fails for some bug. The histories above cover the gossip invariants
+// (VIEW, NOFALSE, RATE and LEFT).
 TEST(KnownBugs, EachInvariantFallsByOne) {
   const std::string scenarios = scenario_path("mutants") + " " + scenario_path("mutants-calm") + " " +
                                 scenario_path("mutants-core") + " " + scenario_path("mutants-jobs") + " " +
@@ -114,7 +114,7 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
     EXPECT_NE(bench.text.find(invariant), std::string::npos) << "nothing made " << invariant << " fall\n" << bench.text;
 }
 
-// Every known bug is hunted, so each promise fails in one of the tests above.
+// Every known bug has a test, so each guarantee is violated in one of the tests above.
 TEST(MutantTable, HasABugForEachPromise) {
   for (const std::string_view promise : promises::invariants())
     EXPECT_TRUE(std::ranges::any_of(
@@ -138,7 +138,7 @@ TEST(KnownBugs, NothingFallsWithoutThem) {
   for (const search::Group& group : total.groups)
     fallen += "seed " + text_of(group.first.result.lineage) + ": " + why(group.first.result);
   EXPECT_EQ(total.tallies[0].held, 200U) << fallen;
-  // A hunt that meets no trouble would prove nothing.
+  // A search that encounters no faults would prove nothing.
   EXPECT_GT(total.tallies[0].totals.at("a leader was deposed"), 0U);
   EXPECT_GT(total.tallies[0].totals.at("a log was cut"), 0U);
   EXPECT_GT(total.tallies[0].totals.at("a server restarted"), 20U);

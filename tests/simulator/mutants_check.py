@@ -1,4 +1,5 @@
-"""Known bugs as patches: several change one file, one that no longer fits is named, and a test hunts each."""
+"""Tests the known-bug patches: several can change one file, a patch that no longer applies is reported, and each has a
+test."""
 import pathlib
 import re
 import runpy
@@ -96,7 +97,7 @@ class Patches(unittest.TestCase):
 
 
 class Hunts(unittest.TestCase):
-    """The headers of the project's own patches. Reading a patch fails if it names no hunt."""
+    """Checks the headers of the project's patches. A patch without a "Hunted in:" line fails to load."""
 
     @classmethod
     def setUpClass(cls):
@@ -108,7 +109,7 @@ class Hunts(unittest.TestCase):
                           if hunt.scenario and not (ROOT / f"scenarios/{hunt.scenario}.yaml").exists()], [])
 
     def test_explore_bench_has_the_bugs_that_name_it(self):
-        # It keeps a list of its own, because each of its bugs needs a depth and a budget of faults.
+        # This test file has its own list, because each of its bugs needs a depth and a fault budget.
         source = (ROOT / "tests/simulator/explore/explore_test.cpp").read_text(encoding="utf-8")
         self.assertEqual(set(re.findall(r'Known\{"(\w+)"', source)),
                          {bug for bug, hunt in self.hunts if hunt.suite == "explore_bench"})

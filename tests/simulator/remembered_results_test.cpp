@@ -1,5 +1,5 @@
-// Servers share a result only if they would have computed the same. That whole runs are the same with and without is in
-// run_test.cpp.
+// Servers share a result only if they would have computed the same one. run_test.cpp checks that sharing does not
+// change whole runs.
 #include "simulator/cluster/remembered_results.hpp"
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The scenarios of the checkout, and what a failed run of one reports.
+// Helpers that list the checkout's scenarios and describe a failed run.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A scenario's text, run once: how it ended, and the story that it told.
+// Runs a scenario from text once, and returns its result and story.
 #pragma once
 
 #include <cstdio>

@@ -1,4 +1,4 @@
-// A run that proved nothing says so: jobs that were never placed, and what was required and came only after `until`.
+// A run is reported as unproven if a job was never placed, or if a requirement was met only after `until`.
 #include <filesystem>
 #include <fstream>
 #include <string>

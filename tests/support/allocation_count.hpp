@@ -8,10 +8,10 @@ namespace tests {
 
 struct AllocationCount {
   std::uint64_t allocations = 0;
-  std::uint64_t bytes = 0;  // as they were asked for; what is freed is not taken off
+  std::uint64_t bytes = 0;  // requested bytes; frees are not subtracted
 };
 
-/// Of all threads, since the program started. Subtract two readings.
+/// Returns the totals of all threads since the program started. Subtract two readings to measure a section.
 AllocationCount allocations_so_far();
 
 inline AllocationCount operator-(AllocationCount after, AllocationCount before) {

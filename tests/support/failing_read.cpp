@@ -32,7 +32,7 @@ constexpr std::array<std::string_view, 6> words{"list", "stat", "open", "read", 
   std::abort();
 }
 
-// Allows everything, but hands the calls that read to whoever holds the descriptor it gives.
+// Installs a filter that sends read calls to the returned descriptor and allows all other calls.
 int install_filter() {
   constexpr std::uint32_t offset = offsetof(seccomp_data, nr);
   sock_filter filter[] = {
@@ -97,7 +97,7 @@ std::string text_at(std::uint32_t process, std::uint64_t address) {
   return text;
 }
 
-// The path that a call with a folder's descriptor and a name means. An empty name is the descriptor's own file.
+// Resolves a directory descriptor and a name to a path. An empty name refers to the descriptor's own file.
 std::string named(std::uint32_t process, std::uint64_t folder, std::uint64_t name) {
   std::string text = text_at(process, name);
   if (text.starts_with('/')) return text;
@@ -126,7 +126,7 @@ bool is_meant(const FailingRead& failing, const seccomp_notif& asked) {
 
 void answer(int listener, const FailingRead& failing, std::uint64_t& left) {
   seccomp_notif asked{};
-  if (::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &asked) != 0) return;  // who asked is gone
+  if (::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &asked) != 0) return;  // the caller has exited
   seccomp_notif_resp answer{asked.id, 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE};
   if (left > 0 && is_meant(failing, asked)) {
     --left;

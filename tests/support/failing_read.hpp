@@ -1,6 +1,5 @@
-// A disk that fails for real, for whoever may run a test: a child's system calls are looked at before the kernel
-// carries them out (seccomp's user notification), and one that reads a given path is answered with an error instead. It
-// needs no privilege, no file system of its own, and nothing of the program that is tested.
+// Injects read errors into a child process. It intercepts system calls with seccomp user notification, and fails those
+// that read a given path. It needs no privileges, no special file system and no support from the tested program.
 #pragma once
 
 #include <cstdint>
@@ -13,24 +12,24 @@ namespace tests {
 
 struct FailingRead {
   enum class Call : std::uint8_t {
-    list,  // the entries of a folder
+    list,  // listing a directory
     stat,
-    open,  // to read
+    open,  // opening for reading
     read,
-    end,   // a read that finds the end of the file before it is there
-    sync,  // of a folder, or of a file with all that is known of it
+    end,   // a premature end of file
+    sync,  // syncing a directory, or a file with its metadata
   };
   Call call = Call::list;
   std::string path;         // absolute
   int error = 5;            // an errno: EIO
-  std::uint64_t times = 1;  // then all is well
+  std::uint64_t times = 1;  // number of calls that fail
 };
 
-/// "list", "stat", "open", "read", "end", "sync".
+/// Parses "list", "stat", "open", "read", "end" or "sync".
 std::optional<FailingRead::Call> call_of(std::string_view word);
 
-/// Runs `body` in a child whose reads fail so, and gives the child's exit code, or 128 and the number of the signal
-/// that ended it. The child goes when this process does.
+/// Runs `body` in a child with the given fault. Returns the child's exit code, or 128 plus the signal that killed it.
+/// The child is killed when this process exits.
 int run_with(const FailingRead& failing, const std::function<int()>& body);
 
 }  // namespace tests

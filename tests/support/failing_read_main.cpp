@@ -1,4 +1,4 @@
-// failing_read CALL PATH ERRNO TIMES COMMAND...: runs the command on a disk that fails so (failing_read.hpp).
+// failing_read CALL PATH ERRNO TIMES COMMAND...: runs the command with the given read fault (failing_read.hpp).
 #include <unistd.h>
 
 #include <cstdio>

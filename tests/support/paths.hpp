@@ -1,5 +1,5 @@
-// Where the checkout and its programs are. Only paths.cpp is compiled with these paths, so that the compiler's cache
-// serves every other test source in any checkout.
+// The paths of the checkout and its programs. Only paths.cpp is compiled with these paths, so that all other test
+// sources hit the compiler cache in any checkout.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-"""Signing in, what a token may see, variables and administration."""
+"""Tests sign-in, token permissions, variables and administration."""
 
 import json
 import urllib.parse

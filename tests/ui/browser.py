@@ -1,4 +1,4 @@
-"""The browser as an operator uses it. Every step waits for what it needs."""
+"""Drives the browser like a user. Every step waits until its target is ready."""
 
 import json
 import os
@@ -17,7 +17,7 @@ class Browser(Chromium):
         super().__init__(1440, 900)
         self.origin = origin
         self.downloads = os.path.join(self.folder, "downloads")
-        self.call("Security.setIgnoreCertificateErrors", ignore=True)  # the authority is the test's own
+        self.call("Security.setIgnoreCertificateErrors", ignore=True)  # the test uses its own CA
         self.call("Browser.setDownloadBehavior", behavior="allow", downloadPath=self.downloads)
         self.call("Emulation.setFocusEmulationEnabled", enabled=True)
         with open(os.path.join(os.path.dirname(__file__), "page.js"), encoding="utf-8") as file:
@@ -38,13 +38,13 @@ class Browser(Chromium):
             raise AssertionError(f"{error}\n--- {self.path()} shows:\n{self.text('body')[:3000]}\n{self.faults()}") from None
 
     def load(self, url):
-        """A new document, as from the address bar."""
+        """Loads a new document, as if the URL were entered in the address bar."""
         self.run("window.isOld = true")
         self.call("Page.navigate", url=url if "://" in url else self.origin + url)
         self.until("!window.isOld && !!document.querySelector('h1, .state h2')", f"{url} is drawn")
 
     def go(self, path):
-        """Another page in the same document, as from the history."""
+        """Navigates within the current document through the history API."""
         self.run(f"history.pushState(null, '', {json.dumps('/ui' + path)}); dispatchEvent(new Event('popstate'))")
 
     def use_token(self, secret):
@@ -67,7 +67,7 @@ class Browser(Chromium):
         self.until("!!document.querySelector('h1') && !document.querySelector('.loading')", "nothing is loading")
 
     def click(self, name, near=""):
-        """`near`: a text of the row or card that has the control."""
+        """Clicks a control. `near` is text in the row or card that contains it."""
         self.until(f"user.click({json.dumps(name)}, {json.dumps(near)})", f"there is a control {name!r}")
 
     def confirm(self, name, button, near=""):
@@ -103,7 +103,7 @@ class Browser(Chromium):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
 
     def screenshots(self, name):
-        """At three widths and in both themes, if NOMAD_UI_SCREENSHOTS names a folder."""
+        """Takes screenshots at three widths and in both themes, if NOMAD_UI_SCREENSHOTS names a folder."""
         folder = os.environ.get("NOMAD_UI_SCREENSHOTS")
         for width in WIDTHS if folder else ():
             self.resize(width)
@@ -112,11 +112,12 @@ class Browser(Chromium):
                 self.screenshot(os.path.join(folder, f"{width}-{theme}-{name}.png"))
 
     def unnamed_controls(self):
-        """What a screen reader would announce without a name."""
+        """Returns the controls that have no accessible name."""
         roles = ("button", "link", "textbox", "searchbox", "combobox", "checkbox", "image", "dialog", "heading", "spinbutton")
         return [node["role"]["value"] for node in self.call("Accessibility.getFullAXTree")["nodes"]
                 if not node["ignored"] and node["role"]["value"] in roles and not node["name"]["value"]]
 
     def faults(self):
-        """Exceptions, console lines and violations of the content security policy. Refused requests are none."""
+        """Returns exceptions, console messages and content security policy violations. Rejected requests are not
+        included."""
         return [one for one in self.said() if one.get("entry", {}).get("source") not in ("network", "recommendation")]

@@ -1,4 +1,4 @@
-"""What holds on every page."""
+"""Checks that apply to every page."""
 
 import base64
 import gzip

@@ -1,4 +1,4 @@
-// Runs in the page under test. It finds controls as a user does: by what they say, and only where they can be used.
+// Runs in the page under test. It finds controls by their text, and only if a user could operate them.
 window.user = {
   scope: () => document.querySelector('dialog[open]') ?? document.body,
 

@@ -1,4 +1,4 @@
-"""What is wrong, and why: the overview, and the same causes on the pages of jobs."""
+"""Tests the problems and causes shown on the overview and on job pages."""
 
 import stage
 
@@ -70,7 +70,7 @@ class Problems(stage.Case):
 
 
 class Outages(stage.Case):
-    """It takes servers away, so it runs last."""
+    """These tests stop servers, so they run last."""
 
     def test_lost_failure_tolerance_then_no_leader_then_no_agent(self):
         first, second, third = self.stage.servers

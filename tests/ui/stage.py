@@ -134,7 +134,7 @@ plugin "docker" {{
                           ' link {\n label = "Runbook"\n url = "https://wiki.test/shop"\n}\n}',
                      task='action "flush-cache" {\n command = "/bin/echo"\n args = ["flushed 42 keys"]\n}'))
         self.run(job("postgres", memory=512))
-        # The five mistakes of a new user.
+        # Five typical mistakes of a new user.
         self.run(f'job "thumbnails" {{\n group "work" {{\n task "main" {{\n driver = "docker"\n'
                  f' config {{ image = "{self.engine.registry}/thumbnails:v9" }}\n resources {{ memory = 64 }}\n}}\n}}\n}}')
         self.run(job("analytics", memory=8192))

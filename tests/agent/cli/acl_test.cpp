@@ -1,4 +1,4 @@
-// acl and login.
+// Tests for `nomad acl` and `nomad login`.
 #include <cstdio>
 #include <thread>
 

@@ -1,4 +1,4 @@
-// alloc fs: folders as tables, files as they are, and their ends.
+// Tests for `nomad alloc fs`: listing directories, and printing and tailing files.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"

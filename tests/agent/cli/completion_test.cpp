@@ -1,4 +1,4 @@
-// What the shell is offered after TAB.
+// Tests for shell completion.
 #include <gtest/gtest.h>
 #include <algorithm>
 #include <filesystem>
@@ -83,7 +83,7 @@ TEST(Completion, IsInstalledInTheShellsThatThereAreAndTakenAwayAgain) {
   };
   Fake fake;
   fake.io.environment["HOME"] = home.string();
-  std::ofstream(home / ".bashrc") << "alias n=nomad";  // and no line end
+  std::ofstream(home / ".bashrc") << "alias n=nomad";  // no trailing newline
   EXPECT_EQ(fake.run({"-autocomplete-install"}), 0) << fake.err;
   EXPECT_EQ(fake.run({"-autocomplete-install"}), 0) << "once is enough";
   const std::string bash = read(home / ".bashrc");

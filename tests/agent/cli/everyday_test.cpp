@@ -1,4 +1,4 @@
-// Commands that ask one thing and print it: the raw API, settings of clients, stopped jobs, evaluations in the way.
+// Tests for simple commands: raw API calls, client settings, starting stopped jobs and deleting evaluations.
 #include <gtest/gtest.h>
 #include <filesystem>
 #include <fstream>

@@ -1,4 +1,4 @@
-// -t and -json see what Nomad's Go structs hold, and -output prints a job that can be edited.
+// Tests that -t and -json use the fields of Nomad's Go structs, and that -output prints an editable job.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// job allocs, job history, alloc stop; and names that are none.
+// Tests for `job allocs`, `job history` and `alloc stop`, and for invalid names.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"

@@ -1,4 +1,4 @@
-// job restart: who starts again, in which order, and what is told when it fails.
+// Tests for `nomad job restart`: which allocations restart, in which order, and the error messages.
 #include <algorithm>
 #include <string>
 

@@ -1,4 +1,4 @@
-// namespace.
+// Tests for `nomad namespace`.
 #include <cstdio>
 
 #include <gtest/gtest.h>

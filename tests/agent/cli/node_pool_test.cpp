@@ -1,4 +1,4 @@
-// node pool.
+// Tests for `nomad node pool`.
 #include <cstdio>
 
 #include <gtest/gtest.h>

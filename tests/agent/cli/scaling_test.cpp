@@ -1,4 +1,4 @@
-// scaling policy, job scaling-events.
+// Tests for `nomad scaling policy` and `nomad job scaling-events`.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"

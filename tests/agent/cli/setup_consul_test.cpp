@@ -1,4 +1,4 @@
-// nomad setup consul: what Consul is told. Paths and names are those of HashiCorp's Nomad 2.0.
+// Tests the requests that `nomad setup consul` sends. Paths and names match HashiCorp's Nomad 2.0.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"
@@ -6,7 +6,7 @@
 namespace tests::cli {
 namespace {
 
-/// A Consul with the auth method, the rule for services, and objects of somebody else.
+/// Sets up a Consul that has the auth method, the binding rule for services, and some unrelated objects.
 void half_set_up(Fake& fake) {
   fake.io.environment = {{"CONSUL_HTTP_ADDR", "consul:8500"}};
   fake.answer("GET /v1/acl/auth-methods", R"([{"Name":"nomad-workloads"}])");

@@ -1,4 +1,4 @@
-// nomad setup vault: what Vault is told. Paths and bodies are those of HashiCorp's Nomad 2.0.
+// Tests the requests that `nomad setup vault` sends. Paths and bodies match HashiCorp's Nomad 2.0.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"

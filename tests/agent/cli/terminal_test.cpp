@@ -1,4 +1,4 @@
-// How an operator leaves a command that has taken his terminal over.
+// Tests for the escape sequence that ends an interactive terminal session.
 #include <gtest/gtest.h>
 
 #include "agent/cli/allocs/terminal.hpp"

@@ -1,4 +1,4 @@
-// tls ca, tls cert: the files that they make, in a folder of the test's.
+// Tests the files that `nomad tls ca` and `nomad tls cert` create, in a temporary folder.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -24,7 +24,7 @@ struct Tls : testing::Test {
       return {};
     };
   }
-  // What a line of `info` says.
+  // Returns the value on one line of the `info` output.
   std::string shown(const std::string& line) const {
     const auto at = fake.out.find(line + "  ");
     if (at == std::string::npos) return "";

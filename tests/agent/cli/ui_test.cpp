@@ -1,4 +1,4 @@
-// nomad ui: the URLs that it makes.
+// Tests the URLs that `nomad ui` builds.
 #include <gtest/gtest.h>
 
 #include "tests/agent/cli/fake.hpp"

@@ -1,4 +1,4 @@
-// var and operator root keyring: what is asked of an agent, and what is printed.
+// Tests the requests and output of `nomad var` and `nomad operator root keyring`.
 #include <cstdio>
 
 #include <gtest/gtest.h>

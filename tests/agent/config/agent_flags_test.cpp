@@ -13,7 +13,7 @@
 namespace agent::config {
 namespace {
 
-/// Nothing if the flag refuses the value.
+/// Returns nullopt if the flag rejects the value.
 std::optional<AgentConfig> config_with(const std::vector<std::string>& arguments) {
   const auto flags = parse_agent_flags(arguments);
   if (!flags) return std::nullopt;
@@ -22,7 +22,7 @@ std::optional<AgentConfig> config_with(const std::vector<std::string>& arguments
 }
 
 TEST(AgentFlags, EachOneChangesTheConfiguration) {
-  // These choose files and recordings, and set nothing themselves.
+  // These flags select files and recordings, and do not change a setting.
   const std::set<std::string> others{"config", "record", "record-size", "record-minutes"};
   const AgentConfig without = config_with({}).value();
   AgentFlags unused;

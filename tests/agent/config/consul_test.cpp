@@ -1,4 +1,4 @@
-// The `consul` block and the environment beside it.
+// Tests for the `consul` block and its environment variables.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -89,7 +89,7 @@ TEST(ConsulSettings, HaveTheAgentsOwnServices) {
   EXPECT_EQ(services[1].name, "nomad-east");
   EXPECT_EQ(services[1].tags, (std::vector<std::string>{"rpc", "east"}));
   EXPECT_EQ(services[1].address, "10.0.0.5");
-  EXPECT_EQ(services[1].checks.at(0).tcp, "127.0.0.1:4647");  // what listens everywhere does so there
+  EXPECT_EQ(services[1].checks.at(0).tcp, "127.0.0.1:4647");  // a wildcard listener is checked on loopback
   EXPECT_EQ(services[3].name, "nomad-client");
   EXPECT_EQ(services[3].checks.at(0).http, "http://127.0.0.1:4646/v1/agent/health?type=client");
   EXPECT_EQ(read("consul { checks_use_advertise = true }").config.consul->services[2].checks.at(0).tcp,

@@ -1,4 +1,4 @@
-// Forms that HCL1 has and HCL2 has not. What they mean is what Nomad 2.0.5 makes of them.
+// Tests that syntax found only in HCL1 has the same meaning as in Nomad 2.0.5.
 #include <gtest/gtest.h>
 
 #include <map>

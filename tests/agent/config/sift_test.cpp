@@ -1,4 +1,4 @@
-// What an agent says of keys that have no effect.
+// Tests the warnings for configuration keys that have no effect.
 #include <gtest/gtest.h>
 
 #include "agent/config/agent_flags.hpp"

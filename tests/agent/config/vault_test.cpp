@@ -1,4 +1,4 @@
-// The `vault` blocks: what clients and servers make of them.
+// Tests for the `vault` blocks of clients and servers.
 #include <gtest/gtest.h>
 
 #include "agent/config/agent_flags.hpp"

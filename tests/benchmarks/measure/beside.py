@@ -1,4 +1,4 @@
-"""Figures of one `agent -dev` beside those of another Nomad, as rows with a ratio."""
+"""Compares measurements of our `agent -dev` with another Nomad binary, and reports the ratios."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ import agents
 from programs import Failed
 from table import Row, with_unit
 
-# Probes for clouds' metadata addresses are of no use here, and may wait for long.
+# Cloud metadata fingerprints are not needed here and can take long to time out.
 NO_CLOUDS = 'options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }'
-# Neither program spends its time on debug lines, waits for room on the node, or collects allocations meanwhile.
+# Keeps both programs from writing debug logs, waiting for node capacity or garbage collecting allocations.
 CONFIGURATION = f"""
 log_level = "WARN"
 client {{
@@ -50,7 +50,7 @@ class Connection:
     def __init__(self, port: int) -> None:
         self.http = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
         self.headers: dict[str, str] = {}
-        self.index = 0  # of the last answer
+        self.index = 0  # index of the last response
         self.next_token = ""
 
     def ask(self, method: str, path: str, body: str | None = None) -> bytes:
@@ -95,7 +95,7 @@ def ready_agent(program: str, folder: str) -> Iterator[tuple[agents.Agent, int]]
 
 
 def row_of(figure: Figure, command: str, ours: float, other: float | None) -> Row:
-    """With another program's figure the value is the ratio: how many times better ours is."""
+    """Builds a row. If `other` is given, the value is the factor by which our result is better."""
     if other is None:
         return Row(figure.what, command, ours, figure.unit, less_is_better=figure.less_is_better)
     both = f"{with_unit(ours, figure.unit)} here, {with_unit(other, figure.unit)} there"

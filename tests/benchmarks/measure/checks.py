@@ -1,4 +1,4 @@
-"""Health checks: what a thousand services with a check each second cost their client, here and in another Nomad."""
+"""Measures a client's cost of 1,000 services with one health check per second each, compared with another Nomad."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from table import Row
 
 COMMAND = "scripts/benchmarks checks"
 GROUPS = 10
-SERVICES = 100  # of each group
+SERVICES = 100  # per group
 SETTLE_SECONDS = 10
 MEASURE_SECONDS = 30
 CPU = "1,000 services with an HTTP check each second, on one `agent -dev`: processor"
 MEMORY = "... resident memory"
 
-# Answers every request with 200, and says once a second how many there were.
+# Responds to every request with 200, and reports the request count once a second.
 SERVER = """
 import asyncio, os, sys
 class Answer(asyncio.Protocol):
@@ -42,7 +42,7 @@ async def main():
 asyncio.run(main())
 """
 
-# Probes for clouds' metadata addresses are of no use here, and may wait for long.
+# Cloud metadata fingerprints are not needed here and can take long to time out.
 CONFIGURATION = """
 client {
   options = {
@@ -62,7 +62,7 @@ def job(port: int) -> dict[str, Any]:
 
     def service(name: str) -> dict[str, Any]:
         return {"Name": name, "Provider": "nomad", "PortLabel": str(port),
-                # Checks of one group are told apart by their names.
+                # Checks within a group need distinct names.
                 "Checks": [{"Name": name, "Type": "http", "Path": "/", "Interval": second, "Timeout": second}]}
 
     groups = [{"Name": f"group-{group}", "Count": 1,
@@ -73,7 +73,7 @@ def job(port: int) -> dict[str, Any]:
 
 
 def measure_one(agent: agents.Agent, port: int, counter: str) -> tuple[float, float, float]:
-    """Share of a core in %, resident MiB, and requests a second."""
+    """Returns CPU usage in percent of a core, resident MiB, and requests per second."""
     dev_agent.start(agent, dev_agent.STALE)
     status, _ = agent.ask("POST", "/v1/jobs", json.dumps(job(port)))
     if status != 200:

@@ -1,4 +1,4 @@
-"""Long lists on one `agent -dev`: writes beside watchers, filters, pages, and how long a health check waits meanwhile."""
+"""Benchmarks long lists on one `agent -dev`: writes with watchers, filters, pagination, and health check latency."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def listed_job(number: int) -> str:
 
 
 def register(agent: agents.Agent, numbers: range) -> None:
-    """Returns when their evaluations are done."""
+    """Registers jobs and waits until their evaluations are done."""
     def some(part: range) -> None:
         connection = Connection(agent.http)
         for number in part:
@@ -58,7 +58,7 @@ def register(agent: agents.Agent, numbers: range) -> None:
 
 
 def watch(port: int, gzip: bool, pipe: Pipe) -> None:
-    """In a process of its own. Is told an index, and answers once all watchers have seen it."""
+    """Runs in a separate process. Receives an index and replies once all watchers have seen it."""
     connections = [Connection(port) for _ in range(WATCHERS)]
 
     def follow(connection: Connection) -> None:
@@ -76,7 +76,8 @@ def watch(port: int, gzip: bool, pipe: Pipe) -> None:
 
 
 def probe(port: int, pipe: Pipe) -> None:
-    """In a process of its own. Asks for health every 2 ms until it is told to stop, and answers the longest wait."""
+    """Runs in a separate process. Polls the health endpoint every 2 ms until stopped, and reports the highest
+    latency."""
     connection = Connection(port)
     connection.ask("GET", "/v1/agent/health")
     pipe.send(0.0)
@@ -93,7 +94,7 @@ def answer_of(pipe: Pipe, what: str) -> float:
 
 
 class HealthProbe:
-    """The longest wait of a health request within its `with` blocks."""
+    """Measures the highest latency of a health request inside its `with` blocks."""
 
     def __init__(self, port: int) -> None:
         self.port = port
@@ -115,7 +116,7 @@ class HealthProbe:
 
 
 def watched_writes(agent: agents.Agent, numbers: range, gzip: bool, health: HealthProbe) -> tuple[float, float]:
-    """Milliseconds of a write, one after another; and from the last one until all watchers have it."""
+    """Returns the milliseconds per sequential write, and from the last write until all watchers have seen it."""
     pipe, theirs = multiprocessing.Pipe()
     watchers = multiprocessing.Process(target=watch, args=[agent.http, gzip, theirs], daemon=True)
     watchers.start()
@@ -128,7 +129,7 @@ def watched_writes(agent: agents.Agent, numbers: range, gzip: bool, health: Heal
             times = []
             for number in numbers:
                 times.append(connection.milliseconds("PUT", "/v1/jobs", listed_job(number)))
-                time.sleep(0.005)  # so that the writes go on while the watchers are served
+                time.sleep(0.005)  # keeps writes going while the watchers are served
             began = time.perf_counter()
             pipe.send(connection.index)
             answer_of(pipe, "the watchers to see the last write")

@@ -1,4 +1,4 @@
-"""The simulator's speed and memory, beside those of another commit's `bench_sim`. Rates are of processor time."""
+"""Compares the simulator's speed and memory with another commit's `bench_sim`. Rates are based on CPU time."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
-"""Tasks on one `agent -dev`: short batch jobs, the memory of an idle agent, of a running task and of an ended job.
+"""Benchmarks one `agent -dev`: short batch jobs, and the memory of an idle agent, a running task and a dead job.
 
-Processor time is that of the agent and of all processes that it has started, the tasks among them. The memory of a task is
-how much the proportional set (PSS) and the page tables of the agent and all its helper processes grow; the task's own
-process is left out.
+CPU time covers the agent and all its descendants, including tasks. A task's memory is the growth in proportional set
+size (PSS) and page tables of the agent and its helper processes. It excludes the task's own process.
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ ENDED = Figure("memory that an ended batch job keeps in a server", "KiB")
 
 
 def stat_fields(pid: int) -> list[str]:
-    """Of proc(5), from the third on."""
+    """Returns the fields of /proc/PID/stat, starting with the third. See proc(5)."""
     with open(f"/proc/{pid}/stat") as line:
         return line.read().rpartition(")")[2].split()
 
@@ -56,7 +55,7 @@ def family(pid: int) -> list[int]:
 
 
 def family_cpu_seconds(pid: int) -> float:
-    """What a process has used is its parent's once it has ended and was waited for."""
+    """Returns the CPU time of a process tree. The time of a reaped child is counted in its parent."""
     ticks = 0
     for member in family(pid):
         try:
@@ -88,7 +87,7 @@ def run_batch_jobs(agent: agents.Agent, numbers: range) -> float:
     began = time.monotonic()
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(some, [numbers[first::4] for first in range(4)]))
-    # Rarely enough that the questions cost either agent little.
+    # Poll rarely, so that the requests add little load to either agent.
     while connection.get("/v1/jobs?per_page=1&filter=Status+!%3D+dead"):
         if time.monotonic() - began > 240:
             raise Failed("waited 240 s for the batch jobs to end")
@@ -148,14 +147,14 @@ def unmounted_afterwards(folder: str) -> Iterator[None]:
 
 
 def ended(program: str, folder: str, ours: str) -> Figures:
-    """The server is a process of its own. Its growth includes the Raft entries that it keeps in memory."""
+    """The server runs as a separate process. Its memory growth includes the Raft entries that it keeps in memory."""
     loopback = 'bind_addr = "127.0.0.1"\nadvertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
     data = os.path.join(folder, "ended-" + ("ours" if program == ours else "other"))
     server = agents.Agent(program, folder, "server", ["-server", "-bootstrap-expect=1", f"-data-dir={data}/server"],
                           'log_level = "WARN"\n' + loopback)
     client = agents.Agent(program, folder, "client", ["-client", f"-servers=127.0.0.1:{server.rpc}", f"-data-dir={data}/client"],
                           beside.CONFIGURATION + loopback)
-    # Nomad runs some ten jobs a second.
+    # Nomad runs about ten jobs per second.
     count = ENDED_JOBS if program == ours else ENDED_JOBS // 10
     with unmounted_afterwards(data), server, client:
         server.start()

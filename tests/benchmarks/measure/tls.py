@@ -1,4 +1,4 @@
-"""What TLS and ACLs cost: two clusters of three servers, one with them and one without, under the same load in turn."""
+"""Measures the cost of TLS and ACLs by running the same load on two three-server clusters, with and without them."""
 import json
 import os
 import statistics
@@ -19,7 +19,7 @@ RUNS = 25
 
 
 def certificates(nomad, folder):
-    """The authority's file, and those of a server."""
+    """Returns the CA file and a server's certificate and key files."""
     os.makedirs(folder)
     for what in (["ca", "create"], ["cert", "create", "-server"]):
         subprocess.run([nomad, "tls", *what], cwd=folder, check=True, capture_output=True)
@@ -44,7 +44,7 @@ def job_runs(nomad, server, scheme, ca_file, path):
 
 
 def let_everybody_register(nomad, leader, folder):
-    """The load shows no token: so its rights are those of the policy "anonymous"."""
+    """Grants access through the "anonymous" policy, because the load generator sends no token."""
     environment = os.environ | {"NOMAD_ADDR": f"http://127.0.0.1:{leader.http}"}
     made = subprocess.run([nomad, "acl", "bootstrap", "-json"], env=environment, check=True, capture_output=True)
     environment["NOMAD_TOKEN"] = json.loads(made.stdout)["SecretID"]
@@ -73,7 +73,7 @@ def measure(nomad, tool, folder):
             agents.wait_until(servers, "a leader", lambda: cluster.leader_of(servers) is not None)
         leaders = [cluster.leader_of(servers) for servers in (plain, secure)]
         let_everybody_register(nomad, leaders[1], folder)
-        # From here on only the load speaks to it, and does so by HTTPS.
+        # From here on, only the load generator uses the cluster, over HTTPS.
         for server in secure:
             with open(server.config) as old:
                 text = old.read().replace("  rpc = true", "  http = true\n  rpc = true")

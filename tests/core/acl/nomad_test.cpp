@@ -1,6 +1,6 @@
-// Generated policies, as Nomad's own code reads and answers them: nomad.jsonl has a case a line. The answers are of its
-// routes: where one accepts several capabilities, each counts; and "deny" counts for variables and operators as
-// everywhere. NOMAD_ACL_ANSWERS names another file of such cases.
+// Compares generated policies with results from Nomad's ACL code. nomad.jsonl has one case per line. The results follow
+// Nomad's routes: any capability that a route accepts is sufficient, and "deny" also applies to variables and operator
+// rules. Set NOMAD_ACL_ANSWERS to use another file.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>
@@ -28,7 +28,7 @@ std::string list(Allowed<Capability<names>> allowed) {
   return text;
 }
 
-// "variable default a/b": what is allowed there.
+// Returns the capabilities for a query such as "variable default a/b".
 std::string answer(const Rights& rights, const std::string& question) {
   std::istringstream words(question);
   std::string kind;
@@ -47,7 +47,7 @@ std::string answer(const Rights& rights, const std::string& question) {
   return list(rights.as_operator());
 }
 
-// The same names, in any order.
+// Sorts the names, so that the comparison ignores order.
 std::vector<std::string> sorted(const std::string& names, const std::string& question) {
   std::istringstream words(names);
   std::vector<std::string> all;
@@ -58,7 +58,7 @@ std::vector<std::string> sorted(const std::string& names, const std::string& que
   return all;
 }
 
-// Nomad shows an empty list that was written as [], ours are null.
+// Nomad shows an explicitly empty list as [], while we show null.
 void drop_empty_lists(boost::json::value& value) {
   if (auto* object = value.if_object())
     for (auto& member : *object) drop_empty_lists(member.value());

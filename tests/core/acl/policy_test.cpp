@@ -1,4 +1,4 @@
-// The language of policies: what is read, how it is shown, what is refused and why.
+// Tests for parsing, displaying and rejecting ACL policies.
 #include "core/acl/policy.hpp"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ std::string capabilities(std::string_view rules) {
   return all;
 }
 
-// What a real Nomad 2.0 shows of the same text.
+// The expected value is the output of Nomad 2.0 for the same policy.
 TEST(AclPolicy, IsShownAsNomadShowsIt) {
   const std::string text = R"(namespace "default" {
   policy = "read"
@@ -123,7 +123,7 @@ TEST(AclPolicy, RefusalsTellThePlaceAndTheCause) {
       {"namespce \"a\" { policy = \"read\" }",
        "line 1, column 1: Unsupported block type: Blocks of type \"namespce\" are not expected here. Did you mean "
        "\"namespace\"?"},
-      // Nomad takes this one for a rule that allows nothing.
+      // Nomad accepts this as a rule that allows nothing.
       {"namespace \"a\" { polcy = \"read\" }",
        "line 1, column 17: Unsupported argument: An argument named \"polcy\" is not expected here. Did you mean "
        "\"policy\"?"},

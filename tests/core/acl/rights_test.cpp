@@ -1,4 +1,4 @@
-// What policies allow, alone and together.
+// Tests the permissions granted by single and merged policies.
 #include "core/acl/rights.hpp"
 
 #include <gtest/gtest.h>
@@ -109,7 +109,7 @@ TEST(AclRights, AWorkloadReadsTheVariablesThatAreKeptForIt) {
   EXPECT_FALSE(none.on_variable("prod", "nomad/jobs/db", web).may("read"));
   EXPECT_FALSE(none.on_variable("prod", "nomad/jobs/web/front/nginx/more", web).may("read"));
 
-  // A rule for that very path counts before what is kept for the task, a pattern after it.
+  // An exact path rule takes precedence over the task's implicit access, which takes precedence over a glob.
   const Rights some = rights({R"(namespace "prod" { variables {
     path "nomad/jobs/web" { capabilities = ["deny"] }
     path "nomad/*" { capabilities = ["write"] } } })"});

@@ -1,4 +1,4 @@
-// Operators hear of the end of their certificate in time.
+// Tests the warnings before a TLS certificate expires.
 #include <algorithm>
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-// How a client that knows its servers by a name comes to them.
+// Tests how a client finds its servers through a DNS name.
 #include <string>
 
 #include "core/describe/text.hpp"
@@ -9,7 +9,7 @@ namespace {
 
 class ClientServers : public Servers {
  protected:
-  // Ready at this very server.
+  // Returns true if the client is ready in the state of server `at`.
   bool is_ready(NodeId client, NodeId at) {
     const auto node = server(at).state().node(node_id(client));
     return node != nullptr && describe::text_of(node->status) == "ready";

@@ -1,4 +1,4 @@
-// Two clusters of one region whose gossip comes together: each keeps what it has.
+// Two clusters in one region keep their own state when their gossip pools are joined.
 #include <string>
 
 #include "tests/core/agent/servers.hpp"
@@ -38,7 +38,7 @@ TEST_F(Clusters, KeepTheirOwnWhenAServerOfOneJoinsTheOther) {
   EXPECT_FALSE(has_job(stray, "payroll"));
 }
 
-// The folder of a server is what binds it to its cluster: without it, it is a new one.
+// The data directory binds a server to its cluster. Without it, the server joins as a new one.
 TEST_F(Clusters, TakeInAServerThatHasLostItsDisk) {
   start(3);
   register_job("payroll", 10);

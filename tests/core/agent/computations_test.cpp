@@ -1,4 +1,4 @@
-// Requests that are computed off the event loop: their turns, and what changes while they are computed.
+// Tests requests that run off the event loop: their scheduling, and concurrent state changes.
 #include "core/agent/requests/computations.hpp"
 
 #include "tests/core/agent/servers.hpp"
@@ -54,7 +54,7 @@ TEST(Computations, TheQueueIsBounded) {
 
 using ComputedRequests = Servers;
 
-// The query reads a state from before the write, and is ready to wait only after it.
+// The query reads the state before the write, and starts to wait only after the write.
 TEST_F(ComputedRequests, ABlockingQueryDoesNotMissAWriteDuringItsComputation) {
   start(1);
   register_job("first", 1);

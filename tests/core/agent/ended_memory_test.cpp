@@ -1,4 +1,4 @@
-// What a batch job that has ended keeps in a server, counted as the bytes that the end of the server frees.
+// Measures a server's memory per finished batch job, as the bytes freed when the server is destroyed.
 #include <malloc.h>
 
 #include <string>
@@ -8,7 +8,7 @@
 
 #include "tests/core/agent/servers.hpp"
 
-// A sanitizer has a heap of its own.
+// Sanitizers use their own allocator.
 // NOLINTNEXTLINE(bugprone-reserved-identifier)
 extern "C" [[gnu::weak]] std::size_t __sanitizer_get_current_allocated_bytes();
 
@@ -25,7 +25,7 @@ class EndedMemory : public Servers {
  protected:
   static constexpr int clients = 60;
 
-  /// With its source, as `nomad job run` sends it. No two have the same task.
+  /// Returns a job with its source, as `nomad job run` sends it. Each job has a different task.
   static std::string batch_job(int number) {
     const std::string id = fmt::format("nightly-report-{:06}", number);
     const std::string source = fmt::format(R"(job "{0}" {{
@@ -59,7 +59,7 @@ class EndedMemory : public Servers {
   std::size_t bytes_of_a_server_after(int jobs) {
     start(0);
     world().script_task = [](NodeId, const io_sim::Launch&) { return io_sim::TaskLife{.runs = 300ms}; };
-    // The log in memory has a bound, which a real server reaches after some thousand jobs, and this one soon.
+    // Lower the limit of the in-memory log, which a real server reaches only after a few thousand jobs.
     const NodeId node = start_server(1, "", [](Config& config) {
       config.server->snapshot_threshold = 1;
       config.server->snapshot_interval = 30s;
@@ -90,7 +90,7 @@ class EndedMemory : public Servers {
   }
 };
 
-// By the difference of two runs, so that the buffers of fixed size do not count and all that grows does.
+// Uses the difference between two runs, which excludes fixed-size buffers.
 TEST_F(EndedMemory, ABatchJobKeepsLessThanFiveKibibytes) {
   constexpr int few = 200, many = 500;
   const std::size_t with_few = bytes_of_a_server_after(few);

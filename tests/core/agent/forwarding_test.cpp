@@ -1,5 +1,5 @@
-// Writes that are forwarded to a server which fails. One that is made after the failure succeeds, and one that may have
-// arrived is not sent again.
+// Tests writes forwarded to a server that fails. A write made after the failure succeeds, and a write that may have
+// arrived is not retried.
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -12,7 +12,7 @@ namespace {
 
 class Forwarding : public Servers {
  protected:
-  /// With disks so slow that a write is still being committed after `until_proposed`.
+  /// Uses slow disks, so that a write is still being committed after `until_proposed`.
   void start_with_slow_disks() {
     io_sim::Timings timings = Servers::timings();
     timings.disk_sync = io_sim::Distribution::constant(40ms);
@@ -27,13 +27,13 @@ class Forwarding : public Servers {
     run(15s);
     return client;
   }
-  /// The one that it asks first.
+  /// Returns the server that the client contacts first.
   NodeId server_of(NodeId client) {
     const auto servers = static_cast<const Agent*>(world().machine(client))->client()->status().servers;
     return *world().node_at(*Address::parse(servers.front()));
   }
 
-  /// How often a registration of the job was applied: each has an evaluation.
+  /// Returns how often the job was registered, by counting its evaluations.
   int registrations(NodeId node, const std::string& job) {
     int count = 0;
     server(node).state().evals_of_job("default", job, [&](const auto& eval) {
@@ -50,7 +50,7 @@ class Forwarding : public Servers {
   }
 };
 
-// The follower has not heard yet that the connection is closed.
+// The follower has not yet noticed that the connection is closed.
 TEST_F(Forwarding, AWriteRightAfterTheLeaderWasKilledGoesToTheNextLeader) {
   start(3);
   const NodeId asked = follower();
@@ -88,7 +88,8 @@ TEST_F(Forwarding, AWriteRightAfterAServerOfAnotherRegionWasKilledGoesToAnotherS
   const NodeId asked =
       start_server(1, "10.0.0.1", [](Config& config) { config.region = config.server->region = "eu"; });
   run(15s);
-  // The servers of a region take turns, so these open a connection to each, and one of the writes meets the dead one.
+  // Requests rotate through the region's servers. These open a connection to each, so one write will hit the dead
+  // server.
   for (int i = 0; i < 3; ++i) ASSERT_EQ(answer(asked, "GET", "/v1/jobs?region=global").status, 200);
   world().kill(follower());
   std::vector<std::shared_ptr<Reply>> writes;
@@ -131,8 +132,8 @@ struct SignalCount : io_sim::Watcher {
   void signalled(io_sim::NodeId, io_sim::TrueTime, const world::TaskKey&, std::int32_t) override { ++count; }
 };
 
-// The client's server dies before it has relayed the answer. When the server that was asked hears of that, the client
-// can be reached through another one. Which one that is, and whether it is tried, depends on the order of the servers.
+// The client's server dies before relaying the response. By the time the forwarding server notices, the client is
+// reachable through another server. Whether that server is tried depends on the order of the servers.
 TEST_F(Forwarding, ASignalThatReachedItsTaskIsNotSentAgainThroughAnotherServer) {
   const std::string job = R"({"Job":{"ID":"j","TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"raw_exec",)"
                           R"("Config":{"command":"/bin/true"}}]}]}})";

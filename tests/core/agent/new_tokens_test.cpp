@@ -1,4 +1,4 @@
-// A token counts at every agent as soon as its creation is answered, however far a follower lags behind.
+// A new token is valid on every agent as soon as the create request returns, even on a lagging follower.
 #include <string>
 #include <vector>
 
@@ -11,7 +11,7 @@ class NewTokens : public Servers {
  protected:
   static void with_acls(Config& config) { config.acl.enabled = true; }
 
-  // Three servers, of which one hears everything from the leader 40 ms late.
+  // Starts three servers, one of which receives the leader's messages 40 ms late.
   void SetUp() override {
     start(0);
     for (int i = 0; i < 3; ++i) start_server(3, i > 0 ? "10.0.0.1" : "", with_acls);
@@ -22,7 +22,7 @@ class NewTokens : public Servers {
     world().network().set_link(*leader(), late_, {.latency = io_sim::Distribution::constant(40ms)});
   }
 
-  /// Makes a token that requests show from now on, and returns its accessor.
+  /// Creates a token for subsequent requests and returns its accessor ID.
   std::string make_token() {
     token = manager_;
     const auto made = boost::json::parse(answer(*leader(), "PUT", "/v1/acl/token", R"({"Type":"management"})").body);
@@ -43,7 +43,7 @@ TEST_F(NewTokens, CountAtAFollower) {
 }
 
 TEST_F(NewTokens, CountAtEveryClient) {
-  // Clients choose their server; with ten of them some have chosen the one that lags.
+  // Clients choose their own server. With ten clients, some choose the lagging one.
   std::vector<NodeId> clients;
   for (int i = 0; i < 10; ++i)
     clients.push_back(start_client("10.0.0." + std::to_string(late_ + 1), "global", with_acls));

@@ -1,5 +1,5 @@
-// Who may say what on a server's RPC port: each message, said by callers of every kind, against rpc_rights.txt.
-// UPDATE_SCRIPTS=1 writes that file anew; review the difference.
+// Tests RPC authorization: sends each message as each kind of caller and compares the results with rpc_rights.txt.
+// UPDATE_SCRIPTS=1 regenerates that file; review the diff.
 #include <cstdlib>
 #include <fstream>
 #include <map>
@@ -25,7 +25,7 @@ constexpr const char* node_secret = "00000000-0000-4000-8000-000000000002";
 
 struct Speaker {
   std::string name;
-  std::vector<std::string> certificate;  // its names; none: without TLS
+  std::vector<std::string> certificate;  // names in the certificate; empty without TLS
   std::string region = "global";
 };
 const std::vector<Speaker> speakers{
@@ -37,7 +37,7 @@ const std::vector<Speaker> speakers{
     {"somebody without TLS", {}},
 };
 
-/// What an agent says to a stranger, by the name of the message, and how it ends.
+/// Records the names of the messages that an agent sends to the caller, and how the connection ends.
 class Answers final : public io_sim::Watcher {
  public:
   void handled(io_sim::NodeId /*node*/, io_sim::TrueTime /*at*/, const world::Event& event,
@@ -81,7 +81,7 @@ class RpcRights : public Servers {
     node.attributes = {{"kernel.name", "linux"}};
     return {std::make_shared<const model::Node>(std::move(node)), 1};
   }
-  /// The message of that number, which names the node and shows this secret where it has room for them.
+  /// Returns the message of type `number`, with the node ID and secret filled in if it has those fields.
   static rpc::Body message(std::size_t number, const std::string& secret) {
     rpc::Body out;
     const describe::Type& body = describe::type_of<rpc::Body>();
@@ -105,7 +105,7 @@ class RpcRights : public Servers {
                     rpc::protocol_byte + rpc::encode_frame({{}, false, hello}) + rpc::encode_frame({{1}, false, what}));
     run(1s);
   }
-  /// Of a server that has never heard anybody but the node's client.
+  /// Returns the response of a fresh server that only the node's client has contacted.
   std::string answer_to(const Speaker& speaker, const rpc::Body& what) {
     start(1);
     world::Reloaded tls;
@@ -127,7 +127,7 @@ std::string RpcRights::table() {
       "# callers of every kind hear. Whoever is refused by the first message, Hello, is refused with every other one\n"
       "# too, and left out there. Compared and written by tests/core/agent/rpc_rights_test.cpp: UPDATE_SCRIPTS=1\n"
       "# writes it anew.\n";
-  std::map<std::string, std::string> turned_away;  // by Hello
+  std::map<std::string, std::string> turned_away;  // callers rejected at Hello
   const describe::Type& body = describe::type_of<rpc::Body>();
   for (std::size_t number = 0; number < body.alternatives.size(); ++number) {
     const describe::Type& type = body.alternatives[number]();
@@ -138,7 +138,7 @@ std::string RpcRights::table() {
                          !shows_secret           ? ""
                          : secret == node_secret ? " with the node's secret"
                                                  : " with another secret");
-      std::vector<std::pair<std::string, std::string>> by_answer;  // in the order of the first who hears it
+      std::vector<std::pair<std::string, std::string>> by_answer;  // in order of first occurrence
       for (const Speaker& speaker : speakers) {
         const std::string heard = answer_to(speaker, message(number, secret));
         if (type.name == "Hello" && heard.starts_with("refused")) turned_away[speaker.name] = heard;

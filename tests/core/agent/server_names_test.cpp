@@ -1,4 +1,4 @@
-// How servers that know each other by a name come together.
+// Tests how servers join each other through a DNS name.
 #include "tests/core/agent/servers.hpp"
 
 namespace core::agent {
@@ -9,7 +9,7 @@ using ServerNames = Servers;
 TEST_F(ServerNames, AreLookedUpAgainUntilThereIsALeader) {
   start(0);
   for (const char* const ip : {"10.0.0.1", "10.0.0.2", "10.0.0.3"}) {
-    world().set_name("servers.test", ip);  // as a balancer's name: each server finds itself at first
+    world().set_name("servers.test", ip);  // like a load balancer: each server first resolves to itself
     start_server(3, "servers.test");
     run(300ms);
   }

@@ -1,4 +1,4 @@
-// A file is read no faster than whoever asked for it takes it.
+// A file is read no faster than the HTTP client consumes it.
 #include <algorithm>
 #include <memory>
 #include <string>
@@ -10,7 +10,7 @@
 namespace core::agent {
 namespace {
 
-/// An agent on a host where each file has 8 MiB, and whose HTTP callers take nothing of what they are sent.
+/// An agent on a host where every file is 8 MiB, and whose HTTP clients never read the response.
 class HostWithLongFiles : public world::Machine {
  public:
   static constexpr std::size_t file_bytes = 8 << 20;

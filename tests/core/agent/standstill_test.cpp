@@ -1,4 +1,4 @@
-// A process that stood still: what others said meanwhile counts, and not its own silence.
+// Tests paused processes. Messages sent during the pause are handled, and the pause does not make peers time out.
 #include <string>
 
 #include "core/describe/text.hpp"
@@ -30,13 +30,13 @@ TEST_F(Standstill, OfAServerIsNoSilenceOfItsClients) {
       ASSERT_EQ(status_of(client), "ready") << i << " s after it stood still for " << time / 1s << " s";
     }
   }
-  // Its own silence still counts.
+  // A client that really stops sending heartbeats is still detected.
   world().kill(machine);
   run(2min);
   EXPECT_EQ(status_of(client), "down");
 }
 
-// Heartbeats that it sent before are answered after, and vouch for nothing: another leads by then.
+// Late responses to heartbeats sent before the pause must not extend the lease, because there is a new leader.
 TEST_F(Standstill, OfALeaderEndsItsLease) {
   start(3);
   for (int times = 0; times < 20; ++times) {

@@ -8,7 +8,7 @@ namespace {
 
 class TokenMaps : public testing::Test, Dispatcher {
  protected:
-  /// What the shell gets when a component appends this effect.
+  /// Returns the effect that the shell receives when a component emits this effect.
   template <class Effect>
   Effect send(TokenMap& map, Effect effect) {
     out.clear();

@@ -1,4 +1,4 @@
-// Who is let in by the certificate that was shown, and how connections go over to TLS without a call lost.
+// Tests certificate-based authorization, and migrating connections to TLS without losing calls.
 #include <algorithm>
 #include <tuple>
 
@@ -15,7 +15,7 @@ using wire::rpc::Hello;
 
 constexpr world::RpcTls strict{.enabled = true, .upgrade = false, .verify_names = true};
 constexpr world::RpcTls upgrading{.enabled = true, .upgrade = true, .verify_names = true};
-constexpr world::StreamId theirs{1};  // a stream that somebody opened to us
+constexpr world::StreamId theirs{1};  // an inbound stream
 
 Hello hello_of(const std::string& region) {
   Hello hello;
@@ -38,7 +38,7 @@ struct Endpoint {
     return transport.call(now, *Address::parse(whom), wire::rpc::RaftPeersWanted{}, 1h, next_stream, effects);
   }
 
-  // What the operator reads, and what the other side is told.
+  // Helpers that return the logged message and the error sent to the peer.
   std::string logged() const {
     for (const auto& effect : effects)
       if (const auto* line = std::get_if<world::Logged>(&effect))
@@ -158,7 +158,7 @@ TEST(TransportTls, AServerIsToldNothingBeforeItHasShownThatItIsOne) {
   EXPECT_EQ(trusting.count<world::SendStream>(), 1);
 }
 
-// Raft's heartbeats would dial it ten times a second.
+// Without backoff, Raft heartbeats would dial the peer ten times a second.
 TEST(TransportTls, WhoHasRefusedUsIsDialledAgainAfterPausesThatGrow) {
   Endpoint agent(strict);
   const Address peer = *Address::parse("10.0.0.1:4647");

@@ -1,4 +1,4 @@
-// What an agent waits for is shown to operators, and a wait that the outside never ends has an end.
+// Pending operations are shown to operators, and time out if they never complete.
 #include <string>
 #include <vector>
 
@@ -8,7 +8,7 @@
 namespace core::agent {
 namespace {
 
-/// A client whose shell answers only what a test tells it to.
+/// A client whose effects get only the responses that the test provides.
 class UnansweredAgent : public testing::Test {
  protected:
   void start(const std::function<void(Config&)>& change) {
@@ -44,7 +44,7 @@ class UnansweredAgent : public testing::Test {
       if (line.message == message) out.push_back(line.fields.at(0).value);
     return out;
   }
-  /// Null if the agent does not wait for that.
+  /// Returns null if the agent is not waiting for `what`.
   boost::json::value shown(const std::string& what) {
     tell(world::ApiRequested{{1}, "GET", "/v1/agent/waits"});
     const auto body = boost::json::parse(all<world::ApiAnswered>().back().body);

@@ -1,4 +1,4 @@
-// Blocking queries for the same answer are computed together, and each still gets what it asked for.
+// Identical blocking queries share one computation, and each still gets the correct response.
 #include "core/agent/requests/watchers.hpp"
 
 #include <set>

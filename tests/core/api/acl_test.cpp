@@ -1,4 +1,4 @@
-// ACLs over the API: the first token, policies, roles, tokens that end, one-time tokens, and who may do what.
+// Tests the ACL API: bootstrap, policies, roles, token expiration, one-time tokens and authorization.
 #include "core/base/base64.hpp"
 #include "core/crypto/token.hpp"
 #include "tests/core/api/fixture.hpp"
@@ -33,7 +33,7 @@ class Acl : public Api {
     EXPECT_EQ(made.status, 200) << made.body;
     return made.status == 200 ? json::parse(made.body) : json::value(json::object{});
   }
-  /// The secret of a token with one policy of these rules.
+  /// Creates a token with one policy that has these rules, and returns its secret ID.
   std::string holder(const std::string& name, const std::string& rules) {
     token = root;
     put_policy(name, rules);
@@ -67,7 +67,7 @@ TEST_F(Acl, WhatIsOffAnswersSo) {
     EXPECT_EQ(answer.body, "ACL support disabled");
   }
   EXPECT_EQ(get("/v1/jobs").status, 200);
-  // Another agent of the region wants tokens already, and hands a request on.
+  // Another agent in the region already has ACLs enabled and forwards a request.
   const Request handed_on{"GET", "/v1/acl/token/self", {{"x-nomad-token", root}}, "", true};
   EXPECT_EQ(answer_of(route(view, handed_on, now, now.instant, false, rng), "handed on").status, 200);
 }
@@ -143,7 +143,7 @@ TEST_F(Acl, ATokenMayDoWhatItsPoliciesAndRolesSay) {
   token = made.at("SecretID").as_string();
   EXPECT_EQ(get("/v1/nodes").status, 200);
   EXPECT_EQ(get("/v1/jobs").status, 403);
-  // What its role may changes at once.
+  // A change to the role's permissions takes effect immediately.
   const std::string watcher = token;
   token = root;
   put_policy("nodes", R"(node { policy = "deny" })");

@@ -1,4 +1,4 @@
-// Which requests are answered in the authoritative region, and what it tells others.
+// Tests which requests go to the authoritative region, and the data that other regions replicate from it.
 #include "core/server/shared_rows.hpp"
 #include "tests/core/api/fixture.hpp"
 
@@ -15,7 +15,7 @@ class Authority : public Api {
     token = boost::json::parse(made.body).at("SecretID").as_string();
     view.settings.authoritative_region = "home";
   }
-  /// The region that a request goes to; empty: it stays.
+  /// Returns the region that a request is forwarded to, or an empty string if it is handled locally.
   std::string region_of(const std::string& method, const std::string& path, const std::string& body = "") {
     const Outcome outcome = ask(method, path, body);
     const auto* const there = std::get_if<ToRegion>(&outcome);
@@ -42,7 +42,7 @@ TEST_F(Authority, WritesWhatAllRegionsShare) {
   EXPECT_EQ(region_of("PUT", "/v1/jobs", "{}"), "");
   view.settings.authoritative_region = view.region_name;
   EXPECT_EQ(region_of("PUT", "/v1/namespace/x", R"({"Name":"x"})"), "");
-  // Without ACLs nothing is copied.
+  // Nothing is replicated when ACLs are disabled.
   view.settings = {.authoritative_region = "home"};
   EXPECT_EQ(region_of("PUT", "/v1/namespace/x", R"({"Name":"x"})"), "");
 }

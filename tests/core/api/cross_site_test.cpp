@@ -1,4 +1,4 @@
-// What a page of another site may not do by the browser of somebody who reaches the agent.
+// Tests the protection against cross-site requests from a browser.
 #include <gtest/gtest.h>
 
 #include "core/api/cross_site.hpp"

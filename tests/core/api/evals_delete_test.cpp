@@ -1,4 +1,4 @@
-// Evaluations that operators delete.
+// Tests for deleting evaluations.
 #include "core/server/garbage.hpp"
 #include "tests/core/api/fixture.hpp"
 

@@ -1,4 +1,4 @@
-// Filters of lists, as HashiCorp's go-bexpr reads them.
+// Tests that list filters behave like HashiCorp's go-bexpr.
 #include <string>
 
 #include <gtest/gtest.h>

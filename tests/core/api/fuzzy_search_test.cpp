@@ -1,4 +1,4 @@
-// Search by any part of a name.
+// Tests for fuzzy search.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

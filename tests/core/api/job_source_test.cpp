@@ -1,4 +1,4 @@
-// The text that a job was written as: kept with its version, and gone with it.
+// A job's source is stored with its version and deleted with it.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

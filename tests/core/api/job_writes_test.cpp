@@ -1,5 +1,5 @@
-// Each rule for jobs, applied to each way in which a user has a job written or checked. The servers write jobs in two
-// more ways, a periodic launch and the rollback of a failed deployment. No rule here stops those.
+// Tests each job admission rule against each route that writes or validates a job. These rules do not apply to the
+// servers' own writes: periodic launches and rollbacks of failed deployments.
 #include <array>
 #include <functional>
 #include <string_view>
@@ -16,7 +16,7 @@ class JobWrites : public Api {
     boost::json::object body;
   };
   struct Rule {
-    std::string_view words;  // of its refusal or warning
+    std::string_view words;  // text of the error or warning
     std::function<void()> enact;
     std::string_view outcomes;  // one for each of ways(): 'R' refused, 'W' warned, '-' neither
   };

@@ -1,5 +1,5 @@
-// Each use of a root key, applied to each way in which a key is removed: the leader's collection, `keyring remove`, and
-// `keyring remove -force`.
+// Tests each use of a root key against each way to remove it: garbage collection, `keyring remove`, and `keyring remove
+// -force`.
 #include <functional>
 
 #include "core/keyring/items.hpp"
@@ -32,7 +32,7 @@ class KeyRemoval : public Api {
     world.apply(state::ChangeVariable{model::VariableChange::set, variable, world.now});
   }
 
-  /// `use` is called while the key is active, or with `afterwards` when the next one is.
+  /// Calls `use` while the key is active, or after the next rotation if `afterwards` is set.
   bool is_removed(Way way, const std::function<void(World&)>& use, bool afterwards) {
     ::tests::DutyBench<server::Keyring> bench;
     World& world = bench.world;

@@ -1,4 +1,4 @@
-// Lists: their order, their pages, and the ways in which an id may be written.
+// Tests list ordering, pagination and accepted ID formats.
 #include <set>
 
 #include "tests/core/api/fixture.hpp"
@@ -10,7 +10,7 @@ namespace json = boost::json;
 
 class Lists : public Api {
  protected:
-  /// Evaluations whose ids sort the other way round than they were made.
+  /// Creates evaluations whose IDs sort in reverse order of creation.
   void make_evals() {
     for (const char* id : {"cccccccc-0000-4000-8000-000000000001", "bbbbbbbb-0000-4000-8000-000000000002",
                            "bbbbbbbb-1111-4000-8000-000000000003", "aaaaaaaa-0000-4000-8000-000000000004"}) {
@@ -21,7 +21,7 @@ class Lists : public Api {
       EXPECT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
     }
   }
-  /// The last digit of each id in a list, and those of further pages.
+  /// Returns the last digit of each ID in a list, across all pages.
   std::string order_of(const std::string& target) {
     std::string out;
     std::string token;
@@ -36,13 +36,13 @@ class Lists : public Api {
 };
 
 TEST_F(Lists, EvaluationsComeOldestFirst) {
-  index = 8;  // so that the indexes have one digit and two
+  index = 8;  // so that there are one-digit and two-digit indexes
   make_evals();
   EXPECT_EQ(order_of("/v1/evaluations"), "1234");
   EXPECT_EQ(order_of("/v1/evaluations?reverse=true"), "4321");
   EXPECT_EQ(order_of("/v1/evaluations?per_page=1"), "1234");
   EXPECT_EQ(order_of("/v1/evaluations?per_page=3&reverse=true"), "4321");
-  // Those with a prefix are a list of ids.
+  // Results of a prefix query are sorted by ID.
   EXPECT_EQ(order_of("/v1/evaluations?prefix=b"), "23");
   EXPECT_EQ(order_of("/v1/evaluations?prefix=b&reverse=true&per_page=1"), "32");
   EXPECT_EQ(get("/v1/evaluations?per_page=1").headers.at("X-Nomad-NextToken"),
@@ -164,7 +164,7 @@ TEST_F(Lists, IdsAreFoundByAnyBeginningHoweverItIsWritten) {
   EXPECT_EQ(get("/v1/node/4D5CAF4B-D73C-72F5-2336-5E153B9B3161").status, 200);
   EXPECT_EQ(get("/v1/node/4d5caf4bd73c72f523365e153b9b3161").status, 200);
   EXPECT_EQ(get("/v1/allocation/3F71A3A0-9580-12C0-35DB-B8290C6F6D12").status, 200);
-  // A job's id is its name, whatever it looks like.
+  // Job IDs are matched exactly and never normalized.
   EXPECT_EQ(get("/v1/job/WEB").status, 404);
 }
 
@@ -191,7 +191,7 @@ TEST_F(Lists, NamesThatAreNoTextGiveValidJson) {
   ASSERT_TRUE(std::holds_alternative<ListFiles>(stat));
   EXPECT_EQ(json::parse(std::get<ListFiles>(stat).answer({{}, {{.name = name}}, ""}).body).at("Name"),
             "caf\xef\xbf\xbd.txt");
-  // What a program said before it ended stands in its allocation's events.
+  // A program's last output appears in the task events of its allocation.
   state::UpdateAllocsFromClient report{{*view.held.alloc("3f71a3a0-9580-12c0-35db-b8290c6f6d12")}, {}, now.wall};
   model::TaskEvent& event = report.allocs[0].task_states["web"].events.emplace_back();
   event.type = "Terminated";

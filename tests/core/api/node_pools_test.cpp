@@ -1,4 +1,4 @@
-// Node pools: those that are always there, those that nodes bring, and those that operators describe.
+// Tests node pools: built-in, created by node registration, and created by operators.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

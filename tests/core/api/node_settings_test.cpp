@@ -1,4 +1,4 @@
-// What operators change while a cluster runs: evaluations that are too many, metadata of nodes; and actions of jobs.
+// Tests evaluation deletion, dynamic node metadata and job actions.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {
@@ -61,7 +61,7 @@ TEST_F(NodeSettings, MetadataChangesOnTheNodeThatIsMeant) {
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{}})"), "nothing").status, 400);
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{"a":1}})"), "a number").status, 400);
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{"":"a"}})"), "no key").status, 400);
-  view.own_node->id = "4d5caf4b-0000-0000-0000-000000000000";  // another machine answers
+  view.own_node->id = "4d5caf4b-0000-0000-0000-000000000000";  // a different node handles the request
   EXPECT_TRUE(std::holds_alternative<ToNode>(ask("GET", "/v1/client/metadata?node_id=" + own)));
   EXPECT_EQ(get("/v1/client/metadata?node_id=00000000-0000-0000-0000-000000000000").status, 404);
 }

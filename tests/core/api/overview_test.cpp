@@ -1,4 +1,4 @@
-// The routes of the web UI: problems and their causes, the topology, and what a caller may do.
+// Tests the web UI's routes: problems and their causes, topology, and the caller's permissions.
 #include <gmock/gmock.h>
 
 #include "core/api/overview/causes.hpp"

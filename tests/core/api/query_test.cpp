@@ -1,4 +1,4 @@
-// What stands in the log of a request.
+// Tests how requests appear in the log.
 #include <gtest/gtest.h>
 
 #include "core/api/query.hpp"

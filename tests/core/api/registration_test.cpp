@@ -1,4 +1,4 @@
-// What a registration and a stop ask for beside the job itself.
+// Tests the options of job register and stop requests.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

@@ -1,6 +1,6 @@
-// Who may do what: each route of the table, asked as callers of every kind, against the answers in rights.txt.
-// UPDATE_SCRIPTS=1 writes that file anew; review the difference. tests/interop/rights_test.py asks a real Nomad the
-// same.
+// Tests HTTP authorization: calls each route as each kind of caller and compares the results with rights.txt.
+// UPDATE_SCRIPTS=1 regenerates that file; review the diff. tests/interop/rights_test.py runs the same requests against
+// a real Nomad.
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
@@ -26,7 +26,7 @@ namespace json = boost::json;
 
 const std::string table_path = ::tests::source_dir() + "/tests/core/api/rights.txt";
 
-// Holders of a token with one policy, by its name.
+// Policies by name. Each gets a token that has only that policy.
 const std::vector<std::pair<std::string, std::string>> policies{
     {"reads-default", R"(namespace "default" { policy = "read" })"},
     {"writes-default", R"(namespace "default" { policy = "write" })"},
@@ -81,7 +81,7 @@ class Rights : public testing::Test {
   Now now{{1'000'000'000}, {1'795'349'799'000'000'000}};
   std::string root;  // a management token
   std::vector<Caller> callers;
-  std::map<std::string, std::string> ids;  // of what there is, by the words that stand for them in probes
+  std::map<std::string, std::string> ids;  // object IDs, keyed by their placeholders in probes
 
   Outcome ask(const std::string& secret, const std::string& method, const Probe& probe) {
     Request request{method, probe.target, {{"x-nomad-token", secret}}, probe.body};
@@ -153,7 +153,7 @@ class Rights : public testing::Test {
         "ID");
   }
 
-  /// Lets the job of the default namespace run on a node, in a deployment.
+  /// Runs the default namespace's job on a node, with a deployment.
   void run_job() {
     auto node = describe::from_json<model::Node>(json_of("node"));
     ASSERT_TRUE(node);
@@ -229,12 +229,12 @@ class Rights : public testing::Test {
 
   std::vector<Probe> probes_of(const std::string& method, const std::string& path) const;
   std::string answer_of(const Caller& caller, const std::string& method, const Probe& probe);
-  /// Those callers, or who of all is missing, where these are fewer.
+  /// Lists the given callers, or the excluded callers if that list is shorter.
   std::string listed(const std::vector<std::string>& names) const;
   std::string table();
 };
 
-// What stands in a path for its id: the first that fits.
+// The ID to substitute into each path. The first match wins.
 constexpr std::pair<std::string_view, std::string_view> things[] = {
     {"/v1/job/", "web"},
     {"/v1/node/pool/", "gpu"},
@@ -261,8 +261,8 @@ constexpr std::pair<std::string_view, std::string_view> things[] = {
     {"/ui/", "jobs"},
 };
 
-// Where it depends on the body or on the query who may: several of these are several rows. For the other routes these
-// say what the request needs to be carried out.
+// Routes whose authorization depends on the body or query have several probes, one per output row. For other routes,
+// the probe supplies the input that the request needs to succeed.
 const std::multimap<std::string, Probe>& particular() {
   static const auto all = [] {
     const std::string job = R"({"Job": {"ID": "web", "Datacenters": ["dc1"], "TaskGroups": [{"Name": "g", "Tasks": )"
@@ -383,7 +383,7 @@ std::vector<Probe> Rights::probes_of(const std::string& method, const std::strin
   return out;
 }
 
-// Refused, or what became of it: how much a list shows is a matter of rights, too.
+// Returns the denial or the result of the request. Permissions also determine how many items a list contains.
 std::string Rights::answer_of(const Caller& caller, const std::string& method, const Probe& probe) {
   Probe real = probe;
   for (const auto& [word, id] : ids)

@@ -1,4 +1,4 @@
-// Groups that are given another count, and the policies that an autoscaler reads.
+// Tests for scaling task groups and reading scaling policies.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

@@ -1,4 +1,4 @@
-// Services as the API shows them: made of what running allocations offer.
+// Tests the services API, which derives registrations from running allocations.
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

@@ -1,4 +1,4 @@
-// One computation serves several watchers: the answer is made once, and only for those whom it is right for.
+// A response is computed once for several watchers, and is shared only with watchers that it is valid for.
 #include "core/api/admission.hpp"
 #include "core/api/limits.hpp"
 #include "tests/core/api/fixture.hpp"

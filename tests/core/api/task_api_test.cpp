@@ -1,4 +1,4 @@
-// Requests at a task's socket, and the routes that show and renew a node's identity.
+// Tests the Task API socket, and the routes that read and renew a node's identity.
 #include "core/keyring/node_identities.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "tests/core/api/fixture.hpp"

@@ -1,4 +1,4 @@
-// Answers that other tools and Nomad's web UI read, as Nomad 2.0 gives them.
+// Tests that responses used by other tools and Nomad's web UI match Nomad 2.0.
 #include "core/api/allocs/content_type.hpp"
 #include "tests/core/api/fixture.hpp"
 

@@ -1,4 +1,4 @@
-// What hosts and tasks use: shares of two readings, in Nomad's form.
+// Tests host and task resource usage, computed from two samples and returned in Nomad's format.
 #include <boost/json/parse.hpp>
 
 #include "tests/core/api/fixture.hpp"

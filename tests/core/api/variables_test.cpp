@@ -1,4 +1,4 @@
-// Variables and root keys by way of the API.
+// Tests the API for variables and root keys.
 #include "tests/core/api/fixture.hpp"
 
 #include "core/keyring/identities.hpp"
@@ -22,7 +22,7 @@ class VariablesApi : public testing::Test {
   Rng rng{7};
   Now now{{1'000'000'000}, {1'795'349'799'000'000'000}};
 
-  /// As an agent carries requests out: each is routed again where it says so.
+  /// Executes a request like an agent, routing it again when the handler requires that.
   Answer ask(const std::string& method, const std::string& target, const std::string& body = "") {
     Request request{method, target, {}, body};
     for (int tries = 0; tries < 8; ++tries) {

@@ -1,4 +1,4 @@
-// Text and filters that go straight over rows say the same as those over the rows' JSON trees.
+// Serializing and filtering rows directly gives the same results as using their JSON trees.
 #include <string>
 #include <vector>
 
@@ -55,7 +55,7 @@ TEST(WrittenRows, PrettyTextHasFourBlanksALevel) {
       "{\n    \"a\": [\n        1,\n        {},\n        []\n    ],\n    \"b\": {\n        \"c\": null\n    }\n}\n");
 }
 
-// Of every value in the tree, and of one that is not there below each.
+// Collects a selector for every value in the tree, and for one missing child of each.
 void gather_selectors(const json::value& tree, const std::string& path, std::vector<std::string>& out) {
   out.push_back(path + "/Missing");
   if (!path.empty()) out.push_back(path);

@@ -1,4 +1,4 @@
-// What sources mean, by go-getter's documentation and tests.
+// Tests artifact source parsing, based on go-getter's documentation and tests.
 #include "core/artifact/source.hpp"
 
 #include <gtest/gtest.h>
@@ -109,7 +109,7 @@ TEST(ArtifactUrl, CredentialsAreNotShown) {
   EXPECT_EQ(redacted("github.com/user/repo"), "github.com/user/repo");
 }
 
-// Whatever is typed is read or refused, and what is read names no way out.
+// Any input is either parsed or rejected, and a parsed source never has an escaping path.
 RC_GTEST_PROP(ArtifactSource, AnyTextIsReadOrRefused, (const std::string& text)) {
   for (const std::string prefix : {"", "http://", "git::", "http://h/x.zip//", "github.com/a/b?"})
     for (const char* const mode : {"any", "file", "dir"}) {

@@ -1,4 +1,4 @@
-// Queue against std::deque.
+// Compares Queue with std::deque.
 #include "core/base/queue.hpp"
 
 #include <deque>

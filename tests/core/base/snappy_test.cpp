@@ -17,7 +17,7 @@ TEST(Snappy, GivesBackWhatItWasGiven) {
   }
 }
 
-// As Google's own encoder writes "abcabcabcabcabcabcabcabc": three letters, and a copy that overlaps itself.
+// Google's encoder writes "abcabcabcabcabcabcabcabc" as three literals and an overlapping copy.
 TEST(Snappy, ReadsCopies) {
   const std::string block(
       "\x18\x08"

@@ -1,4 +1,4 @@
-// TextMap against std::map.
+// Compares TextMap with std::map.
 #include "core/base/text_map.hpp"
 
 #include <map>

@@ -16,9 +16,9 @@ TEST(Utf8, EachByteThatIsNoneIsReplaced) {
   const std::string bad = "\xef\xbf\xbd";
   EXPECT_EQ(valid_utf8("caf\xe9!"), "caf" + bad + "!");
   EXPECT_EQ(valid_utf8("\xff\xfe"), bad + bad);
-  EXPECT_EQ(valid_utf8("\xe2\x82"), bad + bad);                             // cut short
+  EXPECT_EQ(valid_utf8("\xe2\x82"), bad + bad);                             // truncated
   EXPECT_EQ(valid_utf8("\xed\xa0\x80"), bad + bad + bad);                   // a surrogate
-  EXPECT_EQ(valid_utf8("\xc0\xaf"), bad + bad);                             // longer than need be
+  EXPECT_EQ(valid_utf8("\xc0\xaf"), bad + bad);                             // overlong encoding
   EXPECT_EQ(valid_utf8("\xf4\x90\x80\x80x"), bad + bad + bad + bad + "x");  // past U+10FFFF
 }
 

@@ -1,4 +1,4 @@
-// base::Variant against std::variant, and FunctionRef.
+// Compares base::Variant with std::variant, and tests FunctionRef.
 #include "core/base/variant.hpp"
 
 #include <memory>

@@ -1,4 +1,4 @@
-// Whom the client asks for what its tasks read, and as whom.
+// Tests where the client sends its tasks' queries, and which identity it uses.
 #include "core/client/servers/catalogue.hpp"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ class CatalogueTest : public testing::Test {
   Now now{{1'000'000'000}, {1'795'349'799'000'000'000}};
   std::uint64_t calls = 0;
 
-  /// The next question, and who hears of this answer to it.
+  /// Responds to the next request. Returns the request and the tasks that are notified.
   std::pair<rpc::ApiForward, std::vector<world::TaskKey>> exchange(std::uint32_t status, const std::string& body,
                                                                    const std::string& index = "7") {
     auto due = catalogue.take_due(now, "node-secret");

@@ -1,4 +1,4 @@
-// The checks of services: when they are asked, what the answers mean, and whose tasks start again.
+// Tests service checks: scheduling, results and task restarts.
 #include <algorithm>
 #include <set>
 
@@ -27,7 +27,7 @@ Check tcp_check(const std::string& id, Duration interval = 10s, Duration timeout
           .timeout = timeout};
 }
 
-/// Checks on a clock of their own; who asks is kept, and answered by the test.
+/// Runs checks on a fake clock. Requests are recorded, and the test responds to them.
 struct Bench {
   Now now{{1'000'000'000}, {1'700'000'000'000'000'000}};
   Rng rng{7};
@@ -47,7 +47,7 @@ struct Bench {
     now.instant += time;
     now.wall.unix_ns += time.count();
   }
-  /// Goes on to the next deadline, and says what is asked then.
+  /// Advances to the next deadline and returns the requests made.
   std::vector<world::ConnectTcp> next() {
     pass(std::max(Duration{}, checks.deadline() - now.instant));
     out.clear();
@@ -74,7 +74,7 @@ TEST(Checks, AreAskedAnIntervalAfterTheirAnswer) {
   EXPECT_EQ(first[0].timeout, 2s);
   EXPECT_GE(bench.now.instant - begun, 2500ms);
   EXPECT_LE(bench.now.instant - begun, 7520ms);
-  EXPECT_EQ(bench.checks.deadline(), Instant::never());  // it is under way
+  EXPECT_EQ(bench.checks.deadline(), Instant::never());  // the check is in flight
   bench.pass(1s);
   bench.answer(first[0]);
   EXPECT_EQ(bench.checks.results("a")[0]->status, "success");
@@ -107,7 +107,7 @@ TEST(Checks, ThatHangHoldUpNoOthers) {
   for (int i = 0; i < 1000; ++i) hanging.push_back(tcp_check("hangs-" + std::to_string(i), 1s, 2s));
   bench.set(std::move(hanging), "hangs");
   std::multimap<Instant, world::ConnectTcp> open;
-  // Each is answered when its time is over.
+  // Each check gets its response when its timeout expires.
   const auto go_on = [&](Duration time, bool well) {
     std::size_t answered_well = 0;
     const Instant end = bench.now.instant + time;
@@ -248,7 +248,7 @@ TEST(ClientChecks, RestartTheTaskAsItsPolicyAllows) {
   EXPECT_TRUE(rig.client_->check_results(checked).empty());
 }
 
-// Their ids do not say whose they are, so that of two services with a check "alive" each Nomad asks one only.
+// Nomad's check IDs do not include the service, so it runs only one of two services' checks named "alive".
 TEST(ClientChecks, OfTwoServicesMayBeNamedAlike) {
   Rig rig;
   rig.run(1s);
@@ -266,7 +266,7 @@ TEST(ClientChecks, OfTwoServicesMayBeNamedAlike) {
   EXPECT_EQ(rig.client_->check_results(checked).size(), 2U);
 }
 
-// Whatever task the service names.
+// This applies regardless of the service's `task` field.
 TEST(ClientChecks, OfTheGroupRestartAllItsTasks) {
   Rig rig;
   rig.run(1s);

@@ -1,4 +1,4 @@
-// Proxies, native services and logins at Consul, with answers of Consul's that the simulator does not give.
+// Tests proxies, Connect-native services and Consul logins, using responses that the simulator does not produce.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 
@@ -67,7 +67,7 @@ model::Job job_that_logs_in() {
   return job;
 }
 
-// Its only task has this kind.
+// Returns a job whose only task has the given kind.
 model::Job job_in_mesh(const char* kind, const char* connect) {
   model::Job job = Rig::job_of({Rig::task("t")});
   model::TaskGroup& group = job.task_groups[0];
@@ -130,7 +130,7 @@ TEST(ConsulLogins, ATaskWaitsUntilConsulKnowsItsNewToken) {
 
 TEST(ConsulLogins, ATaskStartsWhenAnUpdateRemovesTheServiceWhoseTokenItWaitsFor) {
   MeshRig rig;
-  rig.api_body_ = "{}";  // the servers sign nothing
+  rig.api_body_ = "{}";  // the servers return no signed identities
   model::Job job = Rig::job_of({Rig::task("t")});
   model::Service& service = job.task_groups[0].services.emplace_back();
   service.name = "api";
@@ -263,7 +263,7 @@ TEST(ConnectNative, GetsTheAgentsCertificateUnlessThatIsForbidden) {
   }
 }
 
-// Its servers added no task for the sidecar, and no name to the identity.
+// Servers of the earlier release added no sidecar task and no identity name.
 TEST(ConnectOfAnEarlierRelease, RunsAsBeforeWithoutSidecarAndLogin) {
   MeshRig rig;
   rig.deploy(job_in_mesh("", R"({"SidecarService": {}})"));

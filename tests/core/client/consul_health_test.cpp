@@ -1,4 +1,4 @@
-// Whether an allocation is healthy, by the checks of Consul's.
+// Tests allocation health based on Consul checks.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -42,7 +42,7 @@ model::Job job_with_consul_check(const std::string& on_update = "require_healthy
   return job;
 }
 
-/// A client whose Consul tells of the check that was registered last what the test says.
+/// A client with a fake Consul. The test sets the status of the last registered check.
 struct BesideConsul : Rig {
   explicit BesideConsul(bool is_there = true, bool expected = false) : Rig(config_with_consul(expected)) {
     http_bodies_["/v1/agent/self"] = R"({"Config": {"Datacenter": "dc1", "NodeName": "box", "Version": "1.20.0"}})";
@@ -101,7 +101,7 @@ TEST(ConsulHealth, GoesByOnUpdate) {
   EXPECT_EQ(verdict("ignore_warnings", "warning"), true);
   EXPECT_EQ(verdict("ignore_warnings", "critical"), false);
   EXPECT_EQ(verdict("ignore", "critical"), true);
-  EXPECT_EQ(verdict("ignore", ""), false);  // Consul does not have it
+  EXPECT_EQ(verdict("ignore", ""), false);  // the check is missing in Consul
 }
 
 TEST(ConsulHealth, CountsForDrainsToo) {
@@ -198,7 +198,7 @@ TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {
     rig.place(id, std::move(job));
     rig.run(1s);
     ASSERT_EQ(listed.size(), 1U) << number;
-    rig.now_ = {rig.now_.instant + 11min, rig.now_.wall + 11min};  // a thousand times is more than a week
+    rig.now_ = {rig.now_.instant + 11min, rig.now_.wall + 11min};  // 1,000 rounds cover more than a week
     rig.purge(id);
     rig.run(1s);
     ASSERT_TRUE(listed.empty()) << number;
@@ -210,8 +210,8 @@ TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {
       early_bytes = mallinfo2().uordblks;
     }
   }
-  EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and a report may be under way
-  EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);    // an ID that is kept of each would be twice that
+  EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and an update may be in flight
+  EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);    // leaking one ID per round would take twice this
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The checks of Consul's that a client runs itself.
+// Tests Consul script checks, which the client runs itself.
 #include <gtest/gtest.h>
 
 #include "core/client/services/script_checks.hpp"
@@ -24,7 +24,7 @@ TEST(ScriptChecks, RunOneAtATimeAndReport) {
   const auto due = scripts.take_due(clock.now);
   ASSERT_EQ(due.size(), 1U);
   clock.pass(1min);
-  EXPECT_TRUE(scripts.take_due(clock.now).empty());  // it runs still
+  EXPECT_TRUE(scripts.take_due(clock.now).empty());  // the script is still running
   world::Effects effects;
   EXPECT_EQ(scripts.ran(clock.now, {.token = due[0].token, .exit_code = 1, .output = "so so"}), "c");
   EXPECT_EQ(scripts.status_of("c"), client::CheckStatus::warning);
@@ -38,7 +38,7 @@ TEST(ScriptChecks, RunOneAtATimeAndReport) {
   EXPECT_EQ(effects.size(), 1U);
   scripts.report_again({"s"}, connection, effects);
   EXPECT_EQ(effects.size(), 2U);
-  // The task has ended: what still comes of its script is nobody's.
+  // The task has exited, so a late result of its script is ignored.
   scripts.set(clock.now, "alloc", {});
   EXPECT_EQ(scripts.deadline(), Instant::never());
   EXPECT_FALSE(scripts.ran(clock.now, {.token = due[0].token}));

@@ -1,4 +1,4 @@
-// When the statuses of a check restart its task.
+// Tests when check failures restart a task.
 #include <gtest/gtest.h>
 
 #include "core/client/services/failure_count.hpp"
@@ -54,7 +54,7 @@ TEST(FailureCount, RestartsEachRunOnce) {
   one.count.set_run(one.began + 12s, std::nullopt);
   EXPECT_FALSE(one.sees(21s));
   one.count.set_run(one.began + 32s, WallTime{2});
-  EXPECT_FALSE(one.sees(31s));  // it was asked before this run began
+  EXPECT_FALSE(one.sees(31s));  // the check started before this run of the task
   EXPECT_TRUE(one.sees(32s));
 }
 

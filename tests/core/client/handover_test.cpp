@@ -1,4 +1,4 @@
-// When an allocation may start in the place of another, and when it must stop for want of servers.
+// Tests when a replacement allocation may start, and when an allocation stops because no server is reachable.
 #include <gtest/gtest.h>
 
 #include "tests/core/client/rig.hpp"
@@ -8,7 +8,7 @@ namespace {
 
 using namespace core;
 
-// A node of 1000 MB, on which "old" holds 800 and takes the 5 s of its kill timeout to end.
+// A node with 1000 MB. The allocation "old" uses 800 MB and takes its full 5 s kill timeout to stop.
 struct Handover : testing::Test {
   Rig rig{small_node()};
 

@@ -1,7 +1,7 @@
-// Every text field of a group, as its described type has them, is either interpolated or listed as one that is not.
+// Every string field of a task group must be either interpolated or listed as not interpolated.
 //
-// A field is interpolated if a client does the very same whether the job holds a value or a reference to that value,
-// and does something else when the reference stands for another one.
+// A field counts as interpolated if the client behaves the same for a value and for a reference to it, and differently
+// for a reference to another value.
 #include <algorithm>
 #include <functional>
 
@@ -32,7 +32,7 @@ std::vector<std::string> with_both_kinds_of_services(std::vector<std::string> fi
   return fields;
 }
 
-// Those of Nomad 2.0, and beyond them a check's body and a change script.
+// The fields that Nomad 2.0 interpolates, plus a check's body and a change script.
 std::vector<std::string> interpolated_fields() {
   return with_both_kinds_of_services({"meta",
                                       "networks.hostname",
@@ -154,7 +154,7 @@ struct TextChange {
       for (auto& entry : value.get_object()) apply(entry.value());
   }
 
-  // The tables hand out constant pointers, but the group that is walked is not constant.
+  // The type tables return const pointers, but the group being walked is not const.
   void apply(const describe::Type& type, const void* at, const std::string& path) const {
     if (at == nullptr) return;
     void* const place = const_cast<void*>(at);  // NOLINT(cppcoreguidelines-pro-type-const-cast)
@@ -215,7 +215,7 @@ void add_if(const world::Effect& effect, std::string& out) {
     out += boost::json::serialize(describe::to_json(*found)) + '\n';
 }
 
-// All that a client with this metadata asks of its host and of Consul, and the services that it tells the servers.
+// Returns all host and Consul requests of a client with this metadata, and the services it reports to the servers.
 std::string conduct_of_client(const model::Job& job, const std::map<std::string, std::string>& meta, bool is_canary) {
   client::Config config = Rig::default_config();
   config.meta = meta;

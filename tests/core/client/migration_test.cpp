@@ -1,4 +1,4 @@
-// Disk migration, against an API in memory.
+// Tests disk migration against an in-memory API.
 #include "core/client/alloc/migration.hpp"
 
 #include <deque>
@@ -31,7 +31,7 @@ class MigrationTest : public testing::Test {
     answers[listing(path)] = {ok('[' + entries + ']')};
   }
 
-  // Each target's last answer is repeated.
+  // The last response for each target is repeated.
   world::HttpAnswered answer(const Migration::Get& get) {
     ++requests;
     now += get.pause;

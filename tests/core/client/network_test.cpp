@@ -1,4 +1,4 @@
-// Networks of allocations: what plugins are told, what is made of their answers, and that nothing is ever left.
+// Tests allocation networks: CNI plugin input, result handling and cleanup.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>
@@ -118,7 +118,7 @@ TEST(Network, PluginsAreToldOfTheWorkload) {
   EXPECT_EQ(calls, 4);
 }
 
-// A machine that is shut down in good order ends its tasks, and their ends are on record.
+// A clean shutdown of the machine stops the tasks and records their exits.
 TEST(Network, IsMadeAgainAfterTheMachineWasStartedAnew) {
   for (const bool is_recorded : {true, false}) {
     NetworkRig rig;
@@ -158,7 +158,7 @@ TEST(Network, IsTriedThreeTimes) {
   EXPECT_FALSE(rig.plugged_.contains("a2"));
 }
 
-// The agent dies after each of its steps in turn, with the allocation running and being removed.
+// Kills the agent after each step in turn, while the allocation runs and while it is removed.
 TEST(Network, LeavesNothingWhereverTheAgentIsKilled) {
   for (int steps = 0; steps < 120; ++steps) {
     NetworkRig rig;
@@ -303,7 +303,7 @@ TEST(Cni, TheNewestKnownVersionThatANetworkOffersIsUsed) {
   EXPECT_FALSE(network_with(R"("cniVersion": "1.0.0", "disableCheck": true)").can_check);
 }
 
-// As iptables 1.8.9 lists what version 1.1.1 of the plugins has made for "alloc-1", and beside it for another one.
+// Output of iptables 1.8.9 for the rules that CNI plugins 1.1.1 created for "alloc-1" and another allocation.
 constexpr const char* listed = R"(9142979c1d97ca631090d0424ac9  -
 *filter
 :CNI-FORWARD - [0:0]
@@ -350,7 +350,7 @@ TEST(PacketRules, AreStaleWithoutANamespaceAndAnAddress) {
   };
   const std::string rules = rule("nomad", "1") + rule("nomad", "2") + rule("nomad", "3") + rule("podman", "4");
   EXPECT_EQ(allocs_with_stale_rules(rules + "\nIN USE\n" + base + "1\n" + base + "3\r\neth0"), std::set{base + "2"});
-  EXPECT_TRUE(allocs_with_stale_rules(rules).empty());  // the listing was cut short
+  EXPECT_TRUE(allocs_with_stale_rules(rules).empty());  // the listing was truncated
 }
 
 TEST(PacketRules, OnlyThoseOfTheAllocationAreRemoved) {

@@ -1,4 +1,4 @@
-// The node's identity: got, kept, shown, and replaced in time.
+// Tests that the node identity is obtained, stored, presented and renewed before it expires.
 #include <gtest/gtest.h>
 #include <boost/json/object.hpp>
 

@@ -1,4 +1,4 @@
-// What the client believes of its tasks and folders after a restart of the agent, and after one of the machine.
+// Tests how the client restores tasks and directories after an agent restart and after a reboot.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using FolderMode = core::world::MakeAllocDir::Mode;
 
-/// Batch work that may not be restarted, and runs.
+/// A running batch task that must not be restarted.
 class Reboot : public testing::Test {
  protected:
   void SetUp() override {
@@ -21,7 +21,7 @@ class Reboot : public testing::Test {
     rig.place("a1", Rig::job_of({work}, "batch"));
   }
   Process& process() { return rig.processes_.at({"a1", "t"}).back(); }
-  /// The task ends with 0 while no agent runs.
+  /// Makes the task exit with code 0 while the agent is down.
   void end_unseen(bool interrupted) {
     rig.crash();
     process().running = false;

@@ -1,4 +1,4 @@
-// The answers of external secret providers, and a task whose provider does not answer.
+// Tests responses of external secret providers, and a provider that does not respond.
 #include <gtest/gtest.h>
 #include <boost/json/serialize.hpp>
 

@@ -1,4 +1,4 @@
-// What an allocation offers to others: told while it can be reached, and no longer.
+// An allocation's services are registered only while they are reachable.
 #include <gtest/gtest.h>
 
 #include "tests/core/client/rig.hpp"
@@ -179,7 +179,7 @@ TEST(ClientServices, AreWithdrawnForTheGroupsDelayWhenItsLeaderEnds) {
   EXPECT_EQ(rig.running(offerer), 0);
 }
 
-// The grace begins with the main task, and a sidecar that restarts all the time does not prolong it.
+// The grace period starts with the main task. A sidecar that keeps restarting does not extend it.
 TEST(ClientServices, OfTheGroupRestartItOnlyOnceItsMainTaskRuns) {
   Rig rig;
   rig.run(1s);
@@ -204,7 +204,7 @@ TEST(ClientServices, OfTheGroupRestartItOnlyOnceItsMainTaskRuns) {
   }
 }
 
-// Who still asks for it during the delay is sent elsewhere.
+// Lookups during the shutdown delay return only other instances.
 TEST(ClientServices, AreToldNoMoreOnceTheTaskIsToEnd) {
   Rig rig;
   rig.run(1s);

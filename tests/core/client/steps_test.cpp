@@ -1,4 +1,4 @@
-// What a task goes through before it starts: volumes, artifacts; in the client as a whole.
+// Tests the steps before a task starts, such as volumes and artifacts, with a complete client.
 #include <gtest/gtest.h>
 
 #include "tests/core/client/rig.hpp"
@@ -56,7 +56,7 @@ TEST(Artifacts, ThatFailAreFetchedAgainByThePolicyAndTheOthersAreNot) {
   EXPECT_EQ(rig.events("a1").at(3),
             "Failed Artifact Download: failed to download artifact "
             "\"https://me:redacted@x/bad\": response code 404");
-  rig.crash();  // what has come in is kept over a restart of the agent, too
+  rig.crash();  // downloaded files also survive an agent restart
   rig.fetch_errors_.clear();
   rig.boot();
   rig.run(seconds(60));
@@ -224,7 +224,7 @@ TEST(Allocations, MayBeForbiddenToRunWithoutTheServers) {
   EXPECT_EQ(rig.running("a2"), 1);
 }
 
-// There is no word between two heartbeats, and nothing is wrong then.
+// The normal silence between two heartbeats is not a disconnect.
 TEST(Allocations, RunOnBetweenHeartbeatsHoweverShortTheyMayRunAlone) {
   Rig rig;
   model::Job job = Rig::job_of({Rig::task("t")});
@@ -313,7 +313,7 @@ TEST(Allocations, GiveTheirGroupTimeToHearThatTheyStop) {
   EXPECT_EQ(rig.running("a1"), 0);
 }
 
-// B is stopped before it began: its successor waits for A, and takes over what A has left.
+// B is stopped before it starts, so its replacement waits for A and takes over A's data.
 TEST(Steps, DataIsThatOfTheLastOneThatRan) {
   Rig rig;
   model::Job job = Rig::job_of({Rig::task("t")});
@@ -339,7 +339,7 @@ TEST(Steps, DataIsThatOfTheLastOneThatRan) {
   EXPECT_EQ(from, "a");
 }
 
-// It is copied before any task starts; without it the tasks start all the same.
+// The data is copied before any task starts. If the copy fails, the tasks still start.
 TEST(Steps, DataComesFromTheNodeOfTheOneBefore) {
   for (const std::string end : {"complete", "lost"}) {
     Rig rig;

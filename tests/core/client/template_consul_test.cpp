@@ -1,4 +1,4 @@
-// Templates that follow a Consul over time: deleted keys, and watches that end with their last use.
+// Tests templates that watch Consul: deleted keys, and watches that stop when no longer used.
 #include <gtest/gtest.h>
 #include <malloc.h>
 
@@ -16,7 +16,7 @@ namespace {
 using namespace core;
 namespace json = boost::json;
 
-// A client with one template, beside a Consul that holds a query until its index moves or a minute has passed.
+// A client with one template, and a Consul that blocks a query until its index changes or a minute passes.
 class FollowingConsul : public Rig {
  public:
   explicit FollowingConsul(const std::string& text) : Rig(with_consul()) {
@@ -145,7 +145,7 @@ TEST(ConsulTemplates, StayFlatWhileAThousandServicesComeAndGoForAWeek) {
     rig.services.insert(name(number));
     if (number >= at_once) rig.services.erase(name(number - at_once));
     ++rig.index;
-    rig.pass(11min, 1min);  // a thousand times is more than a week
+    rig.pass(11min, 1min);  // 1,000 rounds cover more than a week
     rig.forget_history();
     if (number < at_once) continue;
     ASSERT_EQ(rig.text(), name(number - 1) + ' ' + name(number) + ' ');
@@ -155,7 +155,7 @@ TEST(ConsulTemplates, StayFlatWhileAThousandServicesComeAndGoForAWeek) {
       early_bytes = mallinfo2().uordblks;
     }
   }
-  EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and a report may be under way
+  EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and an update may be in flight
   // 900 leaked watches would be 100 bytes each at the very least.
   EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);
 }

@@ -1,4 +1,4 @@
-// Templates of a task: before it starts, and when what they read changes while it runs.
+// Tests template rendering before a task starts, and when dependencies change while it runs.
 #include <gtest/gtest.h>
 
 #include "tests/core/client/rig.hpp"
@@ -17,7 +17,7 @@ model::Template made_of(const std::string& text, const std::string& to) {
   return out;
 }
 
-// A client that runs "a1" with one task of these templates.
+// A client that runs "a1", whose only task has the given templates.
 struct Templated : Rig {
   explicit Templated(std::vector<model::Template> templates) {
     model::Task task = Rig::task("t");
@@ -212,7 +212,7 @@ model::Template signalling(const std::string& text, const std::string& to) {
   return out;
 }
 
-// Its task survives them.
+// Counts the signals sent. The task survives them.
 std::size_t signals_sent(const Templated& rig) {
   return static_cast<std::size_t>(std::ranges::count_if(rig.effects_seen_, [](const world::Effect& effect) {
     return std::holds_alternative<world::SignalTask>(effect);
@@ -303,7 +303,7 @@ TEST(Templates, KeepAPendingActionOverARestartOfTheAgent) {
     ASSERT_EQ(rig.file("t/local/a.txt"), "two");
     ASSERT_EQ(rig.starts(), 1u);
     rig.crash();
-    if (!is_stored) rig.disk_ = before;  // it has ended right after writing the file
+    if (!is_stored) rig.disk_ = before;  // the agent died right after writing the file
     rig.boot();
     for (int minute = 0; minute < 61 && rig.starts() == 1; ++minute) rig.run(seconds(60));
     EXPECT_EQ(rig.starts(), 2u);
@@ -389,7 +389,7 @@ TEST(Templates, AskTheServersNothingAfterTheirTaskHasEnded) {
   EXPECT_TRUE(rig.calls<wire::rpc::ApiForward>().empty());
 }
 
-// nomad#19439
+// Regression test for hashicorp/nomad#19439.
 TEST(Templates, ReadVaultWithoutATokenWhereTheTaskHasNoVaultBlock) {
   for (const bool has_proxy : {true, false}) {
     client::Config config = Rig::default_config();

@@ -1,5 +1,4 @@
-// A restart of the agent changes nothing for a task, a lasting refusal fails one that waits, and secrets leave by no
-// exit.
+// An agent restart does not disturb a task, a permanent error fails a waiting task, and no output leaks secrets.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -14,7 +13,7 @@ namespace {
 
 using namespace core;
 
-/// A client beside a Vault that gives another certificate and another lease at each request.
+/// A client with a Vault that returns a new certificate and lease for every request.
 class BesideVault : public Rig {
  public:
   explicit BesideVault(const std::vector<std::string>& texts, base::Retry retry = {}, bool once = false)

@@ -1,4 +1,4 @@
-// Tasks that run on the host and that the state folder does not know.
+// Tests tasks that are running on the host but missing from the state directory.
 #include <gtest/gtest.h>
 
 #include "tests/core/client/rig.hpp"

@@ -1,4 +1,4 @@
-// What the client waits for: what it gives up, what it never gives up, and what it tells operators meanwhile.
+// Tests the client's pending operations: which time out, which wait forever, and how they are reported.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -80,7 +80,7 @@ TEST(Waits, ASilentServerIsNamedInTheLog) {
                        "timed out after 3s waiting for a server to answer the heartbeat"));
 }
 
-// A timer that outlives its state would wake the agent without end.
+// A timer that outlives its state would keep waking the agent forever.
 TEST(Waits, TheRunLimitEndsWithTheAllocation) {
   Rig rig;
   rig.run(20s);

@@ -1,4 +1,4 @@
-// A part of an agent with a Consul beside it, in one virtual time.
+// Runs an agent component and a simulated Consul on one virtual clock.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ class Beside {
  public:
   explicit Beside(core::consul::Config config = {}) : config_(std::move(config)) { start(); }
 
-  /// A new life of the agent: it remembers nothing.
+  /// Starts the agent with no state from earlier runs.
   void start() {
     consul.emplace(config_, core::consul::Asker::client, core::Rng(1));
     consul->registry().set_mark("node-1", "10.0.0.1:4646");
@@ -24,7 +24,7 @@ class Beside {
   void want(const std::string& owner, std::vector<core::consul::Registration> services) {
     consul->want(now, owner, std::move(services));
   }
-  /// Lets time pass; each question is answered a moment later.
+  /// Advances time. Each request gets its response after a short delay.
   void run(core::Duration time) {
     const core::Instant end = now.instant + time;
     for (;;) {

@@ -1,4 +1,4 @@
-// What templates read of Consul: asked once for all, and again with the index of the answer.
+// Templates share each Consul query, which is repeated with the index of the last response.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>

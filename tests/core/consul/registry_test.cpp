@@ -1,4 +1,4 @@
-// What Consul lists against what is wanted, whatever either side forgets.
+// Tests that Consul's registrations converge to the desired state when either side loses its state.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -144,7 +144,7 @@ TEST(Consul, IsToldAllWhenItIsBack) {
   EXPECT_EQ(std::ranges::count(beside.log, "Consul answers"), 1);
 }
 
-// Whatever is wanted, forgotten and lost, in any order: after a quiet while Consul lists what is wanted.
+// After any sequence of changes, restarts and losses, Consul eventually lists the desired services.
 RC_GTEST_PROP(ConsulProperty, ListsWhatIsWantedInTheEnd, (std::uint64_t seed)) {
   Rng rng(seed);
   Beside beside;

@@ -1,4 +1,4 @@
-// The files of tzdata: made ones, damaged ones, and the machine's against the C library.
+// Tests TZif parsing with generated and corrupt files, and compares the system's files with the C library.
 #include "core/cron/tzif.hpp"
 
 #include <cstdlib>
@@ -23,7 +23,7 @@ std::string big_endian_bytes(std::int64_t number, int size) {
   return out;
 }
 
-/// `offsets` has one more than `changes`.
+/// `offsets` has one more element than `changes`.
 std::string tzif(const std::vector<std::int64_t>& changes, const std::vector<std::int64_t>& offsets,
                  const std::string& rule) {
   const auto header = [](std::int64_t times, std::int64_t types) {

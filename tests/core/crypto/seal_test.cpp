@@ -1,4 +1,4 @@
-// Seals and wrapped keys, with the vectors of their standards.
+// Tests encryption and key wrapping with the standard test vectors.
 #include <string>
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Signed tokens and their keys, with the examples of their standards.
+// Tests signed tokens and their keys with the examples from the RFCs.
 #include <string>
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// How a job's words for its driver are read.
+// Tests parsing of a task's driver configuration.
 #include <gtest/gtest.h>
 #include <boost/describe/class.hpp>
 #include <boost/json/parse.hpp>

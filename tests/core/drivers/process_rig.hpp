@@ -1,4 +1,4 @@
-// A driver whose tasks are processes, on a host as a test describes it: what it finds, and what it would start.
+// Runs a process-based driver on a fake host, to test its fingerprint and start requests.
 #pragma once
 
 #include <string>
@@ -33,7 +33,7 @@ class ProcessRig {
     return std::get<Found>(news.at(0));
   }
 
-  /// What it asks the host for, or why it does not.
+  /// Returns the driver's start request, or its error.
   std::variant<world::StartTask, Refused> start(const std::string& config) {
     world::Effects effects;
     std::vector<News> news;

@@ -1,4 +1,4 @@
-// What raw_exec makes of a host and of a task.
+// Tests the fingerprint and start requests of raw_exec.
 #include <gtest/gtest.h>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -20,7 +20,7 @@ struct Order {
     task.driver = "raw_exec";
     task.user = "nobody";
   }
-  // What starting a task with this `config` comes to: an effect or a refusal.
+  // Starts a task with this `config` and returns the effects and driver events.
   std::pair<world::Effects, std::vector<drivers::News>> start(json::value config) {
     const auto driver = drivers::find_row("raw_exec")->make({});
     std::pair<world::Effects, std::vector<drivers::News>> said;

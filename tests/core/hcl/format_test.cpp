@@ -1,4 +1,4 @@
-// The canonical layout of texts, as `nomad fmt` of HashiCorp's Nomad writes it.
+// Tests that formatting matches `nomad fmt` of HashiCorp's Nomad.
 #include <gtest/gtest.h>
 #include <filesystem>
 #include <fstream>
@@ -41,7 +41,7 @@ TEST(Format, LaysTextsOutAsNomadDoes) {
   }
 }
 
-// Whatever stands in a file, only blanks change.
+// Formatting changes only whitespace, for any input.
 TEST(Format, ChangesBlanksAlone) {
   const auto without_blanks = [](std::string text) {
     std::erase_if(text, [](char c) { return c == ' ' || c == '\t'; });
@@ -55,7 +55,7 @@ TEST(Format, ChangesBlanksAlone) {
     const std::string once = laid_out(text.str());
     EXPECT_EQ(without_blanks(once), without_blanks(text.str())) << entry.path();
     EXPECT_EQ(laid_out(once), once) << entry.path();
-    // Cut off anywhere, too: no text makes it fail.
+    // The formatter must also handle truncated input.
     for (std::size_t end = 0; end < text.str().size(); end += 97)
       EXPECT_EQ(without_blanks(laid_out(text.str().substr(0, end))), without_blanks(text.str().substr(0, end)));
     ++files;

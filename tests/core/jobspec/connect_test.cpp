@@ -1,4 +1,4 @@
-// What servers add to jobs for Consul, and what they refuse. tests/e2e/connect_test.py compares whole jobs with
+// Tests the servers' job mutation and validation for Consul. tests/e2e/connect_test.py compares whole jobs with
 // Nomad's.
 #include <gtest/gtest.h>
 
@@ -119,7 +119,7 @@ TEST(ConsulConstraints, OnlyAGroupThatNeedsConsulWaitsForOne) {
             (Texts{"${attr.consul.version} >= 1.8.0", "${attr.nomad.version} >= 1.7.0-a"}));
 }
 
-// As when the output of `job inspect` is registered with servers that have got identities since.
+// This happens when the output of `job inspect` is registered after the servers were configured with identities.
 TEST(ConsulConstraints, AreNotDoubledWhenAStoredJobGetsIdentities) {
   const model::Job job = parse_good(small_job("", "service {}", "vault {}"));
   EXPECT_EQ(constraints_of(as_stored(as_stored(job), true).task_groups.at(0)),

@@ -1,4 +1,4 @@
-// Job files as people write and bring them: each reads as Nomad 2.0 reads it, or is refused with cause and place.
+// Realistic job files either parse as in Nomad 2.0 or are rejected with a reason and a position.
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/json.hpp"
@@ -120,7 +120,7 @@ job "mesh" {
   EXPECT_EQ(proxy.at("TransparentProxy").at("ExcludeUIDs").at(0).as_string(), "7");
   EXPECT_EQ(proxy.at("Expose").at("Paths").at(0).at("LocalPathPort").as_int64(), 80);
   EXPECT_EQ(connect.at("SidecarTask").at("Resources").at("MemoryMB").as_int64(), 300);
-  // Read again from the API's JSON it is the same.
+  // A round trip through the API's JSON gives the same job.
   const auto again = core::jobspec::parse_api_json(json::serialize(core::describe::to_json(job)));
   ASSERT_TRUE(again) << again.error();
   EXPECT_EQ(again->task_groups.at(0).services.at(0).connect, job.task_groups.at(0).services.at(0).connect);
@@ -160,10 +160,10 @@ job "order" {
 TEST(Language, AcceptsWhatNomadAccepts) {
   const std::string port = "resources { network { port \"http\" {} } }";
   const std::string cases[] = {
-      // Ports of old task networks are each task's own.
+      // Port labels in legacy task networks are scoped to the task.
       "job \"two\" { group \"g\" {\ntask \"a\" { driver = \"exec\"\n" + port + "\n}\ntask \"b\" { driver = \"exec\"\n" +
           port + "\n}\n}\n}",
-      // A port may be a reference that is known when the task runs.
+      // A port may be a reference that is resolved when the task runs.
       small_job("", "network { port \"api\" {} }\nservice { name = \"api\" port = \"${NOMAD_PORT_api}\" }"),
       small_job("", "", "template { data = \"x\" destination = \"../alloc/x\" }"),
       small_job("", "", "resources { memory = 20 memory_max = -1 }"),
@@ -216,7 +216,7 @@ TEST(Language, ReadsTheEncodingsOfWindows) {
     for (std::size_t i = 0; i < text.size(); ++i) {
       const auto byte = static_cast<unsigned char>(text[i]);
       if (byte < 0x80) put(byte);
-      if (byte == 0xc3) put(0xfc);  // the one letter of two bytes
+      if (byte == 0xc3) put(0xfc);  // the only two-byte character
       if (byte == 0xf0) {
         put(0xd83d);
         put(0xde00);
@@ -273,7 +273,7 @@ TEST(Language, VariablesWithoutATypeHaveTheirDefaults) {
   EXPECT_EQ(value("default = { a = 1 }", {flag("{ a = 2, b = 3 }")}), "{\"a\":2}");
   EXPECT_EQ(value("", {flag("2")}), "\"2\"");
   EXPECT_NE(value("default = 1", {flag("many")}).find("a number is required"), std::string::npos);
-  // A flag counts more than a file, whichever comes first.
+  // A flag takes precedence over a file, regardless of order.
   EXPECT_EQ(value("default = 1", {flag("2"), file("x = 3")}), "2");
   EXPECT_EQ(value("default = 1", {file("x = 3"), file("x = 4")}), "4");
 }
@@ -283,7 +283,7 @@ TEST(Language, CountsAreDecimals) {
   EXPECT_EQ(parse_good(small_job("meta { x = 0.1 + 0.2 }")).meta.at("x"), "0.3");
 }
 
-// As Nomad's parser makes it, whose drivers take lists of such objects.
+// This matches Nomad's parser. Its drivers expect lists of such objects.
 TEST(Language, AnObjectInConfigIsTheSameAsABlock) {
   const core::model::Job job = parse_good(
       "job \"a\" {\ngroup \"g\" {\ntask \"t\" {\ndriver = \"docker\"\nconfig {\nlabels = { a = \"b\" }\n"

@@ -1,4 +1,4 @@
-// Nothing of a job is ignored in silence.
+// No job field is silently ignored.
 #include <set>
 #include <sstream>
 
@@ -27,7 +27,7 @@ std::multiset<std::string> acted_upon() {
   return out;
 }
 
-// Every field that a job leads to, down to those that are ignored.
+// Collects every field reachable from a job, stopping at ignored fields.
 class Fields {
  public:
   explicit Fields(const std::set<std::string>& ignored) : ignored_(ignored) {

@@ -1,4 +1,4 @@
-// Jobs with `vault` blocks: the identity that they get, the constraint, and what is refused.
+// Tests jobs with `vault` blocks: the implicit identity, the implicit constraint and validation.
 #include <gtest/gtest.h>
 
 #include "core/jobspec/jobspec.hpp"

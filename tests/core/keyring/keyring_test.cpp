@@ -1,4 +1,4 @@
-// Root keys, what they seal, and what they sign.
+// Tests encryption and signing with root keys.
 #include <string>
 
 #include <gtest/gtest.h>

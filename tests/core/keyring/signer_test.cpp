@@ -1,4 +1,4 @@
-// A Signer that is kept, and signatures that are known already.
+// Tests reuse of a Signer and cached signatures.
 #include "core/keyring/signer.hpp"
 
 #include <set>

@@ -43,7 +43,7 @@ WallTime saved_at() { return WallTime{shop().job("default", "catalog")->submit_t
 state::State imported_shop() { return hand_over(shop(), Destination::here, saved_at()).state; }
 std::string token_of(const char* whose) { return std::string(string_of(json::parse(data_file("tokens.json")), whose)); }
 
-/// The archive with each record of one type changed, and with `more` at its end.
+/// Returns the archive with every record of one type changed and `more` appended.
 server::ArchiveFiles shop_with(std::uint64_t changed, const std::function<void(json::object&)>& change,
                                std::string_view more = "") {
   server::ArchiveFiles files = shop_files();
@@ -110,7 +110,8 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   expect_the_shop(second);
   first.jobs("*", "", [&](const state::Ref<model::Job>& job) {
     model::Job again = *second.job(job->namespace_, job->id);
-    if (state::is_held(first, *job)) again.submit_time = job->submit_time;  // an export that stops a job renews it
+    // stopping a job on export updates its submit time
+    if (state::is_held(first, *job)) again.submit_time = job->submit_time;
     EXPECT_EQ(describe::to_json(again), describe::to_json(*job));
     EXPECT_EQ(state::is_held(second, *job), state::is_held(first, *job)) << job->id;
     return true;
@@ -168,7 +169,7 @@ TEST(NomadForm, IsWhatNomadHasStored) {
     ASSERT_TRUE(read_go(describe::type_of<decltype(wanted)>(), stored[id], &wanted, reading));
     model::Job job = jobspec::in_nomad_form(*state.job("default", id));
     for (std::size_t i = 0; i < wanted.size(); ++i) {
-      job.task_groups[i].scaling = wanted[i].scaling;  // its ID is drawn
+      job.task_groups[i].scaling = wanted[i].scaling;  // the policy ID is random
       if (id == std::string_view("mesh")) job.task_groups[i].services[0].connect = wanted[i].services[0].connect;
       EXPECT_EQ(describe::to_json(job.task_groups[i]), describe::to_json(wanted[i])) << id;
     }
@@ -347,7 +348,7 @@ TEST(HeldJob, IsNeitherPlacedNorCollectedUntilItIsReleased) {
   EXPECT_EQ(applied(state, hold), "");
   const model::Plan placed = plan().plan;
   EXPECT_EQ(placed.placements.size(), 1U);
-  // The plan is overtaken by another hold.
+  // Another hold is applied before the plan.
   hold.held = true;
   EXPECT_EQ(applied(state, hold), "");
   EXPECT_EQ(applied(state, state::ApplyPlanResult{"e", placed.job, {}, placed.placements, {}, saved_at()}),

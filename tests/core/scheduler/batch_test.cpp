@@ -1,4 +1,4 @@
-// When batch work is done, and when it runs again.
+// Tests when batch allocations count as complete and when they run again.
 #include <gtest/gtest.h>
 
 #include "core/scheduler/batch_work.hpp"

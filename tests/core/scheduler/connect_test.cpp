@@ -1,4 +1,4 @@
-// Where the proxies of Consul Connect go, and which changes replace them.
+// Tests the placement of Consul Connect proxies, and which changes replace them.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 

@@ -1,4 +1,4 @@
-// Allocations whose node is silent: the disconnect block.
+// Tests the `disconnect` block for allocations on unresponsive nodes.
 #include <gtest/gtest.h>
 
 #include "tests/core/scheduler/web_job.hpp"
@@ -16,7 +16,7 @@ struct SilentNode : testing::Test, WebJob {
     auto& block = job.task_groups[0].disconnect;
     return block ? *block : block.emplace();
   }
-  /// The job runs on n0, which then falls silent. With `spare`, n1 has room.
+  /// Runs the job on n0, which then stops sending heartbeats. If `spare` is set, n1 has free capacity.
   void start(NodeStatus silent, bool spare = true) {
     world.add_nodes(1);
     world.run(job);

@@ -1,4 +1,4 @@
-// What a node may have beside its resources: node_max_allocs, ignore_collision, and distinct_property in system jobs.
+// Tests node limits other than resources: node_max_allocs, ignore_collision, and distinct_property in system jobs.
 #include <gtest/gtest.h>
 
 #include "tests/core/scheduler/world.hpp"

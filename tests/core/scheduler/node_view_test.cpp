@@ -1,4 +1,4 @@
-// A view that is kept between evaluations tells the same as the state, whatever has happened in between.
+// A node view cached between evaluations matches the state after any sequence of changes.
 #include "core/scheduler/node_view.hpp"
 
 #include <map>

@@ -1,4 +1,4 @@
-// More important jobs get room on full nodes.
+// Higher-priority jobs preempt allocations on full nodes.
 #include <gtest/gtest.h>
 
 #include "tests/core/scheduler/world.hpp"

@@ -1,4 +1,4 @@
-// A service stays at its count, with the right version and each index once, whatever its deployment does.
+// A service keeps its count, the correct version and unique indexes in every deployment state.
 #include <gtest/gtest.h>
 
 #include "core/scheduler/progress.hpp"
@@ -17,7 +17,7 @@ struct ServiceRepair : testing::Test, WebJob {
     node.datacenter = datacenter;
     world.add(node);
   }
-  /// As the deployment watcher does for an allocation that failed before it was healthy.
+  /// Imitates the deployment watcher for an allocation that failed before it was healthy.
   void fail_and_allow_another(const std::string& id) {
     report_health(id, false);
     crash(id);
@@ -305,7 +305,7 @@ TEST_F(ServiceRepair, CountsWhatItPlacesForOneVersionInTheSpreadOfAnother) {
   world.now = world.now + 30s;
   evaluate();
   ASSERT_EQ(live(), "0:a 0:a 1:a");
-  // The canary is placed first, so even the first old one has a value to differ from.
+  // The canary is placed first, so even the first old-version allocation has a value to differ from.
   for (const Alloc& alloc : world.live("web")) {
     if (alloc->job->version == 1) continue;
     EXPECT_TRUE(alloc->metrics->score_meta_data.at(0).scores.contains("allocation-spread"));

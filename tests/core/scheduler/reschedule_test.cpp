@@ -1,4 +1,4 @@
-// When and how often allocations that failed are replaced.
+// Tests when and how often failed allocations are rescheduled.
 #include <string>
 #include <vector>
 
@@ -45,7 +45,7 @@ TEST(Reschedule, WaitsInAnEvaluationOfItsOwn) {
   ASSERT_EQ(world.live_names("web"), std::vector<std::string>{"web.web[0]"});
   const auto second = world.live("web")[0];
   EXPECT_EQ(second->previous_allocation, first->id);
-  EXPECT_NE(second->node_id, first->node_id);  // the penalty
+  EXPECT_NE(second->node_id, first->node_id);  // the previous node has a rescheduling penalty
   ASSERT_TRUE(second->reschedule_tracker);
   EXPECT_EQ(second->reschedule_tracker->events.at(0).prev_alloc_id, first->id);
   EXPECT_EQ(second->reschedule_tracker->events.at(0).delay, core::Duration(30s));
@@ -54,7 +54,7 @@ TEST(Reschedule, WaitsInAnEvaluationOfItsOwn) {
   EXPECT_EQ(scheduler::next_delay(*world.state.alloc(second->id)), core::Duration(60s));
 }
 
-// The end of a task is told by its client's clock, whatever that shows.
+// A task's finish time comes from the client's clock, which may be wrong.
 TEST(Reschedule, WaitsAsLongOnANodeWhoseClockIsWrong) {
   for (const core::Duration wrong_by : {core::Duration(1h), core::Duration(-1h)}) {
     World world;
@@ -120,7 +120,7 @@ TEST(Reschedule, DelaysAsItsFunctionSays) {
   model::Allocation of_faster_version = alloc;
   for (auto& event : of_faster_version.reschedule_tracker->events) event.delay = 1s;
   EXPECT_EQ(scheduler::next_delay(of_faster_version), core::Duration(5s));
-  // It ran longer than the cap: from the start again.
+  // The allocation ran longer than the maximum delay, so the delay resets.
   alloc.task_states["server"].finished_at = core::WallTime{1000'000'000'000};
   EXPECT_EQ(scheduler::next_delay(alloc), core::Duration(5s));
 }

@@ -1,4 +1,4 @@
-// New versions of jobs: how many allocations change at a time, canaries first, and what failed ones leave.
+// Tests job updates: max_parallel, canaries, and the state after a failed deployment.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -32,7 +32,7 @@ struct Rollout : testing::Test {
       if (alloc->job->task_groups[0].tasks[0].env.at("RELEASE") == release) out.push_back(alloc->id);
     return out;
   }
-  /// What a client says of an allocation's health.
+  /// Reports an allocation's health like a client.
   void report_health(const std::string& id, bool healthy) {
     model::Allocation alloc = *world.state.alloc(id);
     alloc.client_status = ClientStatus::running;
@@ -45,7 +45,7 @@ struct Rollout : testing::Test {
   }
   void evaluate() { world.process(world.new_eval("web", EvalTrigger::deployment_watcher)); }
   model::Deployment deployment() const { return *world.state.latest_deployment("default", "web"); }
-  /// The first version runs, and its deployment is over.
+  /// Runs the first version until its deployment completes.
   void run_first(std::int32_t count, std::int32_t at_a_time, std::int32_t canaries) {
     world.run(job(count, at_a_time, canaries, "1"));
     all_are_healthy();
@@ -140,7 +140,7 @@ TEST_F(Rollout, StopsTheCanariesOfAVersionThatIsGivenUp) {
   EXPECT_EQ(of_release("1").size(), 3U);
 }
 
-// It had the name of one that it might have replaced, and must not count for it when that one is gone, too.
+// An abandoned canary has the name of an old allocation, but must not count as its replacement when that one is gone.
 TEST_F(Rollout, ForgetsTheCanariesOfAVersionThatWasGivenUp) {
   run_first(2, 1, 1);
   world.run(job(2, 1, 1, "2"));
@@ -157,7 +157,7 @@ TEST_F(Rollout, ForgetsTheCanariesOfAVersionThatWasGivenUp) {
   EXPECT_EQ(deployment().id, last) << "nothing new is tried";
 }
 
-// What is lost while canaries are tried comes back as it was: the new version is not proven.
+// An allocation lost before promotion is replaced with its old version, because the new version is unproven.
 TEST_F(Rollout, ReplacesWhatIsLostByTheVersionThatItHad) {
   run_first(3, 1, 1);
   world.run(job(3, 1, 1, "2"));
@@ -183,7 +183,7 @@ TEST_F(Rollout, WaitsWhileItIsPaused) {
   EXPECT_EQ(of_release("2").size(), 2U);
 }
 
-// Where a server does not know deployments yet, a new version comes at once, as before.
+// If any server does not support deployments, all allocations are updated at once.
 TEST_F(Rollout, ComesAtOnceWhereOneServerKnowsNoDeployments) {
   world.config.deployments = false;
   world.run(job(4, 1, 0, "1"));
@@ -192,7 +192,7 @@ TEST_F(Rollout, ComesAtOnceWhereOneServerKnowsNoDeployments) {
   EXPECT_EQ(world.state.latest_deployment("default", "web"), nullptr);
 }
 
-// Of five two may be missing. One is already, so only one that serves is taken away.
+// Two of five may be unavailable. One already is, so only one healthy allocation is stopped.
 TEST_F(Rollout, ReplacesThoseFirstThatAreNotHealthy) {
   run_first(5, 2, 0);
   report_health(of_release("1").back(), false);
@@ -240,7 +240,7 @@ TEST_F(Rollout, ChangesSystemJobsNodeByNode) {
   EXPECT_EQ(deployment().status, DeploymentStatus::successful);
 }
 
-// A system job has one allocation on a node: a share of the nodes gets the new version first.
+// A system job has one allocation per node, so a percentage of the nodes gets the new version first.
 TEST_F(Rollout, TriesASystemJobOnAShareOfTheNodes) {
   world.run(system_job_of("1", 3, 40));
   EXPECT_EQ(of_release("1").size(), 4U) << "the first version has nothing to be tried beside";

@@ -1,5 +1,5 @@
-// Each setting that forbids a second copy beside an allocation on a silent node, applied to each way in which an
-// allocation is replaced. Preemption and a failure are no such ways: both need a node that is in touch.
+// Tests each setting that forbids replacing an allocation on a disconnected node against each cause of replacement.
+// Preemption and task failure are excluded, because both need a connected node.
 #include <functional>
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace tests::second_copy {
 namespace {
 
-/// The job runs on n0, which has fallen silent. n1 has room.
+/// The job runs on n0, which has stopped sending heartbeats. n1 has free capacity.
 struct Stage : WebJob {
   model::Job job = service(1, "a");
   Alloc original;
@@ -48,8 +48,8 @@ TEST(SecondCopy, StartsOnlyWhereTheGroupOrAnOperatorAllowsIt) {
       [](Stage& stage) { stage.wish(stage.original->id, {.force_reschedule = true}); },
       [](Stage& stage) { stage.wish(stage.original->id, {.migrate = true}); },  // alloc stop
       [](Stage& stage) { stage.drain(stage.original, 1h); },
-      [](Stage& stage) { stage.pass_time(2h); }};  // it is lost
-  // One letter for each way: 'S' a second copy starts.
+      [](Stage& stage) { stage.pass_time(2h); }};  // the allocation is lost
+  // One letter per cause. 'S' means that a second copy starts.
   const std::vector<std::pair<model::DisconnectStrategy, std::string>> rules{
       {{.lost_after = 1h}, "SSSS-SSS"}, {without_replacement, "-----SSS"}, {{.stop_on_client_after = 1h}, "-------S"}};
   for (const auto& [disconnect, expected] : rules) {

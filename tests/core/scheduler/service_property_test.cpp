@@ -1,4 +1,4 @@
-// What the reconciler promises for a service, over arbitrary histories with room for everything.
+// Property tests of the reconciler for a service job, with random histories and enough capacity.
 #include <algorithm>
 #include <set>
 
@@ -53,7 +53,7 @@ struct ServiceHistory : WebJob {
     evaluate();
   }
 
-  /// A failure before any health is what the watcher allows another try for.
+  /// The deployment watcher allows a retry if an allocation fails before reporting its health.
   void fail(const Alloc& alloc) {
     const bool has_health = alloc->deployment_status && alloc->deployment_status->healthy;
     if (!has_health) report_health(alloc->id, false);

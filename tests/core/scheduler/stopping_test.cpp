@@ -1,4 +1,4 @@
-// An allocation that was told to stop holds its room until it has ended.
+// A stopping allocation keeps its resources until it has terminated.
 #include <gtest/gtest.h>
 
 #include "tests/core/scheduler/world.hpp"

@@ -51,7 +51,7 @@ struct OnAllNodes : testing::Test {
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = true, .timestamp = world.now};
     world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
   }
-  /// All allocations on nodes that answer get healthy, and the job is evaluated.
+  /// Marks all allocations on reachable nodes healthy and evaluates the job.
   void get_healthy(int times = 1) {
     for (int i = 0; i < times; ++i) {
       for (const Alloc& alloc : world.live("logs"))
@@ -369,7 +369,7 @@ struct ChangingNodes : OnAllNodes, testing::WithParamInterface<std::uint64_t> {
     }
   }
 
-  /// Nodes that answer and whose older version was stopped for an allocation that has no verdict yet.
+  /// Returns the reachable nodes whose old allocation was replaced by one that has not reported health yet.
   std::set<std::string> in_flight() const {
     std::set<std::string> out;
     for (const Alloc& alloc : of_release(std::to_string(release))) {
@@ -386,7 +386,7 @@ TEST_P(ChangingNodes, UpdatesKeepTheirPaceAndEndWithOneAllocationOnEachNode) {
   run_first(nodes, version("0", max_parallel));
   for (int i = 0; i < 120; ++i) {
     take_a_step();
-    const std::size_t before = in_flight().size();  // a node that comes back may add to them
+    const std::size_t before = in_flight().size();  // a reconnecting node may increase the count
     evaluate();
     ASSERT_LE(in_flight().size(), std::max<std::size_t>(before, max_parallel));
     std::set<std::string> used;

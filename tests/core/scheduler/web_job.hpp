@@ -1,4 +1,4 @@
-// A fixture for one job "web" over time: its versions, what its clients report, and the evaluations that wait.
+// A fixture for the job "web": its versions, client updates and delayed evaluations.
 #pragma once
 
 #include <string>
@@ -20,22 +20,22 @@ struct WebJob {
   static std::string release_of(const model::Allocation& alloc);
 
   model::Evaluation evaluate();
-  /// Runs the delayed evaluations as their times come.
+  /// Advances time and runs delayed evaluations when they are due.
   void pass_time(core::Duration time);
-  /// Submits the job, and lets all become healthy until the deployment is over. Canaries are promoted.
+  /// Submits the job, promotes canaries, and marks allocations healthy until the deployment completes.
   void deploy(const model::Job& job);
 
   void report_health(const std::string& alloc_id, bool healthy);
-  /// Of all that have no health yet and whose node is ready.
+  /// Marks every allocation healthy that is on a ready node and has not reported health yet.
   void report_all_healthy();
-  /// Its client has killed it, as it was told to.
+  /// Reports that the client has stopped the allocation as requested.
   void report_killed(const std::string& alloc_id);
-  /// Its task fails, and an evaluation follows.
+  /// Fails the allocation's task and runs an evaluation.
   void crash(const std::string& alloc_id);
-  /// The node's status changes, and an evaluation follows.
+  /// Changes the node's status and runs an evaluation.
   void set_node(const std::string& node_id, model::NodeStatus status);
   void wish(const std::string& alloc_id, const model::DesiredTransition& transition);
-  /// A drain of its node with this much time left wants it to move, and an evaluation follows.
+  /// Marks the allocation for migration by a drain with `time_left` until its deadline, and runs an evaluation.
   void drain(const Alloc& alloc, core::Duration time_left);
   void set_deployment(model::DeploymentStatus status);
   void promote();

@@ -1,4 +1,4 @@
-// What a server does when a message shows that it, or a peer, was started from an older copy of its data.
+// Tests how a server reacts when a message shows that it or a peer was started from an older copy of its data.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,7 +18,7 @@ class CommitWitnessTest : public testing::Test {
  protected:
   CommitWitnessTest() { restart(); }
 
-  // The log is empty afterwards. The note is the one on the disk.
+  // Restarts the server with an empty log and the note that is stored on disk.
   void restart() {
     consensus_.emplace(Consensus::Config{.self = "a",
                                          .address = "127.0.0.1:4647",
@@ -60,7 +60,7 @@ class CommitWitnessTest : public testing::Test {
     now_ = now_ + time;
     settle();
   }
-  // Does all that is due now.
+  // Runs all work that is due.
   void settle() {
     while (!effects_.empty() || consensus_->deadline() <= now_) {
       for (const world::Effect& effect : std::exchange(effects_, {})) {
@@ -79,15 +79,15 @@ class CommitWitnessTest : public testing::Test {
     consensus_->disk_done(now(), {batch.token, ""}, out_, effects_);
   }
 
-  // Entries 1 to 5 of term 1 were committed in an earlier life. This one holds them up to `held` and knows of no
-  // commit.
+  // Entries 1 to 5 of term 1 were committed before the restart. Afterwards the log ends at `held`, and the commit index
+  // is unknown.
   void restart_after_five_commits(std::uint64_t held = 5) {
     append("b", 1, 1, 5, 5);
     pass(200ms);
     restart();
     append("b", 1, 1, held, 0);
   }
-  // Entries 1 to 3 of term 1 are here, and their leader has fallen silent. This server has asked for pre-votes.
+  // The log has entries 1 to 3 of term 1. The leader has stopped responding, and this server has requested pre-votes.
   void lose_the_leader() {
     append("b", 1, 1, 3, 3);
     pass(2s);
@@ -123,7 +123,7 @@ class CommitWitnessTest : public testing::Test {
 
   static constexpr CommitMark fifth{{1}, {5}};
   Instant now_ = Instant{} + 1s;
-  std::map<std::string, std::string> files_;  // the last write to each
+  std::map<std::string, std::string> files_;  // the last content written to each file
   std::vector<std::string> written_;
   std::string log_;
   std::optional<Consensus> consensus_;

@@ -1,4 +1,4 @@
-// An allocation that is to keep running, and that its poststart leader completes, is treated like one that has failed.
+// A long-running allocation is treated as failed if it completes because its poststart leader task exits.
 #include <gtest/gtest.h>
 
 #include "core/server/evaluations.hpp"
@@ -21,7 +21,7 @@ struct CompletedService : testing::Test, WebJob {
     world.add_nodes(1);
     world.run(job);
   }
-  /// Its client reports that, and the evaluations follow that the report calls for.
+  /// Reports the allocation as complete and runs the resulting evaluations.
   void complete(bool leader_is_killed) {
     model::Allocation alloc = *world.live("web").at(0);
     alloc.client_status = model::ClientStatus::complete;

@@ -1,4 +1,4 @@
-// The leader's watch over deployments, with the real scheduler and a state that commits at once.
+// Tests the deployment watcher with the real scheduler and a state that commits immediately.
 #include "core/server/deployments.hpp"
 
 #include <utility>
@@ -16,13 +16,13 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
  protected:
   DeploymentWatcher() { world.add_nodes(2); }
 
-  std::function<void()> before_commit;  // of the next proposal
+  std::function<void()> before_commit;  // called before the next proposal commits
 
   static model::Job with_deadline(model::Job job) {
     job.task_groups[0].update->progress_deadline = 10min;
     return job;
   }
-  /// Tells the watcher of a change of this row.
+  /// Notifies the watcher that this row changed.
   void touch(state::Table table, const std::string& key) {
     state::Applied applied;
     applied.touched.push_back({table, key});
@@ -39,7 +39,7 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
     EXPECT_EQ(applied.error, "");
     watcher_.applied(now(), command, applied, effects_);
   }
-  /// Lets the watcher and the scheduler work for so long.
+  /// Runs the watcher and the scheduler for the given time.
   void watch(Duration time) {
     for (; time > Duration{}; time -= 1s) {
       pass_time(1s);

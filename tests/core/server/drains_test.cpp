@@ -1,4 +1,4 @@
-// In which order a drain moves allocations, how many at a time, and when it ends.
+// Tests the order, parallelism and completion of node drains.
 #include "core/server/drains.hpp"
 
 #include <algorithm>

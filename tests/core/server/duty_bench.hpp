@@ -1,4 +1,4 @@
-// One duty of a leader over a World. What it proposes is applied when the test says so.
+// Runs one leader duty against a World. The test controls when its proposals are applied.
 #pragma once
 
 #include <string>
@@ -21,7 +21,7 @@ class DutyBench final : public core::server::Leader {
   core::Now now() const { return {instant_, world.now}; }
   core::server::Config& settings() { return config_; }
   void begin() { duty.begin(now(), effects_); }
-  /// Applies a command, and tells the duty.
+  /// Applies a command and notifies the duty.
   std::string apply(const state::Command& command) {
     const state::Applied result = world.state.apply(++world.index, command);
     duty.applied(now(), command, result, effects_);
@@ -36,7 +36,7 @@ class DutyBench final : public core::server::Leader {
   void refuse() {
     for (auto& [command, proposal] : std::exchange(proposed, {})) proposal.then(now(), {.error = "refused"}, effects_);
   }
-  /// Lets time pass, and wakes the duty if its deadline has come.
+  /// Advances time and wakes the duty if its deadline has passed.
   void wait(core::Duration time) {
     instant_ = instant_ + time;
     world.now = world.now + time;

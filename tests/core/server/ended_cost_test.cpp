@@ -1,4 +1,4 @@
-// A server's work does not grow with what has ended, nor with the nodes that it does not concern.
+// A server's work does not grow with the number of dead jobs or unrelated nodes.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -18,7 +18,8 @@ namespace server = core::server;
 
 constexpr int ended_jobs = 60;
 
-/// One ends every ten minutes: batch jobs, some with two versions, stopped services, and services without allocations.
+/// One job ends every ten minutes: batch jobs (some with two versions), stopped services, and services without
+/// allocations.
 World with_ended_jobs() {
   World world;
   world.add_nodes(1);

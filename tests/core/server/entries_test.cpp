@@ -1,4 +1,4 @@
-// Commands in the log between servers of different releases.
+// Tests log entry compatibility between servers of different releases.
 #include <gtest/gtest.h>
 
 #include "core/describe/compare.hpp"
@@ -79,7 +79,7 @@ TEST(Entries, AFieldThatAJobUsesIsNeverDroppedForAnOlderServer) {
   EXPECT_TRUE(std::get<state::RegisterJob>(*read->command).job.task_groups[0].prevent_reschedule_on_lost);
 }
 
-// Or no job could be registered while a server is older.
+// Otherwise no job could be registered while any server runs an older release.
 TEST(Entries, AJobThatUsesNothingNewIsTakenByOlderServers) {
   const auto encoded = encode_command({registration(jobspec::example_job(true))}, 1, Wish::of_a_user, "1.7.0");
   ASSERT_TRUE(encoded) << encoded.error() << ": what canonicalizing puts into a new field must be what it is born with";
@@ -106,7 +106,7 @@ TEST(Entries, WhatAgentsNoteDownGoesWithoutWhatOlderServersDoNotKnow) {
   }
 }
 
-// Or no job could be scaled while a server is older, and an upgrade could not be taken back after one was.
+// Otherwise no job could be scaled while any server runs an older release, and scaling would prevent a downgrade.
 TEST(Entries, AJobIsScaledWithOlderServersWithoutTheNoteOfIt) {
   state::RegisterJob command = registration(jobspec::example_job(true));
   command.scaling = model::ScalingEvent{.task_group = "cache", .count = 3, .message = "busy"};
@@ -148,7 +148,7 @@ TEST_F(SnapshotOfALevel, IsRefusedByWhoDoesNotKnowItWithTheVersionThatDoes) {
   ASSERT_TRUE(opened);
   EXPECT_EQ(opened->level(), (state::SnapshotLevel{2, "1.7.0"}));
   EXPECT_EQ(opened->cluster_id(), "c");
-  // As it comes in messages, its level is to be found in it.
+  // The level of a snapshot received in messages must be read from its contents.
   auto sent = std::make_shared<raft::Snapshot>(*snapshot);
   sent->level = 1;
   OpenSnapshot work(sent, 2);

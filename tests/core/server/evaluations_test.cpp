@@ -1,4 +1,4 @@
-// Which changes of nodes and allocations call for an evaluation.
+// Tests which node and allocation changes create an evaluation.
 #include "core/server/evaluations.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-// What the first release made of its log, every later one must make of it: servers of both apply the same entries
-// during an upgrade. `first-release/log` has the commands of a server of that release, an index and base64 a line;
-// `first-release/state.snap` is the archive that it then saved.
+// Every release must build the same state from the first release's log, because servers of both apply the same entries
+// during an upgrade. `first-release/log` has one command per line, as an index and base64. `first-release/state.snap`
+// is the snapshot that the first release saved afterwards.
 #include <fstream>
 #include <sstream>
 #include <string>

@@ -1,4 +1,4 @@
-// What is cleaned up, and what is kept.
+// Tests for garbage collection.
 #include "core/server/garbage.hpp"
 
 #include <algorithm>
@@ -71,14 +71,14 @@ TEST_F(Garbage, IsAsOldAsTheSettingsSay) {
   EXPECT_EQ(garbage_of(world.state, world.now + 5h, config).jobs.size(), 1U);
 }
 
-// Otherwise it would be done once more.
+// Otherwise the batch job would run again.
 TEST_F(Garbage, KeepsWhatABatchJobHasDone) {
   model::Job job = make_job("sums", 1);
   job.type = "batch";
   world.run(job);
   world.report(world.live("sums")[0]->id, ClientStatus::complete);
   const state::DeleteEvals garbage = all();
-  // The job is dead, so it goes whole.
+  // The job is dead, so it is collected entirely.
   EXPECT_EQ(garbage.jobs.size(), 1U);
   EXPECT_EQ(garbage.alloc_ids.size(), 1U);
 }

@@ -1,4 +1,4 @@
-// Under strict enforcement a node needs an introduction to each pool that it is not in yet.
+// With strict enforcement, a node needs an introduction token to join a new node pool.
 #include <gtest/gtest.h>
 
 #include "core/keyring/identities.hpp"
@@ -12,7 +12,7 @@ namespace {
 
 namespace keyring = core::keyring;
 
-/// A node that was in the pool "lab", and shows its identity of then, registers in `pool`.
+/// Registers a node in `pool`, using the identity it had in the pool "lab".
 bool is_let_in(bool is_known, const std::string& pool, const std::string& introduced_to) {
   DutyBench<core::server::Nodes> bench;
   bench.settings().introduction.enforcement = "strict";

@@ -1,4 +1,4 @@
-// The leader's duties around root keys and locks of variables, over a state that commits at once.
+// Tests the leader's handling of root keys and variable locks, with a state that commits immediately.
 #include "core/server/keyring.hpp"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@ namespace {
 using model::RootKeyState;
 using model::VariableChange;
 
-/// Carries out what duties propose, once they are through with their turn.
+/// Applies a duty's proposals after the duty returns.
 class AloneLeader final : public Leader {
  public:
   AloneLeader() { config_.keyring.secret = {"secret"}; }
@@ -34,7 +34,7 @@ class AloneLeader final : public Leader {
   state::Applied apply(const state::Command& command) { return state_.apply(state_.log_index() + 1, command); }
 
   void makes_rsa() { config_.keyring.rsa = true; }
-  /// Lets a duty act whenever it wants to, for so long.
+  /// Runs a duty at each of its deadlines for the given time.
   template <class Duty>
   void run(Duty& duty, Duration time) {
     const Instant until = now.instant + time;

@@ -1,4 +1,4 @@
-// When periodic jobs are launched, and what is launched then.
+// Tests the launch times and child jobs of periodic jobs.
 #include "core/server/launches.hpp"
 
 #include <gtest/gtest.h>
@@ -52,7 +52,7 @@ TEST(Launches, HappenOnceForEachTime) {
   const core::Now now{{}, world.now};
   const auto command = core::server::launch_of(*world.state.job("default", "report"), now.wall, true, now, rng);
   world.apply(command);
-  world.apply(command);  // by a leader that did not know
+  world.apply(command);  // from a leader that missed the earlier launch
   int children = 0;
   int evals = 0;
   world.state.jobs("default", "report/", [&](const auto&) { return ++children > 0; });

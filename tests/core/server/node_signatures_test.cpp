@@ -1,4 +1,4 @@
-// A crowd of nodes does not keep the leader busy with signing their identities.
+// Signing the identities of many nodes does not overload the leader.
 #include <gtest/gtest.h>
 
 #include "core/keyring/root_keys.hpp"

@@ -1,4 +1,4 @@
-// Nodes for which plans are refused again and again.
+// Tests nodes whose plans are repeatedly rejected.
 #include "core/server/rejections.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// To which version a job goes back when its deployment fails.
+// Tests which version a job reverts to when its deployment fails.
 #include "core/server/rollback.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ using namespace tests;
 struct Rollback : testing::Test {
   World world;
 
-  /// Version 0 went well, and then `job` was registered.
+  /// Deploys version 0 successfully, then registers `job`.
   core::server::Rollback after(model::Job job) {
     world.apply(state::RegisterJob{make_job("web", 2), std::nullopt, std::nullopt, world.now});
     world.apply(state::SetJobStability{"default", "web", 0, true, world.now});
@@ -24,7 +24,7 @@ struct Rollback : testing::Test {
   }
 };
 
-// Its allocations would stay, and what they offer would not.
+// The allocations would stay in place, but their services would change.
 TEST_F(Rollback, TakesBackAChangeThatWasMadeInPlace) {
   model::Job changed = make_job("web", 2);
   changed.task_groups[0].services.emplace_back().name = "front";

@@ -1,4 +1,4 @@
-// The limits of stored rows: refusals name them, and data from before there were limits still opens.
+// Tests row size limits: errors name the limit, and data written before the limits existed still loads.
 #include <gtest/gtest.h>
 
 #include "core/base/utf8.hpp"
@@ -119,7 +119,7 @@ TEST(RowLimits, ShorteningKeepsSmallEventsAndLeavesValidText) {
   EXPECT_EQ(base::valid_utf8(row.events[1].message), row.events[1].message);
 }
 
-// As release 0.2.0 wrote it: five entries of 13 MiB make one row that is larger than any message may be.
+// Imitates release 0.2.0, where five entries of 13 MiB make one row that exceeds the maximum message size.
 class OversizedRowTest : public testing::Test {
  protected:
   static constexpr std::size_t message_bytes = 13 << 20;

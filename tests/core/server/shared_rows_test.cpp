@@ -1,4 +1,4 @@
-// What all regions share, written in one region and made the same in another.
+// Tests the replication of shared objects between regions.
 #include "core/server/shared_rows.hpp"
 
 #include <map>
@@ -45,7 +45,7 @@ state::Command pool(const std::string& name, const std::string& description) {
   return state::PutNodePool{std::move(out), now};
 }
 
-/// One round of replication; false: there was nothing to change.
+/// Runs one round of replication. Returns false if nothing changed.
 bool copy(const state::State& from, state::State& to, std::optional<SharedIndexes>& seen) {
   const auto told = read_shared(write_shared(from, seen), known_level(0));
   EXPECT_TRUE(told) << told.error();
@@ -112,7 +112,7 @@ TEST(SharedRows, WhatIsNoAnswerIsRefused) {
   EXPECT_EQ(shared_indexes_in(text_of(some)), some);
 }
 
-// Whatever the authority does, and a region that was another one's before: after a round both have the same.
+// One round makes both regions equal after any changes, even if the region used to replicate from another authority.
 RC_GTEST_PROP(SharedRows, AreTheSameAfterEachRound, ()) {
   state::State authority, other;
   std::optional<SharedIndexes> seen;

@@ -1,4 +1,4 @@
-// What a server writes at its start, by what it finds of its log.
+// Tests which files a server writes at startup, depending on the state of its log.
 #include <gtest/gtest.h>
 
 #include "core/server/server.hpp"
@@ -41,7 +41,7 @@ TEST(Starting, MarksALogThatHasNoMarker) {
             std::vector<std::string>{"server/has-log"});
 }
 
-// Recovery removes that segment. With a marker, the next start would take the log for lost and choose a new ID.
+// Recovery removes that segment. With a marker, the next start would treat the log as lost and choose a new ID.
 TEST(Starting, DoesNotMarkAFirstSegmentThatWasNeverFinished) {
   EXPECT_EQ(files_written_beside(""), std::vector<std::string>{});
   EXPECT_EQ(files_written_beside(std::string(4096, '\0')), std::vector<std::string>{});

@@ -26,7 +26,7 @@ TEST_F(TwinsTest, AnAgentThatIsStartedAgainIsOne) {
   }
 }
 
-// However late they come, and however many: none of them knows what was told since.
+// Late messages from a dead process never count as a live duplicate, because none reflects the server's later replies.
 TEST_F(TwinsTest, LastWordsOfTheDeadAreNoLife) {
   registers(1);
   const std::uint64_t before = stamp();
@@ -44,7 +44,7 @@ TEST_F(TwinsTest, OfTwoThatLiveTheFirstStays) {
   EXPECT_EQ(beats(2), Verdict::second);
   EXPECT_EQ(registers(2), Verdict::second);
   EXPECT_EQ(beats(1), Verdict::fine);
-  // The first may be started again.
+  // The first client may be restarted.
   EXPECT_EQ(registers(3), Verdict::fine);
   EXPECT_EQ(beats(3), Verdict::fine);
 }

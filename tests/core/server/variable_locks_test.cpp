@@ -1,4 +1,4 @@
-// When the leader lets a variable's lock expire, and when it frees it.
+// Tests when the leader expires and releases a variable's lock.
 #include "core/server/variable_locks.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Nothing shows whether a dead job is cold: not what commands do, not what readers get, not a snapshot.
+// Whether a dead job is cold has no effect on commands, reads or snapshots.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -33,7 +33,7 @@ RC_GTEST_PROP(Packing, GivesAnyJobBack, ()) { check_round_trip<model::Job>(); }
 RC_GTEST_PROP(Packing, GivesAnyAllocationBack, ()) { check_round_trip<model::Allocation>(); }
 RC_GTEST_PROP(Packing, GivesAnyEvaluationBack, ()) { check_round_trip<model::Evaluation>(); }
 
-constexpr int pool = 4;  // of each kind of id: the last names nothing at first
+constexpr int pool = 4;  // IDs of each kind; the last one is initially unused
 using Draw = std::array<int, 6>;
 
 std::string job_id(int n) { return n % pool == 0 ? "p" : "p/dispatch-" + std::to_string(n % pool); }
@@ -82,7 +82,7 @@ ApplyPlanResult drawn_plan(const Draw& n) {
   return plan;
 }
 
-/// Most name only one job, each in another way, so that no other part of the command unpacks it.
+/// Most commands refer to only one job, each in a different way, so that no other field causes it to be unpacked.
 Command drawn_command(const Draw& n) {
   const std::string id = job_id(n[1]);
   const auto some_eval = eval(id_of('e', n[2]), job_id(n[3]), static_cast<model::EvalStatus>(n[4] % 5));
@@ -128,7 +128,7 @@ Command drawn_command(const Draw& n) {
   }
 }
 
-/// The hash of each row that each reader gives, and of each record of a snapshot.
+/// Returns the hash of every row from every reader, and of every snapshot record.
 std::vector<std::uint64_t> all_that_is_read(const State& state) {
   std::vector<std::uint64_t> out{state.hash(), state.job_count(), state.eval_count(), state.alloc_count()};
   const auto note = [&](const auto& row) { return out.push_back(row ? describe::hash_of(*row) : 0), true; };

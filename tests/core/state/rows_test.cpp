@@ -1,4 +1,4 @@
-// Rows that are written as they are, the first token, and variables.
+// Tests direct row writes, ACL bootstrap and variables.
 #include <memory>
 #include <string>
 

@@ -1,4 +1,4 @@
-// The services that running allocations offer: who has one, and who is woken when that changes.
+// Tests service lookups for running allocations, and which watchers a change wakes.
 #include <gtest/gtest.h>
 
 #include "core/state/restore.hpp"
@@ -40,7 +40,7 @@ TEST(StateServices, AreThoseOfRunningAllocations) {
   EXPECT_EQ(who_offers(store.state, "metrics"), (Ids{"a1"}));
   const auto index = store.state.table_index(Table::services);
 
-  // The same once more, and a wish that changes nothing of it, wake nobody.
+  // A repeated update, or a desired transition that leaves the services unchanged, wakes no watchers.
   wakes = store.ok(UpdateAllocsFromClient{{offering("a2", {"api"})}, {}, at(21)});
   EXPECT_FALSE(touched(wakes, watch::service("default", "api")));
   EXPECT_EQ(store.state.table_index(Table::services), index);

@@ -1,4 +1,4 @@
-// The lines of a template with `env = true`, beside what Nomad's parser makes of them.
+// Compares the parsing of templates with `env = true` against Nomad's parser.
 #include <gtest/gtest.h>
 
 #include "core/template/env_file.hpp"
@@ -32,7 +32,7 @@ TEST(EnvFile, Values) {
       {"A=\" a \"", {{"A", " a "}}},
       {"A= 'a' # 'b'", {{"A", "a"}}},
       {"", {}},
-      // Nomad's parser cuts the last character in two here.
+      // Nomad's parser splits the last multi-byte character here.
       {"A=é # c", {{"A", "é"}}},
       {"\xef\xbb\xbf"
        "A=1",

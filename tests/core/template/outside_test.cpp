@@ -1,4 +1,4 @@
-// Records of Consul and Vault, generated secrets, and which functions there are.
+// Tests Consul and Vault records, generated secrets, and the list of template functions.
 #include <crypt.h>
 #include <gtest/gtest.h>
 #include <openssl/pem.h>

@@ -1,4 +1,4 @@
-// What is read from outside, limits, delimiters, denied functions, and that nothing breaks the renderer.
+// Tests external dependencies, limits, delimiters, denied functions and renderer robustness.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -13,7 +13,7 @@ namespace {
 
 using namespace core::templates;
 
-/// Values by the names of their dependencies. What is not among them is not known yet.
+/// Values keyed by dependency name. Any other dependency is reported as not yet known.
 class Known final : public Source {
  public:
   std::map<std::string, Value> values;
@@ -133,7 +133,7 @@ TEST(Template, SaysWhichFunctionNeedsWhatIsNotHere) {
             "error: template: :2:3: executing \"\" at <key \"x\">: error calling key: the function \"key\" needs "
             "Consul, which "
             "is not set up for this task");
-  // That something else is missing does not help it.
+  // The error is reported even if another dependency is missing.
   const Known nothing;
   EXPECT_TRUE(render_text("{{ file \"x\" }}{{ secret \"y\" }}", &nothing)
                   .ends_with("needs Vault, which is not set up for this task"));
@@ -180,7 +180,7 @@ TEST(Template, TellsTheTimeItIsGiven) {
             "2026-11-22T12:16:28.123456789Z Sunday November 22 326 Month");
 }
 
-/// With a thousandth of the steps, so that the refusals cost no time here.
+/// Renders with a thousandth of the step limit, so that the test reaches the limit quickly.
 std::string render_limited(std::string_view text) {
   return render_with({.text = text, .limits = {.output = 100'000, .steps = 20'000}});
 }
@@ -229,7 +229,7 @@ TEST(Template, MapsThatWouldHoldThemselvesAreRefused) {
   EXPECT_EQ(render_text(
                 "{{ $a := sprig_dict \"x\" (sprig_dict) }}{{ $b := sprig_merge $a.x (sprig_dict \"y\" $a) }}{{ $a }}"),
             "map[x:map[y:map[x:map[]]]]");
-  // Deep, but without a circle: only what prints it stops.
+  // A deeply nested value without a cycle only fails when it is printed.
   EXPECT_EQ(render_text("{{ $x := sprig_list }}{{ range loop 50000 }}{{ $x = sprig_list $x }}{{ end }}{{ len $x }}"),
             "1");
 }

@@ -1,4 +1,4 @@
-// What the tests of templates share.
+// Helpers for template tests.
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ namespace tests::templates {
 inline const std::map<std::string, std::string> environment{{"NAME", "web"}, {"PORT", "8080"}, {"EMPTY", ""}};
 inline const std::vector<std::string> denied{"plugin", "writeToFile"};
 
-/// What was rendered, or the names of what is missing.
+/// Returns the rendered text, or the names of the missing dependencies.
 inline std::string text_of(const std::variant<core::templates::Rendered, core::templates::Missing>& outcome) {
   if (const auto* rendered = std::get_if<core::templates::Rendered>(&outcome)) return rendered->text;
   std::string out = "missing:";

@@ -1,11 +1,11 @@
-// The files of vectors/: templates and what Go's text/template with consul-template's functions makes of them.
+// The files in vectors/ contain templates and their output from Go's text/template with consul-template's functions.
 //
 //     == template
 //     {{ toUpper "a" }}
 //     == text            or: == error
 //     A
 //
-// An empty line follows each text. All see the same environment, NAME=web, PORT=8080 and EMPTY without a value.
+// An empty line follows each text. All cases use the same environment: NAME=web, PORT=8080 and an empty EMPTY.
 #include <gtest/gtest.h>
 
 #include <filesystem>

@@ -1,4 +1,4 @@
-// What templates read from Vault: paths of both versions of the kv engine, leases, and what is read anew when.
+// Tests Vault reads for templates: KV v1 and v2 paths, leases, and when secrets are read again.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>
@@ -89,7 +89,7 @@ TEST(VaultSecrets, AreRenewedAtTwoThirdsAndReadAnewAtTheirEnd) {
   EXPECT_EQ(reading.secrets.deadline() - reading.now.instant, 60s);
   reading.pass(60s);
   reading.due();
-  // It gives little more: the end of its longest life is near.
+  // The renewal is short, because the lease is close to its maximum TTL.
   reading.answer(200, R"({"lease_id":"l1","renewable":true,"lease_duration":15})");
   EXPECT_EQ(reading.secrets.deadline() - reading.now.instant, 10s);
   reading.pass(10s);

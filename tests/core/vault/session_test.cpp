@@ -1,5 +1,5 @@
-// The token of a task over hours in which Vault is away, sealed, slow or refuses renewals, and in which the machine
-// sleeps and its wall clock jumps.
+// Tests a task's Vault token over several hours while Vault is down, sealed, slow or rejecting renewals, the machine is
+// suspended, and the wall clock jumps.
 #include <algorithm>
 #include <map>
 
@@ -17,8 +17,8 @@ using namespace core;
 using namespace std::chrono_literals;
 
 constexpr Duration usual_latency = 20ms;
-constexpr Duration settled = 65s;       // after trouble: the longest wait between two tries, and an answer
-constexpr Duration end_of_lease = 10s;  // without trouble in so much of its end a token never ends
+constexpr Duration settled = 65s;       // recovery time: the longest retry delay plus one response
+constexpr Duration end_of_lease = 10s;  // a token never expires if this last part of its lease has no faults
 
 struct Trouble {
   enum class Kind { away, silent, sealed, slow, no_renewals, asleep, clock_jumps };
@@ -38,8 +38,8 @@ struct Story {
   std::uint64_t seed = 0;
 };
 
-/// Vault and a task's session in one time. `waits_as_nomad`: the known bug, a wait between two tries that does not know
-/// when the token ends.
+/// Runs Vault and a task's session on one clock. `waits_as_nomad` enables a known Nomad bug: a retry delay that ignores
+/// the token's expiration.
 class Play {
  public:
   Play(Story story, bool waits_as_nomad) : story_(std::move(story)), bug_(waits_as_nomad), rng_(story_.seed) {
@@ -47,7 +47,7 @@ class Play {
     session_.need(now());
   }
 
-  /// What is wrong; empty: the law held all the time.
+  /// Returns the violation, or an empty string if the property always held.
   std::string run(Duration length) {
     while (time_.ns < length.count()) {
       step();
@@ -72,12 +72,12 @@ class Play {
   }
   bool was_trouble(Instant from, Instant to) const {
     return std::ranges::any_of(story_.troubles, [&](const Trouble& one) {
-      // A request of that time may be without an answer for half a minute more.
+      // A request sent during the fault may hang for another 30 seconds.
       return one.kind != Trouble::Kind::clock_jumps && one.begins <= to && one.begins + one.lasts + 30s >= from;
     });
   }
 
-  // The machine's clocks: the monotonic one stands still while it sleeps, and the other may be wrong.
+  // The monotonic clock stops while the machine is suspended, and the wall clock may be wrong.
   Now now() const {
     Duration slept{};
     Duration wrong{};
@@ -167,7 +167,7 @@ Story any_story() {
   for (int i = 0; i < count; ++i) {
     Trouble one;
     one.kind = static_cast<Trouble::Kind>(*rc::gen::inRange(0, 7));
-    // A machine that sleeps does not fall asleep.
+    // Suspensions must not overlap.
     const bool has_slept = std::ranges::find(out.troubles, Trouble::Kind::asleep, &Trouble::kind) != out.troubles.end();
     if (has_slept && one.kind == Trouble::Kind::asleep) one.kind = Trouble::Kind::away;
     one.begins = Instant{} + std::chrono::milliseconds(*rc::gen::inRange(0, static_cast<int>(length / 1ms)));
@@ -186,7 +186,7 @@ RC_GTEST_PROP(VaultSession, KeepsAValidTokenWhileVaultAnswers, ()) {
   RC_ASSERT(wrong.empty());
 }
 
-// Vault refuses a path with an empty part.
+// Vault rejects a path with an empty segment.
 TEST(VaultSession, LogsInAtAMountThatIsWrittenWithSlashesAroundIt) {
   vault::Session session{{.role = "", .name_space = "", .may_expire = false}};
   const Now now{{1'000'000'000}, {1'700'000'000'000'000'000}};
@@ -198,7 +198,7 @@ TEST(VaultSession, LogsInAtAMountThatIsWrittenWithSlashesAroundIt) {
   EXPECT_EQ(session.take_due(now, config).value().url, "http://vault/v1/auth/teams/jwt/login");
 }
 
-// Vault counts in whole seconds, and says 0 also of a token that has no end.
+// Vault reports whole seconds, and also reports 0 for a token that never expires.
 TEST(VaultSession, LogsInAnewWhenARenewalGivesLessThanASecond) {
   vault::Session session{{.role = "", .name_space = "", .may_expire = false}};
   Rng rng{1};
@@ -221,7 +221,7 @@ TEST(VaultSession, LogsInAnewWhenARenewalGivesLessThanASecond) {
   EXPECT_TRUE(session.take_due(now, {})->url.ends_with("login"));
 }
 
-// Nomad waits up to three minutes between two tries to renew, however soon the token ends.
+// Nomad waits up to three minutes between renewal attempts, even if the token expires sooner.
 TEST(VaultSession, TheLawCatchesWaitsThatDoNotKnowTheEndOfTheToken) {
   const Story story{.lease = 5min,
                     .longest_life = 24h,

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Stands in for Envoy, which Debian does not have: `envoy -c BOOTSTRAP` runs Consul's built-in proxy.
+"""Replaces Envoy, which Debian does not package: `envoy -c BOOTSTRAP` runs Consul's built-in proxy.
 
-Like Envoy it knows only what the bootstrap file says: the proxy's ID, a token and a socket. It reads the rest from Consul
-through that socket, and follows changes. The built-in proxy speaks Consul's HTTP API and not xDS, so the tests point the
-agent's `grpc_address` at the HTTP port.
+Like Envoy, it gets only the proxy ID, a token and a socket from the bootstrap file. It reads the rest from Consul
+through that socket and watches for changes. The built-in proxy uses Consul's HTTP API instead of xDS, so the tests
+point the agent's `grpc_address` at the HTTP port.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def forward(listener: socket.socket, port: int) -> None:
 
 
 def plan_of(service: dict[str, Any], ingress: Any) -> tuple[list[str], dict[int, int]]:
-    """The flags of the built-in proxy, and the ports that are passed on to local ones."""
+    """Returns the flags of the built-in proxy, and the ports to forward to local ports."""
     proxy = service["Proxy"]
     if service["Kind"] == "connect-proxy":
         flags = ["-service", proxy["DestinationServiceName"]]
@@ -78,7 +78,7 @@ def main() -> None:
     proxy_id = json.loads(text)["node"]["id"]
     where, = re.findall(r'"path": "([^"]*\.sock)"', text)
     token, = re.findall(r'"x-consul-token",\s*"value": "([^"]*)"', text)
-    os.chdir(os.path.dirname(os.environ["NOMAD_ALLOC_DIR"]))  # what `/` is in a container
+    os.chdir(os.path.dirname(os.environ["NOMAD_ALLOC_DIR"]))  # corresponds to `/` in a container
     child: subprocess.Popen[bytes] | None = None
     running: list[str] = []
     listening: set[int] = set()
@@ -89,7 +89,7 @@ def main() -> None:
             flags, ports = plan_of(service, read("/v1/config/ingress-gateway/" + service["Service"], where, token)
                                    if is_ingress else None)
         except (OSError, ValueError, http.client.HTTPException):
-            time.sleep(0.5)  # it keeps its last configuration
+            time.sleep(0.5)  # the proxy keeps its last configuration
             continue
         for port in ports.keys() - listening:
             listening.add(port)

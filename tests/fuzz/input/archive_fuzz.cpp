@@ -1,5 +1,5 @@
-// Any bytes as a saved state. The first byte chooses the layer that they stand for; the layers around it are valid,
-// with their checksums. The archive is refused with a message, or its state can be saved and read back unchanged.
+// Fuzzes snapshot archives. The first byte selects the layer to fuzz, and the outer layers and their checksums are
+// valid. The archive must be rejected with a message, or its state must survive a save and reload unchanged.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -23,7 +23,7 @@ core::raft::Snapshot snapshot_with(std::string_view records) {
   core::raft::Snapshot out;
   out.meta.index = {1'000'000};
   out.meta.term = {1};
-  // Two chunks, so that a record lies across their border.
+  // Use two chunks, so that a record spans their boundary.
   for (const std::string_view part : {records.substr(0, records.size() / 2), records.substr(records.size() / 2)})
     out.chunks.push_back(core::storage::seal_chunk(part, out.meta.index, out.chunks.size()));
   return out;

@@ -1,4 +1,4 @@
-// Jobs in the API's JSON on their way through what servers add for Consul, and what Consul says of itself.
+// Fuzzes the servers' Consul job mutations with JSON jobs, and the parser for Consul's agent information.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

@@ -1,4 +1,4 @@
-"""Writes the first inputs of the fuzzers of filters, cron specs, task records, archives, HCL and templates.
+"""Writes the seed corpus for the filter, cron, task record, archive, HCL and template fuzzers.
 
 Usage: corpus.py FOLDER
 """
@@ -31,7 +31,8 @@ RECORDS = [RECORD + b"whole\n",
 
 
 def archives() -> list[bytes]:
-    """One saved state at each layer that archive_fuzz.cpp knows, and each of its records behind the first."""
+    """Returns one snapshot for each layer that archive_fuzz.cpp supports, and each record appended to the first
+    record."""
     with tarfile.open(TESTS / "core/server/first-release/state.snap") as saved:
         state_file = saved.extractfile("state.bin")
         assert state_file is not None
@@ -53,7 +54,7 @@ def archives() -> list[bytes]:
 
 
 def end_of_value(data: bytes, at: int) -> int:
-    """Where the MessagePack value ends that begins at `at`. It knows the forms that Nomad writes."""
+    """Returns the end offset of the MessagePack value at `at`. Supports only the types that Nomad writes."""
     first, at = data[at], at + 1
     if 0xCA <= first <= 0xD3:
         return at + (4, 8, 1, 2, 4, 8, 1, 2, 4, 8)[first - 0xCA]
@@ -72,7 +73,7 @@ def end_of_value(data: bytes, at: int) -> int:
 
 
 def nomad_records() -> list[bytes]:
-    """The records of each type in an archive of HashiCorp's Nomad, and those that only make sense together."""
+    """Returns the records of each type from a snapshot of HashiCorp's Nomad, plus combinations of related records."""
     with tarfile.open(TESTS / "core/migration/data/shop.snap") as saved:
         state_file = saved.extractfile("state.bin")
         assert state_file is not None
@@ -88,7 +89,7 @@ def nomad_records() -> list[bytes]:
 
 
 def split(data: bytes, head_bytes: int) -> list[bytes]:
-    """The parts of `data`, each with a head that begins with the length of what follows the head."""
+    """Splits `data` into frames. Each frame's header starts with the length of its payload."""
     parts = []
     while data:
         size = head_bytes + struct.unpack_from("<I", data)[0]
@@ -103,7 +104,8 @@ def templates() -> list[bytes]:
 
 
 def connect_inputs() -> list[bytes]:
-    """Each group that Nomad has stored for the tests of Connect, without the tasks that it has added; and Consul's own page."""
+    """Returns each group that Nomad stored in the Connect tests, without injected tasks, and Consul's agent
+    information."""
     jobs = json.loads((TESTS / "e2e/connect/nomad_answers.json").read_bytes())["jobs"]
     groups = [{**group, "Tasks": [task for task in group["Tasks"] if not task["Name"].startswith("connect-")]}
               for groups in jobs.values() for group in groups]

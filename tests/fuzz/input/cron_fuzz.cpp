@@ -1,5 +1,5 @@
-// Four bytes of a start time, one that chooses a zone, and any bytes as a cron spec. The spec is refused with a
-// message, or its next time is later than the start, and is also the next time from every moment between the two.
+// Fuzzes cron specs. The input is a four-byte start time, one byte for the zone, and the spec. The spec must be
+// rejected with a message, or its next time must be after the start and the same from every moment in between.
 #include <array>
 #include <cstdint>
 #include <cstdlib>
@@ -8,7 +8,7 @@
 #include "core/cron/cron.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  // Summer time in the north, in the south, of half an hour, and beginning at midnight.
+  // Daylight saving time in both hemispheres, with a half-hour shift, and starting at midnight.
   constexpr std::array zones{"Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Santiago", "UTC"};
   constexpr std::int64_t year_2100 = 4'102'444'800;
   constexpr std::size_t head = 5;

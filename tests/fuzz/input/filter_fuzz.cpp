@@ -1,5 +1,5 @@
-// Any bytes as the filter of a list. It is refused with a message, or gives the same answer at the same cost twice. A
-// filter that has used up its budget gives no answer.
+// Fuzzes list filters. A filter must be rejected with a message, or give the same result at the same cost twice. A
+// filter that exceeds its budget has no result.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

@@ -1,5 +1,5 @@
-// Any bytes as the records in an archive of HashiCorp's Nomad. They are refused with a message, or their state can be
-// imported, exported and read again.
+// Fuzzes the records in a snapshot of HashiCorp's Nomad. They must be rejected with a message, or their state must
+// survive import, export and another read.
 #include <cstdint>
 #include <cstdlib>
 #include <string>

@@ -1,5 +1,4 @@
-// Any bytes as a task record, and as the text in the fields of one. What is written is read back unchanged, so no text
-// can add a line to a record.
+// Fuzzes task records and their string fields. A record must round-trip unchanged, so that no field can inject a line.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -28,7 +27,7 @@ TaskRecord record_of(FuzzedDataProvider& bytes) {
   record.directory = bytes.ConsumeRandomLengthString();
   record.cgroup = bytes.ConsumeRandomLengthString();
   for (std::string& folder : record.limit_groups) folder = bytes.ConsumeRandomLengthString();
-  record.boot_id = bytes.ConsumeRemainingBytesAsString() + "b";  // it is never empty
+  record.boot_id = bytes.ConsumeRemainingBytesAsString() + "b";  // a boot ID is never empty
   return record;
 }
 

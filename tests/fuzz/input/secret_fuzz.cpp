@@ -1,4 +1,5 @@
-// What a secret provider prints. Any bytes give items or an error, and an error quotes only the answer's own `error`.
+// Fuzzes the output of a secret provider. The result is items or an error, which may quote only the output's `error`
+// field.
 #include <cstddef>
 #include <cstdint>
 #include <string>

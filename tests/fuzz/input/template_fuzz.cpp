@@ -1,5 +1,5 @@
-// A template of whatever bytes, and the same bytes as the lines of a template with `env = true`: each ends in a text or
-// in an error with its place, twice the same, within the limits.
+// Fuzzes the template renderer and the parser for `env = true`. Each must deterministically return a result or an error
+// with its position, within the limits.
 #include <cstdint>
 #include <cstdlib>
 #include <map>

@@ -1,4 +1,4 @@
-"""Writes what the fuzzers of the network's edges start from. Usage: corpus.py FOLDER"""
+"""Writes the seed corpus for the network fuzzers. Usage: corpus.py FOLDER"""
 
 import json
 import pathlib

@@ -1,5 +1,5 @@
-// What comes on the RPC port, of whatever bytes: the same envelopes in pieces as at once, and each is written as it was
-// read.
+// Fuzzes RPC framing. Input must decode to the same envelopes whether split or whole, and each envelope must
+// round-trip.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

@@ -1,4 +1,4 @@
-// An HTTP request or response of whatever bytes: read or refused with a cause, and in pieces the same as at once.
+// Fuzzes the HTTP parsers. Input must be parsed or rejected with a reason, with the same result whether split or whole.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -12,7 +12,7 @@ namespace {
 using io_real::net::http::RequestReader;
 using State = RequestReader::State;
 
-/// What came out, and how many bytes it took; empty: nothing yet, or a refusal.
+/// Returns the parsed request and its size, or an empty string if it is incomplete or rejected.
 std::string read_in_pieces(std::string_view bytes, std::size_t piece) {
   RequestReader reader(2000, 5000);
   std::string shown;
@@ -31,12 +31,12 @@ std::string read_in_pieces(std::string_view bytes, std::size_t piece) {
   if (request.body.size() > 5000) std::abort();
   std::string out = std::to_string(taken) + request.method + ' ' + request.target + '\n';
   for (const auto& [name, value] : request.headers) out += name + ": " + value + '\n';
-  // No two readers may see another end of it: one length, or chunks alone.
+  // The body length must be unambiguous: either Content-Length or chunked encoding.
   if (request.headers.contains("content-length") && request.headers.contains("transfer-encoding")) std::abort();
   return out + request.body;
 }
 
-/// The same for a response.
+/// Like read_in_pieces(), for a response.
 std::string read_response_in_pieces(std::string_view bytes, std::size_t piece) {
   std::string body;
   io_real::net::http::ResponseReader reader(false, [&](std::string_view more) { body += more; });

@@ -1,4 +1,5 @@
-// An ACL policy of whatever bytes: read, or refused in words; and whoever has it twice may do what it says once.
+// Fuzzes ACL policies. A policy must be parsed or rejected with a message, and merging it with itself must change
+// nothing.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

@@ -1,4 +1,4 @@
-// What comes where TLS is expected, of whatever bytes: refused with a word, or more is waited for.
+// Fuzzes the TLS handshake. The server must reject the input with a message or wait for more.
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
@@ -14,7 +14,7 @@ namespace {
 
 using io_real::net::TlsChannel;
 
-/// Of a server with a certificate that it has signed itself.
+/// Returns a server context with a self-signed certificate.
 io_real::net::TlsContext server() {
   io_real::net::TlsContext context(::SSL_CTX_new(::TLS_server_method()), ::SSL_CTX_free);
   EVP_PKEY* const key = ::EVP_EC_gen("P-256");
@@ -46,6 +46,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!taken) return 0;
     bytes.remove_prefix(std::min(piece, bytes.size()));
   }
-  if (channel.is_open() || !plain.empty()) std::abort();  // nobody makes up a handshake
+  if (channel.is_open() || !plain.empty()) std::abort();  // fuzzed input cannot complete a handshake
   return 0;
 }

@@ -1,5 +1,5 @@
-// A JSON web token, and behind a line's end a set of keys, of whatever bytes: no key that is read has signed it, and
-// what is written of it is read as the same.
+// Fuzzes a JWT, followed by a newline and a key set. Parsing and signature verification must not crash, and parsed
+// values must round-trip.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
@@ -14,10 +14,10 @@ namespace json = boost::json;
 namespace {
 
 void look_at(const crypto::Token& token, const crypto::PublicKey& key) {
-  // Whoever could make these two fit would have the private key.
+  // The result is ignored, because a valid signature would require the private key.
   static_cast<void>(crypto::is_signed_by(token, key));
   const auto written = crypto::to_jwk(key, "id");
-  if (!written) return;  // of a kind that agents check with, and never sign with
+  if (!written) return;  // agents only verify this algorithm and never sign with it
   const auto again = crypto::from_jwk(*written);
   if (again && *again != key) std::abort();
 }

@@ -1,4 +1,4 @@
-"""Generated histories, played on HashiCorp's Nomad and on this program. README.md has the method."""
+"""Runs generated histories on HashiCorp's Nomad and on this program. README.md describes the method."""
 
 import os
 import sys

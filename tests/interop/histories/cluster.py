@@ -12,7 +12,7 @@ import support
 
 NODES = {"a1": "a", "a2": "a", "b1": "b"}  # name to zone, which is the node's datacenter
 
-# HashiCorp's Nomad would look for updates and for a Consul, and measure each task once a second.
+# By default, HashiCorp's Nomad checks for updates, looks for Consul, and collects task statistics every second.
 COMMON = """
 disable_update_check = true
 consul {
@@ -32,7 +32,7 @@ server {
   heartbeat_grace  = "30m"
 }
 """
-# There is room for all, so histories do not compete. Clients remove no allocation on their own.
+# Nodes have enough capacity that histories do not compete. Clients do not garbage collect allocations on their own.
 CLIENT = """
 datacenter = "%s"
 client {
@@ -59,14 +59,14 @@ class Api:
         self._server = server
 
     def read(self, path: str) -> Any:
-        """The JSON at `path`, or None where the answer is 404."""
+        """Returns the JSON at `path`, or None for status 404."""
         answer = self._server.request("GET", path, timeout=120)
         if answer.status not in (200, 404):
             raise RuntimeError(f"GET {path}: {answer.status} {answer.text()}")
         return answer.json() if answer.status == 200 else None
 
     def write(self, path: str, body: object = None, method: str = "PUT") -> tuple[int, str]:
-        """The status, and the text of a refusal."""
+        """Returns the status and, on failure, the error message."""
         answer = self._server.request(method, path, body, timeout=120)
         return answer.status, "" if answer.status == 200 else answer.text()
 

@@ -1,4 +1,4 @@
-"""Judges each quiet point of our play against two or more plays of HashiCorp's Nomad."""
+"""Compares each quiet point of our run with two or more runs of HashiCorp's Nomad."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ class Verdict:
     seed: int
     at: int
     outcome: Outcome
-    rules: list[str] = field(default_factory=list)  # the listed differences that were met
-    lines: list[str] = field(default_factory=list)  # what differs beyond those
+    rules: list[str] = field(default_factory=list)  # the known differences that occurred
+    lines: list[str] = field(default_factory=list)  # the remaining differences
 
 
 def _apply_rules(case: Case) -> tuple[Case, list[str], bool]:
-    """The case without the listed differences, their names, and whether the next step starts from the same state."""
+    """Returns the case without known differences, their names, and whether the next step starts from the same state."""
     met, lasting = [], False
     for rule in RULES:
         changed = rule.remove(case) if case.ours != case.theirs else case
@@ -47,7 +47,7 @@ def _apply_rules(case: Case) -> tuple[Case, list[str], bool]:
 
 
 def _judge_history(seed: int, ours: list[Point], plays: list[list[Point]]) -> Iterator[Verdict]:
-    """A step is compared if all plays began it in the same state. A purge or a new version can bring them together again."""
+    """Compares a step only if all runs started it in the same state. A purge or a new version can realign them."""
     steps = history(seed)
     our_views, their_views = list(views_of(steps, ours)), [list(views_of(steps, play)) for play in plays]
     agreed = together = same_versions = True
@@ -67,14 +67,14 @@ def _judge_history(seed: int, ours: list[Point], plays: list[list[Point]]) -> It
         else:
             yield Verdict(seed, at, Outcome.LISTED if met else Outcome.SAME, met)
         agreed = len({views[at].carried() for views in their_views}) == 1
-        # Once one side has made a version more, equal numbers mean different versions until the job is gone.
+        # Once one side has an extra version, equal numbers mean different versions until the job is removed.
         versions = {tuple(job.version for job in play[at].jobs if job.job == JOB_ID) for play in (ours, *plays)}
         same_versions = len(versions) == 1 and (same_versions or versions == {()})
         together = goes_on and same_versions
 
 
 def judge(ours: Play, theirs: list[Play]) -> list[Verdict]:
-    """Each of their plays may have any of the seeds, but each seed of ours needs two."""
+    """Nomad's runs may contain any seeds, but each of our seeds must appear in two of them."""
     verdicts: list[Verdict] = []
     for seed, points in sorted(ours.items()):
         plays = [play[seed] for play in theirs if seed in play]

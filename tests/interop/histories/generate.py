@@ -1,4 +1,4 @@
-"""Draws the history of a seed: one job, its versions, and what operators do."""
+"""Generates the history for a seed: one job, its versions, and operator actions."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from .jobs import GROUPS, HELPERS, HOUR, SHORT_DEADLINE, Group, Job, Update
 
 T = TypeVar("T")
 
-BATCH_SIZE = 36  # consecutive seeds that share a cluster, and with it the steps that concern a whole cluster
+BATCH_SIZE = 36  # consecutive seeds that share a cluster and its cluster-wide steps
 ROUNDS = 10
 CLUSTER_ACTIONS = ("gc", "drain", "switch", "close", "open")
 
@@ -18,7 +18,7 @@ CLUSTER_ACTIONS = ("gc", "drain", "switch", "close", "open")
 @dataclass(frozen=True)
 class Step:
     action: str
-    job: Job | None = None  # what "run" registers
+    job: Job | None = None  # the job that "run" registers
     name: str = ""  # a group, a zone or an idempotency token
     number: int = 0  # a version, a change of a count, or a position among allocations
 
@@ -32,7 +32,8 @@ def _pick(rng: Random, weights: dict[T, int]) -> T:
 
 
 def cluster_steps(batch: int) -> dict[int, Step]:
-    """By round. At most one zone is eligible at a time, so that chance does not choose the zone of an allocation.
+    """Returns the cluster-wide steps by round. At most one zone is eligible at a time, so an allocation's zone is not
+    random.
 
     "switch" makes the other zone the eligible one, and "drain" also drains the zone that it names. "close" drains the
     eligible zone while no other is eligible, and "open" makes it eligible again."""
@@ -103,7 +104,7 @@ def _changed(rng: Random, job: Job) -> Job:
 
 
 def _actions(job: Job, before: list[Step]) -> dict[str, int]:
-    """The weights of the next step. They follow a guess of the job's state, so that few steps are refused."""
+    """Returns the weights for the next step, based on the job's estimated state, so that few steps are rejected."""
     done = [step.action for step in before if step.action not in CLUSTER_ACTIONS]
     if done[-1] == "purge":
         return {"change": 1, "run": 1}

@@ -1,4 +1,4 @@
-"""The jobs of histories as values, and their form in the HTTP API."""
+"""The job model for histories, and its conversion to the HTTP API's format."""
 
 from __future__ import annotations
 

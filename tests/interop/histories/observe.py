@@ -1,4 +1,4 @@
-"""Waits until the histories of a cluster are at rest, and reads the state of each."""
+"""Waits until the histories of a cluster have settled, and reads the state of each."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from .cluster import NODES, Api
 from .jobs import JOB_ID, SECOND, SHORT_DEADLINE, Json
 
 STILL = 4.0  # seconds without a change; longer than min_healthy_time and the delay of a restart
-STILL_BEFORE_HEALTH = 13.0  # the same while health is undecided: min_healthy_time is 10 s by default
+STILL_BEFORE_HEALTH = 13.0  # used while health is undecided, because min_healthy_time defaults to 10 s
 HORIZON = 120.0  # a timer that is further away does not fire within a history
-PATIENCE = 100.0  # a history that still changes then is restless
+PATIENCE = 100.0  # a history that still changes after this time is marked restless
 
 
 class Alloc(NamedTuple):
@@ -50,7 +50,7 @@ class Deployment(NamedTuple):
 
 @dataclass
 class Point:
-    """The answer to a step, and the history's state at the quiet point after it. Lists are in the order of creation."""
+    """The response to a step, and the state at the next quiet point. Lists are in order of creation."""
 
     status: int = 0
     refusal: str = ""
@@ -61,7 +61,7 @@ class Point:
     evals: list[str] = field(default_factory=list)  # not compared: they help to explain a difference
 
 
-Lists = dict[str, list[Json]]  # one namespace's part of each list of the API
+Lists = dict[str, list[Json]]  # the entries of each API list for one namespace
 PATHS = {"allocs": "/v1/allocations?task_states=false&", "deployments": "/v1/deployments?", "jobs": "/v1/jobs?",
          "evals": "/v1/evaluations?status=pending&"}
 
@@ -94,7 +94,7 @@ def _is_at_rest(lists: Lists, still: float) -> bool:
 
 
 def wait_for_rest(api: Api, namespaces: list[str]) -> set[str]:
-    """Returns the namespaces that did not come to rest. The lists are read only when the log has grown."""
+    """Returns the namespaces that did not settle. The lists are read only when the log has grown."""
     began = time.monotonic()
     index, found = -1, _read_lists(api, {})
     changed = dict.fromkeys(namespaces, began)
@@ -128,7 +128,7 @@ def _deployment(one: Json) -> Deployment:
 
 
 class Observer:
-    """Reads points. It remembers the children of each job, because their IDs differ from play to play."""
+    """Reads quiet points. It tracks the children of each job, because their IDs differ between runs."""
 
     def __init__(self, api: Api) -> None:
         self._api = api

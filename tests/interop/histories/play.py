@@ -1,4 +1,5 @@
-"""Plays histories on one program. Those of a batch share a cluster and go in lockstep, each in its own namespace."""
+"""Runs histories on one program. The histories of a batch share a cluster and run in lockstep, each in its own
+namespace."""
 
 from __future__ import annotations
 
@@ -59,7 +60,7 @@ def _play_batch(program: str, batch: list[int]) -> Play:
 
 
 def play_all(program: str, seeds: Iterable[int], clusters: int) -> Play:
-    """Plays on at most `clusters` clusters at a time."""
+    """Runs the histories on at most `clusters` clusters at a time."""
     batches: dict[int, list[int]] = {}
     for seed in seeds:
         batches.setdefault(batch_of(seed), []).append(seed)

@@ -1,4 +1,4 @@
-"""A play as a file, so that one program's answers can be compared with many later plays."""
+"""Saves a run to a file, so that one program's results can be compared with many later runs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is compared of a quiet point: the part that does not depend on IDs, times or the choice of a node in a zone."""
+"""The comparable part of a quiet point, which does not depend on IDs, times or the choice of a node within a zone."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .observe import JobState, Point
 class AllocView(NamedTuple):
     job: str
     group: str
-    number: int  # the index in its name; -1 where chance decides it
+    number: int  # the index in its name; -1 if the index is random
     version: int
     zone: str
     desired: str
@@ -65,9 +65,10 @@ class View:
 
 
 def views_of(steps: list[Step], points: list[Point]) -> Iterator[View]:
-    """Each leaves out what was stopped before its step, so that a difference shows once. A collection shows all that is left."""
+    """Each view omits allocations stopped before its step, so that a difference appears only once. After garbage
+    collection, the view includes everything that remains."""
     purged: set[str] = set()
-    # Chance decides which indexes get the few nodes.
+    # With too few nodes, it is random which indexes are placed.
     crowded = {group.name for step in steps if step.job for group in step.job.groups if group.distinct_hosts}
     for step, before, point in zip(steps, [Point(), *points], points):
         known = {one.id for one in before.allocs}

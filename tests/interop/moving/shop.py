@@ -1,4 +1,4 @@
-"""A small cluster of HashiCorp's Nomad with one of each thing in it: what the tests of moving begin with."""
+"""A small HashiCorp Nomad cluster with one object of each kind, as the starting point of the migration tests."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ def fill_with_jobs(cluster: Cluster, volume_file: str) -> None:
                            if name in ("setup", "sweep") or name.startswith("convert/")), "the batch jobs have ended")
     wait_until(lambda: all(one["Status"] == "successful" for one in cluster.server.read("/v1/deployments?namespace=*")
                            if one["JobID"] in ("web", "collector", "ledger")), "the deployments have ended")
-    # Those of the jobs that fit on no node would never end.
+    # The deployments of jobs that fit on no node would never finish.
     for one in cluster.server.read("/v1/deployments"):
         if one["Status"] == "running":
             cluster.put(f"/v1/deployment/fail/{one['ID']}", {"DeploymentID": one["ID"]})

@@ -1,4 +1,4 @@
-// Folders that cannot be read whole: an error each, and never a folder with less in it.
+// A failed directory read must return an error, never a partial result.
 #include <gtest/gtest.h>
 
 #include <cerrno>
@@ -27,7 +27,7 @@ class FailingDisk : public testing::Test {
     std::ofstream(data_ / "raft/b") << "two";
   }
 
-  /// "name=bytes name=bytes" of `folder`, or the error.
+  /// Returns the contents of `folder` as "name=bytes name=bytes", or the error.
   std::string read(const std::string& folder) const {
     tests::Answers answers;
     auto disk =
@@ -42,7 +42,7 @@ class FailingDisk : public testing::Test {
     return text;
   }
 
-  /// The same, in a process in which a read below the data folder fails.
+  /// Like read(), but runs in a process in which one call under the data directory fails.
   std::string read_while(Call call, const std::string& path, int error = EIO, std::uint64_t times = 1) const {
     const fs::path told = scratch_.path() / "told";
     const int code = tests::run_with({call, (data_ / path).string(), error, times}, [&] {

@@ -1,4 +1,4 @@
-// The docker driver with a real dockerd: its requests are what the engine takes, its answers what the driver reads.
+// Tests the docker driver's requests and response parsing against a real dockerd.
 #include <sys/mount.h>
 
 #include <filesystem>
@@ -50,7 +50,7 @@ class Docker : public testing::Test {
     text << file.rdbuf();
     return text.str();
   }
-  // Its container goes, too.
+  // Also removes the task's container.
   void end(const std::string& task) {
     agent->kill(task);
     agent->wait_for<world::TaskExited>();
@@ -89,7 +89,7 @@ TEST_F(Docker, SignalsAndKills) {
   agent->run_for(std::chrono::milliseconds(300));
 }
 
-// Lines come all the time; none is missing and none is there twice.
+// The task prints continuously. No line may be lost or duplicated.
 TEST_F(Docker, FindsATaskAgainWithAllOfItsOutput) {
   agent->start("web", shell("i=0; while [ $i -lt 2000 ]; do echo line $i; i=$((i + 1)); done; sleep 1; echo end"));
   const std::string container = agent->wait_for<world::TaskStarted>().handle.container;
@@ -141,7 +141,7 @@ TEST_F(Docker, NoticesThatTheEngineGoesAndComesBack) {
   EXPECT_FALSE(agent->wait_for<drivers::Found>().healthy);
   engine->tell("start");
   EXPECT_TRUE(agent->wait_for<drivers::Found>().healthy);
-  EXPECT_NE(agent->wait_for<world::TaskExited>().exit_code, 0);  // the engine ended it when it went
+  EXPECT_NE(agent->wait_for<world::TaskExited>().exit_code, 0);  // the engine stopped the task when it shut down
   agent->start("web", shell("sleep 1000"));
   agent->wait_for<world::TaskStarted>();
   end("web");

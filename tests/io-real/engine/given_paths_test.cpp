@@ -1,4 +1,4 @@
-// What the shell checks and prepares before an engine is given the paths of a task.
+// Tests how a task's paths are checked and prepared before they are passed to an engine.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -28,7 +28,7 @@ class GivenPathsTest : public testing::Test {
 TEST_F(GivenPathsTest, ALinkThatLeadsToNothingYetIsRefused) {
   call_.paths = {{"web/local/missing", false, "missing"}};
   EXPECT_EQ(refusal_of_paths(allocs_, call_), "");
-  // It leads out once the engine has created the first source.
+  // This link escapes once the engine has created the first mount source.
   std::filesystem::create_symlink("missing/../../../..", allocs_ / "a1/web/local/link");
   call_.paths.push_back({"web/local/link", false, "link"});
   EXPECT_EQ(refusal_of_paths(allocs_, call_), "link");

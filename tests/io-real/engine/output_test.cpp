@@ -1,4 +1,4 @@
-// Without an engine: frames, lines of terminals, and where an interrupted output goes on.
+// Tests log frames, terminal lines and resuming interrupted output, without an engine.
 #include "io-real/engine/output.hpp"
 
 #include <sys/socket.h>
@@ -75,7 +75,7 @@ TEST_F(Outputs, OfATerminalComeInLines) {
   EXPECT_EQ(file("web.stdout.0"), "one\r\n" + longer + "rest\r\nlast");
 }
 
-// Killed after any message, with a journal from any earlier moment: what comes again is left out to the byte.
+// After a kill at any message and with any earlier journal, exactly the repeated bytes are skipped.
 TEST_F(Outputs, GoOnWhereTheFilesEnd) {
   const std::vector<std::string> messages{"2026-01-01T00:00:01Z a\n", "2026-01-01T00:00:01Z bb\n",
                                           "2026-01-01T00:00:02Z ccc\n", "2026-01-01T00:00:03Z dddd\n"};
@@ -102,7 +102,7 @@ TEST_F(Outputs, GoOnWhereTheFilesEnd) {
     }
 }
 
-// The engine is this test, which never ends its answer.
+// The test acts as the engine and never finishes its response.
 TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
   const std::string path = folder + "/socket";
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
@@ -119,7 +119,7 @@ TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
                         [](const std::string&) {});
     loop.poll();
     connection.reset(::accept(listener.get(), nullptr, nullptr));
-    listener.reset();  // the engine takes no further call
+    listener.reset();  // the engine accepts no more connections
     collector.stop();
   }
   EXPECT_TRUE(host::write_all(connection.get(), "HTTP/1.1 200 OK\r\n\r\n"));

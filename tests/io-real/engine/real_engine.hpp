@@ -1,4 +1,4 @@
-// A dockerd and a registry of the test's own, and an agent's driver that speaks to them.
+// A private dockerd and registry, and a docker driver connected to them.
 #pragma once
 
 #include <cstdio>
@@ -14,7 +14,7 @@
 
 namespace tests {
 
-/// tests/e2e/docker_engine.py as a process. It ends with this object, with all that it started.
+/// Runs tests/e2e/docker_engine.py. The destructor stops that process and everything it started.
 class RealEngine {
  public:
   RealEngine();
@@ -22,9 +22,9 @@ class RealEngine {
   RealEngine(const RealEngine&) = delete;
   RealEngine& operator=(const RealEngine&) = delete;
 
-  /// What the machine lacks to run one, or "". An engine that failed to start lacks nothing, and has no `image`.
+  /// Returns the missing prerequisite, or "". If the engine failed to start, both this and `image` are empty.
   const std::string& missing() const { return missing_; }
-  /// "stop", "start", "kill", "registry-stop", "registry-start"
+  /// Sends one of "stop", "start", "kill", "registry-stop" or "registry-start".
   void tell(const std::string& order);
 
   std::string endpoint;
@@ -39,7 +39,7 @@ class RealEngine {
   std::FILE* from_ = nullptr;
 };
 
-/// One life of an agent, as far as its docker driver goes.
+/// The docker driver of one agent process.
 class DockerAgent {
  public:
   DockerAgent(const std::filesystem::path& folder, const std::string& endpoint);
@@ -52,10 +52,10 @@ class DockerAgent {
   void forget(const std::string& task);
   void run(const std::string& task, std::vector<std::string> argv);
 
-  /// The next news that is a `Wanted`; a failure, and an empty one, when none comes in time.
+  /// Returns the next driver event of type `Wanted`. On timeout, fails the test and returns an empty event.
   template <class Wanted>
   Wanted wait_for();
-  /// Lets time pass until the driver waits for nothing but the engine's going.
+  /// Runs the driver for `time`.
   void run_for(core::Duration time);
 
  private:

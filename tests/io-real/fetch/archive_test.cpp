@@ -1,4 +1,4 @@
-// Archives, good and bad; what becomes of folders that are there already; disks.
+// Tests unpacking valid and invalid archives, into existing folders and onto full disks.
 #include <fcntl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A small disk of its own, where the test may make one.
+// Mounts a small private file system, if the test has permission.
 class SmallDisk {
  public:
   SmallDisk(const fs::path& place, const char* size) : place_(place) {
@@ -147,7 +147,7 @@ TEST_F(FetchTest, LinksOfATaskLeadNowhere) {
     EXPECT_NE(fetch(artifact).error, "") << destination;
   }
   EXPECT_TRUE(fs::is_empty(root / "outside"));
-  // Within the allocation they do.
+  // Links that stay within the allocation are followed.
   fs::create_directories(task() / "data");
   fs::create_directory_symlink("../data", task() / "local" / "in");
   artifact.destination = "web/local/in";

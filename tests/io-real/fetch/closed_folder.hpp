@@ -1,4 +1,4 @@
-// A worker of root reaches a folder that is closed to others through a mount, which root in a container may not make.
+// A root agent's worker reaches a private folder through a mount, which root in a container may be unable to create.
 #pragma once
 
 #include <sched.h>
@@ -17,7 +17,7 @@ inline bool may_mount() {
   return status == 0;
 }
 
-/// Does what the worker's error asks of an operator there.
+/// In that case, opens the folder's permissions as the worker's error message recommends.
 inline void open_if_root_cannot_mount(const std::filesystem::path& folder) {
   if (::geteuid() == 0 && !may_mount())
     std::filesystem::permissions(folder, std::filesystem::perms::others_exec, std::filesystem::perm_options::add);

@@ -1,4 +1,4 @@
-// What a confined process cannot do any more. Each question is asked by a child, since there is no way back.
+// Tests the restrictions on a confined process. Each check runs in a child, because confinement is irreversible.
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <sched.h>

@@ -19,7 +19,7 @@
 
 namespace io_real::fetch {
 
-/// server.py, which says each line when it happens.
+/// Runs server.py, which prints a line for each event.
 class Server {
  public:
   explicit Server(const std::filesystem::path& folder);
@@ -44,15 +44,15 @@ class FetchTest : public testing::Test {
   ~FetchTest() override;
 
   core::world::FetchArtifact order(const std::string& path) const;
-  /// One attempt.
+  /// Makes one download attempt.
   core::world::ArtifactFetched attempt(const core::world::FetchArtifact& artifact);
-  /// The error, "" when there is none.
+  /// Returns the error, or "" on success.
   std::string install(core::world::WorkToken staged);
   /// Waits until no staging area is left.
   void expect_no_leftovers();
-  /// One attempt; then what is staged is installed, and what failed is discarded. The error is of either step.
+  /// Makes one attempt, then installs the result or discards it on failure. Returns the error of either step.
   core::world::ArtifactFetched fetch(const core::world::FetchArtifact& artifact);
-  /// Of the path on the server, into web/local; the error, "" when there is none.
+  /// Fetches a path on the server into web/local. Returns the error, or "" on success.
   std::string fetch(const std::string& path) { return fetch(order(path)).error; }
   core::world::Event next_event();
   core::world::ArtifactFetched next_answer() { return std::get<core::world::ArtifactFetched>(next_event()); }
@@ -61,7 +61,7 @@ class FetchTest : public testing::Test {
   std::string text(const std::string& path) const;
   /// All paths below web/local, sorted, with spaces between.
   std::string files() const;
-  /// What fetches have left where they work.
+  /// Counts the entries that downloads have left in the staging area.
   std::size_t leftovers() const;
 
   std::filesystem::path root;
@@ -73,7 +73,7 @@ class FetchTest : public testing::Test {
   std::unique_ptr<Fetcher> fetcher;
 };
 
-/// A part of the test program that takes the place of an agent: fetches `argv[3]` into the folder `argv[2]`.
+/// Entry point that acts as an agent: fetches `argv[3]` into the folder `argv[2]`.
 int agent_main(char** argv);
 inline constexpr const char* agent_argument = "__agent";
 

@@ -1,4 +1,4 @@
-// Repositories, from git's own server side.
+// Tests fetching repositories from git's HTTP backend.
 #include <fstream>
 
 #include "tests/io-real/fetch/fetch_fixture.hpp"
@@ -12,7 +12,7 @@ TEST_F(FetchTest, RepositoriesAreClonedAtTheirRef) {
   EXPECT_EQ(fetch("git::" + server->url("/git/repo.git")), "");
   EXPECT_EQ(text("local/file"), "second");
   EXPECT_TRUE(fs::exists(task() / "local" / ".git"));
-  // Once more, over what is there.
+  // Fetch again over the existing files.
   auto artifact = order("git::" + server->url("/git/repo.git"));
   artifact.options["ref"] = "v1";
   EXPECT_EQ(fetch(artifact).error, "");
@@ -56,7 +56,7 @@ TEST_F(FetchTest, PasswordsOfRepositoriesStayOutOfThem) {
 }
 
 TEST_F(FetchTest, ARepositoryOfThisMachineNeedsAnExtraPath) {
-  EXPECT_EQ(fetch("git::" + server->url("/git/repo.git")), "");  // the server has made it by now
+  EXPECT_EQ(fetch("git::" + server->url("/git/repo.git")), "");  // the server has created the repository by now
   fs::path repository;
   for (const auto& entry : fs::directory_iterator(root))
     if (fs::exists(entry.path() / "repo.git")) repository = entry.path() / "repo.git";

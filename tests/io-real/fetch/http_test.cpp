@@ -1,4 +1,4 @@
-// Files over HTTP, from a server with everything that goes wrong.
+// Tests HTTP downloads from a server that injects faults.
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -85,7 +85,7 @@ TEST_F(ResumeTest, AFileGoesOnWhereItBrokeOff) {
   const auto first = attempt(order("/broken"));
   EXPECT_EQ(first.error, "the server closed the connection before the file was whole");
   EXPECT_TRUE(first.interrupted);
-  // The server gives the second half only to who asks for it rightly.
+  // The server sends the second half only for a correct range request.
   EXPECT_EQ(install(resume("/broken", first).token), "");
   const std::string whole = text("local/broken");
   EXPECT_EQ(whole.size(), 1024U * 1024U);
@@ -170,7 +170,7 @@ TEST_F(FetchTest, EndWorkEndsIt) {
   EXPECT_EQ(server->line(), "dripping");
   fetcher->carry_out(core::world::EndWork{artifact.token});
   EXPECT_EQ(server->line(), "hung up");
-  // The next answer is that of the next order.
+  // The next result belongs to the next download.
   const auto next = order("/text");
   fetcher->carry_out(next);
   EXPECT_EQ(next_answer().token, next.token);
@@ -212,7 +212,7 @@ TEST_F(FetchTest, ItEndsWithAKilledAgent) {
   ::kill(agent, SIGKILL);
   EXPECT_EQ(server->line(), "hung up");
   ::waitpid(agent, nullptr, 0);
-  EXPECT_GT(::waitpid(-1, nullptr, 0), 0);  // the process that fetched: the server is waited for later
+  EXPECT_GT(::waitpid(-1, nullptr, 0), 0);  // reaps the download process; the server is reaped later
   EXPECT_EQ(leftovers(), 0U);
   EXPECT_EQ(files(), "");
 }

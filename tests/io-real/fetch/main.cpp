@@ -12,7 +12,7 @@ int main(int argc, char** argv) {
   if (argc > 1 && std::strcmp(argv[1], io_real::fetch::fetch_argument) == 0)
     return io_real::fetch::fetch_main(argc, argv);
   if (argc > 3 && std::strcmp(argv[1], io_real::fetch::agent_argument) == 0) return io_real::fetch::agent_main(argv);
-  // What a killed agent leaves becomes ours, so that its end can be waited for.
+  // Adopt the children of a killed agent, so that the test can wait for them.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   testing::InitGoogleTest(&argc, argv);
   return RUN_ALL_TESTS();

@@ -1,4 +1,4 @@
-// What agent and fetch tell each other.
+// Tests the messages between the agent and the download process.
 #include "io-real/fetch/order.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A web server with everything that goes wrong on the way to an artifact. Prints its port; ends when its input does."""
+"""A web server that injects faults into artifact downloads. Prints its port and exits at end of input."""
 import base64
 import gzip
 import http.server
@@ -53,7 +53,8 @@ def tar_entries(case: str) -> list[tuple[tarfile.TarInfo, bytes]]:
 
 
 def make_archive(name: str) -> bytes:
-    """`good.tar.gz`: what the first word says, packed as the rest does."""
+    """Builds an archive such as `good.tar.gz`. The first word selects the contents, and the extension selects the
+    format."""
     case, _, kind = name.partition(".")
     out = io.BytesIO()
     if kind == "zip":
@@ -86,7 +87,7 @@ def git(folder: pathlib.Path, *words: str) -> None:
 
 
 def make_repository(root: pathlib.Path) -> None:
-    """repo.git: a tag `v1` with "first", then branch `main` with "second"; a branch whose link leads out."""
+    """Creates repo.git with a tag `v1` ("first"), a branch `main` ("second"), and a branch with an escaping symlink."""
     work = root / "work"
     (work / "sub" / "inner").mkdir(parents=True)
     git(work, "init", "-q", "-b", "main")
@@ -123,7 +124,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def half(self, etag: str) -> None:
-        """Promises all and sends a half."""
+        """Announces the full length but sends only half of the body."""
         self.send_response(200)
         self.send_header("Content-Length", str(len(LARGE)))
         self.send_header("ETag", etag)
@@ -142,7 +143,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(400)
 
     def drip(self) -> None:
-        """Never ends by itself."""
+        """Sends a slow response that never ends."""
         self.send_response(200)
         self.send_header("Content-Length", "1000000000")
         self.end_headers()
@@ -156,7 +157,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             print("hung up", flush=True)
 
     def git_backend(self, path: str, query: str) -> None:
-        """git-http-backend by the rules of CGI."""
+        """Runs git-http-backend as a CGI program."""
         with self.lock:
             if Handler.repositories is None:
                 folder = pathlib.Path(tempfile.mkdtemp(dir=sys.argv[1]))

@@ -1,4 +1,4 @@
-// Limits of a task that runs: which files change with cgroup v2, and that the kernel of this machine follows.
+// Tests changing a running task's limits: the cgroup v2 files written, and the effect on this machine's kernel.
 #include <unistd.h>
 
 #include <fstream>
@@ -14,7 +14,7 @@ namespace {
 
 using namespace core::world;
 
-// Ordinary files stand for the hierarchy, so that any user can run this with any kind of control groups.
+// Regular files replace the cgroup hierarchy, so that any user can run this with any cgroup version.
 class AdjustFilesTest : public HostTest {
  protected:
   AdjustFilesTest() {
@@ -99,7 +99,7 @@ TEST_F(AdjustFilesTest, WarnsOfARecordThatCannotBeRead) {
   EXPECT_EQ(adjust({}), std::vector{"The task's limits were not updated: read " + path.string() + ": is a directory"});
 }
 
-// With cgroup v1 the task gains groups here, which its supervisor does not know.
+// With cgroup v1, the task joins additional cgroups that its supervisor does not know about.
 TEST_F(HostTest, AdjustsAllProcessesOfATaskAndLeavesNoGroup) {
   if (::geteuid() != 0) GTEST_SKIP() << "needs root, for control groups";
   if (!tests::can_write_cgroups()) GTEST_SKIP() << "needs writable control groups";

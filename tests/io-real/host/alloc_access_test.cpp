@@ -1,4 +1,4 @@
-// Who on the host enters an allocation's folder, and what setuid bits do in it.
+// Tests which host users can access an allocation directory, and the effect of setuid bits in it.
 #include <grp.h>
 #include <sys/mount.h>
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-// The drivers with the programs they are for: what a driver asks the host for, the host does.
+// Tests the drivers on a real host with their real programs.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -26,7 +26,7 @@ class DriversTest : public HostTest {
     agent.emplace(sandbox.config());
     make_alloc_dir(*agent);
   }
-  // scripts/setup installs what the drivers run, so a driver that is not healthy is a failure.
+  // scripts/setup installs the drivers' programs, so an unhealthy driver fails the test.
   void use(const std::string& name) {
     driver_name = name;
     driver = core::drivers::find_row(name)->make({.alloc_dir = sandbox.config().alloc_dir});
@@ -82,7 +82,7 @@ TEST_F(DriversTest, ExecRunsAProgramOfTheHosts) {
 TEST_F(DriversTest, JavaRunsAClass) {
   ASSERT_NO_FATAL_FAILURE(use("java"));
   EXPECT_FALSE(attributes.at("driver.java.version").empty());
-  // One of Java's own that has a main method.
+  // Use a built-in Java class that has a main method.
   start(R"({"class": "sun.security.tools.keytool.Main", "args": ["-help"], "jvm_options": ["-Xmx64m"]})");
   EXPECT_EQ(agent->wait_for<TaskExited>().exit_code, 0) << log("web.stderr.0");
   EXPECT_NE((log("web.stdout.0") + log("web.stderr.0")).find("keytool"), std::string::npos);
@@ -98,7 +98,7 @@ TEST_F(DriversTest, QemuStartsAMachineThatListensToItsMonitor) {
   const auto monitor = alloc_root() / "web/qm.sock";
   for (int tries = 0; tries < 3000 && !std::filesystem::exists(monitor); ++tries) std::this_thread::sleep_for(10ms);
   ASSERT_TRUE(std::filesystem::exists(monitor)) << log("web.stderr.0");
-  // An empty disk has no system that could answer to the power button, so it is told to go by another word.
+  // An empty disk has no operating system to handle the power button, so send "quit" instead.
   agent->carry_out(SignalTask{key, "SIGINT", "qm.sock", "quit\n"});
   const auto exited = agent->wait_for<TaskExited>();
   EXPECT_EQ(exited.exit_code, 0) << log("web.stderr.0");

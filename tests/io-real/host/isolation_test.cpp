@@ -1,4 +1,4 @@
-// Tasks with a root of their own: what they find there, what they cannot get at, and that nothing of them stays.
+// Tests tasks with an isolated root file system: its contents, access restrictions and cleanup.
 #include <dirent.h>
 #include <pwd.h>
 #include <sys/stat.h>
@@ -28,7 +28,7 @@ class IsolationTest : public HostTest {
   void SetUp() override {
     if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
   }
-  // What the script says in its own root.
+  // Runs the script in an isolated root and returns its output.
   std::string say(const std::string& script, const std::string& user = "nobody") {
     auto task = isolated_task(script);
     task.user = user;
@@ -40,8 +40,8 @@ class IsolationTest : public HostTest {
   }
 };
 
-// Of any process: as long as one has a mount, the kernel keeps it.
-// By a name that is this test's alone: others run beside it. The folder for secrets stays as long as the allocation.
+// Checks all processes, because the kernel keeps a mount while any process has it. `name` must be unique, because other
+// tests run in parallel. The secrets mount lasts as long as the allocation.
 bool is_mounted_anywhere(const std::string& name) {
   for (const auto& entry : fs::directory_iterator("/proc")) {
     const std::string text = read_small_file(entry.path() / "mountinfo").value_or("");
@@ -100,7 +100,7 @@ TEST_F(IsolationTest, IsAloneInItsNamespaces) {
 TEST_F(IsolationTest, CannotLeaveItsRoot) {
   std::ofstream(sandbox.root / "outside") << "outside";
   const std::string outside = (sandbox.root / "outside").string();
-  // The usual ways out, tried by its root user with the capabilities that tasks have.
+  // Try common escape techniques as the task's root user, with the default capabilities.
   EXPECT_EQ(say("exec 2>/dev/null; cat /../../../.." + outside + " /proc/1/root" + outside +
                     " 2>/dev/null; "
                     "mkdir -p /tmp/deep && chroot /tmp/deep /bin/true 2>/dev/null; "
@@ -115,7 +115,7 @@ TEST_F(IsolationTest, CannotLeaveItsRoot) {
             "0\nstill here\n");
 }
 
-// Its first process still holds folders of the host when it looks for the task's own.
+// The task's first process still has host directories open when it resolves the task's directory.
 TEST_F(IsolationTest, DoesNotStartOutsideItsRoot) {
   std::string up;
   for (int i = 0; i < 12; ++i) up += "/..";
@@ -210,7 +210,7 @@ TEST_F(IsolationTest, LeavesNothingBehind) {
   ASSERT_EQ(signpost.line(), "ready");
   EXPECT_TRUE(is_mounted_anywhere(sandbox.root.filename()));
   const auto groups = read_record(record_path(sandbox.config().state_dir, task.key)).value().value().groups();
-  // The task, and two that it has left beside itself as soon as they have begun.
+  // The members are the task and, once they have started, its two background processes.
   const auto members = [&] {
     const auto text = read_small_file(groups.back() + "/cgroup.procs").value_or("");
     return std::ranges::count(text, '\n');
@@ -224,7 +224,7 @@ TEST_F(IsolationTest, LeavesNothingBehind) {
   EXPECT_FALSE(is_mounted_anywhere(sandbox.root.filename()));
   for (const auto& group : groups) EXPECT_FALSE(fs::exists(group)) << group;
   agent.carry_out(RemoveAllocDir{alloc_id});
-  agent.carry_out(MakeAllocDir{alloc_id, {"web"}});  // answered once the other is done
+  agent.carry_out(MakeAllocDir{alloc_id, {"web"}});  // completes after the previous operation
   agent.wait_for<AllocDirMade>();
   EXPECT_EQ(std::distance(fs::directory_iterator(alloc_root() / "web"), {}), 4) << "only the new folders";
 }

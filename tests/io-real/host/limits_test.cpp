@@ -1,4 +1,4 @@
-// Limits: which files hold them on which kind of system, and that the kernel keeps them.
+// Tests the files that store resource limits on each kind of system, and that the kernel enforces the limits.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -80,7 +80,7 @@ class LimitsTest : public HostTest {
 
 TEST_F(LimitsTest, EndATaskThatTakesTooMuchMemory) {
   if (!tests::has_cgroup_controller("memory")) GTEST_SKIP() << "needs the cgroup controller memory";
-  auto task = shell_task("exec tail /dev/zero");  // it looks for the end of a line that has none
+  auto task = shell_task("exec tail /dev/zero");  // tail buffers an endless line
   task.limits.memory_mb = 32;
   const auto exited = run(task);
   EXPECT_TRUE(exited.oom_killed);

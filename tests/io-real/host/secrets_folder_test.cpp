@@ -1,4 +1,5 @@
-// The folder for secrets lies in memory where the agent may mount, is found again, and goes with its allocation.
+// The secrets directory is a tmpfs if the agent can mount one. It survives agent restarts and is removed with its
+// allocation.
 #include <linux/magic.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -83,7 +84,7 @@ TEST_F(SecretsFolderTest, IsFoundAgainByTheNextAgentAndEmptyAfterTheMachineWasSt
   Agent next(sandbox.config());
   make(next, {{"web", {2, false}}}, MakeAllocDir::Mode::restore);
   EXPECT_EQ(read(), "secret");
-  ASSERT_EQ(::umount2(secrets().c_str(), MNT_DETACH), 0);  // as at a boot
+  ASSERT_EQ(::umount2(secrets().c_str(), MNT_DETACH), 0);  // imitates a reboot
   EXPECT_EQ(megabytes_of_memory(), 0u);
   Agent last(sandbox.config());
   make(last, {{"web", {2, false}}}, MakeAllocDir::Mode::reboot);
@@ -116,7 +117,7 @@ TEST_F(SecretsFolderTest, IsInMemoryAfterAPowerLossWhateverHasReachedTheDisk) {
   }
 }
 
-// As in many containers. A container engine outside would find the empty folder beneath the tmpfs.
+// Many containers have this setup. An engine outside would see only the empty directory under the tmpfs.
 TEST_F(SecretsFolderTest, StaysOnTheDiskInAPrivateBindMount) {
   ASSERT_TRUE(set_propagation(MS_PRIVATE));
   Agent agent(sandbox.config());
@@ -130,7 +131,7 @@ TEST_F(SecretsFolderTest, GoesWithItsAllocation) {
   make(agent);
   write("secret");
   agent.carry_out(RemoveAllocDir{alloc_id});
-  agent.carry_out(ListAllocDir{HostToken{1}, alloc_id, "/"});  // answered once the other is done
+  agent.carry_out(ListAllocDir{HostToken{1}, alloc_id, "/"});  // completes after the previous operation
   EXPECT_NE(agent.wait_for<AllocDirListed>().error, "");
   EXPECT_FALSE(fs::exists(alloc_root()));
 }

@@ -1,4 +1,4 @@
-// Commands inside of tasks that somebody talks to: input, output, terminals, and that neither end runs ahead.
+// Tests interactive exec sessions: input, output, terminals and flow control.
 #include <sys/types.h>
 #include <sys/wait.h>
 
@@ -30,7 +30,7 @@ class SessionsTest : public testing::Test {
     agent_.wait_for<world::TaskStarted>();
   }
 
-  /// Lets things happen until `done`, or for a long while.
+  /// Runs the event loop until `done` returns true or a timeout expires.
   void run_until(const std::function<bool()>& done) {
     const auto end = std::chrono::steady_clock::now() + patience;
     while (!done() && std::chrono::steady_clock::now() < end) {
@@ -119,7 +119,8 @@ TEST_F(SessionsTest, CanHaveATerminalOfAnySize) {
   open("test -t 0 && stty size", true);
   sessions_.carry_out(world::ResizeSession{{1}, 40, 120});
   run_until([&] { return ended_.has_value(); });
-  EXPECT_TRUE(output_ == "40 120\r\n" || output_ == "0 0\r\n") << output_;  // it may have asked before
+  // The command may read the size before it is set.
+  EXPECT_TRUE(output_ == "40 120\r\n" || output_ == "0 0\r\n") << output_;
   EXPECT_EQ(ended_->exit_code, 0);
 }
 
@@ -129,7 +130,7 @@ TEST_F(SessionsTest, EndWithoutAWordWhenTheyAreClosed) {
   const auto pid = static_cast<pid_t>(std::stol(output_));
   sessions_.carry_out(world::CloseSession{{1}});
   run_until([&] {
-    ::waitpid(pid, nullptr, WNOHANG);  // orphans of the tests are theirs (main.cpp)
+    ::waitpid(pid, nullptr, WNOHANG);  // the test program adopts orphans (main.cpp)
     return ::kill(pid, 0) != 0;
   });
   EXPECT_FALSE(ended_);

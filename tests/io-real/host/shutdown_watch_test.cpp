@@ -1,4 +1,4 @@
-// Which signals mean a shutdown to a supervisor, and what its task then gets.
+// Tests which signals a supervisor treats as a shutdown, and which signal its task then receives.
 #include "io-real/host/supervisor/shutdown_watch.hpp"
 
 #include <gtest/gtest.h>

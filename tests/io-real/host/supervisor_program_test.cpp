@@ -1,4 +1,4 @@
-// The small program that supervises a task, and the agent's own in its place.
+// Tests the small supervisor program, and the fallback to the agent's binary.
 #include "io-real/host/supervisor/supervisor_program.hpp"
 
 #include <fcntl.h>

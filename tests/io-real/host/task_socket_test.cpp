@@ -1,4 +1,4 @@
-// The socket at which a task finds the API, whatever the task has put into its folders.
+// Tests that the Task API socket works regardless of the files that the task has created.
 #include "io-real/host/alloc/task_socket.hpp"
 
 #include <fcntl.h>

@@ -33,7 +33,7 @@ TEST(Watched, AnEventOfAClosedDescriptorIsNotTakenForOneOfTheNext) {
   std::optional<Watched> watched;
   bool came = false;
 
-  // Two come at once. The handler of the first closes the other, whose event is on its way.
+  // Two events arrive together. The first handler closes the other descriptor, whose event is already queued.
   std::array<OpenPipe, 2> others;
   std::array<std::optional<stream_descriptor>, 2> descriptors;
   for (std::size_t i = 0; i < others.size(); ++i) {

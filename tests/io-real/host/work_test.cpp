@@ -1,4 +1,4 @@
-// What is done for a task besides running it: programs, and files in its folders.
+// Tests helper programs and file operations that the host performs for a task.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -110,7 +110,7 @@ TEST_F(WorkTest, RunsAProgramInsideATasksRootAsItsUser) {
   const auto ran = run(program);
   EXPECT_EQ(ran.output, "/local\nnobody\nsleep\ndata\nlogs\ntmp\n5\n") << ran.errors << ran.error;
   EXPECT_EQ(ran.exit_code, 5);
-  // What it leaves behind goes with the task.
+  // The program's background processes are killed with the task.
   program = shell("setsid sleep 1000 > /dev/null 2>&1 & echo done");
   program.inside = key;
   EXPECT_EQ(run(program).output, "done\n");
@@ -235,7 +235,7 @@ TEST_F(WorkTest, MovesTheDataOfAnEndedAllocation) {
   ASSERT_EQ(write("alloc/data/kept", "data"), "");
   ASSERT_EQ(write("web/local/kept", "local"), "");
   const std::string next = "8a7f1c2e-0000-4000-8000-000000000002";
-  for (int life = 0; life < 2; ++life) {  // said again after the agent restarted, it changes nothing
+  for (int life = 0; life < 2; ++life) {  // repeating the request after an agent restart changes nothing
     agent.carry_out(MakeAllocDir{next, {"web", "new"}, alloc_id});
     EXPECT_EQ(agent.wait_for<AllocDirMade>().error, "");
     key.alloc_id = next;

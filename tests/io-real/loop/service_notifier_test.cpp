@@ -1,4 +1,4 @@
-// What systemd hears from the agent, at a socket of the test's own.
+// Tests the agent's systemd notifications, using a private socket.
 #include "io-real/loop/service_notifier.hpp"
 
 #include <sys/socket.h>
@@ -35,7 +35,7 @@ class NotifySocket {
   NotifySocket(const NotifySocket&) = delete;
   NotifySocket& operator=(const NotifySocket&) = delete;
 
-  /// What has come since the last call.
+  /// Returns the notifications received since the last call.
   Notices take() const {
     Notices notices;
     char bytes[4096];

@@ -1,4 +1,4 @@
-// Streams that speak TLS, between two carriers in one thread.
+// Tests TLS streams between two carriers in one thread.
 #include <gtest/gtest.h>
 
 #include <chrono>

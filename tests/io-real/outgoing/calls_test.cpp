@@ -1,4 +1,4 @@
-// Calls to services against servers on loopback. Names in ".test" are only ever given to a proxy of the test's own.
+// Tests outgoing calls against servers on loopback. ".test" names are only sent to the test's own proxy.
 #include "io-real/outgoing/calls.hpp"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ namespace world = core::world;
 using asio::ip::tcp;
 using namespace std::chrono_literals;
 
-/// Gives each connection the next of its answers, and keeps the requests. Later connections get silence.
+/// Sends the next scripted response on each connection and records the requests. Further connections get no response.
 class ScriptedServer {
  public:
   explicit ScriptedServer(std::vector<std::string> answers = {}, asio::ssl::context* tls = nullptr)

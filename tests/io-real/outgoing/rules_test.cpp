@@ -1,4 +1,4 @@
-// Which redirects are followed, and which proxy is used.
+// Tests the rules for following redirects and selecting a proxy.
 #include <gtest/gtest.h>
 
 #include "io-real/outgoing/proxies.hpp"

@@ -1,5 +1,5 @@
-// What a simulated event allocates, against a budget. It holds the simulator's speed without a clock. The clusters are
-// those of tests/benchmarks/sim_bench.cpp, smaller.
+// Heap allocation budgets per simulated event, which catch performance regressions without timing. The clusters are
+// smaller versions of those in tests/benchmarks/sim_bench.cpp.
 #include <cstdint>
 #include <string>
 

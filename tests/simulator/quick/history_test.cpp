@@ -1,4 +1,4 @@
-// Generated workloads on the servers' logic: the promises hold, and the workloads are worth playing.
+// Runs generated workloads on the server logic. The guarantees must hold, and the workloads must be non-trivial.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -14,7 +14,7 @@ std::string failure_of(const History& history, const generated::Mix& mix = {}) {
   return play(history, mix).broken ? play(history, mix, Telling::everything).story : "";
 }
 
-// RapidCheck takes numbers and steps away, and makes numbers 0, which is the simplest choice.
+// RapidCheck shrinks by removing numbers and steps, and by setting numbers to 0, which is the simplest choice.
 rc::Gen<Numbers> some_numbers() {
   constexpr int enough = 120;
   return rc::gen::resize(enough, rc::gen::container<Numbers>(rc::gen::inRange<std::uint32_t>(0, 1U << 20)));

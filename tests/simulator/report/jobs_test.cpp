@@ -1,4 +1,4 @@
-// The story and the job lanes tell versions, deployments, drains, restarts and health, and stay short.
+// The story and the job lanes show versions, deployments, drains, restarts and health, and stay short.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>

@@ -1,4 +1,4 @@
-// Real shards, through their messages and the ledger, against the same campaign on one thread.
+// Compares real shards, merged through their messages and the ledger, with the same campaign on one thread.
 #include <gtest/gtest.h>
 
 #include <fmt/format.h>
@@ -17,7 +17,7 @@ Scenario scenario_of(const std::string& name, const std::string& more) {
   return *scenario;
 }
 
-// Two that fail now and then, and one that holds.
+// Two scenarios that sometimes fail, and one that always passes.
 const std::vector<Scenario>& three_scenarios() {
   const std::string flaky =
       "timeline: [{{at: 8s, chance: {}%, crash: server-1, for: 2s}}]\nexpect: [{{never: leaders < 1, from: 7s}}]\n";
@@ -35,7 +35,7 @@ std::string failure_text(const search::Failure& failure) {
                      run.violations[0].what);
 }
 
-// All but real time.
+// Returns the report without the elapsed real time.
 std::string report_text(const search::Hunted& hunted) {
   std::string out;
   for (const search::Tally& t : hunted.tallies)
@@ -53,7 +53,7 @@ search::Hunted run_on_worker(const Shard& shard, search::HuntOptions options) {
   return parse_output(build_line("b") + result_line(result)).result.value();
 }
 
-// Five shards are out at a time. The last one delivers first, and every fourth attempt is lost.
+// Five shards run at a time. The last one finishes first, and every fourth attempt is lost.
 void expect_same_as_one_thread(search::HuntOptions options, unsigned worker_threads) {
   std::string found_alone;
   const search::Hunted alone = search::hunt(

@@ -1,4 +1,4 @@
-// Searches for servers, with answers given by hand. tests/e2e/cloud_join_test.py has each cloud's whole exchange.
+// Tests cloud auto-join with canned responses. tests/e2e/cloud_join_test.py covers each provider's full exchange.
 #include "core/agent/discovery/clouds/search.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@ class SearchTest : public testing::Test {
     action = search.emplace(query, environment).begin(noon);
   }
   const world::CallHttp& call() const { return std::get<world::CallHttp>(action); }
-  /// Answers the open request, and gives its method and URL.
+  /// Responds to the pending request and returns its method and URL.
   std::string answer(const std::string& body, std::uint16_t status = 200) {
     std::string asked = call().method + ' ' + call().url;
     EXPECT_GT(call().timeout, Duration{});
@@ -54,7 +54,7 @@ TEST_F(SearchTest, AwsSignsEachPageWithTheKeysOfTheEnvironment) {
   begin("provider=aws tag_key=role tag_value=server region=eu-west-1",
         {{"AWS_ACCESS_KEY_ID", "KEY"}, {"AWS_SECRET_ACCESS_KEY", "secret"}});
   EXPECT_EQ(call().headers.at("x-amz-date").front(), "20261126T120000Z");
-  // As botocore signs this request.
+  // The expected signature comes from botocore.
   EXPECT_EQ(call().headers.at("Authorization").front(),
             "AWS4-HMAC-SHA256 Credential=KEY/20261126/eu-west-1/ec2/aws4_request, SignedHeaders=host;x-amz-date, "
             "Signature=93afa24f3e90e0651c9308d3b60c8aa9458ed5e1658c4e1575909c53fd827823");

@@ -1,5 +1,5 @@
-// What lists and registrations may allocate. These budgets hold the API's speed without a clock: lower them when the
-// code gets better, and do not raise them. SHOW_ALLOCATIONS=1 prints the counts.
+// Heap allocation budgets for list and register requests. They catch performance regressions without timing. Lower them
+// when the code improves, and do not raise them. SHOW_ALLOCATIONS=1 prints the counts.
 #include <cstdlib>
 #include <string>
 
@@ -18,7 +18,7 @@ constexpr std::size_t many_rows = 2'000;
 
 class Allocated : public Api {
  protected:
-  /// Grows each table to about `rows`, with copies of what a real Nomad had.
+  /// Grows each table to about `rows` rows, using copies of objects from a real Nomad.
   void grow_to(std::size_t rows) {
     if (rows_ == 0) fill();
     model::Node node = *view.own_node;
@@ -45,7 +45,7 @@ class Allocated : public Api {
     std::size_t text_bytes = 0;
   };
   Counted count(const std::string& target) {
-    get(target);  // shapes are made once for the process
+    get(target);  // warm up: shapes are built once per process
     const AllocationCount before = ::tests::allocations_so_far();
     const Outcome outcome = ask("GET", target);
     const AllocationCount used = ::tests::allocations_so_far() - before;
@@ -67,7 +67,7 @@ class Allocated : public Api {
 struct ListBudget {
   std::string path;
   std::uint64_t allocations_a_row;
-  std::string filter;  // that no row passes
+  std::string filter;  // matches no row
 };
 const ListBudget list_budgets[] = {
     {"/v1/jobs", 2, "any+TaskGroups+as+g+{g.Count==77}+or+Name+contains+none"},
@@ -83,7 +83,7 @@ TEST_F(Allocated, ForEachListedRow) {
     const Counted all = count(list.path);
     ASSERT_GE(all.rows, many_rows) << list.path;
     EXPECT_LE(all.count.allocations, list.allocations_a_row * all.rows) << list.path;
-    // A string that doubles asks for at most four times its size in all.
+    // A string that grows by doubling allocates at most four times its final size in total.
     EXPECT_LE(all.count.bytes, 4 * all.text_bytes + 512 * all.rows) << list.path;
   }
 }

@@ -1,2 +1,2 @@
-# A program of its own, because it counts every allocation.
+# A separate program, because it counts every heap allocation.
 nomad_test(tests_core_api_allocations core/api/allocations LINK core_api core_keyring tests_allocation_count)

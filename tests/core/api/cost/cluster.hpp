@@ -1,4 +1,4 @@
-// One server with ACLs and rows in its tables. It carries requests out as an agent does, and measures them.
+// One server with ACLs and populated tables. It executes requests like an agent and measures their cost.
 #pragma once
 
 #include <cstddef>
@@ -16,27 +16,27 @@
 namespace core::api::tests {
 
 struct Served {
-  /// Status 200 and no body if the request goes on outside the API: on a node, on the disk, as a stream.
+  /// Status 200 with no body if the request continues outside the API: on a node, on disk or as a stream.
   Answer answer;
   base::Cost spent;
-  HeapUse heap;        // from admission to the answer, with the writes
+  HeapUse heap;        // from admission to response, including writes
   std::string broken;  // why a log entry that was accepted cannot be read back
 };
 
-/// Writes the command as a log entry and reads it back. The error says why it would not reach the state.
+/// Encodes the command as a log entry and decodes it. Returns an error if it could not be applied to the state.
 std::expected<std::shared_ptr<const state::Command>, std::string> through_log(const state::Command& command);
 
 /// A copy is cheap, and independent of the original.
 class Cluster {
  public:
-  /// With about so many rows in each table, and so many allocations of the job `web`.
+  /// Creates about `rows` rows in each table, and as many allocations of the job `web`.
   explicit Cluster(std::size_t rows);
 
   Request request_of(const Input& input, std::size_t size);
   Served serve(Request request, base::Cost limit = request_budget);
   Served serve(const Input& input, std::size_t size) { return serve(request_of(input, size)); }
   const state::State& state() const { return view_.held; }
-  /// Batch jobs that have run to their end, each with an evaluation and an allocation.
+  /// Adds completed batch jobs, each with an evaluation and an allocation.
   void add_ended_jobs(std::size_t count);
   void set_dead_jobs_cold(bool are_cold) { view_.held = view_.held.with_dead_jobs_cold(are_cold); }
   void seed(std::uint64_t seed) { rng_ = Rng(seed); }

@@ -1,4 +1,4 @@
-// Lists over jobs that have ended and are packed: the same answers, without holding all that has ended in memory.
+// Listing packed dead jobs gives the same responses, without unpacking all of them in memory at once.
 #include <string>
 
 #include "tests/core/api/cost/cluster.hpp"
@@ -47,7 +47,7 @@ TEST(EndedJobs, AreListedTheSameWhenTheyArePacked) {
 
 #ifndef NOMAD_SANITIZER_ALLOCATES
 TEST(EndedJobs, AreNotHeldByAListThatLeavesThemOut) {
-  constexpr std::uint64_t bytes_of_a_row = 500;  // each unpacked row has more
+  constexpr std::uint64_t bytes_of_a_row = 500;  // lower bound for an unpacked row
   const Cluster cluster = cluster_with_ended_jobs();
   for (const std::string target :
        {"/v1/jobs?filter=Name+%3D%3D+web", "/v1/jobs/statuses?filter=Name+%3D%3D+web",
@@ -61,7 +61,7 @@ TEST(EndedJobs, AreUnpackedForAPageOnlyIfItHasAPlaceForThem) {
   const Cluster cluster = cluster_with_ended_jobs();
   for (const std::string list : {"/v1/allocations?", "/v1/evaluations?"}) {
     const auto unpacking = [&](const std::string& target) {
-      get_from(cluster, false, target);  // what is built once for the process is not counted
+      get_from(cluster, false, target);  // warm up, so that one-time initialization is not counted
       return get_from(cluster, true, target).heap.allocations - get_from(cluster, false, target).heap.allocations;
     };
     EXPECT_LE(5 * unpacking(list + "per_page=2"), unpacking(list)) << list;

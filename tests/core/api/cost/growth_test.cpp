@@ -1,8 +1,8 @@
-// Ten times the input costs at most about ten times as much, on every route: in the steps and bytes that the budget
-// counts, and in what is really allocated.
+// Checks that the cost of every route grows at most linearly with its input, both in budgeted steps and bytes and in
+// actual heap allocations.
 //
-// A loop that allocates nothing and is not charged shows only in time, which no test judges. To look for one, run with
-// COST_REPORT=10: it multiplies all sizes by that number and prints each cost with its CPU time.
+// A loop that neither allocates nor charges the budget only shows in CPU time, which no test checks. To find one, run
+// with COST_REPORT=10, which multiplies all sizes by 10 and prints each cost with its CPU time.
 #include <cstdlib>
 #include <ctime>
 #include <string>
@@ -64,7 +64,7 @@ TEST(Growth, CostGrowsNoFasterThanTheRequest) {
     for (const Input& input : inputs_of(route)) {
       const std::string name = input.route + ", " + input.what;
       SCOPED_TRACE(name);
-      measure(cluster, input, input.size);  // what is built once for the process is not counted
+      measure(cluster, input, input.size);  // warm up, so that one-time initialization is not counted
       const std::size_t size = input.size * size_factor;
       expect_linear(name, measure(cluster, input, size), measure(cluster, input, 10 * size));
     }
@@ -103,7 +103,7 @@ TEST(Growth, CostGrowsNoFasterThanTheState) {
   }
 }
 
-// A plan and a registration compare the job with the stored one, which is as large.
+// Planning and registering compare the job with the stored version, which is equally large.
 TEST(Growth, CostGrowsNoFasterThanAJobThatIsChanged) {
   const Cluster empty(2);
   const auto route = std::ranges::find(routes(), "PUT /v1/job/:id", name_of_route);

@@ -22,7 +22,7 @@ const std::string nested_lists = "<<[>>1<<]>>";
 const std::string filter_of_terms = "filter=<<CreateIndex+!%3D+#+and+>>CreateIndex+!%3D+0";
 const std::string exec_task = R"("Driver": "exec", "Config": {"command": "/bin/true"})";
 
-// The first that fits.
+// The first match wins.
 constexpr std::pair<std::string_view, std::string_view> ids_in_paths[] = {
     {"/v1/job/:id/dispatch", "batch"},
     {"/v1/job/:id/hold", "nightly"},
@@ -114,14 +114,15 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
 };
 
 const std::map<std::string_view, std::string_view> refusals_of_routes{
-    // These refuse every such request.
+    // These routes always return an error.
     {"GET /v1/var/", "missing variable path"},
     {"DELETE /v1/service/:id", "this instance runs"},
     {"PUT /v1/deployment/unblock/:uuid", "can't unblock"},
     {"GET /v1/client/allocation/:uuid/pause", "Enterprise only"},
     {"PUT /v1/client/allocation/:uuid/pause", "Enterprise only"},
     {"PUT /v1/operator/license", "Enterprise only"},
-    // These need what the cluster lacks: a websocket, a client as the caller, a canary, a claim or a CSI controller.
+    // These routes need something that the cluster lacks: a WebSocket, a client caller, a canary, a claim or a CSI
+    // controller.
     {"GET /v1/job/:id/action", "websocket"},
     {"GET /v1/client/allocation/:uuid/exec", "websocket"},
     {"PUT /v1/allocation/:uuid/identities", "Permission denied"},
@@ -352,7 +353,7 @@ std::vector<Edge> listed_edges() {
                   job_body("cron", R"("Type": "batch", "Periodic": {"Specs": [<<,"@daily">>]})"), "", cron::max_specs},
                  cron::max_specs});
   out.push_back({{"PUT /v1/jobs", "bytes of an ID", job_body("<<j>>"), "", 1024}, 1024});
-  // As in Nomad.
+  // The limit is the same as in Nomad.
   out.push_back({{"PUT /v1/job/:id/dispatch/payload", "bytes of a payload", "<<p>>", "", 16'384}, 16'384});
   out.push_back({{"PUT /v1/var/:id", "bytes of an item", R"({"Items": {"a": )" + large + "}}", "", 64}, 64});
   return out;

@@ -1,4 +1,4 @@
-// Requests that can be made in any size.
+// Request templates that scale to any size.
 //
 // In a pattern, `<<text>>` stands for the text repeated `size` times, and `<<,text>>` for the same with commas between.
 // In that text `#` is a number that differs in each repetition, and `^` is that number less one. The numbers begin at
@@ -18,31 +18,32 @@ namespace core::api::tests {
 std::string expand(std::string_view pattern, std::size_t size, Rng& rng);
 
 struct Input {
-  std::string route;  // as name_of_route() gives it
-  std::string what;   // what grows
+  std::string route;  // as returned by name_of_route()
+  std::string what;   // the part of the request that grows
   std::string body{};
   std::string query{};
-  std::size_t size = 100;  // the usual one
+  std::size_t size = 100;  // the default size
 };
 
 /// An input whose `size` is within a few percent of a limit.
 struct Edge {
   Input input;
-  std::size_t limit;  // the number that the refusal names
+  std::size_t limit;  // the limit stated in the error message
 };
 
-/// "PUT /v1/job/:id".
+/// Returns a name such as "PUT /v1/job/:id".
 std::string name_of_route(const Route& route);
-/// Its path, with the ID of something that the cluster has.
+/// Returns the route's path with the ID of an existing object filled in.
 std::string path_of_route(std::string_view route);
 /// Empty for a route that is not listed. The first input is the route's ordinary request.
 std::vector<Input> inputs_of(const Route& route);
-/// A part of the answer, if the test's cluster cannot carry out the route's requests. Otherwise empty.
+/// Returns a substring of the expected error if the test cluster cannot execute the route, or else an empty string.
 std::string_view expected_refusal(std::string_view route);
-/// Writes at the limits of what is stored.
+/// Returns write requests near the limits on stored data.
 const std::vector<Edge>& edges();
 
-/// A body that registers a job with one group `g` and one task `t`. Each of the three gets these further members.
+/// Returns a body that registers a job with group `g` and task `t`. The arguments add JSON members to each of the
+/// three.
 std::string job_body(std::string_view id, std::string_view of_job = "", std::string_view of_group = "",
                      std::string_view of_task = "");
 

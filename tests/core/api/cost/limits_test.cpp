@@ -1,4 +1,4 @@
-// Past a limit a request is refused, the refusal names the limit, and nothing is written.
+// A request over a limit is rejected with an error that names the limit, and nothing is written.
 #include <string>
 
 #include <fmt/format.h>
@@ -66,7 +66,7 @@ TEST(Limits, AJobFileThatIsTooLargeIsRefused) {
   expect_refused(cluster, cluster.request_of(input, hcl::max_source_bytes / 8), std::to_string(hcl::max_source_bytes));
 }
 
-// Each of these requests is small, and describes gigabytes.
+// Each of these requests is small but would expand to gigabytes.
 TEST(Limits, WhatIsCopiedToEachPartOfAJobIsRefusedBeforeItIsCopied) {
   Cluster cluster(2);
   const std::string large = "<<" + std::string(256, 'x') + ">>";

@@ -28,7 +28,7 @@ void send_write(Cluster& cluster, const Input& input, std::size_t size) {
   RC_ASSERT(served.broken == "");
 }
 
-// More events than one row holds, if none were dropped.
+// Creates more scaling events than would fit in one row if none were dropped.
 void scale_repeatedly(Cluster& cluster) {
   const std::size_t events = draw(260, 320);
   const std::size_t bytes = state::max_scaling_event_bytes - draw(0, 64);

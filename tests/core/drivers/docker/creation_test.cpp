@@ -1,4 +1,4 @@
-// What a job's words become of a container, and which are refused.
+// Tests how task configuration maps to container settings, and which values are rejected.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -87,7 +87,7 @@ INSTANTIATE_TEST_SUITE_P(
 struct Refusal {
   std::string name;
   std::string config;
-  std::string error;  // its end
+  std::string error;  // suffix of the error message
 };
 class Refusals : public testing::TestWithParam<Refusal> {};
 

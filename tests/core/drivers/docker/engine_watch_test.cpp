@@ -1,4 +1,4 @@
-// An engine that hangs, one that tells of a failed pull, and late answers about images.
+// Tests a hung engine, a failed pull, and late responses to image requests.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 
@@ -47,7 +47,7 @@ TEST(PullProgress, ReadsAnErrorInEitherField) {
 
 namespace engine = core::drivers::engine;
 
-// Images alone, so that a test decides when each answer arrives.
+// Tests image handling in isolation, so that the test controls when each response arrives.
 struct LateImageAnswers : testing::Test, engine::Dialect {
   using Call = core::world::CallEngine;
   std::vector<Question> questions(const engine::Api&) const override { return {}; }

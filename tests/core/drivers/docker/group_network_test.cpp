@@ -1,4 +1,4 @@
-// Tasks of a group with a network of its own share that of a container which does nothing.
+// Tasks with a group network share the network namespace of a pause container.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -53,7 +53,7 @@ class GroupNetworks : public testing::Test {
   DockerRig rig;
 };
 
-// A task beside it has the time that its image takes.
+// Another task can change the mount source while the image is being pulled.
 TEST(DockerMounts, AreLookedAtRightBeforeTheContainerIsMade) {
   DockerRig rig;
   const auto has_asked = [&](std::string_view what) {
@@ -116,7 +116,7 @@ TEST_F(GroupNetworks, StayWhileTheAgentRestartsAndATaskIsStartedAgain) {
     rig.with_driver([&](core::drivers::Driver& driver, core::Now now, core::drivers::Out& out) {
       driver.recover(now, job(task).key, {}, {}, out);
     });
-  rig.pass(20min);  // long enough for what nobody knows to be removed
+  rig.pass(20min);  // long enough for dangling containers to be removed
   forget(job("web"));
   rig.start(job("web"));
   rig.pass(1min);

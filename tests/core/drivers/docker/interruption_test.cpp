@@ -1,4 +1,4 @@
-// An end that a shutdown has caused is not a container's result (core/drivers/engine/epoch.hpp).
+// An exit caused by a shutdown does not count as the container's result (core/drivers/engine/epoch.hpp).
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -31,7 +31,7 @@ class Interruption : public testing::Test {
     rig.restart_agent();
     rig.with_driver([&](auto& driver, auto now, auto& out) { driver.recover(now, job.key, {}, {}, out); });
   }
-  /// "0", "0 interrupted"
+  /// Returns the exit status, such as "0" or "0 interrupted".
   std::string end() {
     rig.pass(2min);
     for (const auto& news : rig.news)
@@ -50,7 +50,7 @@ TEST_F(Interruption, ByARestartOfDockerThatNoCallHasNoticed) {
   EXPECT_EQ(end(), "0 interrupted");
 }
 
-// A real engine takes a second or more to remove a container, which runs meanwhile.
+// A real engine takes a second or more to remove a container, which keeps running until then.
 TEST_F(Interruption, ANewNetworkDoesNotTakeTheHolderThatIsBeingRemoved) {
   const core::drivers::NetworkOrder order{job.alloc, "", "/allocs/one"};
   rig.pass(1s);

@@ -1,4 +1,4 @@
-// A task is stopped while the engine does not answer.
+// Tests stopping a task while the engine is unresponsive.
 #include <algorithm>
 
 #include <gtest/gtest.h>

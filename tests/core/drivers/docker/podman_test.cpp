@@ -1,5 +1,4 @@
-// The podman driver: what a job's words become, which are refused, and what several sockets and drivers do to each
-// other.
+// Tests the podman driver: task configuration, rejected values, and multiple sockets and drivers.
 #include <gtest/gtest.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>

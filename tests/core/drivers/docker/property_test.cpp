@@ -1,5 +1,5 @@
-// Whatever is asked, whatever answers get lost, and whenever the agent is killed or the engine goes: of one task there
-// is never more than one container, every start comes to an end, and nothing is left when all is forgotten.
+// For any requests, lost responses, agent crashes and engine outages: a task never has more than one container, every
+// start finishes, and nothing remains after all tasks are removed.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 constexpr int task_count = 3;
 const boost::json::value redis = boost::json::object{{"image", "redis:7"}};
 
-// What the client knows of a task.
+// The client's view of a task.
 enum class Known { nothing, starting, running };
 
 class World {
@@ -30,7 +30,7 @@ class World {
   World() {
     for (int i = 0; i < task_count; ++i) jobs_.emplace_back("task" + std::to_string(i), redis, i + 1);
     rig_.loses_answer = [this] { return ++answers_ % loses_every_ == 0; };
-    rig_.lives["task1"].runs = 20s;  // the others run until they are ended
+    rig_.lives["task1"].runs = 20s;  // the other tasks run until they are stopped
   }
 
   void step(int what, int which, int time) {
@@ -64,7 +64,7 @@ class World {
     pass(std::chrono::milliseconds(time));
   }
 
-  // All is ended and forgotten, and nothing disturbs that.
+  // Stops and removes all tasks, without faults.
   void close() {
     rig_.loses_answer = nullptr;
     rig_.engine.start(rig_.now().instant);

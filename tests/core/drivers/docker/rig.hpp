@@ -1,4 +1,4 @@
-// The docker or the podman driver with a simulated engine, and time that passes when it is told to.
+// Runs the docker or podman driver with a simulated engine and a fake clock.
 #pragma once
 
 #include <functional>
@@ -31,14 +31,14 @@ class DockerRig {
  public:
   explicit DockerRig(boost::json::value plugin = nullptr, std::string driver = "docker");
 
-  /// The agent's process ends, and another begins: it knows nothing, and is told of nothing yet.
+  /// Restarts the agent. The new process has no state and has not recovered any tasks yet.
   void restart_agent();
   void start(const DockerJob& job);
   void pass(core::Duration time);
-  /// Until nothing more happens by itself within `longest`.
+  /// Runs until no event is due within `longest`.
   void settle(core::Duration longest = std::chrono::hours(1));
   core::drivers::Driver& driver() { return *driver_; }
-  /// Calls the driver, and carries out what it wants.
+  /// Calls the driver and executes its effects.
   template <class Call>
   void with_driver(Call call) {
     core::world::Effects effects;
@@ -48,18 +48,18 @@ class DockerRig {
   }
   core::Now now() const;
 
-  std::string driver_name;        // from the next restart_agent() on
-  std::string boot_id = "first";  // the same
-  bool has_systemd = false;       // the same
+  std::string driver_name;        // applied at the next restart_agent()
+  std::string boot_id = "first";  // applied at the next restart_agent()
+  bool has_systemd = false;       // applied at the next restart_agent()
   io_sim::Engine engine;
   std::map<std::string, io_sim::TaskLife> lives;  // by task
   std::vector<core::drivers::News> news;
-  std::optional<std::string> link_at;  // where a task has put a link that leads out, from the allocation's folder
-  std::vector<std::string> asked;      // "POST /containers/create?name=web-..."
-  std::map<std::string, std::string> programs;  // what a command line prints: "cat -- /etc/auth.json"
-  std::vector<std::string> headers_of_pulls;    // X-Registry-Auth, where it was sent
-  std::string last_creation;                    // what was asked for of the last container
-  /// Whether an answer gets lost on its way, though what was asked for was done.
+  std::optional<std::string> link_at;           // path of an escaping symlink, relative to the allocation directory
+  std::vector<std::string> asked;               // requests, such as "POST /containers/create?name=web-..."
+  std::map<std::string, std::string> programs;  // output by command line, such as "cat -- /etc/auth.json"
+  std::vector<std::string> headers_of_pulls;    // the X-Registry-Auth headers that were sent
+  std::string last_creation;                    // the last container create request
+  /// Decides whether a response is lost after the engine has executed the request.
   std::function<bool()> loses_answer;
 
  private:
@@ -72,7 +72,7 @@ class DockerRig {
   std::unique_ptr<core::drivers::Driver> driver_;
 };
 
-/// "started web", "exited web code=1", "said web: Downloading image image=redis:7"
+/// Formats a driver event, such as "started web", "exited web code=1" or "said web: Downloading image image=redis:7".
 std::string text_of(const core::drivers::News& news);
 
 }  // namespace tests

@@ -1,4 +1,4 @@
-// What the driver asks the engine for, step by step, and what it tells the client.
+// Script tests of the driver's engine requests and of the events it reports to the client.
 #include <algorithm>
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Compiled as another project would, without NOMAD_OWN_BUILD: jobs are aggregates there, commands are read with the
-// functions of std::variant, and both can be handed to the libraries.
+// Compiled like an external project, without NOMAD_OWN_BUILD. There, jobs are aggregates, commands work with the
+// std::variant functions, and both can be passed to the libraries.
 #include <type_traits>
 #include <variant>
 

@@ -1,4 +1,4 @@
-// What readers of an older release would miss.
+// Tests the detection of fields that an older release cannot read.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -59,7 +59,7 @@ TEST(Newer, NorCanAnAlternativeAndItsPlaceIsTold) {
                                                                  "nomad.state.SnapshotEntry"}));
 }
 
-// Of every type, with drawn values.
+// Checks every type with random values.
 TEST(Newer, WhatIsWrittenForAnOlderReaderNeedsNoMoreThanItKnows) {
   for (const ValueType& kind : wire_types()) {
     const Codec codec(*kind.type);
@@ -77,7 +77,7 @@ TEST(Newer, WhatIsWrittenForAnOlderReaderNeedsNoMoreThanItKnows) {
       }
       const bool all_can_go = std::ranges::all_of(newer, &Newer::can_be_left_out);
       RC_ASSERT((left == 1) == all_can_go);
-      // What was written for it is read as a value that has nothing newer.
+      // A value encoded for the older release decodes without any newer fields.
       const auto read = kind.make();
       RC_ASSERT(codec.decode(older, read.get()).has_value());
       std::string again;

@@ -1,4 +1,4 @@
-"""Differences in what the API shows, after which both programs go on alike."""
+"""Differences in API output that do not affect later behaviour."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a rule is, and what it is given."""
+"""The definition of a rule and of its input."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..jobs import JOB_ID, Group, Job
 from ..observe import Deployment, JobState, Point
 from ..views import AllocView, View
 
-ACTIVE = ("running", "paused")  # of a deployment
+ACTIVE = ("running", "paused")  # deployment statuses
 
 
 def job_of(state: View | Point) -> JobState | None:
@@ -19,13 +19,13 @@ def job_of(state: View | Point) -> JobState | None:
 
 
 def current_deployment(point: Point) -> Deployment | None:
-    """The latest, if it is of the job's current version."""
+    """Returns the latest deployment if it belongs to the job's current version."""
     job = job_of(point)
     return point.deployments[-1] if job and point.deployments and point.deployments[-1].version == job.version else None
 
 
 def held_deployment(point: Point) -> Deployment | None:
-    """One that has failed, is paused, or waits for a promotion."""
+    """Returns the current deployment if it has failed, is paused, or is waiting for promotion."""
     found = current_deployment(point)
     if found is None:
         return None
@@ -64,7 +64,7 @@ class Case:
         return self.files[0].type
 
     def group_was(self, name: str, holds: Callable[[Group], bool]) -> bool:
-        """Whether this holds for the group in any version so far."""
+        """Returns True if the predicate holds for the group in any version so far."""
         return any(group.name == name and holds(group) for job in self.files for group in job.groups)
 
     @property
@@ -94,7 +94,7 @@ class Case:
         return replace(self, ours=replace(self.ours, jobs=jobs))
 
     def allowing_stable(self, ours: bool) -> Case:
-        """Accepts that the job's version is stable on one side only: here, or in Nomad."""
+        """Allows the job version to be stable on only one side, ours or Nomad's."""
         def cleared(view: View) -> View:
             return replace(view, jobs=tuple(one._replace(stable=False) if one.stable else one for one in view.jobs))
         mine, other = job_of(self.ours), job_of(self.theirs)
@@ -119,6 +119,6 @@ class Rule:
     """`remove` returns the case without the difference, or unchanged if it does not find exactly that difference.
     Whatever else differs at the same point is still reported."""
 
-    name: str  # words of its row in the manual
+    name: str  # text from the rule's row in the manual
     remove: Callable[[Case], Case]
     lasting: bool = True  # the next step begins in different states, so it is not compared

@@ -21,7 +21,8 @@ def _unplaced_deadline(case: Case) -> Case:
     case = case.with_deployment_status(theirs.version, "running")
     if "rolling back" not in ours.description:
         return case
-    # The newer version is the rollback. It replaces or updates what ran, and nothing of the failed version may be extra.
+    # The newer version is the rollback. It replaces or updates the running allocations, so we must have no extra
+    # allocation of the failed version.
     if any(one.version <= theirs.version and one.runs for one in case.only_ours):
         return case
     deployments = tuple(one for one in case.ours.deployments if one.version <= theirs.version)
@@ -29,7 +30,8 @@ def _unplaced_deadline(case: Case) -> Case:
 
 
 def _deadline_of_older(case: Case) -> Case:
-    """A collection shows older deployments again. Nomad cancelled this one later, for the next version."""
+    """Garbage collection makes older deployments part of the comparison again. Nomad cancelled this one for the next
+    version."""
     cancelled = {one.version for one in case.their_points[-1].deployments
                  if one.status == "cancelled" and any(group["PlacedAllocs"] == 0 for group in one.groups.values())}
     for one in case.our_points[-1].deployments:

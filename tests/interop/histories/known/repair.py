@@ -67,7 +67,7 @@ def _started_again(case: Case) -> Case:
 
 
 def _further_attempts(case: Case, is_concerned: Callable[[AllocView], bool], here: bool) -> Case:
-    """Drops the attempts that one side has made, all in vain, after the other side's last."""
+    """Drops the failed attempts that one side made after the other side's last attempt."""
     longer, shorter = (case.only_ours, case.only_theirs) if here else (case.only_theirs, case.only_ours)
     for last in shorter:
         if (last.desired, last.client) != ("run", "failed") or not last.new or not is_concerned(last):
@@ -87,7 +87,7 @@ def _rescheduled_beside_deployment(case: Case) -> Case:
 
 
 def _rescheduled_apart(case: Case) -> Case:
-    """One instance has used its attempts and failed the deployment before the delay of another was over."""
+    """One instance used up its attempts and failed the deployment before another instance's delay ended."""
     ours = current_deployment(case.our_points[-1])
     if ours is None or ours.status != "failed":
         return case

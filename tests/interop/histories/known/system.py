@@ -1,4 +1,4 @@
-"""Differences in how system and sysbatch jobs are scheduled, and in what is collected."""
+"""Differences in system and sysbatch scheduling, and in garbage collection."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def _eligible_zone(steps: list[Step]) -> str:
 
 
 def _failed_again(case: Case) -> Case:
-    """Both sides must have failures of the version in the zone, and we at most two on each node in one step."""
+    """Both sides must have failures of this version in the zone, and ours at most two per node in one step."""
     def kind(one: AllocView) -> AllocView:
         return one._replace(canary=False, new=False)
 
@@ -38,7 +38,7 @@ def _failed_again(case: Case) -> Case:
 
 
 def _old_version_stays(case: Case, concerned: list[AllocView]) -> Case:
-    """`concerned` run an old version here, and Nomad has stopped them."""
+    """The `concerned` allocations run an old version on our side, and Nomad has stopped them."""
     job = job_of(case.ours)
     changed = case.pairing(lambda mine, other: mine in concerned and mine.runs and job is not None and mine.version != job.version
                            and other == mine._replace(desired="stop", client="complete"))

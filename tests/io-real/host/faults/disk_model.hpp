@@ -1,5 +1,5 @@
-// What a power cut may leave of a sandbox's `state` and `allocs`. POSIX promises no more than this: a file's bytes
-// survive as of its last fsync, and a folder's entries as of its own.
+// Models which contents of a sandbox's `state` and `allocs` survive a power cut. POSIX only guarantees a file's bytes
+// as of its last fsync, and a directory's entries as of the directory's last fsync.
 #pragma once
 
 #include <sys/types.h>
@@ -14,10 +14,10 @@
 namespace io_real::host {
 
 struct DiskEntry {
-  mode_t mode = 0;  // with the type: a file, a folder or a link
+  mode_t mode = 0;  // includes the type: file, directory or symlink
   uid_t uid = 0;
   gid_t gid = 0;
-  std::string bytes;  // of a link: its target
+  std::string bytes;  // for a symlink, its target
   friend auto operator<=>(const DiskEntry&, const DiskEntry&) = default;
 };
 /// By relative path, so a folder comes before its entries.
@@ -28,20 +28,20 @@ void restore_image(const DiskImage& image, const std::filesystem::path& root);
 
 class DiskModel {
  public:
-  /// Whether what was not synced survives.
+  /// Selects whether unsynced data survives.
   struct Luck {
     bool names = false;
     bool bytes = false;
   };
 
-  /// `root` and its two folders count as synced. What is mounted below it is not on the disk.
+  /// Treats `root` and its two folders as synced. Mounts under it are not part of the disk.
   explicit DiskModel(const std::filesystem::path& root);
 
-  /// Reads what is on the disk now.
+  /// Reads the current contents of the disk.
   void look();
-  /// `file` is a path to what an fsync is about to be called for.
+  /// Records an upcoming fsync of the path `file`.
   void sync(const std::string& file);
-  /// As of the last look.
+  /// Returns the disk image as of the last look().
   DiskImage image(Luck luck) const;
 
  private:
@@ -55,7 +55,7 @@ class DiskModel {
   Fd root_;
   dev_t device_ = 0;
   ino_t top_ = 0;
-  std::map<ino_t, Fd> held_;  // so that the file system gives no number out twice
+  std::map<ino_t, Fd> held_;  // kept open so that inode numbers are not reused
   std::map<ino_t, Inode> latest_;
   std::map<ino_t, Inode> synced_;
 };

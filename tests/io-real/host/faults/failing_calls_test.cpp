@@ -1,4 +1,4 @@
-// A task's life is played once for each system call that it makes, and that call fails.
+// Runs a task's lifecycle once for each system call that it makes, and fails that call.
 #include <cerrno>
 #include <functional>
 #include <iostream>
@@ -12,12 +12,13 @@
 namespace io_real::host {
 namespace {
 
-// Several processes make the calls, so their order varies. The order of those with one name and one path does not.
+// Several processes make the calls, so their overall order varies. Calls with the same name and path have a fixed
+// order.
 struct Fault {
   std::string call;  // "rename /state/tasks/ALLOC/web/record"
-  int nth = 0;       // from 1
+  int nth = 0;       // starts at 1
   int error = 0;
-  bool fills_disk = false;  // all that needs space fails, until the step has ended or an answer has told of it
+  bool fills_disk = false;  // Every call that needs space fails until the step ends or the error is reported.
 };
 
 std::string text_of(const Fault& fault) {
@@ -29,10 +30,11 @@ class FaultyLife : public TaskLife {
   FaultyLife(TaskKind kind, Fault fault) : TaskLife(kind), fault_(std::move(fault)) {}
 
   bool has_failed_call = false;
-  std::vector<Fault> possible_faults;  // found by a life without a fault
+  std::vector<Fault> possible_faults;  // collected during a run without faults
 
  private:
-  // The errors that the call can really give. The kernel's own files know no I/O error, but need memory.
+  // Returns the errors that the call can really produce. Kernel pseudo-files have no I/O errors, but can run out of
+  // memory.
   std::vector<int> errors_of(const SystemCall& call) const {
     using enum SystemCall::Kind;
     const std::string& path = call.path;
@@ -47,7 +49,7 @@ class FaultyLife : public TaskLife {
     return path.starts_with("/proc/") && is_ours ? std::vector{ENOMEM} : std::vector<int>{};
   }
 
-  // The same in each life.
+  // Returns a name for the call that is the same in every run.
   std::string name_call(const SystemCall& call) const {
     std::string path = call.path;
     const auto replace = [&](const std::string& part, const char* with) {
@@ -79,7 +81,7 @@ class FaultyLife : public TaskLife {
 
   bool accept(const std::string& error) override {
     is_full_ = false;
-    // Without its first letter, which is a capital in some messages.
+    // Skip the first letter, which is capitalized in some messages.
     return has_failed_call && error.contains(errno_text("", fault_.error).substr(3));
   }
   void step_done() override { is_full_ = false; }
@@ -96,7 +98,7 @@ TEST_P(FailingCall, IsReportedOrOvercome) {
   const auto [kind, part, parts] = GetParam();
   if (const std::string reason = missing_for(kind); !reason.empty()) GTEST_SKIP() << reason;
   std::vector<Fault> faults;
-  // The first life of a process also makes the calls whose results are kept.
+  // The first run in a process makes extra calls whose results are cached.
   for (int i = 0; i < 2; ++i) {
     FaultyLife life(kind, {});
     ASSERT_EQ(life.play(), "") << "without a fault";
@@ -107,7 +109,7 @@ TEST_P(FailingCall, IsReportedOrOvercome) {
   std::size_t played = 0;
   std::size_t reached = 0;
   for (const Fault& fault : faults) {
-    // By its name, because the length of the list varies with timing.
+    // Shard by name, because the length of the list varies with timing.
     if (std::hash<std::string>{}(text_of(fault)) % parts != part - 1) continue;
     FaultyLife life(kind, fault);
     EXPECT_EQ(life.play(), "") << text_of(fault);

@@ -27,7 +27,7 @@ struct Signature {
   int number;
   std::string_view name;
   SystemCall::Kind kind;
-  int descriptor;  // the index of the argument; -1: it has none
+  int descriptor;  // index of the descriptor argument, or -1 if there is none
   int path;
 };
 
@@ -77,7 +77,7 @@ const std::vector<Signature>& signatures() {
   return all;
 }
 
-// For the calling thread. Returns the descriptor at which its calls arrive.
+// Installs the filter on the calling thread and returns the notification descriptor.
 Fd install_filter() {
   std::vector<sock_filter> filter{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
   auto to_last = static_cast<std::uint8_t>(signatures().size());
@@ -102,7 +102,7 @@ std::string target_of(const std::string& link) {
   return {path, length > 0 ? static_cast<std::size_t>(length) : 0};
 }
 
-// `process` is its folder in /proc, with the last slash.
+// `process` is the process's directory in /proc, with a trailing slash.
 std::string string_at(const std::string& process, std::uint64_t address) {
   const Fd memory(::open((process + "mem").c_str(), O_RDONLY | O_CLOEXEC));
   char bytes[512] = "";
@@ -115,7 +115,7 @@ bool runs_our_code(const std::string& process) {
   return program == own || program.starts_with("/memfd:nomad-supervise");
 }
 
-// Nothing: the call is of no interest.
+// Returns nullopt if the call is not relevant.
 std::optional<SystemCall> describe_call(const seccomp_notif& asked) {
   const std::string process = "/proc/" + std::to_string(asked.pid) + '/';
   const auto& arguments = asked.data.args;
@@ -179,7 +179,7 @@ void Interceptor::answer_until_stopped() const {
     if (::poll(both, 2, -1) <= 0) continue;
     if ((both[0].revents & POLLHUP) != 0) return;
     seccomp_notif asked{};
-    // It fails if the caller has been killed meanwhile.
+    // The ioctl fails if the caller has been killed in the meantime.
     if ((both[0].revents & POLLIN) == 0 || ::ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_RECV, &asked) != 0) continue;
     const auto call = describe_call(asked);
     const std::optional<int> result = call ? decide_(*call) : std::nullopt;

@@ -1,8 +1,8 @@
-// Sees the file and mount calls of a Host before the kernel carries them out, and can answer in the kernel's place.
+// Intercepts the file and mount system calls of a Host, and can replace their results.
 //
-// It uses seccomp's user notification, which needs no privilege. The filter is on one thread of this object, and on the
-// threads and processes that this thread starts: a Host's workers and its supervisors. The rest of the test is free of
-// it. The calls of a task's own program are let through unseen.
+// It uses seccomp user notification, which needs no privileges. The filter applies to one thread of this object and to
+// the threads and processes it starts: a Host's workers and supervisors. The rest of the test is unaffected. Calls from
+// the task's own program pass through.
 #pragma once
 
 #include <condition_variable>
@@ -34,8 +34,8 @@ struct SystemCall {
 
 class Interceptor {
  public:
-  /// Nothing: the kernel carries the call out. Otherwise it does not, and the call gives this errno, or 0 for success.
-  /// Called on another thread of this object, for one call at a time.
+  /// Returns nullopt to let the kernel execute the call. Otherwise the call is skipped and returns this errno, or
+  /// succeeds for 0. Called on another thread of this object, for one call at a time.
   using Decide = std::function<std::optional<int>(const SystemCall&)>;
 
   explicit Interceptor(Decide decide);
@@ -56,7 +56,7 @@ class Interceptor {
   Fd stop_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  const std::function<void()>* work_ = nullptr;  // guarded by mutex_, as is the next
+  const std::function<void()>* work_ = nullptr;  // mutex_ guards this field and the next
   bool is_stopping_ = false;
   std::thread worker_;
   std::thread answerer_;

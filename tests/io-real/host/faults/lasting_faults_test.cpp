@@ -1,4 +1,4 @@
-// Faults that a task's life with one failing call does not reach: they last, or need another state to begin with.
+// Tests faults that a single failing call does not cover, because they persist or need a different initial state.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -39,7 +39,7 @@ class LastingFault {
 
 using LastingFaultTest = HostTest;
 
-// In a new process, because the boot ID is read only once.
+// Runs in a new process, because the boot ID is read only once.
 TEST(LastingFaultDeathTest, AnAgentDoesNotStartWithoutTheBootId) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto prepare = [] {
@@ -116,7 +116,7 @@ TEST_F(LastingFaultTest, ARemovalIsNotTriedAgainOnceTheFolderIsMadeAgain) {
     make(other);
     agent.carry_out(RemoveAllocDir{alloc_id});
     make(alloc_id);
-    // This one is tried again, and later than the first would be.
+    // This removal is retried, and its retry comes after any retry of the first removal.
     agent.carry_out(RemoveAllocDir{other});
     EXPECT_TRUE(is_there(other));
     fault.is_active = false;

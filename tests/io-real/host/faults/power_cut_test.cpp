@@ -1,4 +1,4 @@
-// The power is cut after each write of a task's life, and a new agent starts on what the disk may then hold.
+// Cuts the power after each write in a task's lifecycle, and starts a new agent on each possible disk state.
 #include <algorithm>
 #include <iostream>
 #include <utility>
@@ -17,7 +17,7 @@ struct Cut {
   std::string when;
 };
 
-// Plays without a fault, and collects the different states that a cut could leave.
+// Runs without faults and collects the distinct states that a power cut could leave.
 class WatchedLife : public TaskLife {
  public:
   using TaskLife::TaskLife;
@@ -51,7 +51,7 @@ class WatchedLife : public TaskLife {
   }
 };
 
-// The kernel's boot ID cannot change, so the stored ones do.
+// The kernel's boot ID cannot be changed, so change the stored boot IDs instead.
 void date_from_earlier_boot(Cut& cut) {
   const std::string now = read_line("/proc/sys/kernel/random/boot_id");
   const std::string earlier = "an-earlier-boot";

@@ -65,7 +65,7 @@ std::string TaskLife::play() {
     machine_.check_file("../alloc/data/kept", "earlier");
     write_files();
     start_task();
-    // An overlay remembers this, and would not see a file that is written past it.
+    // An overlay caches this failed lookup, and would not see a file written directly to an underlying layer.
     machine_.check_file("conf/app", "(missing)", stage_.handle.pid);
     write_file("conf/app", "written while it runs\n");
     if (machine_.is_isolated()) adjust_task("0");
@@ -76,14 +76,14 @@ std::string TaskLife::play() {
     end_task(0);
     start_agent();
     recover_ended();
-    // Records and logs are the same for both kinds, and a root takes hundreds of calls.
+    // Records and logs are the same for both task kinds, and building a root file system takes hundreds of calls.
     if (!machine_.is_isolated()) {
       start_task();
-      start_agent();  // which does not know of that run
+      start_agent();  // the new agent does not know about that run
       start_task();
       end_task(killed);
     }
-    // As after a boot. An earlier release kept secrets on the disk.
+    // Imitate a reboot. An earlier release kept secrets on the disk.
     unmount_allocations(machine_.alloc().parent_path());
     note([this] { stage_.has_old_secret = true; });
     std::ofstream(machine_.alloc() / "web/secrets/old") << TestMachine::secret;
@@ -115,7 +115,7 @@ std::string TaskLife::guarded(const std::function<void()>& steps) {
     if (const auto error = intercept(call)) return error;
     if (call.kind != SystemCall::Kind::sync) return std::nullopt;
     if (disk_) disk_->sync(call.descriptor);
-    return 0;  // the model is what counts, and the real disk would only take time
+    return 0;  // only the model matters, so skip the slow real fsync
   });
   std::string failure;
   try {
@@ -257,7 +257,7 @@ void TaskLife::end_task(int exit_code) {
     check_end(as<TaskExited>(exit_code == killed ? ask(KillTask{life_key}) : next_event()), exit_code);
     note([this] {
       stage_.is_end_reported = true;
-      may_lack_log_ = may_lack_log_ || is_disk_full();  // the supervisor does not wait for room
+      may_lack_log_ = may_lack_log_ || is_disk_full();  // the supervisor does not wait for disk space
     });
     return "";
   });
@@ -282,12 +282,12 @@ void TaskLife::check_after_boot(const TaskHandle& handle, const LifeStage& stage
   if (std::holds_alternative<TaskLost>(answer) && !stage.is_end_reported) return;
   const auto exited = as<TaskExited>(answer);
   if (stage.true_exit_code) return check_end(exited, *stage.true_exit_code);
-  // Without a handle, the record of the run before stands for the task until the next one begins.
+  // Without a handle, the previous run's record represents the task until the next run starts.
   require(handle.pid == 0 && !has_begun && stage.run > 1,
           "unfinished work is reported with the exit code " + std::to_string(exited.exit_code));
 }
 
-// What a power cut would leave now, whatever has failed before.
+// Checks the state that a power cut would leave now, regardless of earlier failures.
 void TaskLife::check_disk() {
   const std::lock_guard lock(mutex_);
   disk_->look();
@@ -299,7 +299,7 @@ void TaskLife::check_disk() {
   require(record && record->end && record->task.pid == stage_.handle.pid, "the reported end is not synced");
 }
 
-// RemoveAllocDir has no answer. A listing is answered after it, and keeps the agent's loop running.
+// RemoveAllocDir has no response. A listing completes after it and keeps the agent's loop running.
 void TaskLife::remove_folders() {
   note([this] { stage_.is_being_removed = true; });
   step("remove the folders", [this] {

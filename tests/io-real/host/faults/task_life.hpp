@@ -1,7 +1,7 @@
-// The life of a task, played through real Hosts whose system calls are intercepted.
+// Runs a task's lifecycle through real Hosts whose system calls are intercepted.
 //
-// Each step sends an effect as core would. If the answer is an error, a subclass must accept it, and the step must then
-// succeed when it is tried again. After each step, what the answer says is checked on the machine.
+// Each step sends an effect as core would. If the result is an error, a subclass must accept it, and the retry must
+// succeed. After each step, the result is verified against the machine.
 #pragma once
 
 #include <functional>
@@ -18,26 +18,26 @@
 
 namespace io_real::host {
 
-/// How far a life has come.
+/// The progress of a task's lifecycle.
 struct LifeStage {
-  bool has_folder = false;            // the Host has said so
-  int run = 0;                        // the latest that the Host was asked to start
-  core::world::TaskHandle handle;     // of that run; pid 0: not reported yet
-  std::optional<int> true_exit_code;  // the run is ending, or has ended, with this
+  bool has_folder = false;            // as reported by the Host
+  int run = 0;                        // the latest run that the Host was asked to start
+  core::world::TaskHandle handle;     // handle of that run; pid is 0 until reported
+  std::optional<int> true_exit_code;  // set once the run is exiting or has exited
   bool is_end_reported = false;
-  bool has_old_secret = false;  // the test itself has put one on the disk
+  bool has_old_secret = false;  // the test has written a secret to the disk
   bool is_being_removed = false;
   friend bool operator==(const LifeStage&, const LifeStage&) = default;
 };
 
-/// One of `parts` equal shares of the faults that a kind of task can meet.
+/// One of `parts` equal shards of the possible faults for a task kind.
 struct LifeShare {
   TaskKind kind;
-  std::size_t part;  // from 1
+  std::size_t part;  // starts at 1
   std::size_t parts;
 };
 void PrintTo(const LifeShare& share, std::ostream* out);
-/// All shares of both kinds.
+/// Returns all shards for both task kinds.
 std::vector<LifeShare> all_shares(std::size_t parts);
 
 class TaskLife {
@@ -47,26 +47,26 @@ class TaskLife {
   TaskLife(const TaskLife&) = delete;
   TaskLife& operator=(const TaskLife&) = delete;
 
-  /// Runs the task under several agents, from the first folder to the removal of the last. Returns the first
-  /// check that failed, or "".
+  /// Runs the task under several agents, from creating its folders to removing them. Returns the first failed check, or
+  /// "".
   std::string play();
-  /// Instead of that: a new agent on a machine that has lost power at `stage`, and has started again with `image`.
-  /// `has_begun` says whether the task's program had been executed in that run.
+  /// Alternative to play(): starts a new agent on `image`, as after a power loss at `stage`. `has_begun` is true if the
+  /// task's program had been executed in that run.
   std::string play_after_boot(const DiskImage& image, const LifeStage& stage, bool has_begun);
 
  protected:
   // These are called with `mutex_` locked.
-  /// An errno for a call that is to fail.
+  /// Returns an errno if the call should fail.
   virtual std::optional<int> intercept(const SystemCall& /*call*/) { return std::nullopt; }
-  /// Whether a fault explains this error or warning. That fault is over afterwards.
+  /// Returns true if an injected fault explains this error or warning, and then clears that fault.
   virtual bool accept(const std::string& /*error*/) { return false; }
   virtual void step_done() {}
   virtual bool is_disk_full() const { return false; }
 
   TestMachine machine_;
   std::mutex mutex_;
-  LifeStage stage_;                // guarded by mutex_, as is the next
-  std::optional<DiskModel> disk_;  // once the agent's folders exist
+  LifeStage stage_;                // mutex_ guards this field and the next
+  std::optional<DiskModel> disk_;  // set once the agent's folders exist
 
  private:
   std::string guarded(const std::function<void()>& steps);
@@ -90,13 +90,13 @@ class TaskLife {
   void remove_folders();
 
   std::string step_;
-  std::string runs_;  // what TestMachine::runs should be
+  std::string runs_;  // the expected value of TestMachine::runs
   std::string log_;
   bool may_lack_log_ = false;
-  bool was_warned_ = false;  // that the running task lacks something
+  bool was_warned_ = false;  // the Host warned that the running task's setup is incomplete
   Fd task_;
   std::unique_ptr<Agent> agent_;
-  std::optional<Interceptor> calls_;  // during a play
+  std::optional<Interceptor> calls_;  // set while a lifecycle runs
 };
 
 }  // namespace io_real::host

@@ -18,7 +18,7 @@
 namespace io_real::host {
 namespace {
 
-constexpr uid_t task_uid = 4242;  // of "nobody" in the task's own passwd
+constexpr uid_t task_uid = 4242;  // "nobody" in the task's own passwd file
 constexpr uid_t host_nobody = 65534;
 constexpr std::uint32_t log_files = 3;
 
@@ -34,7 +34,7 @@ void check_rights(const std::filesystem::path& path, mode_t mode, uid_t owner) {
   require(status.st_uid == owner, path.string() + " has the owner " + std::to_string(status.st_uid));
 }
 
-// The shell and the two libraries that it shares with this program: a root that is quick to make on any machine.
+// Returns the shell and the two libraries it shares with this program, for a minimal root file system on any machine.
 std::map<std::string, std::string> files_of_shell() {
   using Files = std::map<std::string, std::string>;
   Files files{{"/bin/sh", "/bin/sh"}};
@@ -80,7 +80,7 @@ exit "$code"
 
 TestMachine::TestMachine(TaskKind kind) : kind_(kind) {
   if (is_isolated()) {
-    // A disk that serves overlays, and on which the agent mounts the secrets, whatever /tmp is.
+    // Mount a file system that supports overlays and secrets mounts, regardless of the type of /tmp.
     require(::mount("disk", root().c_str(), "tmpfs", 0, "mode=755,size=16m") == 0 &&
                 ::mount(nullptr, root().c_str(), nullptr, MS_PRIVATE, nullptr) == 0 &&
                 ::mount(nullptr, root().c_str(), nullptr, MS_SHARED, nullptr) == 0,
@@ -126,7 +126,7 @@ core::world::StartTask TestMachine::task(int run) const {
   core::world::StartTask start{.key = {alloc_id, "web"}, .command = "run", .args = {std::to_string(run)}};
   start.env["MEETING"] = is_isolated() ? "/meeting" : root() / "meeting";
   start.log_max_files = log_files;
-  start.log_max_file_bytes = 12;  // a line a file
+  start.log_max_file_bytes = 12;  // one line per file
   start.limits.oom_score_adj = 1000;
   if (!is_isolated()) return start;
   start.user = "nobody";
@@ -202,7 +202,7 @@ void TestMachine::check_process(const core::world::TaskHandle& handle, const cor
   require(swap == "0" || swap.empty(), "the task may swap");
   const std::string share = setting("cpu", "cpu.shares", "cpu.weight");
   require(share == "262144" || share == "10000", "the CPU share is " + share);
-  if (limits.memory_mb != task(0).limits.memory_mb) {  // it has been adjusted
+  if (limits.memory_mb != task(0).limits.memory_mb) {  // the limit has been adjusted
     const std::string all = setting("cpuset", "../cpuset.cpus", "../cpuset.cpus.effective");
     require_equal(setting("cpuset", "cpuset.cpus", "cpuset.cpus"), limits.cores.empty() ? all : limits.cores,
                   "the cpuset");

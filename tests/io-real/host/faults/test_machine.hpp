@@ -1,5 +1,5 @@
-// The machine that a task's life (task_life.hpp) is played on: a sandbox, the task to run in it, and checks of what is
-// true there. A check that fails throws std::runtime_error, which ends that one life.
+// The environment for a task lifecycle (task_life.hpp): a sandbox, a task, and checks of their state. A failed check
+// throws std::runtime_error, which ends only that lifecycle.
 #pragma once
 
 #include <filesystem>
@@ -12,9 +12,9 @@ namespace io_real::host {
 
 enum class TaskKind {
   plain,     // as the agent's user, without control groups: any user can run it
-  isolated,  // with a root, a user, limits and a volume, and with its secrets in memory
+  isolated,  // has a root file system, a user, limits, a volume and in-memory secrets
 };
-/// Why this machine cannot run such a task, as a reason for a skip; empty if it can.
+/// Returns the skip reason if this machine cannot run such a task, or an empty string.
 std::string missing_for(TaskKind kind);
 
 void require(bool holds, const std::string& otherwise);
@@ -34,14 +34,14 @@ class TestMachine {
   bool is_isolated() const { return kind_ == TaskKind::isolated; }
   const std::filesystem::path& root() const { return sandbox_->root; }
   std::filesystem::path alloc() const { return root() / "allocs" / alloc_id; }
-  /// Whether the path is on its disk, as the agent or the task sees it.
+  /// Returns true if the path, as seen by the agent or the task, is on the sandbox's disk.
   bool is_on_disk(const std::string& path) const;
   Host::Config config() const;
   core::world::StartTask task(int run) const;
-  /// An ended allocation whose `alloc/data/kept` holds its ID.
+  /// Creates a terminal allocation whose `alloc/data/kept` contains its ID.
   void make_earlier_alloc(const std::string& id) const;
 
-  /// The numbers of the runs that have begun, one a line.
+  /// Returns the numbers of the runs that have started, one per line.
   std::string runs() const;
   /// Waits until the task has begun, and checks what it can read.
   void await_run(int run);
@@ -54,7 +54,7 @@ class TestMachine {
   void check_process(const core::world::TaskHandle& handle, const core::world::TaskLimits& limits) const;
   void check_logs(const std::string& wanted) const;
   void check_no_cgroups() const;
-  /// What there is of the allocation: folders, records, mounts. Empty: nothing.
+  /// Lists the allocation's remaining folders, records and mounts. Empty if there are none.
   std::string leftovers() const;
 
  private:

@@ -1,4 +1,4 @@
-// Calls that the agent makes of others: answers, limits, errors in Go's words, certificates.
+// Tests the agent's outgoing calls: responses, limits, Go-compatible error messages and certificates.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -26,7 +26,7 @@ namespace world = core::world;
 using namespace std::chrono_literals;
 using tests::RunningServer;
 
-/// Calls on a loop of their own.
+/// Runs calls on a separate event loop.
 class CallsRig {
  public:
   CallsRig() : calls_(loop_, [this](world::Event event) { answers.push(std::move(event)); }) {}
@@ -57,7 +57,7 @@ class CallsRig {
   std::thread thread_{[this] { loop_.run(); }};
 };
 
-/// A port of this machine that takes connections, and says nothing.
+/// A local server that accepts connections and never responds.
 class SilentServer {
  public:
   std::string address() const { return "127.0.0.1:" + std::to_string(acceptor_.local_endpoint().port()); }
@@ -133,11 +133,11 @@ TEST(HttpCalls, AreSilentOnceTheirWorkIsEnded) {
   const SilentServer silent;
   rig.carry_out(world::CallHttp{.token = {1}, .url = "http://" + silent.address(), .timeout = 50ms});
   rig.carry_out(world::EndWork{{1}});
-  // Its time would be over before that of the second, which is the first to be heard.
+  // The cancelled call would have timed out first, so getting the second call's result shows that it stays silent.
   EXPECT_EQ(rig.http({.token = {2}, .url = "http://" + silent.address(), .timeout = 150ms}).token.value, 2u);
 }
 
-/// Takes seven connections over TLS, with a certificate that `openssl` made.
+/// Accepts seven TLS connections, using a certificate created by `openssl`.
 class TlsServer {
  public:
   explicit TlsServer(const tests::ScratchFolder& folder) {

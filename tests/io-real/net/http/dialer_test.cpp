@@ -1,4 +1,4 @@
-// Dialling by name, with a resolver of the test's own and listeners on loopback.
+// Tests dialling by name, with a fake resolver and listeners on loopback.
 #include "io-real/net/http/dialer.hpp"
 
 #include <gtest/gtest.h>
@@ -54,7 +54,7 @@ TEST_F(Dialling, ASlowNameHoldsUpNoOther) {
 }
 
 TEST_F(Dialling, AnAddressThatDropsPacketsGetsOnlyItsShareOfTheTime) {
-  // A listener whose queue is full drops what comes.
+  // A listener with a full backlog drops new connections.
   const tcp::endpoint dead(boost::asio::ip::make_address("127.0.0.2"), listener.local_endpoint().port());
   tcp::acceptor full(loop, tcp::v4());
   full.bind(dead);

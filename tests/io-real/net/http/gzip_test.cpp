@@ -1,4 +1,4 @@
-// Streams share the pieces that they have in common, and each is still the gzip of its own bytes.
+// Streams share their common compressed pieces, and each is still a valid gzip of its own data.
 #include "io-real/net/http/gzip.hpp"
 
 #include <array>

@@ -1,4 +1,4 @@
-// The HTTP server with TLS, and the command line's client.
+// Tests the HTTP server and the CLI's HTTP client over TLS.
 #include <gtest/gtest.h>
 
 #include <chrono>
