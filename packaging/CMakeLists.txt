@@ -1,5 +1,5 @@
-# What `cmake --install` brings besides the libraries (simulator/package): the programs, their manual pages and completion,
-# scenarios to begin with, a dashboard and alerts. Everything else that the programs need is compiled into them.
+# Installs the programs, manual pages, shell completions, example scenarios, dashboard and alerts. Everything else that
+# the programs need is compiled into them. simulator/package installs the libraries.
 include(GNUInstallDirs)
 add_subdirectory(single-file)
 install(TARGETS nomad nomad-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT nomad)
@@ -9,7 +9,7 @@ install(FILES completions/nomad completions/nomad-sim
 install(FILES completions/_nomad DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions COMPONENT nomad)
 install(FILES completions/nomad.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d COMPONENT nomad)
 
-# The programs' own help is their manual.
+# The manual pages are generated from the programs' help output.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 install(CODE "
   execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/manual.py

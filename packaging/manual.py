@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Writes the manual pages nomad.1 and nomad-sim.1 from what the programs say of themselves:
+"""Generates the manual pages nomad.1 and nomad-sim.1 from the programs' help output.
 
     manual.py NOMAD NOMAD_SIM FOLDER
 
-Every command is asked for its help, so that a command or an option that is added is in the manual with it.
+It reads the help of every command, so new commands and options appear automatically.
 """
 import datetime
 import os
@@ -16,25 +16,25 @@ SHARED = "Options of every command that asks an agent:"
 
 
 def help_of(program: str, *words: str) -> str:
-    """What a command prints when it is asked for help."""
+    """Returns the help output of a command."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("NOMAD_", "COMP_"))}
     return subprocess.run([program, *words, "--help"], capture_output=True, text=True, check=True, env=environment).stdout
 
 
 def escaped(text: str) -> str:
-    """Text as troff reads it back."""
+    """Escapes text for troff."""
     text = text.replace("\\", "\\e").replace("-", "\\-")
     return "\\&" + text if text.startswith((".", "'")) else text
 
 
 def usage(line: str, program: str) -> str:
-    """A line of usage, with the program and its command in bold."""
+    """Formats a usage line, with the program and command in bold."""
     known = re.match(rf"(?:Usage: +| +)?({re.escape(program)}(?: [a-z][a-z-]*)*)(.*)", line)
     return f"\\fB{escaped(known[1])}\\fR{escaped(known[2])}" if known else escaped(line.strip())
 
 
 def body(lines: list[str]) -> list[str]:
-    """Help as troff: options with their text indented below or beside them; tables stay as they are."""
+    """Converts help text to troff. Option descriptions are indented, and tables are left unchanged."""
     out: list[str] = []
     in_table = in_option = False
     for number, line in enumerate(lines):
@@ -60,19 +60,19 @@ def body(lines: list[str]) -> list[str]:
 
 
 def tidy(lines: list[str]) -> list[str]:
-    """Without paragraphs that are empty."""
+    """Removes empty paragraphs."""
     return [line for at, line in enumerate(lines)
             if line != ".PP" or (at + 1 < len(lines) and lines[at + 1] not in (".PP", ".TP"))]
 
 
 def subcommands(text: str, title: str) -> list[str]:
-    """The names in a list of commands."""
+    """Returns the command names listed under `title`."""
     listed = re.search(rf"^{title}:?\n(.*?)(?:\n\n|\Z)", text, re.MULTILINE | re.DOTALL)
     return re.findall(r"^ +([a-z][a-z-]*)", listed[1], re.MULTILINE) if listed else []
 
 
 def section(program: str, words: list[str]) -> tuple[list[str], str]:
-    """A command and those below it; and the options that it shares with others."""
+    """Returns the troff for a command and its subcommands, and the text of the general options."""
     text = help_of(program, *words)
     below = subcommands(text, "Subcommands" if words else "Commands")
     name = os.path.basename(program)
@@ -97,7 +97,7 @@ def page(program: str, what: str, about: str, version: str, neighbour: str) -> s
            ".SH SYNOPSIS", f"\\fB{escaped(name)}\\fR \\fIcommand\\fR [\\fIoptions\\fR] [\\fIarguments\\fR]",
            ".SH DESCRIPTION", *about.splitlines(), ".SH COMMANDS", *commands]
     if shared:
-        out += [".SH OPTIONS OF EVERY COMMAND THAT ASKS AN AGENT", *body(shared.splitlines())]
+        out += [".SH GENERAL OPTIONS", *body(shared.splitlines())]
     exits = re.search(r"^Exit codes\n(.*)", help_of(program), re.MULTILINE | re.DOTALL)
     if exits:
         out += [".SH EXIT STATUS", *body(exits[1].splitlines())]
@@ -108,13 +108,13 @@ def main() -> None:
     nomad, simulator, folder = sys.argv[1], sys.argv[2], pathlib.Path(sys.argv[3])
     version = subprocess.run([simulator, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
     (folder / "nomad.1").write_text(page(
-        nomad, "run a cluster's agent, and tell the cluster what to do",
+        nomad, "run a Nomad agent and manage a cluster",
         "An agent runs on every machine of a cluster: as a server, which decides where jobs run, as a client, which runs\n"
-        "them, or as both. All other commands ask an agent, which is the local one unless told otherwise.",
+        "them, or as both. Most other commands send requests to an agent, by default the local one.",
         f"nomad {version}", "nomad-sim"))
     (folder / "nomad-sim.1").write_text(page(
-        simulator, "play whole clusters of agents from one seed",
-        "Runs scenarios: clusters of real agents in one process, with faults, checked throughout.\n"
+        simulator, "simulate Nomad clusters deterministically",
+        "Runs clusters of real agents in one process, injects faults, and checks invariants throughout.\n"
         "The same seed gives the same run.", f"nomad {version}", "nomad"))
 
 

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Checks that a file which says `json::` for `boost::json::`, or another such short name, declares it or includes a header
-that does, and that a source says what it declares. The build and the linter put several sources into one, where a
-neighbour's declaration would serve."""
+"""Checks namespace aliases, such as `json::` for `boost::json::`.
+
+A file that uses an alias must declare it or include a header that does, and a source file must use the aliases it
+declares. The build and the linter combine source files, which would hide a missing declaration.
+"""
 import pathlib
 import re
 import subprocess
@@ -21,7 +23,7 @@ def main() -> int:
     for name, text in texts.items():
         missing = set(used.findall(NO_CODE.sub("", text)))
         for short in sorted(declared[name] - missing if name.endswith(".cpp") else ()):
-            print(f"{name}: declares {short}:: and never says it")
+            print(f"{name}: declares {short}:: but never uses it")
             wrong = 1
         seen, waiting = {name}, [name]
         while missing and waiting:
@@ -31,7 +33,7 @@ def main() -> int:
             seen |= new
             waiting += new
         for short in sorted(missing):
-            print(f"{name}: says {short}:: and neither declares that name nor includes a header that does")
+            print(f"{name}: uses {short}:: but neither declares that name nor includes a header that does")
             wrong = 1
     return wrong
 

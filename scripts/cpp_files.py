@@ -1,4 +1,4 @@
-"""How each C++ file is compiled, and which files a tool has found clean. For tidy.py and headers.py."""
+"""Compiler flags for each C++ file, and a cache of files that passed a check. Used by tidy.py and headers.py."""
 import hashlib
 import json
 import os
@@ -15,7 +15,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*["<]([^">]+)[">]', re.MULTILINE)
 
 
 def flags_by_folder() -> dict[str, tuple[str, ...]]:
-    """How the sources of each folder are compiled, as the release build has it."""
+    """Returns the compiler flags of each folder in the release build."""
     out: dict[str, tuple[str, ...]] = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         source = pathlib.Path(entry["file"])
@@ -30,14 +30,14 @@ def flags_by_folder() -> dict[str, tuple[str, ...]]:
             sources = [ROOT / name for name in INCLUDE.findall(source.read_text())]
         for one in sources:
             if one.is_relative_to(ROOT) and not one.is_relative_to(ROOT / "build"):
-                # A folder may also hold a program of the build's own, which is told less.
+                # A folder may also contain a build tool with fewer flags, so keep the longest list.
                 folder = str(one.parent.relative_to(ROOT))
                 out[folder] = max(out.get(folder, ()), tuple(flags), key=len)
     return out
 
 
 def flags_of(file: str, known: dict[str, tuple[str, ...]]) -> tuple[str, ...]:
-    """Those of the nearest folder above the file; a folder of headers alone has those of a neighbour."""
+    """Returns the flags of the nearest parent folder. A header-only folder uses the flags of a sibling."""
     for folder in pathlib.PurePosixPath(file).parents:
         near = [name for name in known if name == str(folder) or name.startswith(f"{folder}/")]
         if near:
@@ -46,7 +46,7 @@ def flags_of(file: str, known: dict[str, tuple[str, ...]]) -> tuple[str, ...]:
 
 
 def flags_for(files: Iterable[str]) -> dict[str, tuple[str, ...]]:
-    """Configures the release build if need be."""
+    """Returns the flags of each file. Configures the release build if necessary."""
     subprocess.run([ROOT / "scripts/build", "release", "build.ninja"], check=True, stdout=subprocess.DEVNULL,
                    stderr=subprocess.DEVNULL)
     known = flags_by_folder()
@@ -54,10 +54,10 @@ def flags_for(files: Iterable[str]) -> dict[str, tuple[str, ...]]:
 
 
 class CleanFiles:
-    """Remembers in the user's cache folder which files a tool found clean.
+    """Records the files that passed a check, in the user's cache folder.
 
-    A file is forgotten when it changes, or something that it includes, its flags, `settings`, or the version of `package`
-    or of a library."""
+    An entry is invalidated by a change to the file, its includes, its flags, `settings`, or the version of `package` or
+    of a library."""
 
     def __init__(self, name: str, package: str, settings: str, flags: dict[str, tuple[str, ...]]) -> None:
         packages = subprocess.run(["dpkg-query", "-W", "-f", "${Package} ${Version}\n", "*-dev", package],
@@ -73,7 +73,7 @@ class CleanFiles:
         return self._keys[file] in self._clean
 
     def add(self, files: Iterable[str]) -> None:
-        """Writes at once, so that an interrupted run keeps its results."""
+        """Saves immediately, so that an interrupted run keeps its results."""
         self._clean.update(self._keys[file] for file in files)
         current = [key for key in self._keys.values() if key in self._clean]
         self._path.parent.mkdir(parents=True, exist_ok=True)

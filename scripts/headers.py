@@ -15,7 +15,7 @@ def without_precompiled_header(flags: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def errors_of(header: str, flags: tuple[str, ...]) -> str:
-    """Empty if the header compiles."""
+    """Returns the compiler errors, or an empty string if the header compiles."""
     done = subprocess.run([COMPILER, *flags, "-fsyntax-only", "-fmax-errors=3", "-x", "c++", "-"], cwd=ROOT, text=True,
                           input=f'#include "{header}"\n', stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     return f"{header} does not compile alone:\n{done.stdout}" if done.returncode != 0 else ""

@@ -61,7 +61,7 @@ def main():
     for name in subprocess.check_output(["git", "ls-files", "*.cpp", "*.hpp"], text=True).split():
         home = max((f for f in ALLOWED if under(name, f)), key=len, default=None)
         if home is None:
-            wrong.append(f"{name}: in no known folder")
+            wrong.append(f"{name}: not in a known folder")
             continue
         for number, line in enumerate(pathlib.Path(name).read_text().splitlines(), 1):
             found = OURS.match(line)

@@ -1,6 +1,6 @@
-"""Selects tests by the levels and groups of tests/levels.toml, provides what they need, and runs them.
+"""Selects tests by the levels and groups in tests/levels.toml, sets up their dependencies, and runs them.
 
-scripts/test and scripts/sanitize call it after their builds. Arguments that it does not know go to ctest.
+scripts/test and scripts/sanitize call this after building. Unknown arguments are passed to ctest.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ MANUAL = "docs/internals/building.md"
 # The levels, quickest first, with the options of scripts/setup that install their packages.
 LEVELS: dict[str, list[str]] = {"test": ["--test"], "ci": ["--ci"], "long-run": []}
 PROPERTY_SEED = "seed=20261126"
-# With one of these, the user has chosen tests already.
+# If one of these options is given, the user has already selected tests.
 CTEST_SELECTIONS = ("-R", "--tests-regex", "-L", "--label-regex", "-I", "--tests-information", "--rerun-failed")
 
 
 @dataclasses.dataclass(frozen=True)
 class Group:
-    """An entry of the table; its header explains the fields."""
+    """An entry of tests/levels.toml. The comment at the top of that file explains the fields."""
     name: str
     level: str
     tests: list[str]
@@ -53,7 +53,7 @@ def compiled_sources(build: pathlib.Path) -> set[pathlib.Path]:
 
 
 def problems(build: pathlib.Path, groups: list[Group]) -> list[str]:
-    """Tests that no level runs, and entries of the table that are wrong or have no use."""
+    """Reports tests that no level runs, and table entries that are invalid or unused."""
     tests = run_tests.list_tests(build)
     found = {test["name"]: find_group(test["name"], groups) for test in tests}
     out = [f"{test} belongs to no group of {TABLE}" for test, group in found.items() if group is None]
@@ -73,7 +73,7 @@ def problems(build: pathlib.Path, groups: list[Group]) -> list[str]:
 
 
 def unknown_to_ctest(arguments: list[str]) -> str | None:
-    """The first word that is neither an option of ctest nor its value. ctest itself would ignore it."""
+    """Returns the first argument that is neither a ctest option nor an option's value. ctest would ignore it."""
     usage = subprocess.run(["ctest", "--help"], check=True, capture_output=True, text=True).stdout
     options = re.findall(r"(?:^  |, ?)(-[\w-]+)( [^ ,]*<)?", usage, re.MULTILINE)
     takes_value = {option: bool(value) for option, value in options}
@@ -84,7 +84,7 @@ def unknown_to_ctest(arguments: list[str]) -> str | None:
 
 
 def run(build: pathlib.Path, wanted: list[Group] | None, groups: list[Group], arguments: list[str]) -> int:
-    """Runs the tests of the `wanted` groups, or of any, among those that ctest's `arguments` select."""
+    """Runs the tests that ctest's `arguments` select, restricted to the `wanted` groups if given."""
     chosen: dict[int, Group | None] = {}
     for number, test in enumerate(run_tests.list_tests(build, arguments), 1):
         group, _ = find_group(test["name"], groups) or (None, "")
@@ -139,4 +139,4 @@ if __name__ == "__main__":
     try:
         sys.exit(main())
     except subprocess.CalledProcessError as error:
-        sys.exit(error.returncode)  # the command has said why
+        sys.exit(error.returncode)  # the command has already printed its error

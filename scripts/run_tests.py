@@ -1,8 +1,8 @@
-"""Runs ctest and judges what it skipped and what it had to retry. tests/README.md has the rules.
+"""Runs ctest and checks the skipped and retried tests against the rules in tests/README.md.
 
     python3 scripts/run_tests.py BUILD_DIR [ctest arguments]
 
-The last line is the summary in ctest's form. A test with a skip that tests/allowed_skips.toml does not allow counts as failed.
+The last line is a summary in ctest's format. A skip that tests/allowed_skips.toml does not allow fails its test.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ from xml.etree import ElementTree
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 ALLOWED_SKIPS = "tests/allowed_skips.toml"
 RETRY_LABEL = "processes"
-REQUIRE_PRIVILEGES = "REQUIRE_PRIVILEGES"  # a variable of the environment, which .ci/run and scripts/long-run set
-# The versions whose answers are recorded for the doubles in tests/e2e.
+REQUIRE_PRIVILEGES = "REQUIRE_PRIVILEGES"  # environment variable set by .ci/run and scripts/long-run
+# The versions whose responses are recorded for the test doubles in tests/e2e.
 PROGRAMS = {"consul": "1.7.3", "vault": "2.0.1"}
 # ctest keeps 1 KiB of a passed test's output by default, and a skip can be reported anywhere in it.
 MAX_OUTPUT_BYTES = 1 << 28
@@ -62,7 +62,7 @@ class Skip:
 
 @dataclasses.dataclass(frozen=True)
 class AllowedSkip:
-    """An entry of the list; the list's header explains the fields."""
+    """An entry of tests/allowed_skips.toml. The comment at the top of that file explains the fields."""
     reason: str
     when: str
     why: str
@@ -76,9 +76,10 @@ def read_allowed_skips() -> list[AllowedSkip]:
 
 
 def provide_programs(prefix: pathlib.Path) -> None:
-    """Sets CONSUL_BIN and VAULT_BIN, unless they are set or there is no micromamba.
+    """Sets CONSUL_BIN and VAULT_BIN, unless they are already set or micromamba is missing.
 
-    A failed installation does not stop the run: the tests that need the programs skip, and the list does not allow that."""
+    A failed installation does not stop the run. The tests that need the programs are skipped, which counts as a
+    failure."""
     micromamba = shutil.which("micromamba")
     if micromamba is None:
         return
@@ -107,7 +108,7 @@ def list_tests(build: pathlib.Path, arguments: Sequence[str] = ()) -> list[dict[
 
 
 def select(numbers: Iterable[int]) -> list[str]:
-    """ctest's arguments for these tests. It counts from 1, among the tests that its other arguments select."""
+    """Returns ctest arguments that select these test numbers. Numbers start at 1 within the tests already selected."""
     return ["-I", ",".join(["0,0,0", *map(str, numbers)])]
 
 
@@ -132,10 +133,10 @@ def result_of(case: ElementTree.Element) -> Result:
 
 
 def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tuple[int, list[Result]]:
-    """ctest's exit code and results. Its output goes to ours."""
+    """Runs ctest with its output passed through. Returns its exit code and results."""
     report = build / "Testing" / report_name
     report.unlink(missing_ok=True)
-    # Files that tests leave in testing::TempDir() must not be in the way of another run or user.
+    # Files that tests leave in testing::TempDir() must not conflict with another run or user.
     with tempfile.TemporaryDirectory(prefix="nomad-tests-") as folder:
         code = subprocess.run(["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", *arguments,
                                "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
@@ -178,7 +179,7 @@ def judge(skip: Skip, allowed: list[AllowedSkip]) -> tuple[bool, str]:
 
 
 def print_skips(skips: list[Skip], allowed: list[AllowedSkip]) -> set[str]:
-    """Prints the skips by reason, the refused ones last. Returns the tests that have a refused one."""
+    """Prints the skips grouped by reason, disallowed skips last. Returns the tests that have a disallowed skip."""
     groups: dict[tuple[bool, str, str], dict[str, list[str]]] = collections.defaultdict(dict)
     for skip in skips:
         is_allowed, why = judge(skip, allowed)
@@ -203,7 +204,7 @@ def print_retry(first: Result, second: Result) -> None:
 
 
 def retry(build: pathlib.Path, failures: list[Result], numbers: dict[str, int]) -> dict[str, Result]:
-    """Runs the failed tests once more, one at a time. A test that does not pass then has failed, even if it skips."""
+    """Reruns the failed tests one at a time. A skip during the retry counts as a failure."""
     print(f"\nRetrying {len(failures)} failed test(s) with the label `{RETRY_LABEL}`, one at a time\n", flush=True)
     _, results = run_ctest(build, "retry.xml", ["-j", "1", *select(numbers[failure.test] for failure in failures)])
     passed = {result.test: result for result in results if result.status is Status.PASSED}
@@ -220,14 +221,14 @@ def main(build: pathlib.Path, arguments: list[str], needs_programs: bool = True)
     code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
     failures = [result for result in first if result.status is Status.FAILED]
     if code != 0 and not failures:
-        return code  # ctest itself failed, and has said why
+        return code  # ctest itself failed and has printed its error
     if not first:
         if {"-N", "--print-labels"} & {*arguments} or any(one.startswith(("--show-only", "--help")) for one in arguments):
             return 0
         print("ctest reported no results")
         return 1
 
-    # After a final failure no retry can make the run pass.
+    # Retrying is pointless if a test that cannot be retried has failed.
     may_retry = failures and all(failure.test in retryable for failure in failures)
     second = retry(build, failures, retryable) if may_retry else {}
     results = [second.get(result.test, result) for result in first]

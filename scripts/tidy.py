@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs clang-tidy over C++ files:  tidy.py FILE...
 
-Reading the headers takes longer than looking at a source, so that files are put together and looked at as one.
+Parsing the headers takes longer than checking a source file, so several files are combined into one unit.
 """
 import bisect
 import concurrent.futures
@@ -16,7 +16,7 @@ from typing import NamedTuple
 from cpp_files import ROOT, CleanFiles, flags_for
 
 TOOL = "clang-tidy-19"
-# What the build says to Clang, too (CMakeLists.txt).
+# The warning flags that CMakeLists.txt passes to Clang.
 WARNINGS = ["-Wall", "-Wextra", "-Wno-missing-field-initializers", "-Wno-missing-designated-field-initializers",
             "-Wno-deprecated-declarations", "-Wno-ignored-gch"]
 FILES_AT_ONCE = 160
@@ -24,14 +24,14 @@ FINDING = re.compile(r"^(/[^:]+):(\d+):\d+: (?:warning|error): ")
 
 
 class Unit(NamedTuple):
-    """Files that are looked at as one, and how they are compiled."""
+    """Files that are checked together, and their compiler flags."""
     files: list[str]
     flags: tuple[str, ...]
 
 
 def look_at(unit: Unit) -> tuple[set[str], str]:
     """The files with findings, and the findings as text."""
-    # Sources are copied into one file, for what is only included is looked at less closely.
+    # Concatenate the sources, because clang-tidy checks included files less thoroughly.
     lines: list[str] = []
     starts: list[int] = []
     for file in unit.files:
@@ -46,7 +46,7 @@ def look_at(unit: Unit) -> tuple[set[str], str]:
     done = subprocess.run([TOOL, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter=/({headers})$",
                            str(together), "--", *unit.flags, *WARNINGS], capture_output=True, text=True, cwd=ROOT)
     if "[clang-diagnostic-error" in done.stdout and len(unit.files) > 1:
-        # Two files that have the same names do not go together.
+        # Files that define the same names cannot be combined, so split the unit.
         half = len(unit.files) // 2
         first, second = (look_at(Unit(part, unit.flags)) for part in (unit.files[:half], unit.files[half:]))
         return first[0] | second[0], first[1] + second[1]

@@ -1,4 +1,4 @@
-// Which page a path shows. The paths are those of Nomad's UI, so that links and bookmarks keep working.
+// Maps paths to pages. The paths match Nomad's UI, so that links and bookmarks keep working.
 import { url } from './lib/location.js';
 import { administrationPage } from './pages/access/administration.js';
 import { signInPage } from './pages/access/sign-in.js';
@@ -20,7 +20,7 @@ import { linkButton, pageHeader } from './parts/basics.js';
 import { emptyState } from './parts/states.js';
 
 /**
- * ":name" is one segment, ":name?" an optional one, "*name" any number. The first row that fits counts.
+ * ":name" is one segment, ":name?" an optional one, "*name" any number. The first match wins.
  * @type {[string, Page][]}
  */
 const ROUTES = [

@@ -1,2 +1,2 @@
-# The program itself says what can follow; where it says nothing, a file can.
+# The program generates the completions. If it returns none, complete file names.
 complete -c nomad -a '(env COMP_LINE=(commandline -cp) nomad 2>/dev/null)'

@@ -1,11 +1,11 @@
-# What jobs may not do on a client. The package writes this file at its first installation only.
+# Restrictions for jobs on a client. The package writes this file at its first installation only.
 client {
   options = {
-    # Tasks of exec, java and qemu may not ask for the user root.
+    # Tasks of exec, java and qemu may not run as root.
     "user.denylist" = "root"
 
-    # Other users stay out of the folders of root's raw_exec tasks, too. Take this line out if such a task changes to
-    # another user by itself, as a web server does, and then needs its files.
+    # Deny other users access to the directories of raw_exec tasks that run as root. Remove this line if such a task
+    # switches to another user, as web servers do, and still needs its files.
     "driver.raw_exec.private_folders" = "true"
   }
 }

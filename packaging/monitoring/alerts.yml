@@ -7,14 +7,14 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No server leads. Tasks keep running, but nothing can be changed."
+          summary: "The cluster has no leader. Tasks keep running, but nothing can be changed."
           description: "Start the servers that are down."
       - alert: NomadAgentDown
         expr: up{job="nomad"} == 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} is not responding."
           description: "Check the machine and its nomad service."
       - alert: NomadServerUnhealthy
         expr: nomad_nomad_autopilot_healthy == 0
@@ -22,7 +22,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A server is down or lags behind."
-          description: "nomad operator autopilot health names it."
+          description: "Run nomad operator autopilot health to find the server."
       - alert: NomadNoFailureTolerance
         expr: nomad_nomad_autopilot_failure_tolerance == 0 and on (instance) nomad_raft_peers > 1
         for: 5m
@@ -41,7 +41,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} does not answer."
+          summary: "The disk of {{ $labels.instance }} is not responding."
           description: "Look for a full or failing disk."
       - alert: NomadSlowCommits
         expr: rate(nomad_raft_commitTime_sum[5m]) / rate(nomad_raft_commitTime_count[5m]) > 250
@@ -68,19 +68,19 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Jobs are waiting for room."
-          description: "nomad job status shows which. Add clients, or lower what the jobs ask for."
+          summary: "Jobs are waiting for capacity."
+          description: "Run nomad job status to find them. Add clients, or reduce the jobs' resources."
       - alert: NomadHeartbeatsMissed
         expr: increase(nomad_nomad_heartbeat_invalidate_count[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "Clients have missed their heartbeats."
-          description: "nomad node status shows which are down."
+          description: "Run nomad node status to find the clients that are down."
       - alert: NomadAllocationsFailing
         expr: delta(nomad_nomad_job_summary_failed[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Allocations of {{ $labels.exported_job }} fail."
+          summary: "Allocations of {{ $labels.exported_job }} are failing."
           description: "See nomad job status, then nomad alloc status."
       - alert: NomadTaskRestarting
         expr: increase(nomad_client_allocs_restart[15m]) > 3
@@ -100,7 +100,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has less than 5% of its memory left."
-          description: "Move work away, or reserve memory for the system."
+          description: "Move allocations to other clients, or reserve memory for the system."
       - alert: NomadCertificateExpiring
         expr: nomad_agent_tls_cert_expiration_seconds < 7 * 86400
         labels: {severity: critical}
@@ -113,4 +113,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is running out of file descriptors."
-          description: "Raise LimitNOFILE, or find who holds the connections."
+          description: "Raise LimitNOFILE, or find the callers that keep connections open."

@@ -1,18 +1,18 @@
-# `nomad` and `nomad-sim` linked a second time, so that they need nothing but glibc. The target `single-file` puts them into
-# single-file/ of the build folder, with the licences of what they contain. It needs Debian 12's static libraries.
+# Links `nomad` and `nomad-sim` a second time, so that they depend only on glibc. The `single-file` target writes them
+# and the third-party licences to single-file/ in the build folder. It needs Debian 12's static libraries.
 
-# Each static library, and the Debian package that has it and its licence.
+# Each static library, and the Debian package that provides the library and its licence.
 set(archives
   boost_json=libboost1.81-dev boost_url=libboost1.81-dev cap=libcap-dev crypt=libcrypt-dev crypto=libssl-dev
   re2=libre2-dev ssl=libssl-dev xxhash=libxxhash-dev z=zlib1g-dev zstd=libzstd-dev)
-# The packages whose code gets into the programs in other ways: by headers, by the compiler, or in the web UI.
+# Packages whose code is included through headers, the compiler or the web UI.
 set(other_packages libc6-dev libfmt-dev libspdlog-dev libstdc++-12-dev node-xterm)
 
 add_library(older_glibc OBJECT older_glibc.cpp)
 add_library(fmt_and_spdlog OBJECT EXCLUDE_FROM_ALL fmt_and_spdlog.cpp)
 target_link_libraries(fmt_and_spdlog PRIVATE spdlog::spdlog)
 set_target_properties(older_glibc fmt_and_spdlog PROPERTIES UNITY_BUILD OFF)
-# `nomad` contains this program.
+# This program is embedded in `nomad`.
 if(TARGET nomad-supervise)
   target_link_libraries(nomad-supervise PRIVATE older_glibc)
 endif()
@@ -45,7 +45,7 @@ list(TRANSFORM archives REPLACE "(.*)=.*" "-l:lib\\1.a" OUTPUT_VARIABLE archive_
 list(TRANSFORM archives REPLACE ".*=" "" OUTPUT_VARIABLE packages)
 list(APPEND packages libfyaml-dev ${other_packages})
 
-# libfyaml has its own copy of an old xxHash, whose functions have the same names and other types. They are renamed.
+# libfyaml bundles an old xxHash whose functions have the same names but different types, so they are renamed.
 set(fyaml_archive ${CMAKE_CURRENT_BINARY_DIR}/libfyaml.a)
 foreach(name 32 32_createState 32_digest 32_freeState 32_reset 32_update 64 64_createState 64_digest 64_freeState 64_reset
     64_update 128)
@@ -59,7 +59,7 @@ add_custom_target(renamed_fyaml DEPENDS ${fyaml_archive})
 add_custom_target(single-file
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/licences ${CMAKE_SYSROOT}/ ${folder}/licences ${packages} VERBATIM)
 foreach(program nomad nomad-sim)
-  # The libraries are named by their files, because their targets would bring the shared libraries along.
+  # Link the library files directly, because their targets would pull in the shared libraries.
   own_libraries(libraries ${program})
   list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
   add_executable(${program}-single EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${program}>)

@@ -24,7 +24,7 @@ struct Search {
   dl_find_object* result;
 };
 
-// Returns 1, which ends the iteration, for the object that has the address.
+// Returns 1, which stops the iteration, if the object contains the address.
 int check_object(dl_phdr_info* object, std::size_t /*size*/, void* data) {
   const auto& search = *static_cast<const Search*>(data);
   bool has_address = false;

@@ -1,4 +1,5 @@
-"""Makes a nomad-sim with mutants: compiles rewritten copies of their libraries, and links the release build's others."""
+"""Builds nomad-sim with mutants. Mutated libraries are compiled from copies, and the rest come from the release
+build."""
 import concurrent.futures
 import pathlib
 import shlex
@@ -12,11 +13,12 @@ SWITCH = "simulator/mutants/mechanical.hpp"
 
 
 class Failed(Exception):
-    """What the compiler or the linker said."""
+    """A compiler or linker error."""
 
 
 def write_copies(root: pathlib.Path, copies: pathlib.Path, mutants: list[Mutant]) -> None:
-    """Also of the files without mutants: the compiler cache would not notice a copy that newly hides its original."""
+    """Copies all files, even without mutants: the compiler cache would not notice a new copy that shadows its
+    original."""
     shutil.rmtree(copies, ignore_errors=True)
     for file, text in sample.sources_in(root, sample.FOLDERS).items():
         (copies / file).parent.mkdir(parents=True, exist_ok=True)
@@ -28,7 +30,7 @@ def output_of(command: list[str]) -> str:
 
 
 def compile_command(original: list[str], root: pathlib.Path, out: pathlib.Path) -> list[str]:
-    """The release build's command for a unity source, for the copies of what that includes."""
+    """Adapts the release build's command for a unity source to compile the rewritten copies."""
     name = "_".join(pathlib.PurePath(output_of(original)).parts[:2]) + "_" + pathlib.PurePath(original[-1]).stem
     includes = sample.INCLUDE.findall(pathlib.Path(original[-1]).read_text(encoding="utf-8"))
     files = [SWITCH, *(str(pathlib.Path(file).resolve().relative_to(root)) for file in includes)]

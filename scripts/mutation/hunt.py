@@ -1,4 +1,4 @@
-"""Which run a mutant plays next, and what its runs have shown."""
+"""Chooses the next run for a mutant and tracks the results."""
 import collections
 import dataclasses
 import math
@@ -13,22 +13,23 @@ UNREACHED = "never reached"
 UNPLAYED = "not played"
 EQUIVALENT = "shown to change nothing"
 CLASSES = (CAUGHT, CHANGED, IDENTICAL, UNREACHED, UNPLAYED, EQUIVALENT)
-UNPROVEN_RUNS = 5  # as many seeds of a scenario as the tests play
+UNPROVEN_RUNS = 5  # the number of seeds per scenario that the tests run
 
 
 class Hunt:
     def __init__(self, mutant: Mutant, first_pass: dict[Run, Outcome], reason: str) -> None:
-        """`first_pass` has the runs that hold without a mutant. `reason` says why this one changes nothing, if that is known."""
+        """`first_pass` has the runs that pass without a mutant. `reason` explains why the mutant is equivalent, if
+        known."""
         self.mutant = mutant
         self.reason = reason
         self.reaching = {run: outcome for run, outcome in first_pass.items() if mutant.id in outcome.differed}
-        # Runs are deterministic: one in which the mutant never goes another way is the same with it, and is not played.
+        # Runs are deterministic, so skip the runs in which the mutant never changes a decision.
         self.waiting = [run for run, outcome in self.reaching.items() if outcome.differed[mutant.id] > 0]
         self.played = 0
-        self.changed = 0  # runs with another trace, or with none to compare
+        self.changed = 0  # runs with a different trace, or with no trace to compare
         self.catch: tuple[Run, Outcome] | None = None
         self.misses: collections.Counter[str] = collections.Counter()  # by scenario
-        # Of scenarios whose every run proves something without a mutant: how many were unproven with it, until one is not.
+        # Counts consecutive unproven runs with the mutant, for each scenario that has no unproven run without it.
         doubtful = {run.scenario for run, outcome in first_pass.items() if outcome.unproven}
         self.unproven = {run.scenario: 0 for run in self.waiting if run.scenario not in doubtful}
 
@@ -36,8 +37,10 @@ class Hunt:
         return self.catch is not None or not self.waiting or self.played >= budget
 
     def next_run(self, weights: dict[str, float], earlier_catch: str) -> Run:
-        """The cheapest for what it promises. A run promises more the more often the mutant matters in it, and less the more
-        often its scenario has missed, so the scenarios take turns. `weights` are by campaign."""
+        """Returns the run with the lowest cost relative to its chance of catching the mutant.
+
+        The chance rises with the number of decisions that the mutant changes, and falls with each miss of the scenario,
+        so scenarios take turns. `weights` is keyed by campaign."""
         def price(run: Run) -> tuple[bool, bool, float]:
             before = self.reaching[run]
             promise = weights[run.campaign] * math.log2(1 + before.differed[self.mutant.id]) / (1 + self.misses[run.scenario])
@@ -45,7 +48,7 @@ class Hunt:
         return min(self.waiting, key=price)
 
     def time_limit(self, run: Run) -> float:
-        """Seconds of processor time after which the run counts as one that does not end."""
+        """Returns the CPU seconds after which the run is considered hung."""
         return 3 + 20 * self.reaching[run].seconds
 
     def add(self, run: Run, outcome: Outcome) -> None:

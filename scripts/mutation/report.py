@@ -6,7 +6,7 @@ from .hunt import CAUGHT, CLASSES, EQUIVALENT, IDENTICAL, Hunt
 
 
 def score(hunts: list[Hunt]) -> tuple[int, int]:
-    """How many were caught, and of how many."""
+    """Returns the number of caught mutants and the total."""
     verdicts = [hunt.verdict() for hunt in hunts]
     return verdicts.count(CAUGHT), len(verdicts) - verdicts.count(EQUIVALENT)
 
@@ -18,7 +18,7 @@ def score_text(hunts: list[Hunt]) -> str:
 
 def runs_text(hunt: Hunt) -> str:
     if hunt.verdict() == IDENTICAL and not hunt.played:
-        return f"reached by {len(hunt.reaching)} runs, and would go the same way in all"
+        return f"reached by {len(hunt.reaching)} runs, but changes no decision in any"
     return f"reached by {len(hunt.reaching)} runs; {hunt.played} played, {hunt.changed} changed, {len(hunt.waiting)} left"
 
 

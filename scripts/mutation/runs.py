@@ -1,4 +1,4 @@
-"""Plays one run of nomad-sim, with a mutant or without, and keeps a journal so that no run is played twice."""
+"""Runs nomad-sim once, with or without a mutant, and keeps a journal so that no run is repeated."""
 import dataclasses
 import json
 import math
@@ -11,32 +11,32 @@ import subprocess
 import tempfile
 import threading
 
-EXIT_FAILED, EXIT_REFUSED, EXIT_UNPROVEN, EXIT_INTERRUPTED = 1, 2, 4, 5  # of nomad-sim
+EXIT_FAILED, EXIT_REFUSED, EXIT_UNPROVEN, EXIT_INTERRUPTED = 1, 2, 4, 5  # exit codes of nomad-sim
 MOST_MEMORY = 4 << 30  # bytes of address space
-FIRST_PASS_SECONDS = 120  # of processor time
+FIRST_PASS_SECONDS = 120  # CPU time
 TRACE = re.compile(r"\btrace ([0-9a-f]{16})\b")
 VIOLATION = re.compile(r"\b([A-Z][A-Z0-9_-]+) (?:fell|failed)\b.*")
 COUNTS = re.compile(r"^mutant ([0-9a-f]{12}) (\d+) (\d+)$", re.MULTILINE)
 
 
 class Interrupted(Exception):
-    """A run was ended from outside, which says nothing about its mutant."""
+    """A run was killed externally, so it has no result."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Run:
     campaign: str
-    scenario: str  # or the command that needs none
-    arguments: str  # of nomad-sim, from the project's root
+    scenario: str  # the scenario, or a command that needs no scenario
+    arguments: str  # nomad-sim arguments, with paths relative to the project root
 
 
 @dataclasses.dataclass
 class Outcome:
-    failure: str  # the invariant, or "crash", "no end", "refused"; empty when the run held
+    failure: str  # the failed invariant, or "crash", "no end" or "refused"; empty if the run passed
     detail: str
     trace: str  # empty when none was printed
-    seconds: float  # of processor time
-    # Of the first pass: for each mutant that was reached, how often it would have gone another way.
+    seconds: float  # CPU time
+    # Set in the first pass: how many decisions each reached mutant would have changed.
     differed: dict[str, int]
     unproven: bool = False  # a job was never placed, or a `require` not met
 
@@ -44,11 +44,11 @@ class Outcome:
 def failure_of(code: int, output: str) -> tuple[str, str]:
     last_line = output.strip().rpartition("\n")[2]
     if code in (EXIT_INTERRUPTED, -signal.SIGINT, -signal.SIGTERM, -signal.SIGHUP, -signal.SIGKILL):
-        raise Interrupted(f"a run was ended from outside (exit code {code})")
+        raise Interrupted(f"a run was killed externally (exit code {code})")
     if code in (0, EXIT_UNPROVEN):
         return "", ""
     if code == -signal.SIGXCPU or "std::bad_alloc" in output:
-        return "no end", "it used up its processor time" if code == -signal.SIGXCPU else "it used up its memory"
+        return "no end", "CPU time limit exceeded" if code == -signal.SIGXCPU else "memory limit exceeded"
     if "wanted a scenario in which time passes" in output:
         return "no end", last_line
     if code < 0:
@@ -80,7 +80,7 @@ def play(program: pathlib.Path, root: pathlib.Path, run: Run, mutant: str, secon
 
 
 class Journal:
-    """The outcomes of one program with one set of scenarios, a line of JSON each. Threads may share it."""
+    """Stores the outcomes for one program and one set of scenarios as JSON lines. Thread-safe."""
 
     def __init__(self, path: pathlib.Path) -> None:
         self.path = path

@@ -1,4 +1,4 @@
-"""Which files have mutants, and the sample of them."""
+"""Selects the files to mutate and samples their mutants."""
 import hashlib
 import pathlib
 import re
@@ -17,7 +17,8 @@ def sources_in(root: pathlib.Path, folders: tuple[str, ...]) -> dict[str, str]:
 
 
 def shared_headers(root: pathlib.Path) -> set[str]:
-    """The headers that other libraries read. Those are not compiled again, so they would keep an inline function as it was."""
+    """Returns the headers that other libraries include. Those libraries are not recompiled, so they would keep the
+    original inline functions."""
     sources = sources_in(root, PROGRAM_FOLDERS)
     waiting = [file for file in sources if file.endswith(".cpp") and not is_below(file, FOLDERS)]
     read: set[str] = set()
@@ -33,7 +34,7 @@ def is_below(file: str, places: tuple[str, ...]) -> bool:
 
 
 def all_mutants(root: pathlib.Path) -> tuple[list[Mutant], list[Mutant]]:
-    """Those that can be compiled in, and those in shared headers."""
+    """Returns the mutants that can be compiled in, and the mutants in shared headers."""
     found: list[Mutant] = []
     for file, text in sources_in(root, FOLDERS).items():
         try:
@@ -45,7 +46,7 @@ def all_mutants(root: pathlib.Path) -> tuple[list[Mutant], list[Mutant]]:
 
 
 def draw(mutants: list[Mutant], size: int, seed: int) -> list[Mutant]:
-    """A uniform sample, in the given order. Each mutant draws a number of its own, so an edit of the sources keeps most of a
-    sample, and a larger sample contains the smaller one."""
+    """Returns a uniform sample in the given order. Each mutant gets its own random number, so a source edit preserves
+    most of a sample, and a larger sample contains a smaller one."""
     drawn = set(sorted(mutants, key=lambda one: hashlib.sha256(f"{seed} {one.name}".encode()).digest())[:size])
     return [one for one in mutants if one in drawn]

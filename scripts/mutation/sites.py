@@ -1,11 +1,11 @@
-"""Finds the mutants of a C++ file, and writes some of them into its text, each behind its switch.
+"""Finds the mutants of a C++ file and inserts selected ones into its text, each behind a run-time switch.
 
-In the body of every function and lambda that is not constexpr:
-- a condition is negated, forced true and forced false. Conditions are those of `if` and `?:`, and any other expression whose
-  outermost operator is a comparison or a logical one. That of a loop is only forced false: an endless loop tells nothing;
-- an operand of `&&` is forced true, one of `||` false;
-- a bound is moved: `<` and `<=` are exchanged, and so are `>` and `>=`;
-- a statement is dropped, unless it declares something or returns a value.
+These mutations apply in the body of every function and lambda that is not constexpr:
+- A condition is negated, forced true or forced false. This covers `if`, `?:` and any other expression whose outermost
+  operator is a comparison or logical operator. A loop condition is only forced false, to avoid endless loops.
+- An operand of `&&` is forced true, and an operand of `||` is forced false.
+- A bound is moved: `<` and `<=` are swapped, and so are `>` and `>=`.
+- A statement is dropped, unless it is a declaration or returns a value.
 """
 import collections
 import dataclasses
@@ -30,16 +30,16 @@ class Mutant:
     file: str
     line: int
     function: str
-    change: str  # in words, with the code; "#2" is added for the second of the same words in a function
-    only_reports: bool  # it changes no more than a check(...), a log line or a metric
+    change: str  # a description with the code; a duplicate within a function gets "#2"
+    only_reports: bool  # the mutant only affects a check(...), a log line or a metric
     switch: str  # the function of simulator/mutants/mechanical.hpp
     begin: int
     end: int
-    operator: int = 0  # of a bound: where its operator is
+    operator: int = 0  # offset of the operator, for a moved bound
 
     @property
     def name(self) -> str:
-        """Stays the same when lines move."""
+        """Returns a name that does not depend on line numbers."""
         return f"{self.file}: {self.function}: {self.change}"
 
     @property
@@ -52,7 +52,7 @@ def has_operator(nodes: list[Node], *operators: str) -> bool:
 
 
 def is_declaration(nodes: list[Node]) -> bool:
-    """Two names with a space between them, or the names of a structured binding."""
+    """Detects a declaration: two names separated by a space, or a structured binding."""
     spaced = next((node for node in nodes[1:] if node.spaced), None)
     return spaced is not None and (spaced.is_word() or spaced.text == "[]")
 
@@ -89,7 +89,7 @@ class Finder:
         self.found[first:end] = [dataclasses.replace(one, only_reports=True) for one in self.found[first:end]]
 
     def declarations(self, nodes: list[Node]) -> None:
-        """The inside of a file, a namespace or a class."""
+        """Scans the contents of a file, namespace or class."""
         first = 0
         for at, node in enumerate(nodes):
             if node.text == ";":
@@ -107,7 +107,7 @@ class Finder:
                     self.block(node.inside)
 
     def block(self, nodes: list[Node]) -> bool:
-        """Returns whether all its statements only report."""
+        """Scans a block. Returns True if it contains only checks, logging and metrics."""
         at, reports = 0, bool(nodes)
         while at < len(nodes):
             at, this_reports = self.statement(nodes, at)
@@ -115,7 +115,7 @@ class Finder:
         return reports
 
     def statement(self, nodes: list[Node], at: int) -> tuple[int, bool]:
-        """Returns where the next statement begins, and whether this one only reports."""
+        """Returns the start of the next statement, and whether this one is only a check, log line or metric."""
         word = nodes[at].text
         if word == "{}":
             return at + 1, self.block(nodes[at].inside)
@@ -158,7 +158,7 @@ class Finder:
             at, other_reports = self.statement(nodes, at + 1)
             reports = reports and other_reports
         elif not at_compile_time:
-            # To drop the only statement is the same mutant as to force the condition false.
+            # Dropping the only statement is equivalent to forcing the condition false.
             whole = (nodes[body].begin, nodes[at - 1].end)
             self.found[end:] = [one for one in self.found[end:] if (one.begin, one.end) != whole]
         if reports:
@@ -194,9 +194,9 @@ class Finder:
         self.operands(nodes)
 
     def expressions(self, nodes: list[Node]) -> None:
-        """Anything that may have conditions in it: a statement, arguments, an initialiser."""
+        """Scans code that may contain conditions: a statement, arguments or an initialiser."""
         if any(node.text == "..." for node in nodes):
-            return  # the operators of a fold take no operands of their own
+            return  # the operands of a fold expression cannot be mutated separately
         for part in split(nodes, ",", ";", ":", *ASSIGNMENTS):
             *conditions, value = split(part, "?")
             for condition in conditions:
@@ -207,7 +207,7 @@ class Finder:
                 self.brackets(value)
 
     def operands(self, nodes: list[Node]) -> None:
-        """The parts of a condition."""
+        """Scans the operands of a condition."""
         if has_operator(nodes, "?", ",", *ASSIGNMENTS):
             return self.expressions(nodes)
         for operator, value in (("||", "false"), ("&&", "true")):
@@ -250,9 +250,9 @@ def find(file: str, text: str) -> list[Mutant]:
 
 
 def rewrite(text: str, mutants: list[Mutant]) -> str:
-    """The text with these mutants of it, which are in the order of find(). Every line keeps its number."""
+    """Returns the text with the mutants inserted, preserving line numbers. They must be in the order of find()."""
     # An outer mutant is found before those inside it. So at one offset the inner ones close first, and the outer ones open first.
-    edits: list[tuple[int, int, str, int]] = []  # offset, order, new text, length of the old
+    edits: list[tuple[int, int, str, int]] = []  # offset, order, new text, length of the old text
     declared: dict[int, list[Mutant]] = collections.defaultdict(list)
     for order, mutant in enumerate(mutants, 1):
         call = f"::mutation::site<0x{mutant.id}>.{mutant.switch.split()[-1]}("

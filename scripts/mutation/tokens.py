@@ -1,7 +1,7 @@
-"""C++ text as a tree of tokens and brackets.
+"""Splits C++ text into a tree of tokens and brackets.
 
-This is no parser of C++. It relies on clang-format, which puts spaces around every binary operator and none before the `<` of
-a template, the `&&` of a reference or the `{` of an initialiser.
+This is not a C++ parser. It relies on clang-format, which puts spaces around every binary operator and none before the
+`<` of a template, the `&&` of a reference or the `{` of an initialiser.
 """
 import dataclasses
 import re
@@ -26,7 +26,7 @@ class Node:
     text: str
     begin: int
     end: int
-    spaced: bool  # white space comes before it
+    spaced: bool  # preceded by whitespace
     inside: list["Node"] = dataclasses.field(default_factory=list)
 
     def is_word(self) -> bool:
@@ -77,6 +77,6 @@ def split(nodes: list[Node], *separators: str) -> list[list[Node]]:
 
 
 def one_line(text: str) -> str:
-    """The text without comments, and the same wherever its lines are broken."""
+    """Removes comments and normalizes line breaks."""
     words = "".join(" " if found["skipped"] else found[0] for found in TOKEN.finditer(text))
     return re.sub(r"(?<=[(\[{]) | (?=[)\]}]|\.\w|->\w)", "", " ".join(words.split()))

@@ -40,7 +40,7 @@ export function apiUrl(target, parameters = {}) {
 
 /**
  * @typedef {{method?: string, body?: unknown, secret?: string, signal?: AbortSignal, accept?: number}} RequestOptions
- * `accept`: an error status whose body is an ordinary answer.
+ * `accept` is an error status whose body is treated as a normal response.
  */
 
 /** @param {string} target @param {Query} parameters @param {RequestOptions} options */
@@ -53,7 +53,7 @@ export async function request(target, parameters = {}, options = {}) {
     method, signal, cache: 'no-store', headers: secret ? { 'X-Nomad-Token': secret } : {},
     body: body === undefined ? undefined : JSON.stringify(body),
   }).catch(() => {
-    throw new ApiError(0, 'The agent did not answer.');
+    throw new ApiError(0, 'The agent did not respond.');
   });
   if (response.ok || response.status === accept) return response;
   throw new ApiError(response.status, (await response.text()).trim() || `HTTP status ${response.status}`);

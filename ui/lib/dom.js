@@ -1,10 +1,10 @@
-// Describes elements with h(), and makes the document match. Strings only ever become text nodes and attribute
-// values, so what users have written cannot become markup.
+// Builds element descriptions with h() and updates the document to match. Strings only become text nodes and attribute
+// values, so user input cannot inject markup.
 
 /**
  * Attributes, `on...` handlers, `style` as an object, and:
- * `key`: an element with another key is replaced. `initial`: a field's value when it is created.
- * `mount`: is called with the new element. `updated`: is called after each change. `opaque`: other code owns the children.
+ * `key`: the element is replaced when its key changes. `initial`: a field's value when it is created.
+ * `mount`: called with the new element. `updated`: called after each change. `opaque`: other code owns the children.
  * @typedef {Dict<any>} Props
  */
 

@@ -4,7 +4,7 @@ import { apiUrl, fromBase64, toBase64, token } from './api.js';
 /**
  * @param {string} target @param {Query} parameters
  * @param {(text: string) => void} onOutput
- * @param {(summary: string) => void} onEnd is called once, with a sentence that says how it ended
+ * @param {(summary: string) => void} onEnd called once, with a message describing how the session ended
  */
 export function openSession(target, parameters, onOutput, onEnd) {
   const socket = new WebSocket(location.origin.replace('http', 'ws') + apiUrl(target, { ...parameters, ws_handshake: true }));

@@ -1,4 +1,4 @@
-// Numbers, sizes and times as people read them.
+// Formats numbers, sizes and times for display.
 
 /** @param {number} count @param {string} noun */
 export function counted(count, noun) {
@@ -23,7 +23,7 @@ export function megahertz(count) {
 }
 
 /**
- * The API has times as Unix nanoseconds and as RFC 3339.
+ * Accepts both time formats of the API: Unix nanoseconds and RFC 3339.
  * @param {number | string} time
  */
 export function toDate(time) {
@@ -31,7 +31,7 @@ export function toDate(time) {
 }
 
 /**
- * "3m ago", "in 2h".
+ * Formats a relative time, such as "3m ago" or "in 2h".
  * @param {Date} date
  */
 export function relative(date) {
@@ -49,7 +49,7 @@ export function shortId(id) {
 }
 
 /**
- * Without the escape sequences that colour a terminal.
+ * Removes terminal escape sequences.
  * @param {string} text
  */
 export function plainText(text) {
@@ -61,7 +61,7 @@ export function plainText(text) {
 const colors = new Map();
 
 /**
- * One of eight colours. Names get them in turn, so that neighbours differ, and keep them.
+ * Returns a stable colour for a name. The eight colours are assigned in turn, so that neighbours differ.
  * @param {string} name
  */
 export function colorOf(name) {
@@ -86,11 +86,11 @@ export function equals(field, value) {
 }
 
 /**
- * The same for a part of a field's text, in any case.
+ * A filter expression for a case-insensitive substring match, or "" for an empty value.
  * @param {string} field @param {string} value
  */
 export function contains(field, value) {
-  // Filters cannot escape quotes, so all punctuation is written as a number.
+  // Filters cannot escape quotes, so all punctuation is written as hex escapes.
   const pattern = value.replace(/[ -/:-@[-`{-~]/g, letter => `\\x${letter.charCodeAt(0).toString(16)}`);
   return value && `${field} matches \`(?i)${pattern}\``;
 }

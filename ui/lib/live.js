@@ -10,7 +10,7 @@ export function sleep(ms) {
   return new Promise(done => setTimeout(done, ms));
 }
 
-/** A hidden tab asks for nothing. */
+/** A hidden tab sends no requests. */
 export async function visible() {
   while (document.hidden) await new Promise(done => document.addEventListener('visibilitychange', done, { once: true }));
 }
@@ -20,7 +20,7 @@ export async function followChanges() {
   for (let isFirst = true; ; isFirst = false) {
     await visible();
     try {
-      // The wait is short because some verdicts change with the time alone.
+      // The wait is short because some statuses change over time without a new index.
       const response = await request('/v1/status/index', { index, wait: '5s', stale: true });
       index = (await response.json()).Index;
       connection.online = true;

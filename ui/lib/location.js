@@ -81,7 +81,7 @@ export function variableUrl(name, namespace, tab = '') {
 }
 
 /**
- * A URL that a user has written, if it is safe to follow.
+ * Returns a user-supplied URL if it is safe to follow.
  * @param {string | undefined} text
  */
 export function webUrl(text) {

@@ -28,7 +28,7 @@ async function lastFrames(source, size) {
 
 /** One log, and how far it has been read. */
 class Cursor {
-  /** @param {LogSource} source @param {number} history how many bytes the first read takes */
+  /** @param {LogSource} source @param {number} history the size of the first read in bytes */
   constructor(source, history) {
     this.source = source;
     this.size = history;
@@ -36,7 +36,7 @@ class Cursor {
     this.offset = 0;
     this.decoder = new TextDecoder();
     /**
-     * The last line, while its end has not come.
+     * The last line, while it is incomplete.
      * @type {LogLine | undefined}
      */
     this.open = undefined;
@@ -83,7 +83,7 @@ class Cursor {
 }
 
 /**
- * Logs have no times of their own. Lines that start with one are ordered by it.
+ * Log files store no timestamps. Lines that start with a timestamp are sorted by it.
  * @param {LogLine[][]} logs
  */
 function interleave(logs) {
@@ -112,7 +112,7 @@ export class LogTail {
   }
 
   /**
-   * The lines of a source that is no longer named stay.
+   * Lines from removed sources are kept.
    * @param {LogSource[]} sources
    */
   follow(sources) {

@@ -1,4 +1,5 @@
-// Who is signed in and what they may do. The servers decide; pages ask only to leave out what would be refused.
+// The signed-in user and their permissions. The servers enforce permissions; pages use them only to hide forbidden
+// actions.
 import { put, request, storeToken } from './api.js';
 import { navigate, query, urlWith } from './location.js';
 import { forgetAll, need, peek } from './store.js';
@@ -6,7 +7,7 @@ import { forgetAll, need, peek } from './store.js';
 const OIDC_KEY = 'nomadOidcLogin';
 const REDIRECT_URI = `${location.origin}/ui/settings/tokens`;
 
-/** Why the sign-in that the URL asked for has failed. */
+/** The error of a sign-in that was started through the URL. */
 export const signInFailure = { message: '' };
 
 /** @returns {Settings | undefined} */
@@ -16,7 +17,7 @@ export function settings() {
 }
 
 /**
- * Null where ACLs are off. Throws as need() does.
+ * Returns null if ACLs are disabled. Throws like need().
  * @returns {Capabilities | null}
  */
 export function capabilities() {
@@ -50,7 +51,7 @@ export function namespaces() {
 }
 
 /**
- * Keeps the token only if the servers know it.
+ * Stores the token only if the servers accept it.
  * @param {string} secret
  */
 export async function signIn(secret) {
@@ -68,14 +69,14 @@ export function signOut() {
 }
 
 /**
- * Leaves for the identity provider.
+ * Redirects to the identity provider.
  * @param {string} method
  */
 export async function beginOidc(method) {
   const nonce = Array.from(crypto.getRandomValues(new Uint8Array(20)), byte => byte.toString(16).padStart(2, '0')).join('');
   const login = { AuthMethodName: method, ClientNonce: nonce, RedirectURI: REDIRECT_URI };
   const { AuthURL } = await put('/v1/acl/oidc/auth-url', {}, login);
-  if (!/^https?:\/\//i.test(AuthURL)) throw new Error('The identity provider has no web address.');
+  if (!/^https?:\/\//i.test(AuthURL)) throw new Error('The sign-in URL of the identity provider is not an HTTP or HTTPS URL.');
   const back = location.pathname === '/ui/settings/tokens' ? '/ui/' : location.pathname + location.search;
   sessionStorage.setItem(OIDC_KEY, JSON.stringify({ login, back }));
   location.assign(AuthURL);

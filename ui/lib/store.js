@@ -1,13 +1,13 @@
-// What the current page has asked for. A page calls need() or peek() while it is drawn; the answer is fetched, the page
-// is drawn again, and the answer stays fresh for as long as the page keeps asking for it.
+// Caches the current page's data. A page calls need() or peek() while rendering. The store fetches the data, renders
+// the page again, and keeps refreshing the data while the page uses it.
 import { ApiError, apiUrl, READ_TIMEOUT_MS, request } from './api.js';
 
-/** Thrown by need() until the first answer has come. */
+/** Thrown by need() until the first response arrives. */
 export const PENDING = new Error('pending');
 
 /**
  * @typedef {import('./api.js').RequestOptions & {everyMs?: number, once?: boolean, as?: 'text' | 'bytes'}} ReadOptions
- * `everyMs`: for what is not in the servers' state, so that no change announces it. `once`: is never fetched again.
+ * `everyMs`: polling interval for data outside the servers' state, which triggers no updates. `once`: never refresh.
  */
 
 class Read {
@@ -40,8 +40,8 @@ class Read {
       this.nextToken = fromHeader(response.headers.get('X-Nomad-NextToken') ?? '');
       this.error = undefined;
     } catch (error) {
-      this.error = error instanceof ApiError ? error : new ApiError(0, 'The answer was cut off.');
-      // After other errors the last answer stays on the screen.
+      this.error = error instanceof ApiError ? error : new ApiError(0, 'The response was truncated.');
+      // After other errors, the last response stays on the screen.
       if (this.error.status === 403 || this.error.status === 404) this.data = undefined;
     }
     clearTimeout(timeout);
@@ -53,7 +53,8 @@ class Read {
   stop() {
     clearInterval(this.timer);
     this.isOutdated = false;
-    // A slow answer that nobody wants would hold one of the six connections. A quick one is cheaper than a new connection.
+    // Abort an unused request only if it is slow. It occupies one of six connections, but aborting costs a new
+    // connection.
     setTimeout(() => this.isLoading && this.abort.abort(), 300);
   }
 }
@@ -76,7 +77,7 @@ let draw = () => {};
 let isScheduled = false;
 
 /**
- * Starts something when a page first asks for it, and stops it when a drawing no longer does.
+ * Starts a resource when a page first uses it, and stops it after a render that does not use it.
  * @template {{stop: () => void}} T @param {string} key @param {() => T} start @returns {T}
  */
 export function whileShown(key, start) {
@@ -98,7 +99,7 @@ export function forgetPage() {
   remembered.clear();
 }
 
-/** Drops all answers, because they were given to another token. */
+/** Drops all cached responses, because they were fetched with another token. */
 export function forgetAll() {
   for (const one of running.values()) one.stop();
   running.clear();
@@ -107,7 +108,7 @@ export function forgetAll() {
 }
 
 /**
- * The state of a read, whatever it is.
+ * Returns the current state of a request without throwing.
  * @param {string} target @param {Query} parameters @param {ReadOptions} options
  */
 export function peek(target, parameters = {}, options = {}) {
@@ -116,7 +117,7 @@ export function peek(target, parameters = {}, options = {}) {
 }
 
 /**
- * The answer to a read. Throws PENDING or an ApiError, which guard() turns into a message.
+ * Returns the response to a request. Throws PENDING or an ApiError, which guard() turns into a message.
  * @param {string} target @param {Query} [parameters] @param {ReadOptions} [options] @returns {any}
  */
 export function need(target, parameters, options) {
@@ -125,12 +126,12 @@ export function need(target, parameters, options) {
   return read.data;
 }
 
-/** Fetches again what depends on the servers' state. */
+/** Refreshes all data that depends on the servers' state. */
 export async function refresh() {
   const loads = [];
   for (const one of running.values())
     if (one instanceof Read && !one.options.everyMs && (!one.options.once || one.error?.status === 0)) loads.push(one.load());
-  // One slow answer must not hold back the next refresh of all others.
+  // One slow response must not delay the next refresh of all others.
   await Promise.race([Promise.all(loads), new Promise(done => setTimeout(done, 2000))]);
 }
 

@@ -1,4 +1,4 @@
-// The first page: what is wrong and why, and beside it what has happened lately.
+// The overview page: current problems with their causes, and recent activity.
 import { h } from '../lib/dom.js';
 import { counted } from '../lib/format.js';
 import { url } from '../lib/location.js';
@@ -49,14 +49,14 @@ function problems(overview) {
   if (Object.keys(overview.Jobs).length === 0 && can('register-job'))
     return card('', emptyState('No jobs yet', 'Run your first job here, or with "nomad job run".',
       linkButton('Run a job', url('/jobs/run'), 'primary')));
-  const scope = can('read-job') && canOn('Node', 'read') ? 'All jobs are placed and running, and all nodes answer.'
-    : 'Nothing is wrong among what your token may see.';
+  const scope = can('read-job') && canOn('Node', 'read') ? 'All jobs are placed and running, and all nodes are responding.'
+    : 'No problems in the objects that your token can read.';
   return card('', emptyState('No problems', scope, undefined, 'ok'));
 }
 
 /** @param {Activity[]} entries */
 function activity(entries) {
-  return card('Activity', entries.length === 0 ? h('p.muted.padded', 'Nothing has happened lately.')
+  return card('Activity', entries.length === 0 ? h('p.muted.padded', 'No recent events.')
     : h('div.scroll', { tabindex: 0 }, timeline(entries.map(entry => ({
       time: entry.Time,
       tone: toneOf(entry.Level),

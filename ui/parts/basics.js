@@ -1,4 +1,4 @@
-// The small pieces that all pages are made of.
+// Basic components that all pages use.
 import { h } from '../lib/dom.js';
 import { relative, shortId, toDate } from '../lib/format.js';
 import { allocUrl, jobUrl, url, webUrl } from '../lib/location.js';
@@ -43,7 +43,7 @@ export function link(label, href) {
 }
 
 /**
- * Text alone if the address is not one of the web.
+ * Renders plain text if the URL is not HTTP or HTTPS.
  * @param {Child} label @param {string} address
  */
 export function externalLink(label, address) {
@@ -117,7 +117,7 @@ export function notice(tone, ...content) {
 }
 
 /**
- * Text as it was written. It can be scrolled with the keyboard.
+ * Preformatted text that can be scrolled with the keyboard.
  * @param {Child} text
  */
 export function code(text) {
@@ -125,7 +125,7 @@ export function code(text) {
 }
 
 /**
- * A bar of shares.
+ * A stacked bar chart.
  * @param {[string, number][]} parts a status and its count @param {number} total
  */
 export function statusBar(parts, total = 0) {

@@ -16,7 +16,7 @@ export function chart({ key, title, sample, value, limit, format }) {
     history.values = [...history.values.slice(1 - SAMPLES), value];
   }
   const { values } = history;
-  // Far below the limit the scale follows the values, or the line would be flat.
+  // If the values are far below the limit, scale to the values so that the line is not flat.
   const peak = Math.max(...values, limit / 128, 1);
   const top = peak > limit ? peak : limit / 2 ** Math.max(0, Math.floor(Math.log2(limit / peak)) - 1);
   // The first points are spread over the whole width.

@@ -1,4 +1,4 @@
-// The one modal dialog, and the messages that report what an action did.
+// The modal dialog, and the notifications that report an action's result.
 import { h } from '../lib/dom.js';
 import { redraw, refresh } from '../lib/store.js';
 import { form } from './forms.js';
@@ -56,7 +56,7 @@ export async function act(run, done) {
 }
 
 /**
- * Asks before an action. In a destructive one the focus starts on Cancel.
+ * Asks for confirmation. For a destructive action, the focus starts on Cancel.
  * @param {{title: string, text: string, submit: string, done: string, isDestructive?: boolean, fields?: Child,
  *          run: (values: import('./forms.js').Values) => Promise<unknown>}} action
  */

@@ -1,4 +1,4 @@
-// The differences between two versions of a job, and why a placement fails.
+// Job diffs and placement failures.
 import { h } from '../lib/dom.js';
 import { counted } from '../lib/format.js';
 import { notice } from './basics.js';

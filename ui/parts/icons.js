@@ -1,4 +1,4 @@
-// Line icons on a grid of 24. They decorate: the text beside them carries the meaning.
+// Line icons on a 24x24 grid. They are decorative and always accompany text.
 import { h } from '../lib/dom.js';
 
 const CIRCLE = 'M12 3a9 9 0 1 0 0 18a9 9 0 1 0 0-18';

@@ -1,4 +1,4 @@
-// A problem with its cause, the evidence that only its client has (log lines, the output of checks), and what to do next.
+// Shows a problem with its cause, details from the client (log lines, check output), and suggested next steps.
 import { path } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { counted, plainText } from '../lib/format.js';
@@ -19,7 +19,7 @@ function lastLines(problem, type) {
   /** @type {string | undefined} */
   const text = peek(path`/v1/client/fs/logs/${problem.AllocID ?? ''}`, parameters, { as: 'text', everyMs: EVIDENCE_MS }).data;
   if (text === undefined) return undefined;
-  // A crash loop repeats itself.
+  // A crash loop prints the same lines repeatedly.
   const lines = plainText(text).split('\n').filter(line => line.trim()).reverse();
   return [...new Set(lines.slice(0, LOG_LINES))].reverse().join('\n');
 }

@@ -1,4 +1,4 @@
-// The list and the form of a kind of record that has a name and a few fields: policies, roles, tokens, namespaces, pools.
+// A generic list and form for simple named objects: policies, roles, tokens, namespaces and node pools.
 import { put, remove } from '../lib/api.js';
 import { navigate, url } from '../lib/location.js';
 import { need } from '../lib/store.js';
@@ -18,9 +18,9 @@ import { paged, table } from './table.js';
  * @property {string} idField "Name" if the user chooses the ID
  * @property {import('./table.js').Column<any>[]} columns after the name
  * @property {(record: any) => Child} fields after the name; the record is undefined while a new one is created
- * @property {(values: import('./forms.js').Values, record: any) => object} body what the fields say
- * @property {string} consequence of deleting one
- * @property {(record: any) => boolean} [isFixed] it cannot be deleted
+ * @property {(values: import('./forms.js').Values, record: any) => object} body builds the request body from the fields
+ * @property {string} consequence the warning shown before a record is deleted
+ * @property {(record: any) => boolean} [isFixed] true if the record cannot be deleted
  * @property {(record: any) => void} [created]
  */
 
@@ -39,7 +39,7 @@ export function recordList(kind) {
   return card('', paged(kind.list, {}, records => table(records, [
     ['Name', record => link(record.Name || '(no name)', url(`${kind.page}/${encodeURIComponent(record[kind.idField])}`))],
     ...kind.columns,
-  ], emptyState(`No ${kind.title.toLowerCase()}`, 'There are none yet, or your token may see none.'))));
+  ], emptyState(`No ${kind.title.toLowerCase()}`, 'There are none yet, or your token cannot list them.'))));
 }
 
 /** @param {RecordKind} kind @param {any} record @param {string} target */
@@ -62,7 +62,7 @@ export function recordPage(kind, id, mayWrite = true) {
   /** @param {import('./forms.js').Values} values */
   const run = async values => {
     const Name = values.text('name').trim();
-    // The API would overwrite it without a word.
+    // The API would silently overwrite an existing object.
     if (!record && isNamed && need(kind.list).some((/** @type {Named} */ other) => other.Name === Name))
       throw new Error(`A ${kind.noun} with this name exists. Choose another name.`);
     const saved = await put(record ? target(id) : isNamed ? target(Name) : kind.item, {},

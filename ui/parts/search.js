@@ -1,4 +1,4 @@
-// The one search box: any part of a name, or the start of any ID.
+// The global search box, which matches any part of a name or an ID prefix.
 import { h, valueOf } from '../lib/dom.js';
 import { shortId } from '../lib/format.js';
 import { allocUrl, jobUrl, navigate, url, variableUrl } from '../lib/location.js';
@@ -14,7 +14,7 @@ const TYPING_PAUSE_MS = 100;
 const inJob = tab => ([namespace, job]) => [jobUrl(job, namespace, tab), job];
 
 /**
- * By the API's name of a kind: its label, and the URL and a detail of a match.
+ * Maps each search context of the API to its label, and to the URL and detail text of a match.
  * @type {Dict<[string, (scope: string[], name: string) => string[]]>}
  */
 const BY_NAME = {
@@ -41,7 +41,7 @@ const BY_ID = {
 const state = { text: '', chosen: 0, isOpen: false, timer: 0, opensOnAnswer: false };
 
 /**
- * Undefined while an answer is missing.
+ * Returns undefined while a response is pending.
  * @param {string} text @returns {Result[] | undefined}
  */
 function find(text) {
@@ -81,7 +81,7 @@ function open(result) {
   navigate(result.href);
 }
 
-/** Enter may come before the answer, as after pasting an ID. */
+/** The user may press Enter before the response arrives, for example after pasting an ID. */
 function onEnter() {
   const text = input().value.trim();
   clearTimeout(state.timer);
@@ -130,7 +130,7 @@ export function searchBox() {
     h('kbd.wide', { 'aria-hidden': 'true' }, '/'),
     h('ul', { id: 'results', role: 'listbox', 'aria-label': 'Results', hidden: !isShown, onmousedown: () => false },
       results?.length ? results.map(option)
-        : h('li.muted', results ? 'Nothing that you may see has this name or ID.' : 'Searching…')));
+        : h('li.muted', results ? 'No object that your token can read has this name or ID.' : 'Searching…')));
 }
 
 export function focusSearch() {

@@ -1,4 +1,4 @@
-// What surrounds every page: the navigation, the top bar and the state of the connection.
+// The layout around every page: navigation, top bar and connection status.
 import { connection, token } from '../lib/api.js';
 import { h, valueOf } from '../lib/dom.js';
 import { navigate, query, url } from '../lib/location.js';
@@ -12,7 +12,7 @@ import { searchBox } from './search.js';
 const THEME_KEY = 'nomadTheme';
 
 /**
- * A heading, or: label, path, icon, who sees it, and the key that follows "g".
+ * Each entry is a heading, or a link with its label, path, icon, visibility check, and the key that follows "g".
  * @type {(string | [string, string, import('./icons.js').IconName, () => boolean, string])[]}
  */
 export const NAVIGATION = [
@@ -36,7 +36,7 @@ export function closeMenu() {
   isMenuOpen = false;
 }
 
-/** Follows the system until the user chooses. */
+/** Uses the system theme until the user chooses one. */
 export function applyTheme() {
   const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
   document.documentElement.dataset.theme = localStorage.getItem(THEME_KEY) ?? system;
@@ -51,7 +51,7 @@ function navigationLinks() {
   try {
     capabilities();
   } catch (error) {
-    return [];  // the page says why
+    return [];  // the page shows the error
   }
   const section = `/${location.pathname.split('/')[2] ?? ''}`;
   const allowed = NAVIGATION.filter(entry => typeof entry === 'string' || entry[3]());

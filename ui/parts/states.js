@@ -1,4 +1,4 @@
-// What is shown in place of content that is loading, empty, forbidden or unreachable.
+// Placeholders for content that is loading, empty, forbidden or unreachable.
 import { ApiError, token } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { url } from '../lib/location.js';
@@ -27,7 +27,7 @@ export function forbidden(needed) {
 function failure(error) {
   if (error.status === 403) return forbidden();
   if (error.status === 404)
-    return emptyState('Not found', `It may have been deleted or garbage collected. The agent says: ${error.message}`,
+    return emptyState('Not found', `It may have been deleted or garbage collected. Agent error: ${error.message}`,
       linkButton('Go to the overview', url('/')));
   const advice = error.status === 0 ? 'Check that the agent runs and that you can reach it.' : error.message;
   return emptyState('This could not be loaded', advice, button('Try again', refresh), 'warning');

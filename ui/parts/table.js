@@ -10,7 +10,7 @@ const PAGE_SIZE = 50;
 const TYPING_PAUSE_MS = 120;
 
 /**
- * A title, the cell of a row, and classes: "wide" is left out on narrow screens.
+ * A column's title, cell renderer and CSS classes. "wide" columns are hidden on narrow screens.
  * @template T @typedef {[string, (row: T) => Child, string?] | false} Column
  */
 

@@ -4,7 +4,7 @@ client {
   # servers = ["10.0.0.11", "10.0.0.12", "10.0.0.13"]
 }
 
-# Tasks of the driver raw_exec are programs that root runs, without any isolation.
+# By default, raw_exec tasks run as root, without any isolation.
 plugin "raw_exec" {
   config { enabled = false }
 }

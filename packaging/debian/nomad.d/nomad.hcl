@@ -1,12 +1,12 @@
-# All .hcl and .json files of this folder are read, in the order of their names. As they come, they make a server and a client in
-# one, which only this machine reaches.
+# The agent reads all .hcl and .json files in this directory, in name order. The default files configure a combined server and
+# client that is reachable only from this machine.
 #
-#   a machine that is only a client: delete server.hcl, name the servers in client.hcl, and start `nomad-client`
-#   a machine that is only a server: delete client.hcl, and start `nomad-server`, which has no privileges
+#   client only: delete server.hcl, list the servers in client.hcl, and start `nomad-client`
+#   server only: delete client.hcl, and start `nomad-server`, which has no privileges
 
 data_dir = "/var/lib/nomad"
 
-# Others reach the agent at an address of this machine. Who reaches port 4646 may start jobs.
+# To allow remote access, use a network address of this machine. Without ACLs, anyone who can reach port 4646 can run jobs.
 bind_addr = "127.0.0.1"
 advertise {
   http = "127.0.0.1"

@@ -39,7 +39,7 @@ function tokenFields(token) {
   return [
     h('div.columns',
       selectField('Type', 'type',
-        [['client', 'Client: what its policies and roles allow'], ['management', 'Management: everything']], token?.Type),
+        [['client', 'Client: limited to its policies and roles'], ['management', 'Management: full access']], token?.Type),
       !token && selectField('Expires', 'ttl',
         [['', 'Never'], ['1h', 'In 1 hour'], ['8h', 'In 8 hours'], ['24h', 'In 24 hours']])),
     policyChoices(token?.Policies ?? []),
@@ -68,7 +68,7 @@ const KINDS = [{
     Type: values.text('type'), Policies: values.all('policies'), Roles: values.all('roles').map(Name => ({ Name })),
     ...token ? {} : { Global: values.has('global'), ExpirationTTL: values.text('ttl') || undefined },
   }),
-  consequence: 'Whoever uses it is refused from now on. This cannot be undone.',
+  consequence: 'Requests with this token will be denied. This cannot be undone.',
   created: showSecret,
 }, {
   noun: 'policy', title: 'Policies', page: '/administration/policies', list: '/v1/acl/policies', item: '/v1/acl/policy',
@@ -77,7 +77,7 @@ const KINDS = [{
   fields: policy => [descriptionField(policy),
     field('Rules', 'rules', { rows: 16, required: true, initial: policy?.Rules ?? EXAMPLE_RULES })],
   body: values => ({ Description: values.text('description'), Rules: values.text('rules') }),
-  consequence: 'Tokens and roles that have this policy lose what it allows.',
+  consequence: 'Tokens and roles that have this policy lose its permissions.',
 }, {
   noun: 'role', title: 'Roles', page: '/administration/roles', list: '/v1/acl/roles', item: '/v1/acl/role', idField: 'ID',
   columns: [['Description', role => role.Description, 'roomy'], ['Policies', role => tags(names(role.Policies))]],
@@ -106,6 +106,6 @@ export function administrationPage(params) {
     tabs(KINDS.map(one => [one.title, url(one.page), one === kind])),
     isAvailable ? recordList(kind)
       : emptyState('ACLs are off',
-        'Everybody who reaches this agent may do everything. Set acl { enabled = true } to use tokens.', false, 'lock'),
+        'Anyone who can reach this agent has full access. Set acl { enabled = true } to use tokens.', false, 'lock'),
   ];
 }

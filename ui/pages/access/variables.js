@@ -19,8 +19,8 @@ function apiPath(name) {
 /** @param {string} prefix @param {string} namespace */
 export function variableList(prefix, namespace) {
   const mayCreate = prefix && namespace !== '*' && canOnVariable('write', prefix, namespace);
-  const empty = emptyState('No variables', prefix ? `None that you may see starts with ${prefix}.`
-    : 'None matches, or your token may see none.',
+  const empty = emptyState('No variables', prefix ? `No variable that your token can list starts with ${prefix}.`
+    : 'No variable matches, or your token cannot list any.',
     mayCreate && linkButton('Create a variable', url('/variables/new', { path: prefix, namespace })));
   return card('', paged('/v1/vars', { prefix, namespace, filter: contains('Path', query('search')) },
     (/** @type {Variable[]} */ variables) => table(variables, [
@@ -31,7 +31,7 @@ export function variableList(prefix, namespace) {
 
 /** @type {Page} */
 export function variablesPage({ prefix = '' }) {
-  // Rights depend on the path, which is not known yet.
+  // Permissions depend on the path, which is not known yet.
   const mayCreate = capabilities()?.MayWriteVariables ?? true;
   return [
     pageHeader({
@@ -56,12 +56,12 @@ function askDelete({ Path, Namespace, ModifyIndex }) {
 }
 
 /**
- * The body of a conflict is the other variable, with its secrets.
+ * A conflict response contains the existing variable and its secrets, so it must not be shown as an error.
  * @param {unknown} error @returns {never}
  */
 function explainConflict(error) {
   if (!(error instanceof ApiError) || error.status !== 409) throw error;
-  throw new Error('This variable exists already, is locked, or was changed meanwhile. Open it again to see its current values.');
+  throw new Error('This variable already exists, is locked, or was changed meanwhile. Reopen it to see its current values.');
 }
 
 /** @type {Page} */

@@ -31,7 +31,7 @@ function askRestart(alloc, task = '') {
 /** @param {Alloc} alloc @param {string} task */
 function askSignal(alloc, task) {
   ask({
-    title: `Send a signal to ${task}?`, text: 'A task that does not handle the signal may end.', submit: 'Send signal',
+    title: `Send a signal to ${task}?`, text: 'A task that does not handle the signal may exit.', submit: 'Send signal',
     done: 'The signal was sent.',
     fields: selectField('Signal', 'signal',
       ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2', 'SIGKILL'].map(name => [name, name])),
@@ -68,7 +68,7 @@ function taskCharts(alloc, name) {
       key: name, title: 'Memory', sample, value: usage && (usage.MemoryStats.RSS || usage.MemoryStats.Usage),
       limit: (reserved?.Memory.MemoryMB ?? 0) * 2 ** 20, format: bytes,
     }),
-    read.error && h('p.muted', `The client gives no usage: ${read.error.message}`));
+    read.error && h('p.muted', `Failed to read resource usage: ${read.error.message}`));
 }
 
 /** @param {Alloc} alloc @param {string} name @param {TaskState} task */

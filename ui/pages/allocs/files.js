@@ -40,7 +40,7 @@ function folderView(alloc, parts) {
  * @param {Alloc} alloc @param {string} name @param {AllocFile} file
  */
 function fileView(alloc, name, file) {
-  if (file.Size === 0) return emptyState('This file is empty', 'Its content appears here when there is some.');
+  if (file.Size === 0) return emptyState('This file is empty', 'Content appears here when it is written.');
   const content = new Uint8Array(
     need(path`/v1/client/fs/readat/${alloc.ID}`, { path: name, offset: 0, limit: MOST_SHOWN_BYTES }, { ...POLL, as: 'bytes' }));
   if (content.includes(0)) return emptyState('This file is not text', `Download it to see its ${bytes(file.Size)}.`);

@@ -25,7 +25,7 @@ export function byAge(a, b) {
   return b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true });
 }
 
-/** @param {Alloc[]} allocs @param {'job' | 'node' | 'all'} page what all rows have in common */
+/** @param {Alloc[]} allocs @param {'job' | 'node' | 'all'} page the page that shows the table */
 export function allocTable(allocs, page, order = byAge) {
   /** @param {Alloc} alloc */
   const restarts = alloc => Object.values(alloc.TaskStates ?? {}).reduce((sum, task) => sum + task.Restarts, 0);
@@ -38,7 +38,7 @@ export function allocTable(allocs, page, order = byAge) {
     ['Version', alloc => alloc.JobVersion ?? alloc.Job?.Version, 'wide'],
     ['Restarts', restarts, 'wide'],
     ['Created', alloc => ago(alloc.CreateTime), 'wide'],
-  ], emptyState('No allocations', 'None matches, none was placed yet, or they have been garbage collected.'));
+  ], emptyState('No allocations', 'No allocation matches, none has been placed yet, or all were garbage collected.'));
 }
 
 export function statusFilter() {

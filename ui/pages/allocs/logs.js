@@ -19,7 +19,7 @@ const USUAL_HISTORY = 64 << 10;
 const LONGEST_HISTORY = 8 << 20;
 
 /**
- * A box of lines that stays at its end until the user scrolls up.
+ * A log view that stays scrolled to the bottom until the user scrolls up.
  * @param {Child} lines
  */
 export function logBox(lines) {
@@ -39,7 +39,7 @@ function marked(text, pattern) {
 }
 
 /**
- * All that the clients have kept, not only what is loaded.
+ * Downloads the complete logs from the clients, including lines that are not loaded.
  * @param {LogSource[]} sources @param {string} name
  */
 async function download(sources, name) {
@@ -98,7 +98,7 @@ export function logViewer(allocs, chosenTask = query('task')) {
     filters(searchFilter('Search the log'),
       allocs.length > 1 && selectFilter('Allocation', 'alloc', [['', 'All allocations'], ...instances]),
       names.length > 1 && selectFilter('Task', 'task', [['', 'All tasks'], ...names]),
-      selectFilter('Output', 'type', [['', 'Both outputs'], 'stdout', 'stderr']),
+      selectFilter('Output', 'type', [['', 'stdout and stderr'], 'stdout', 'stderr']),
       selectFilter('History', 'history',
         [['', 'Last 64 KiB'], [String(1 << 20), 'Last 1 MiB'], [String(LONGEST_HISTORY), 'Last 8 MiB']]),
       button(tail.isPaused ? 'Follow' : 'Pause', togglePause),

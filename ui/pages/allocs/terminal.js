@@ -38,7 +38,7 @@ class TerminalSession {
     this.terminal.open(box);
     if (this.terminal.onData) this.terminal.onData(this.session.write);
     else this.terminal.on('data', this.session.write);
-    // Tab belongs to the shell, so the keyboard needs another way out.
+    // The shell receives Tab, so Shift+Tab moves the focus out of the terminal.
     this.terminal.attachCustomKeyEventHandler((/** @type {KeyboardEvent} */ event) => !(event.key === 'Tab' && event.shiftKey));
     this.terminal.focus();
     this.observer.observe(box);
@@ -80,7 +80,7 @@ export function terminalTab(alloc, chosenTask) {
   }
   const running = Object.entries(alloc.TaskStates ?? {}).filter(([, task]) => task.State === 'running').map(([name]) => name);
   if (running.length === 0)
-    return card('', emptyState('No task is running', 'A terminal needs a running task. Logs and files are still there.'));
+    return card('', emptyState('No task is running', 'A terminal needs a running task. Logs and files are still available.'));
   return card('Run a command in a task', form('terminal', [
     h('div.columns', selectField('Task', 'task', running.map(name => [name, name]), chosenTask),
       field('Command', 'command', { initial: '/bin/sh', required: true })),

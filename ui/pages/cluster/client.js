@@ -23,7 +23,7 @@ function askDrain(node) {
     title: `Drain ${node.Name}?`, text: 'Its allocations are moved to other nodes, and it gets no new ones.',
     submit: 'Start drain', done: `${node.Name} is draining.`, isDestructive: true,
     fields: [
-      selectField('Stop what still runs after', 'seconds',
+      selectField('Stop remaining allocations after', 'seconds',
         [['3600', '1 hour'], ['600', '10 minutes'], ['86400', '1 day'], ['0', 'Never'], ['-1', 'Stop everything now']]),
       checkbox('Keep system jobs running', 'keep'),
     ],
@@ -71,7 +71,7 @@ function summaryTab(node) {
   return [
     ['down', 'disconnected'].includes(node.Status) &&
       notice('bad', 'This client stopped sending heartbeats. Check its agent, and the network between it and the servers.'),
-    node.Drain && notice('warn', 'This client is draining.', deadline && [' What still runs is stopped ', deadline, '.']),
+    node.Drain && notice('warn', 'This client is draining.', deadline && [' Remaining allocations are stopped ', deadline, '.']),
     card('', facts([
       ['Datacenter', node.Datacenter], ['Node pool', link(node.NodePool, url('/clients', { pool: node.NodePool }))],
       ['Class', node.NodeClass],

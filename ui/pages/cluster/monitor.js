@@ -1,4 +1,4 @@
-// The log of an agent, from now on.
+// Streams an agent's log.
 import { request } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { query } from '../../lib/location.js';

@@ -15,7 +15,7 @@ import { monitorTab } from './monitor.js';
 const POLL = { everyMs: 2000 };
 
 /**
- * The leader's view of its servers. It comes with status 429 when one is unhealthy.
+ * The leader's view of its servers. The response has status 429 if a server is unhealthy.
  * @returns {Autopilot | undefined}
  */
 export function autopilot() {
@@ -24,7 +24,7 @@ export function autopilot() {
 }
 
 /**
- * A single server never had a failure tolerance to lose.
+ * A single-server cluster gets no warning about failure tolerance.
  * @returns {Problem[]}
  */
 export function serverProblems() {
@@ -32,7 +32,7 @@ export function serverProblems() {
   const servers = health?.Servers ?? [];
   if (!health || servers.length < 2) return [];
   const causes = servers.filter(server => !server.Healthy).map(server => server.SerfStatus === 'alive'
-    ? `Server "${server.Name}" is behind the leader or does not answer it.`
+    ? `Server "${server.Name}" is behind the leader or is not responding.`
       : `Gossip reports server "${server.Name}" as ${server.SerfStatus}.`);
   if (health.FailureTolerance > 0)
     return causes.map(Cause => ({ Kind: 'servers', Title: 'A server is unhealthy', Severity: 'warning', Cause }));
@@ -92,7 +92,7 @@ export function serversPage() {
     pageHeader({
       title: 'Servers',
       about: health ? `${counted(health.FailureTolerance, 'server')} of region ${region} can fail without an outage.`
-        : !canOn('Operator', 'read') && 'Raft\'s health needs a token with "operator" read.',
+        : !canOn('Operator', 'read') && 'Viewing Raft health requires the operator:read permission.',
     }),
     serverProblems().length > 0 && card('', problemList(serverProblems())),
     card('', table(all.filter(member => member.Tags.region === region), [

@@ -1,4 +1,4 @@
-// All clients: as a picture of what runs where, and as a list.
+// Shows all clients as a diagram of their allocations, and as a list.
 import { h } from '../../lib/dom.js';
 import { allOf, colorOf, contains, equals, mebibytes, megahertz } from '../../lib/format.js';
 import { jobUrl, query } from '../../lib/location.js';
@@ -25,7 +25,7 @@ function nodeControls() {
 }
 
 function noClients() {
-  return emptyState('No clients', nodeFilter() ? 'None matches the filters.'
+  return emptyState('No clients', nodeFilter() ? 'No client matches the filters.'
     : 'Start an agent with a "client" block that names these servers.');
 }
 
@@ -56,7 +56,7 @@ function nodeCard(node) {
     capacity('Memory', 'MemoryMB', node.AllocatedMemoryMB, mebibytes),
     capacity('CPU', 'CPU', node.AllocatedCPU, megahertz),
     h('div.tags', node.JobCount === 0 &&
-      h('span.muted', node.AllocatedMemoryMB > 0 ? 'Your token may not see these jobs.' : 'Nothing runs here.'),
+      h('span.muted', node.AllocatedMemoryMB > 0 ? 'Your token cannot read these jobs.' : 'No running allocations.'),
       named.map(job => h('a.tag.dot',
         { href: jobUrl(job.ID, job.Namespace), class: isDimmed(job.ID) && 'dimmed', style: { '--tone': colorOf(job.ID) } },
         job.ID, job.Allocations > 1 && ` ×${job.Allocations}`)),
@@ -69,7 +69,7 @@ export function topologyPage() {
     : [...new Set(nodes.map(node => node.Datacenter))].map(name => h('section.datacenter', h('h2', `Datacenter ${name}`),
       h('div.nodes', nodes.filter(node => node.Datacenter === name).map(nodeCard))));
   return [
-    pageHeader({ title: 'Topology', about: 'What jobs have reserved on each client, and what is free.' }),
+    pageHeader({ title: 'Topology', about: 'Reserved and free resources on each client.' }),
     filters(nodeControls(), searchFilter('Highlight a job', 'job')),
     paged('/v1/nodes/topology', { jobs: true, first: query('job'), filter: nodeFilter(), per_page: 48 }, picture),
   ];

@@ -23,7 +23,7 @@ function showOutput(job, action, allocID) {
     Object.assign(result, changes);
     redraw();
   };
-  // Started here and not while drawing, so that nothing can run the command a second time.
+  // Start the session here instead of during rendering, so that the command cannot run twice.
   const session = openSession(path`/v1/job/${job.ID}/action`, parameters,
     text => change({ output: (result.output + text).slice(-MOST_OUTPUT) }), summary => change({ summary }));
   openDialog(action.name, () => {

@@ -1,4 +1,4 @@
-// What an operator does to a whole job: stop, start, purge, launch and dispatch.
+// Job commands: stop, start, purge, launch and dispatch.
 import { get, path, put, remove, toBase64 } from '../../lib/api.js';
 import { jobUrl, navigate, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
@@ -8,7 +8,7 @@ import { field, form } from '../../parts/forms.js';
 import { emptyState } from '../../parts/states.js';
 
 /**
- * It fails if somebody else has changed the job meanwhile.
+ * Fails if someone else has changed the job in the meantime.
  * @param {Job} job @param {number} version
  */
 export function revert(job, version) {

@@ -41,11 +41,11 @@ const EXAMPLE = `job "hello" {
 /** @type {Dict<string>} */
 const UPDATES = {
   Place: 'created', Canary: 'created for the canary test', DestructiveUpdate: 'replaced', InPlaceUpdate: 'updated in place',
-  Migrate: 'moved', Stop: 'stopped', Preemptions: 'of other jobs evicted', Ignore: 'left alone',
+  Migrate: 'moved', Stop: 'stopped', Preemptions: 'of other jobs evicted', Ignore: 'unchanged',
 };
 
 /**
- * What was typed and not yet run, so that a look at another page does not lose it. It may hold secrets, so it is not stored.
+ * Unsubmitted edits, kept across page changes. They may contain secrets, so they stay in memory only.
  * @type {Map<string, {source: string, variables: string}>}
  */
 const drafts = new Map();
@@ -120,7 +120,7 @@ async function loadFile(event) {
   source.dispatchEvent(new Event('input'));
 }
 
-/** @param {string} source @param {string} variables @param {Job} [job] the one that is edited */
+/** @param {string} source @param {string} variables @param {Job} [job] the job being edited */
 function editor(source, variables, job) {
   const state = remember('editor', () => ({ discards: 0, planned: /** @type {Planned | undefined} */ (undefined) }));
   const key = draftKey(job);
@@ -131,7 +131,7 @@ function editor(source, variables, job) {
     redraw();
   };
   const discard = () => ask({
-    title: 'Discard your changes?', text: 'The editor returns to the text that it began with.', submit: 'Discard',
+    title: 'Discard your changes?', text: 'The editor is reset to the original text.', submit: 'Discard',
     done: 'Your changes were discarded.', isDestructive: true,
     run: async () => {
       drafts.delete(key);

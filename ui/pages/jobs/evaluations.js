@@ -1,4 +1,4 @@
-// Evaluations: each time that the scheduler looked at a job, and what came of it.
+// Evaluations and their results.
 import { path } from '../../lib/api.js';
 import { shortId } from '../../lib/format.js';
 import { query, url } from '../../lib/location.js';
@@ -17,7 +17,7 @@ export function evaluationList(parameters) {
     ['Status', one => [badge(one.Status), one.FailedTGAllocs && badge('unplaced')]],
     ['Triggered by', one => one.TriggeredBy, 'roomy'],
     ['Created', one => ago(one.CreateTime), parameters.job ? '' : 'roomy'],
-  ], emptyState('No evaluations', 'None matches, or they have been garbage collected.')));
+  ], emptyState('No evaluations', 'No evaluation matches, or all were garbage collected.')));
 }
 
 /** @type {Page} */
@@ -34,9 +34,9 @@ export function evaluationPage({ id }) {
       ['Job', jobLink(one.JobID, one.Namespace)], ['Triggered by', one.TriggeredBy], ['Priority', one.Priority],
       ['Created', ago(one.CreateTime)], ['Node', one.NodeID && nodeLink(one.NodeID)],
       ['Previous', one.PreviousEval && evalLink(one.PreviousEval)], ['Next', one.NextEval && evalLink(one.NextEval)],
-      ['Waits for capacity as', one.BlockedEval && evalLink(one.BlockedEval)],
+      ['Blocked evaluation', one.BlockedEval && evalLink(one.BlockedEval)],
     ])),
-    card('Allocations that it placed',
+    card('Placed allocations',
       guard('placed', () => allocTable(need(path`/v1/evaluation/${id}/allocations`).slice(0, 200), 'job'))),
   ];
 }
@@ -44,7 +44,7 @@ export function evaluationPage({ id }) {
 export function evaluationsPage() {
   if (query('currentEval')) return evaluationPage({ id: query('currentEval') });
   return [
-    pageHeader({ title: 'Evaluations', about: 'Each time that the scheduler looked at a job, newest first.' }),
+    pageHeader({ title: 'Evaluations', about: 'Scheduler runs for each job, newest first.' }),
     filters(namespaceFilter(),
       selectFilter('Status', 'status', [['', 'Any status'], 'blocked', 'pending', 'complete', 'failed', 'canceled'])),
     card('', evaluationList({ namespace: listedNamespace(), status: query('status') })),

@@ -31,7 +31,7 @@ function allocationsTab(job, group = query('group')) {
 }
 
 /**
- * The logs of what runs; if nothing does, of the allocations that ran last.
+ * Shows the logs of the running allocations, or of the most recent ones if none is running.
  * @param {Job} job
  */
 function logsTab(job) {
@@ -93,13 +93,13 @@ export function jobPage(params) {
       actions: jobButtons(job, health),
     }),
     jobTabs(job, health, isTab ? params.tab : 'allocations'),
-    // Nomad has the page of a group where tabs are.
+    // Nomad's UI uses this path segment for a task group's name.
     guard('tab', () => isTab ? TABS[params.tab](job, health) : allocationsTab(job, params.tab)),
   ];
 }
 
 /**
- * Nomad's address of a terminal names a job. It leads to one of its allocations.
+ * Nomad's terminal URL names a job. This page redirects to one of the job's allocations.
  * @type {Page}
  */
 export function execPage({ job, group, task }) {
@@ -108,7 +108,7 @@ export function execPage({ job, group, task }) {
   /** @type {Alloc[]} */
   const allocs = need(path`/v1/job/${id}/allocations`, { namespace, filter });
   const alloc = allocs.find(one => one.ID.startsWith(query('allocation')));
-  if (!alloc) return emptyState('Nothing runs', 'A terminal needs a running allocation of this job.');
+  if (!alloc) return emptyState('No running allocations', 'A terminal needs a running allocation of this job.');
   queueMicrotask(() => navigate(allocUrl(alloc.ID, 'exec', { task }), true));
   return loading();
 }

@@ -38,7 +38,7 @@ function noJobs() {
   return emptyState('No jobs yet', 'Run a job here, or with "nomad job run".');
 }
 
-/** A token with `list-jobs` alone may not know why a job fails. */
+/** A token with only `list-jobs` is not allowed to see why a job fails. */
 function namesOnly() {
   return paged('/v1/jobs', { namespace: listedNamespace(), prefix: query('search') }, jobs => table(jobs, [
     ['Job', job => jobLink(job.ID, job.Namespace), 'main'], ['Status', job => badge(job.Status)], ['Type', job => job.Type],

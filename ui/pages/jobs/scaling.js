@@ -1,4 +1,4 @@
-// Changing the count of a group, and the record of such changes.
+// Scaling a task group, and the list of scaling events.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { can } from '../../lib/session.js';

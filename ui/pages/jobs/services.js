@@ -1,4 +1,4 @@
-// The services of a job: where their instances listen, and what their checks say.
+// A job's services, with their addresses and check results.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { settings } from '../../lib/session.js';

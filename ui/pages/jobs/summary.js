@@ -1,4 +1,4 @@
-// A job's first tab: its problems, its deployment, its groups and what runs.
+// A job's first tab: problems, deployment, task groups and running allocations.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { equals, mebibytes, megahertz } from '../../lib/format.js';
@@ -52,7 +52,7 @@ function failingChecks(job) {
 }
 
 /**
- * The little of Markdown that descriptions use: links, bold text and code.
+ * Renders the subset of Markdown that descriptions use: links, bold text and code.
  * @param {string} text
  */
 function inlineMarkdown(text) {
@@ -89,7 +89,7 @@ function groups(job) {
     ['Group', group => link(group.Name, jobUrl(job.ID, job.Namespace, 'allocations', { group: group.Name }))],
     ['Tasks', group => group.Tasks.map(task =>
       h('div', task.Name, h('span.muted', ` ${task.Driver} ${task.Config?.image ?? ''}`))), 'main'],
-    ['Each reserves', group => `${megahertz(sum(group, 'CPU'))}, ${mebibytes(sum(group, 'MemoryMB'))}`, 'wide'],
+    ['Resources per allocation', group => `${megahertz(sum(group, 'CPU'))}, ${mebibytes(sum(group, 'MemoryMB'))}`, 'wide'],
     ['Count', group => group.Count],
     ['', group => scaleButton(job, group), 'end'],
   ]));

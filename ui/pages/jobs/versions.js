@@ -1,4 +1,4 @@
-// A job's versions, each with what it changed.
+// A job's versions and their diffs.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { can } from '../../lib/session.js';
