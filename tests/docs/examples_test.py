@@ -1,4 +1,4 @@
-"""Does what a page of the manual tells its reader to do, and compares what comes of it with what the page shows.
+"""Runs the examples on a page of the manual and compares their output with the page.
 
     python3 tests/docs/examples_test.py docs/operating/install.md
 """
@@ -24,7 +24,7 @@ from namespaces import isolate_or_skip  # noqa: E402
 
 PROGRAMS = {"nomad": "NOMAD_BIN", "nomad-sim": "NOMAD_SIM_BIN"}
 VAULT = os.environ.get("VAULT_BIN") or shutil.which("vault")
-# What only looks is typed again until it shows what the page does: nodes register, jobs start, leaders are elected.
+# Read-only commands are retried until their output matches, because registrations, job starts and elections take time.
 LOOKS = re.compile(r"^(scripts/run )?(nomad (\w+ )?status|nomad service |nomad server members|nomad alloc (logs|checks)|curl |"
                    r"grep |nomad operator .*(list-peers|health))")
 GOES_ON = re.compile(r"^(scripts/run( nomad agent .*)?|nomad agent .*)$")
@@ -32,12 +32,12 @@ PATIENCE = float(os.environ.get("DOCS_PATIENCE", "60"))
 
 
 class Reader:
-    """Somebody who works through one page."""
+    """Runs the steps of one page."""
 
     def __init__(self, path: pathlib.Path, folder: pathlib.Path) -> None:
         self._path = path
         self._folder = folder
-        # A page of one machine does not name it.
+        # A page that uses only one machine does not name it.
         self._addresses = page.machines(path.read_text(encoding="utf-8")) or {"": "10.0.0.1"}
         self._machines: dict[str, machines.Machine] = {}
         self._ids = output.Ids()
@@ -52,14 +52,14 @@ class Reader:
         return self._machines[name]
 
     def seen(self, shown: str) -> str:
-        """What an ID of the page is in this run."""
+        """Maps an ID shown on the page to the actual ID in this run."""
         return self._ids.put_into(shown)
 
     def all_machines(self) -> list[machines.Machine]:
         return list(self._machines.values())
 
     def do(self, step: page.File | page.Command) -> str:
-        """What is wrong, or nothing."""
+        """Runs a step. Returns an error message, or an empty string on success."""
         if isinstance(step, page.File):
             return self._write(step)
         machine = self.machine(step.machine)
@@ -76,12 +76,12 @@ class Reader:
         code, printed = machine.type(command)
         if step.shown and not output.fits(step.shown, printed, self._ids):
             return self._differs(step, printed)
-        # `job plan` says with 1 that something would change.
+        # `job plan` exits with 1 if something would change.
         fails_on_page = command.startswith("nomad job plan") or any("rror" in line for line in step.shown)
         return "" if code == 0 or fails_on_page else f"exit code {code}:\n{printed}"
 
     def _write(self, file: page.File) -> str:
-        # On all machines of the page: who needs a file on one of them only does not miss it on the others.
+        # The page does not specify which machine needs the file, so write it to all of them.
         for name in self._addresses:
             machine = self.machine(name)
             (machine.work / "written").write_text(file.text, encoding="utf-8")
@@ -102,16 +102,16 @@ class Reader:
 
     @staticmethod
     def _differs(step: page.Command, printed: str) -> str:
-        return "the page shows\n  " + "\n  ".join(step.shown) + "\nand there came\n  " + "\n  ".join(
+        return "the page shows\n  " + "\n  ".join(step.shown) + "\nbut the output was\n  " + "\n  ".join(
             printed.strip("\n").split("\n")[-60:])
 
 
 def main() -> int:
     path = pathlib.Path(sys.argv[1]).resolve()
-    # What goes on where another page ends is typed there (tls_under_load_test.py).
+    # tls_under_load_test.py runs the steps that continue another page.
     steps = [step for step in page.steps(path) if not step.after]
     if not any(isinstance(step, page.Command) for step in steps):
-        print(f"{path} has no commands to type")
+        print(f"{path} has no commands to run")
         return 1
     if not VAULT and any(isinstance(step, page.Command) and step.text.startswith("vault ") for step in steps):
         skips.skip_all("needs the program vault")

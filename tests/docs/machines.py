@@ -1,4 +1,4 @@
-"""Machines as pages speak of them: each a shell with a host name, a network and the folders of an administrator its own."""
+"""Machines for the manual's examples. Each is a shell with its own host name, network and system directories."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ import skips
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 _MARK = "\x01"
-# What an administrator writes to; nothing of it reaches the real machine.
+# Each of these gets a tmpfs, so that the examples do not write to the host.
 _OWN_FOLDERS = ("/opt", "/run", "/srv", "/usr/local", "/var/lib")
-# scripts/run builds first: here there is nothing to build.
+# Replaces scripts/run, without the build step.
 _RUN = '#!/bin/sh\n[ $# -gt 0 ] || set -- nomad agent -dev\nexec "$@"\n'
 
-# The machines of a page share a disk: a file gets from one to another without a network's help.
+# The machines share a disk, so a local copy replaces scp.
 _SCP = '''#!/bin/bash
 to=${!#}
 cp "${@:1:$#-1}" "MACHINES/${to%%:*}/etc/${to#*:/etc/}"
@@ -27,7 +27,7 @@ cp "${@:1:$#-1}" "MACHINES/${to%%:*}/etc/${to#*:/etc/}"
 
 
 def _project_folder(place: pathlib.Path, programs: dict[str, str]) -> None:
-    """The project as a reader has it, in a folder that may be written to."""
+    """Fills a writable folder with symlinks so that it looks like a built checkout."""
     for entry in ROOT.iterdir():
         if entry.name not in ("build", "scripts", ".git"):
             (place / entry.name).symlink_to(entry)
@@ -43,7 +43,7 @@ def _project_folder(place: pathlib.Path, programs: dict[str, str]) -> None:
 
 
 class Machine:
-    """`address`: on the network that all machines of a page are on."""
+    """One machine. `address` is its IP address on the page's shared network."""
 
     def __init__(self, name: str, address: str, folder: pathlib.Path, programs: dict[str, str]) -> None:
         self.name = name
@@ -64,7 +64,7 @@ class Machine:
         self._environment = environment
         self.type("hostname " + name)
         self.type(f"mount --bind {folder}/etc /etc")
-        self.type(f"mount --bind {ROOT} {ROOT}; mount -o remount,bind,ro {ROOT}")  # the links lead there
+        self.type(f"mount --bind {ROOT} {ROOT}; mount -o remount,bind,ro {ROOT}")  # the target of the symlinks
         for own in _OWN_FOLDERS:
             self.type(f"mount -t tmpfs tmpfs {own}")
         self.type("mkdir /usr/local/bin")
@@ -79,7 +79,7 @@ class Machine:
         self.type(f"ip link set lo up; ip address add {address}/24 dev eth0; ip link set eth0 up")
 
     def type(self, command: str, patience: float = 60) -> tuple[int, str]:
-        """Types a command: its exit code and what it printed."""
+        """Runs a command and returns its exit code and output."""
         assert self._shell.stdin is not None and self._shell.stdout is not None
         text = f"{{ {command}\n}} </dev/null\nprintf '\\1%d\\1' $?\n"
         self._shell.stdin.write(text.encode())
@@ -89,16 +89,16 @@ class Machine:
             ready, _, _ = select.select([self._shell.stdout], [], [], max(0, end - time.monotonic()))
             more = os.read(self._shell.stdout.fileno(), 65536) if ready else b""
             if not more:
-                return -1, printed.decode(errors="replace") + "\n(it did not end)"
+                return -1, printed.decode(errors="replace") + "\n(the command did not finish)"
             printed += more
         output, code, _ = printed.decode(errors="replace").split(_MARK)
         return int(code), output
 
     def start(self, command: str) -> None:
-        """Types a command that goes on running, in a further terminal; the one before it is ended."""
+        """Starts a long-running command in a second terminal, after stopping the previous one."""
         if self._foreground is not None and self._foreground.poll() is None:
             self.interrupt()
-        outside = self._shell.pid  # unshare's; its child is the shell
+        outside = self._shell.pid  # the PID of unshare; its child is the shell
         inside = pathlib.Path(f"/proc/{outside}/task/{outside}/children").read_text(encoding="utf-8").split()[0]
         with open(self._log, "wb") as log:
             self._foreground = subprocess.Popen(
@@ -107,12 +107,12 @@ class Machine:
                 env=self._environment, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def shown(self) -> str:
-        """What the program in that terminal has printed."""
+        """Returns the output of the long-running command so far."""
         return self._log.read_text(encoding="utf-8", errors="replace")
 
     def interrupt(self) -> int:
         assert self._foreground is not None
-        # nsenter waits for the program in the other namespace, which has the signal to get.
+        # Signal the child of nsenter, which is the actual program.
         outside = self._foreground.pid
         for child in pathlib.Path(f"/proc/{outside}/task/{outside}/children").read_text(encoding="utf-8").split():
             os.kill(int(child), signal.SIGINT)
@@ -120,7 +120,7 @@ class Machine:
 
 
 def make_network() -> None:
-    """What the machines are connected by, in the test's own namespace. Skips the test where the kernel has no bridges."""
+    """Creates the machines' bridge in the test's network namespace. Skips the test if the kernel lacks bridges."""
     if subprocess.run(["ip", "link", "add", "office", "type", "bridge"], check=False).returncode != 0:
         skips.skip_all("needs network bridges")
     subprocess.run(["ip", "link", "set", "office", "up"], check=True)

@@ -1,8 +1,8 @@
-"""Compares what a command printed with what a page shows.
+"""Compares a command's output with the output shown on a page.
 
-`...` stands for anything: within a line for a part of it, alone on a line for any number of lines. IDs, and the index that
-resets ACLs, are whatever they are, but the same everywhere on the page. Ages and times of day are anybody's. White space is
-white space. How far a long hunt of the simulator is, it tells on slow machines only.
+`...` matches any part of a line or, alone on a line, any number of lines. IDs and the ACL reset index match any value, but
+it must be the same throughout the page. Ages and timestamps match any value. The amount of white space is ignored, and so
+are the simulator's progress lines, which appear only on slow machines.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _PROGRESS = re.compile(r"^  \d+/\d+ runs  .* left\n", re.MULTILINE)
 
 
 class Ids:
-    """Which ID of the run stands for one of the page."""
+    """Maps the IDs on the page to the actual IDs in this run."""
 
     def __init__(self) -> None:
         self._known: dict[str, str] = {}
@@ -41,7 +41,7 @@ class Ids:
 
 def _pattern(shown: list[str], ids: Ids) -> tuple[str, dict[str, str]]:
     parts: list[str] = []
-    groups: dict[str, str] = {}  # a page's ID to the group that finds it
+    groups: dict[str, str] = {}  # maps an ID on the page to its capture group
 
     def varying(found: re.Match[str]) -> str:
         kind, text = found.lastgroup, found.group()
@@ -75,10 +75,10 @@ def _pattern(shown: list[str], ids: Ids) -> tuple[str, dict[str, str]]:
 
 
 def fits(shown: list[str], printed: str, ids: Ids, beginning: bool = False) -> bool:
-    """Whether the output is as shown; `beginning`: it may go on. Remembers the IDs of one that is."""
+    """Returns whether the output matches, and records its IDs if so. With `beginning`, only a prefix must match."""
     if _fits(shown, printed, ids, beginning):
         return True
-    # Tables are sorted by IDs, which nobody knows before.
+    # Tables are sorted by random IDs, so try every order of the rows.
     if len(shown) > _MOST_ROWS + 1 or beginning:
         return False
     return any(_fits([shown[0], *rows], printed, ids, beginning) for rows in itertools.permutations(shown[1:]))

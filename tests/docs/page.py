@@ -1,4 +1,4 @@
-"""A page of the manual as what its reader does with it: files that are written, and commands that are typed."""
+"""Parses a page of the manual into steps: files to write and commands to run."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 _NAMED = re.compile(r"`([^`\s]+\.\w+)`[^`]*:$")
 # `$ nomad ...`, or `server-1$ nomad ...` for one of several machines.
 _PROMPT = re.compile(r"^([a-z][a-z0-9-]*)?\$ (.*)$")
-# What the reader of a page has running already: "<!-- running: nomad agent -dev -->".
+# A command that the page assumes is already running: "<!-- running: nomad agent -dev -->".
 _RUNNING = re.compile(r"^<!-- running: (.*) -->$")
-# What follows, up to the next heading, goes on where another page ends: "<!-- machines of: tls.md -->".
+# The steps up to the next heading continue on another page's machines: "<!-- machines of: tls.md -->".
 _GOES_ON = re.compile(r"^<!-- machines of: (\S+\.md) -->$")
-# A row of a table that says which address a machine has: "| `server-1` | 10.0.0.11 | ...".
+# A table row with a machine's address: "| `server-1` | 10.0.0.11 | ...".
 _MACHINE = re.compile(r"^\| *`([a-z][a-z0-9-]*)` *\| *`?(10\.0\.0\.\d+)`? *\|", re.MULTILINE)
 
 
@@ -25,12 +25,12 @@ class File:
     line: int
     name: str
     text: str
-    after: str = ""  # the page whose machines it is for, where they are not this one's
+    after: str = ""  # the page that this step continues, if any
 
 
 @dataclasses.dataclass
 class Command:
-    """A command and what the page shows of its output. An `interrupt` is Ctrl-C to the program that runs."""
+    """A command and its expected output. An `interrupt` sends Ctrl-C to the running program."""
     line: int
     machine: str
     text: str
@@ -44,7 +44,7 @@ def machines(text: str) -> dict[str, str]:
 
 
 def steps(path: pathlib.Path) -> list[File | Command]:
-    """What there is to do, in the page's order. Blocks of `console` are typed; those of `sh` are for the reader alone."""
+    """Returns the page's steps in order. `console` blocks are run; `sh` blocks are not."""
     out: list[File | Command] = []
     before, start, indent = "", 0, 0
     language: str | None = None

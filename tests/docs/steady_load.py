@@ -1,11 +1,10 @@
-"""Registers jobs and reads through the agent of this machine until it is told to end, and notes what failed that had the
-right to succeed.
+"""Registers jobs and lists nodes through the local agent in a loop, and records unexpected failures.
 
     python3 tests/docs/steady_load.py FOLDER [ADDRESS...]
 
-It ends when FOLDER/stop is there, and leaves FOLDER/load.json. A request over plain HTTP to an agent that takes HTTPS by now
-has no such right: it is made again as the agent wants it, and so are all that follow. Nor has one to an agent that is being
-started again, once FOLDER/restarts is there: the agents at the addresses are asked then. FOLDER/token is shown, if it is there.
+When FOLDER/stop exists, it writes FOLDER/load.json and exits. If FOLDER/token exists, requests carry that ACL token.
+Two failures are expected. If the agent has switched to HTTPS, the request is retried and all later ones use HTTPS.
+If FOLDER/restarts exists and the agent is unreachable, the request is retried at the other addresses.
 """
 
 from __future__ import annotations
@@ -24,7 +23,7 @@ PAUSE = 0.05
 
 
 class Agent:
-    """The API of the agent beside us, and of others while that one is away."""
+    """An API client for the local agent. It falls back to other agents during a restart."""
 
     def __init__(self, folder: pathlib.Path, others: list[str]) -> None:
         self.scheme = "http"
@@ -42,7 +41,7 @@ class Agent:
         return self._openers[self.scheme]
 
     def ask(self, method: str, path: str, body: object = None) -> str:
-        """What went wrong, or nothing."""
+        """Sends a request. Returns an error message, or an empty string on success."""
         wrong = ""
         for address in ["127.0.0.1", *self._others]:
             try:
@@ -72,7 +71,7 @@ class Agent:
             if error.code == 403 and not shows_token and token.exists():  # it was sent before there was a token
                 return self._ask(address, method, path, body)
             if words == "rpc error: EOF" and (self._folder / "restarts").exists():
-                raise ConnectionError(words) from error  # another agent on the way was stopped
+                raise ConnectionError(words) from error  # the request was forwarded to an agent that stopped
             return f"{error.code} {words}"
 
 

@@ -1,5 +1,5 @@
-"""Takes a running cluster to TLS as docs/operating/tls.md says, and on to ACLs as docs/operating/acl.md does, word by word, while jobs run and are
-registered on all machines: no request fails that had the right to succeed, and no task is touched."""
+"""Enables TLS and then ACLs on a running cluster, following docs/operating/tls.md and docs/operating/acl.md, while all
+machines register jobs. No request may fail unexpectedly, and no task may restart."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ import page  # noqa: E402
 import support  # noqa: E402
 from namespaces import isolate_or_skip  # noqa: E402
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "tls.md"
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/operating/tls.md"
 ACL_PAGE = PAGE.with_name("acl.md")
-# Before this the cluster is set up; from here on it is in use.
+# The load starts at this command. Earlier steps set up the cluster.
 IN_USE_FROM = "nomad tls ca create"
 LAST = "client-2"
 SERVICE = """
@@ -38,13 +38,13 @@ job "steady" {
 }
 """
 PATIENCE = 60
-# Somebody who types needs a while; and what was connected before a step is still heard for ten seconds after it.
+# These pauses imitate an operator's typing. Connections opened before a step stay usable for ten seconds after it.
 BETWEEN_AGENTS = 1.0
 BETWEEN_STEPS = 12.0
 
 
 class Load:
-    """What uses the cluster meanwhile."""
+    """The workload that runs during the change."""
 
     def __init__(self, reader: examples_test.Reader) -> None:
         addresses = page.machines(PAGE.read_text(encoding="utf-8"))
@@ -70,7 +70,7 @@ class Load:
             machine.type(f"printf %s {token} > load/new && mv load/new load/token")
 
     def _running(self) -> list[tuple[str, int, str]]:
-        """The allocations of the steady job: which, how often restarted, since when."""
+        """Returns the ID, restart count and start time of each allocation of the steady job."""
         code, printed = self._machines[0].type("nomad job allocs -json steady")
         assert code == 0, printed
         found = []
@@ -80,7 +80,7 @@ class Load:
         return sorted(found)
 
     def end(self) -> list[str]:
-        """What went wrong."""
+        """Stops the load and returns the failures."""
         wrong, made = [], []
         for machine in self._machines:
             machine.type("touch load/stop")
@@ -97,14 +97,14 @@ class Load:
                   f"{told['slowest']:.2f} s, {told['scheme']} at the end", flush=True)
             wrong += [f"{machine.name}: {line}" for line in told["failed"]]
             if told["scheme"] != "https" or not told["made"]:
-                wrong.append(f"{machine.name}: it never came to use HTTPS: {told['scheme']}, {len(told['made'])} jobs")
+                wrong.append(f"{machine.name}: expected HTTPS and at least one job: {told['scheme']}, {len(told['made'])} jobs")
             made += told["made"]
         if self._running() != self._tasks:
-            wrong.append(f"the tasks that ran before were {self._tasks} and are {self._running()}")
+            wrong.append(f"the running tasks changed from {self._tasks} to {self._running()}")
         return wrong + self._unfinished(made)
 
     def _unfinished(self, made: list[str]) -> list[str]:
-        """Every job that was accepted runs to its end."""
+        """Waits for all accepted jobs to finish. Returns an error message on timeout."""
         deadline = time.monotonic() + PATIENCE
         while True:
             code, printed = self._machines[0].type("nomad job status")
@@ -138,12 +138,12 @@ def main() -> int:
                 return 1
             if what.startswith("nomad acl token create") and load is not None:
                 secret = re.search(r"Secret ID += (\S+)", "\n".join(step.shown if isinstance(step, page.Command) else []))
-                assert secret is not None, "the page shows the token"
+                assert secret is not None, "the page does not show the token's secret ID"
                 load.show(reader.seen(secret.group(1)))
                 time.sleep(BETWEEN_AGENTS)
             if "-HUP" in what:
                 time.sleep(BETWEEN_STEPS if step.machine == LAST else BETWEEN_AGENTS)
-        assert load is not None, f"{PAGE} has the step {IN_USE_FROM}"
+        assert load is not None, f"{PAGE} lacks the step {IN_USE_FROM}"
         failures = load.end()
         print(*failures[:40], sep="\n")
         for machine in reader.all_machines():

@@ -15,7 +15,7 @@ using core::describe::Kind;
 using core::describe::Type;
 
 std::string written(std::string_view field) {
-  if (field.ends_with('_')) field.remove_suffix(1);  // "template_": C++ has the word
+  if (field.ends_with('_')) field.remove_suffix(1);  // "template_": the name is a C++ keyword
   return std::string(field);
 }
 
@@ -39,11 +39,11 @@ std::string takes(const Type& type) {
     case Kind::structure:
       return "block";
     default:
-      return "text";
+      return "string";
   }
 }
 
-// "24h0m0s" says no more than "24h".
+// Shortens "24h0m0s" to "24h".
 std::string short_duration(std::string text) {
   for (const std::string_view tail : {"m0s", "h0m"})
     if (text.ends_with(tail)) text.resize(text.size() - 2);
@@ -100,7 +100,7 @@ void add(const Type& type, void* at, const Leaf& outer, bool in_lists, std::vect
       add(held, field->in(at), leaf, in_lists, out);
       continue;
     }
-    if (held.kind == Kind::list) {  // of blocks that say their names themselves
+    if (held.kind == Kind::list) {  // these blocks have no label
       add(held.element(), held.list_append(field->in(at)), leaf, in_lists, out);
       continue;
     }

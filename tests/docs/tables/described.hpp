@@ -1,4 +1,4 @@
-// The keys of a described configuration, as files nest them.
+// Lists the keys of a configuration struct, nested as in configuration files.
 #pragma once
 
 #include <string>
@@ -11,16 +11,16 @@ namespace tests::docs {
 struct Leaf {
   std::string key;        // "client.host_volume.path"
   std::string json_path;  // "Client.HostVolume.Path"
-  std::string place;      // the block as it is written: `client { host_volume "NAME" { ... } }`
+  std::string place;      // the enclosing blocks: `client > host_volume "NAME"`
   std::string takes;      // "duration"
-  std::string fallback;   // the default; empty: there is none, or nothing
+  std::string fallback;   // the default value, or empty
 
-  /// For a cell of a table.
+  /// Formats the default for a table cell.
   std::string shown_default() const { return fallback.empty() ? "" : "`" + fallback + "`"; }
 };
 
-/// All keys below `type`, in the order of their description. `as_born` is a value of it; named blocks are put into it.
-/// `blocks_in_lists`: a list of blocks has the keys of one; otherwise it is a key itself.
+/// Returns all keys below `type` in field order. `as_born` is a default value of `type`; sample blocks are added to it.
+/// With `blocks_in_lists`, a list of blocks yields the keys of its element; otherwise it is a single key.
 std::vector<Leaf> leaves(const core::describe::Type& type, void* as_born, bool blocks_in_lists);
 template <class T>
 std::vector<Leaf> leaves() {

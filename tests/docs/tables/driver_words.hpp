@@ -1,4 +1,4 @@
-// What the drivers' keys do, in a sentence each: for the manual.
+// The manual's descriptions of the drivers' configuration keys.
 #pragma once
 
 #include <span>
@@ -7,12 +7,12 @@
 namespace tests::docs {
 
 struct DriverWords {
-  std::string_view driver;  // empty: of each that has the key
+  std::string_view driver;  // if empty, the row applies to every driver that has the key
   std::string_view key;
   std::string_view words;
 };
 
-/// Of `plugin "DRIVER" { config { } }`, and of a task's `config`; "" if nobody has written it down.
+/// Return the description of a key in `plugin "DRIVER" { config { } }` or in a task's `config`, or "" if it has none.
 std::string_view words_of_setting(std::string_view driver, std::string_view key);
 std::string_view words_of_task_key(std::string_view driver, std::string_view key);
 

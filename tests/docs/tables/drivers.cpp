@@ -1,4 +1,4 @@
-// The drivers' two configurations: what `plugin` blocks set, and what a task's `config` may hold.
+// Tables of the drivers' keys in `plugin` blocks and in a task's `config` block.
 #include <array>
 #include <cstdlib>
 #include <string>
@@ -43,11 +43,12 @@ std::string table(std::vector<Leaf> (*Keys::*part)(), std::string_view (*words)(
   core::check(all.size() == drivers::rows().size(), "the manual has the settings of every driver");
   std::string out;
   for (const Keys& keys : all) {
-    out += fmt::format("\n**`{}`**\n\n| key | takes | default | |\n| --- | --- | --- | --- |\n", keys.driver);
+    out +=
+        fmt::format("\n**`{}`**\n\n| key | type | default | description |\n| --- | --- | --- | --- |\n", keys.driver);
     for (const Leaf& leaf : (keys.*part)()) {
       const std::string_view said = words(keys.driver, leaf.key);
       if (said.empty()) {
-        fmt::print(stderr, "driver_words.cpp says nothing of {} {}\n", keys.driver, leaf.key);
+        fmt::print(stderr, "driver_words.cpp has no description of {} {}\n", keys.driver, leaf.key);
         std::exit(1);
       }
       out += fmt::format("| `{}` | {} | {} | {} |\n", leaf.key, leaf.takes, leaf.shown_default(), said);

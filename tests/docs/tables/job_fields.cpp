@@ -1,4 +1,4 @@
-// What of a job file has an effect here: core/jobspec's own two tables, in the words of job files.
+// Tables of the supported and the ignored job fields from core/jobspec, with their HCL names.
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -23,7 +23,7 @@ using core::describe::Field;
 using core::describe::Kind;
 using core::describe::Type;
 
-// Ports have a block of their own in files, with one key for those that are fixed.
+// In job files, both kinds of port are `port` blocks; a reserved port has the key `static`.
 std::optional<std::string> of_port(const Type& type, const Field& field) {
   if (type.name == "NetworkResource" && field.name == "reserved_ports") return "port";
   if (type.name == "NetworkResource" && field.name == "dynamic_ports") return "";
@@ -32,14 +32,14 @@ std::optional<std::string> of_port(const Type& type, const Field& field) {
   return std::nullopt;
 }
 
-// What a job only hands on to its groups has the effect that it has there.
+// A job field that groups inherit is ignored if the group's field is ignored.
 bool is_ignored_of_groups(const Type& type, const Field& field) {
   return type.name == "Job" && std::ranges::any_of(core::jobspec::ignored_fields(), [&](const auto& one) {
            return one.type == "TaskGroup" && one.field == field.name;
          });
 }
 
-// As files write it; nothing for what they cannot write.
+// Returns the field's HCL name, or "" if job files cannot set it.
 std::string written(const Type& type, const Field& field) {
   if (const auto port = of_port(type, field)) return *port;
   for (const core::jobspec::KeyRule& rule : core::jobspec::job_key_rules())
@@ -55,7 +55,7 @@ bool is_used(const Type& type, const Field& field) {
   });
 }
 
-// The struct that a field holds, one or many.
+// Returns the struct type that a field holds, directly or in a container, or nullptr.
 const Type* held(const Type& type) {
   switch (type.kind) {
     case Kind::structure:
@@ -70,12 +70,12 @@ const Type* held(const Type& type) {
   }
 }
 
-// These have keys of their own in files: an operator's name stands for an operand.
+// The HCL keys of these blocks differ from their fields: an operator's name can be a key.
 bool has_own_form(const Type& type) { return type.name == "Constraint" || type.name == "Affinity"; }
 
 class Blocks {
  public:
-  std::string out = "| block | keys that have an effect |\n| --- | --- |\n";
+  std::string out = "| block | supported keys |\n| --- | --- |\n";
 
   void add(const Type& type, const std::string& name) {
     if (has_own_form(type) || !seen_.insert(type.name).second) return;
@@ -118,7 +118,7 @@ std::string job_gaps_table() {
                                                                    {"Template", "template"},
                                                                    {"UpdateStrategy", "update"},
                                                                    {"VolumeMount", "volume_mount"}};
-  std::string out = "| in | what this version says of it |\n| --- | --- |\n";
+  std::string out = "| block | warning |\n| --- | --- |\n";
   for (const core::jobspec::IgnoredField& field : core::jobspec::ignored_fields()) {
     const auto place = places.find(field.type);
     const std::string row =

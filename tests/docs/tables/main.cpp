@@ -1,4 +1,4 @@
-// manual_tables NAME: prints a table of the manual. tests/docs/tables.py puts them into the pages.
+// manual_tables NAME: prints a table of the manual. tests/docs/tables_test.py writes the tables into the pages.
 #include <algorithm>
 #include <array>
 #include <cstdio>

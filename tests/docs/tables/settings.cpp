@@ -1,4 +1,4 @@
-// The agent's settings: every described key with its type, default, flag and sentence.
+// The agent's settings: every described key with its type, default, flag and description.
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -31,12 +31,12 @@ bool contains(std::span<const std::string_view> list, std::string_view key) {
 // Every key is listed exactly once.
 void check_complete(const std::vector<Leaf>& all) {
   for (const Leaf& leaf : all) {
-    if (leaf.key == "dev_mode") continue;  // no key: the flag
+    if (leaf.key == "dev_mode") continue;  // only the -dev flag sets it
     const bool acted_upon =
         std::ranges::find(config::settings(), leaf.key, &config::Setting::key) != config::settings().end();
     const int times = int{acted_upon} + int{!config::find_idle_setting(leaf.key).why.empty()};
     if (times == 1) continue;
-    fmt::print(stderr, "{} is in {} of agent/config/settings.cpp and idle_settings.cpp, wanted 1\n", leaf.key, times);
+    fmt::print(stderr, "{} is in {} of agent/config/settings.cpp and idle_settings.cpp, expected 1\n", leaf.key, times);
     std::exit(1);
   }
 }
@@ -44,7 +44,7 @@ void check_complete(const std::vector<Leaf>& all) {
 std::string row(const Leaf& leaf, std::string_view words) {
   std::string more;
   if (const auto flag = config::flag_for(leaf.json_path); !flag.empty()) more += fmt::format(" Flag `-{}`.", flag);
-  if (contains(config::reloadable_settings(), leaf.key)) more += " SIGHUP makes a running agent read it again.";
+  if (contains(config::reloadable_settings(), leaf.key)) more += " Reloaded on SIGHUP.";
   const auto name = leaf.key.substr(leaf.key.rfind('.') + 1);
   return fmt::format("| `{}` | {} | {} | {}{} |\n", name, leaf.takes, leaf.shown_default(), words, more);
 }
@@ -65,8 +65,8 @@ std::string settings_table() {
     const std::string here = dot == std::string::npos ? "" : leaf.key.substr(0, dot);
     if (here != block) {
       block = here;
-      out += fmt::format("\n**{}**\n\n| key | takes | default | |\n| --- | --- | --- | --- |\n",
-                         block.empty() ? "outside of all blocks" : "`" + leaf.place + "`");
+      out += fmt::format("\n**{}**\n\n| key | type | default | description |\n| --- | --- | --- | --- |\n",
+                         block.empty() ? "Top level" : "`" + leaf.place + "`");
     }
     out += row(leaf, found->second);
   }
@@ -74,7 +74,7 @@ std::string settings_table() {
 }
 
 std::string idle_settings_table() {
-  std::string out = "| keys | without effect, because |\n| --- | --- |\n";
+  std::string out = "| keys | why they have no effect |\n| --- | --- |\n";
   for (const config::IdleSettings& idle : config::idle_settings()) {
     std::vector<std::string> keys = core::templates::split(idle.keys, " ");
     for (std::string& key : keys) key.resize(std::min(key.find('='), key.size()));
