@@ -1,8 +1,8 @@
-# Nobody rotates the root keys: the leaders do it, one after the other, at the times that the configuration says (KEYS).
+# Successive leaders rotate the root keys automatically, at the configured times (KEYS).
 name: ageing-keys
 about: >
-  A key is published half a rotation before it signs, so that caches of public keys have it. An old key stays while an
-  allocation may hold an identity that it signed.
+  A key is published half a rotation period before it is used for signing, so that public key caches have it. An old key
+  is kept while an allocation may hold an identity that it signed.
 cluster:
   servers: 3
   clients: 1

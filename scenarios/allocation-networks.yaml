@@ -1,8 +1,8 @@
-# Groups with networks of their own, on clients that die while these are made or removed.
+# Clients crash while they create or remove allocation networks.
 name: allocation-networks
 about: >
-  nomad#6385, #18842, #24236: rules and addresses stayed for ever when an agent or a machine went down at the wrong moment,
-  and tasks came back without their network.
+  nomad#6385, #18842, #24236: firewall rules and addresses leaked when an agent or machine went down at the wrong
+  moment, and tasks restarted without their network.
 cluster:
   servers: 3
   clients: 4

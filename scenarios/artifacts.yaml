@@ -1,8 +1,8 @@
-# Artifacts that come in slowly, or fail, on clients that die while they fetch.
+# Artifact downloads are slow or fail, and clients crash during them.
 name: artifacts
 about: >
-  A task that starts with half of its files fails in ways that nobody connects with a download. What failed is fetched
-  again, what an agent died over too, and the task starts when all of it is there.
+  A task that starts with missing files fails in ways that are hard to trace to a download. Failed and interrupted
+  downloads are retried, and the task starts only after all of them have finished.
 cluster: {servers: 3, clients: 3}
 tasks:
   release/program: {fetches_in: 0s..5s, fails_to_fetch: 20%}

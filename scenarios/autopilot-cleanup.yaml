@@ -1,9 +1,8 @@
-# Servers die one after the other and stay away: the leader cleans each up in time, and the rest keep their quorum.
+# Servers fail permanently, one at a time. Autopilot removes each in time, and the rest keep their quorum.
 name: autopilot-cleanup
 about: >
-  nomad#1026 and autopilot's dead-server clean-up: a dead server that stays a voter counts against
-  every quorum, one that is removed too easily costs it. Five lose three, one at a time, and go on; those who come back are
-  taken in again.
+  nomad#1026: a dead server that stays a voter counts against the quorum, but removing servers too eagerly can lose the
+  quorum. Five servers lose three, one at a time, and keep working. Servers that return are added again.
 cluster: {servers: 5, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

@@ -1,9 +1,9 @@
-# A spare joins a running cluster: it is brought up as a non-voter, and votes when it has been well for a while.
+# A spare server joins a running cluster as a non-voter and is promoted after it has been healthy for a while.
 name: autopilot-promotion
 about: >
-  Raft thesis 4.2.1: a server that is added with an empty log would count against the quorum before it can help it. Nomad
-  brings it up without a vote, and autopilot promotes it after server_stabilization_time; one that comes and goes meanwhile
-  begins anew, and leadership is never handed to it (hashicorp/raft#483, #398).
+  Raft thesis 4.2.1: a new voter with an empty log would raise the quorum before it can contribute. Nomad adds it as a
+  non-voter, and autopilot promotes it after server_stabilization_time. The timer restarts if the server fails in the
+  meantime, and leadership is never transferred to a non-voter (hashicorp/raft#483, #398).
 cluster:
   servers: 3
   clients: 2

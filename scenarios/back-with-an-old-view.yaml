@@ -1,8 +1,8 @@
-# A server sleeps while another one leaves for good and a third starts anew; when it wakes, half of what it is told is lost.
+# A server is paused while a second leaves and a third restarts. After it resumes, half of the messages to it are lost.
 name: back-with-an-old-view
 about: >
-  serf#510, memberlist#311: who comes back remembers a cluster that is no more, and nobody's word reaches it whole. What it
-  believes must neither bring back the one that has left nor cost a server that lives.
+  serf#510, memberlist#311: a returning server has a stale member list and receives only some updates. It must neither
+  revive the server that left nor cause a live server to be removed.
 cluster: {servers: 5, clients: 3}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}

@@ -1,4 +1,4 @@
-# New versions start slowly, crash, never pass their check, ignore SIGTERM or have no image: the bad ones are rolled back.
+# New versions start slowly, crash, fail their check, ignore SIGTERM or have no image. Bad versions are rolled back.
 name: bad-versions
 about: How a task behaves depends on its job's version or on its image, and one instance keeps running through all of it.
 cluster: {servers: 3, clients: 3}

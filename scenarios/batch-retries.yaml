@@ -1,7 +1,7 @@
-# Batch work of which a third fails, on clients that crash: each instance counts once when it has ended well.
+# A third of the batch tasks fail, and clients crash. Each instance that succeeds is counted once.
 name: batch-retries
 about: >
-  nomad#2419, #1269: more or fewer instances than wanted. What was lost and ran again does not count twice.
+  nomad#2419, #1269: batch jobs ran too many or too few instances. An instance that was lost and rerun counts once.
 cluster: {servers: 3, clients: 4}
 tasks: {tally: {runs: 3s..8s, fails: 30%}}
 workload: {steps: 0, rest: 0s}

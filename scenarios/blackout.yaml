@@ -1,8 +1,8 @@
-# The datacenter loses power in the middle of its work, all machines at once, and comes back in any order.
+# All machines in a busy datacenter lose power at once and restart in random order.
 name: blackout
 about: >
-  What was acknowledged must be there when everything restarts from disk (raft paper 5.1, persistent state; etcd#6378 and
-  etcd#14143 on what power loss does to a log).
+  Acknowledged writes must survive when every server restarts from disk (Raft paper 5.1; etcd#6378 and etcd#14143 show
+  how a power loss damages a log).
 cluster: {servers: 3, clients: 4}
 disks: {sync: 1ms..20ms}
 timeline:

@@ -1,8 +1,8 @@
-# More servers than they wait for, started within a moment of each other, while gossip is slow to bring them together.
+# More servers than bootstrap_expect start at almost the same time, while gossip is slow.
 name: bootstrap-race
 about: >
-  Five servers that each begin a cluster when they know of three: who knows three and who knows five must not each begin
-  one, for two of the one and three of the other are majorities of theirs (Nomad has this race).
+  Five servers have bootstrap_expect = 3. Servers that have seen three peers and servers that have seen five must not
+  both bootstrap, because two of three and three of five are separate majorities. HashiCorp's Nomad has this race.
 cluster: {servers: 5, clients: 1, config: {bootstrap_expect: 3}}
 network: {latency: 1ms..400ms, loss: 0%..10%}
 timeline:

@@ -1,4 +1,4 @@
-# Two halves that only one server in the middle can talk to: the one that all must elect, or nobody.
+# The network splits in two, and only one server can reach both halves.
 name: bridge
 about: >
   Jepsen's "bridge", and the quorum-loss scenario of the OmniPaxos paper (EuroSys'23): progress needs the one server that

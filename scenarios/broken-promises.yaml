@@ -1,8 +1,8 @@
-# Power goes at the very edges at which promises are made: before, between and after the sync and the answer.
+# Servers lose power before a disk sync, between the sync and the reply, and after the reply.
 name: broken-promises
 about: >
-  etcd#10166, hashicorp/raft#661: a vote or an acknowledgement that was sent and not kept. Faults at random moments hardly
-  ever find it.
+  etcd#10166, hashicorp/raft#661: a server sent a vote or an acknowledgement and then lost it in a crash. Faults at
+  random times rarely find such bugs.
 cluster: {servers: 3, clients: 1}
 disks: {sync: 1ms..20ms}
 timeline:

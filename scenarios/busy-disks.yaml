@@ -1,8 +1,8 @@
-# Disks that others use, too: a sync takes a good part of an election, and a snapshot is due before the last one is stored.
+# Disks are busy: a sync takes much of an election timeout, and a snapshot is due before the previous one is stored.
 name: busy-disks
 about: >
-  A vote is on its way to the disk when the next term begins, and entries, votes and two snapshots wait for each other: what
-  fast disks never show.
+  The next term begins while a vote is still being written, and entries, votes and two snapshots queue behind each
+  other. Fast disks never show these cases.
 cluster:
   servers: 3
   clients: 2

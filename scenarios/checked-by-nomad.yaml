@@ -1,7 +1,8 @@
-# Deployments and drains wait for checks of the provider nomad, also while agents restart and Consul is away.
+# Deployments and drains wait for Nomad service checks, even while agents restart and Consul is down.
 name: checked-by-nomad
 about: >
-  A version that listens on nothing must not replace a healthy one, nor one whose check passes for less than min_healthy_time.
+  A new version must not replace a healthy one if it does not listen on its port, or if its check passes for less than
+  min_healthy_time.
 include: parts/checked.yaml
 timeline:
   - {at: 58s, operator: job run -var provider=nomad jobs/checked.nomad, exit: 0}

@@ -1,6 +1,8 @@
-# Clients disappear: by a crash of the agent, which leaves its tasks running, and by loss of power, which does not.
+# Clients fail in two ways: an agent crash, which leaves the tasks running, and a power loss, which does not.
 name: client-loss
-about: Lost nodes, replaced work, and clients that come back with what they still run (nomad#24165, nomad#16609).
+about: >
+  Nodes are lost, their allocations are replaced, and clients return with tasks still running (nomad#24165,
+  nomad#16609).
 cluster:
   servers: 3
   clients: 12

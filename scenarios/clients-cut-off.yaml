@@ -1,8 +1,8 @@
-# A third of the clients is cut off beyond its heartbeats, keeps working, and comes back to find itself replaced.
+# A third of the clients are partitioned past their heartbeat TTL and reconnect after their allocations were replaced.
 name: clients-cut-off
 about: >
-  nomad#12680, #16609, #24165: after a reconnect the old allocation and its replacement both stayed, or the wrong one
-  went. nomad#10953: edge sites with unstable links.
+  nomad#12680, #16609, #24165: after a reconnect, both the old allocation and its replacement kept running, or the wrong
+  one was stopped. nomad#10953 describes edge sites with unstable links.
 cluster:
   servers: 3
   clients: 6

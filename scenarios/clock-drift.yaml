@@ -1,8 +1,8 @@
-# Clocks that run too fast or too slow by some percent, as in throttled virtual machines.
+# Clocks run a few percent too fast or too slow, as in throttled virtual machines.
 name: clock-drift
 about: >
-  tikv#964 and sofa-jraft#34: leases that end at different times on clocks that run at different speeds. Timeouts must
-  hold their order whatever the speed.
+  tikv#964, sofa-jraft#34: leases expired at different times because clocks ran at different speeds. Timeouts must keep
+  their order despite drift.
 cluster: {servers: 5, clients: 3}
 clocks: {drift: 3%, offset: 30s}
 timeline:

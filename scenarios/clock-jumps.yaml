@@ -1,8 +1,8 @@
-# Wall clocks jump by hours, forward and back, on servers and clients: a machine without a battery, or a bad time server.
+# Wall clocks on servers and clients jump forward and back by hours, as with a dead battery or a bad time server.
 name: clock-jumps
 about: >
-  nomad#27675: a jump of a server's clock invalidated client identities for ever (Raspberry Pi without a clock).
-  Heartbeats, elections and leases count by the monotonic clock.
+  nomad#27675: a jump of a server's clock permanently invalidated client identities (on a Raspberry Pi without a
+  real-time clock). Heartbeats, elections and leases use the monotonic clock.
 cluster: {servers: 3, clients: 4}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 8}

@@ -1,8 +1,8 @@
-# The Consul beside each client goes and comes back, and so do the clients: it lists what runs there, and nothing else.
+# Clients and their local Consul agents go down and recover. Consul must list exactly the services that are running.
 name: consul
 about: >
-  nomad#810, #16616, #17079: services stayed in Consul after their tasks had ended. Either side may forget all at any moment,
-  so neither may rely on what it has told the other.
+  nomad#810, #16616, #17079: services stayed in Consul after their tasks had ended. Either side can lose its state at
+  any time, so neither may rely on earlier registrations.
 cluster: {servers: 3, clients: 4, consul: true}
 timeline:
   - {at: 8s, run: jobs/web-in-consul.nomad, count: 5}

@@ -1,8 +1,8 @@
-# Many schedulers on little room: their plans are made from old snapshots, and the applier must see through it.
+# Many schedulers compete for little capacity. The plan applier must reject conflicting plans from stale snapshots.
 name: contention
 about: >
-  nomad#9506, #13064, #27340: "plan for node rejected". The leader checks every plan against the node as it is;
-  a rejected plan is tried again, and no node ever holds more than it has.
+  nomad#9506, #13064, #27340: "plan for node rejected". The leader checks every plan against the node's current state.
+  Rejected plans are retried, and no node is ever overcommitted.
 cluster:
   servers: 3
   clients: 3

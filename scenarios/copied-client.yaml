@@ -1,8 +1,8 @@
-# A machine is made from the image of another one, with its client's folder: two machines say that they are one node.
+# A machine is cloned with its client data directory, so two machines have the same node ID.
 name: copied-client
 about: >
-  nomad#1240: one node in the books, with twice the tasks that were wanted. The one that was there first stays, and the other
-  becomes a node of its own.
+  nomad#1240: two machines registered as one node and ran every task twice. The original keeps the node ID, and the
+  clone becomes a new node.
 cluster: {servers: 3, clients: 3}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}

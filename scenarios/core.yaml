@@ -1,8 +1,9 @@
-# Faults that never end: a majority of the servers and some of the clients must go on without the others.
+# Some faults are permanent. A majority of the servers and some of the clients must continue without the others.
 name: core
 about: >
-  TigerBeetle's liveness mode: a nemesis that always heals had hidden a livelock. Leaders that were deaf or mute for good
-  held up Consul, CockroachDB and Cloudflare's etcd (consul#54, cockroach#104042, the outage of November 2020).
+  Based on TigerBeetle's liveness mode, which found a livelock that healing every fault had hidden. Leaders that
+  permanently could not send or receive stalled Consul, CockroachDB and Cloudflare's etcd (consul#54, cockroach#104042,
+  the outage of November 2020).
 cluster: {servers: 3..5, clients: 8, config: {failover_heartbeat_ttl: 30s}}
 network: {latency: 500us..5ms, loss: 1%}
 timeline:

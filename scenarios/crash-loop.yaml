@@ -1,8 +1,7 @@
-# Tasks that fail soon after they start, a few times or for ever: restarts, then other nodes, and no storm.
+# Tasks crash soon after they start, a few times or always. They are restarted, then rescheduled, at a limited rate.
 name: crash-loop
 about: >
-  Restart and reschedule policies as operators meet them (nomad job specification, "restart" and "reschedule"); what a bad
-  release does to a cluster.
+  Shows how the "restart" and "reschedule" blocks of the job specification handle a bad release.
 cluster: {servers: 3, clients: 3}
 tasks:
   fleet: {runs: 2s..4s, exits: [1, 1, 1, 0]}

@@ -1,4 +1,4 @@
-# More work than room: evaluations wait, and every bit of room that comes free wakes those whom it fits.
+# Jobs exceed the cluster's capacity. Freed resources must unblock the evaluations that can use them.
 name: crowded
 about: >
   nomad#1199, #15980, #15858, #2772: evaluations stayed blocked although nodes were idle.

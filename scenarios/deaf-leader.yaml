@@ -1,4 +1,4 @@
-# A leader that can speak and not hear: its followers are content with its heartbeats, and nothing is ever committed.
+# The leader can send but not receive. Its followers still get heartbeats, but it cannot commit anything.
 name: deaf-leader
 about: >
   consul#54 and cockroach#104042: a partition in one direction. A leader that does not hear from a quorum must step down

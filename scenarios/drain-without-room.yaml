@@ -1,7 +1,8 @@
-# A client is drained, and there is no room for its work elsewhere until another client comes.
+# A client is drained, and there is no capacity for its allocations until another client joins.
 name: drain-without-room
 about: >
-  Services go on where they are until something can take their place, or the time of the drain is up (nomad#2584).
+  Services keep running on the draining node until a replacement can be placed or the drain deadline passes
+  (nomad#2584).
 cluster:
   servers: 3
   clients: 3

@@ -1,8 +1,8 @@
-# Tasks use most options of their drivers, registries want logins, and jobs with mistakes fail without a start.
+# Tasks use most driver options, registries require logins, and tasks with invalid options fail before they start.
 name: driver-options
 about: >
-  The options are turned into containers and processes before and after a restart of the agent, and after a reboot. A mistake
-  that only the driver can find fails its task, and leaves nothing behind.
+  Driver options are applied before and after an agent restart, and after a reboot. An error that only the driver can
+  detect fails the task and leaks nothing.
 cluster:
   servers: 1
   clients:

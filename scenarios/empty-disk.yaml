@@ -1,9 +1,9 @@
-# A server comes back on an empty disk, under its old name and address and with a new identity.
+# A server restarts with an empty disk, so it has its old name and address but a new ID.
 name: empty-disk
 about: >
-  A machine is installed anew. Its old self stays among the voters and can never answer again; what it had promised is
-  gone. The leader must take the old identity out before it lets the new one in, one change at a time (raft thesis 4.1;
-  consul#870, nomad#1026), or a majority could be made of those that have forgotten.
+  A machine is reinstalled. Its old ID is still a voter, but its log and votes are lost. The leader must remove the old
+  ID before it adds the new one, one change at a time (Raft thesis 4.1; consul#870, nomad#1026). Otherwise servers that
+  lost their logs could form a majority.
 cluster: {servers: 5, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

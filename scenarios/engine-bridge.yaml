@@ -1,8 +1,8 @@
-# A host without CNI plugins, configured by older options: the engine makes the network of a group, and calls to it fail.
+# On a host with legacy options and no CNI plugins, the container engine creates group networks, and calls to it fail.
 name: engine-bridge
 about: >
-  The container that holds a group's network is made for the first task and removed after the last, whatever the engine
-  answers. A pull that takes too long is given up, and one is cancelled when its job stops.
+  The container that holds a group's network is created for the first task and removed after the last, even if engine
+  calls fail. An image pull is cancelled when it times out or its job stops.
 cluster:
   servers: 1
   clients: 1

@@ -1,4 +1,4 @@
-# Tasks of each driver and network mode get what their job file says, also after restarts of agents and machines.
+# Tasks get the environment in their job file with every driver and network mode, even after restarts and reboots.
 name: environment
 about: >
   nomad#12780, #8900, #1800, #26702, #26699: a `dns` block was not interpolated for containers, /etc/hosts lacked

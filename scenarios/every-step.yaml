@@ -1,8 +1,8 @@
 # The agent, the container engine and the machine restart at any step of a Docker task's start: one healthy task remains.
 name: every-step
 about: >
-  A task with a network, templates, a service and two volumes takes some forty steps to start. Each seed draws the steps
-  after which the faults strike; the test EveryStep goes through all of them. Nothing may be left behind (LEFTOVER, NETWORK,
+  A task with a network, templates, a service and two volumes takes about forty steps to start. Each seed picks the
+  steps after which faults occur, and the EveryStep test covers all of them. Nothing may leak (LEFTOVER, NETWORK,
   CATALOG).
 cluster:
   servers: 1
@@ -24,5 +24,5 @@ until: 231s
 settle: 12m
 expect:
   - {job: storefront, running: 1}
-  - {at_the_end: tasks running = 2}   # with the CSI plugin
+  - {at_the_end: tasks running = 2}   # including the CSI plugin
 require: [a container started, a restarted client looked for its tasks]

@@ -1,4 +1,4 @@
-# Users send requests and run a template that take many seconds to compute: no election and no missed heartbeat follows.
+# Requests and a template take many seconds to compute. They must not cause an election or a missed heartbeat.
 name: expensive-requests
 about: >
   A step takes 500 times as long as on a real machine. A server that computed such a request on its event loop would be

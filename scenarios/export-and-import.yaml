@@ -1,8 +1,8 @@
-# The state goes out in the format of HashiCorp's Nomad and comes in again, while generated work runs and leaders die.
+# The state is exported in HashiCorp Nomad's format and imported again, while generated jobs run and leaders crash.
 name: export-and-import
 about: >
-  An import is whole or has not happened, whoever leads meanwhile. Its nodes come back under their old IDs, its services
-  are placed anew, and its periodic jobs launch nothing until they are released (HELD), also under a new leader.
+  An import is atomic, even across leader changes. Nodes return with their old IDs, services are placed again, and
+  periodic jobs launch nothing until they are released (HELD), even under a new leader.
 include: parts/generated.yaml
 cluster: {servers: 3}
 tasks:

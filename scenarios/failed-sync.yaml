@@ -1,8 +1,8 @@
-# A sync fails. What was unsynced may be anywhere now, and a second try that succeeds would be a lie.
+# A disk sync fails. The unsynced data may be lost, so a successful retry cannot be trusted.
 name: failed-sync
 about: >
-  "fsyncgate": after a failed fsync the page cache says clean and the disk says nothing. C-raft#470, #450 and #314: most
-  of its Jepsen failures came of going on. A failed sync stops the server.
+  "fsyncgate": after a failed fsync, pages are marked clean although they never reached the disk. C-raft#470, #450 and
+  #314: most of its Jepsen failures came from continuing after an error. A failed sync stops the server.
 cluster: {servers: 3, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

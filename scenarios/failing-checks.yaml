@@ -1,8 +1,8 @@
-# Instances turn unhealthy and are started again where they are, while their clients are cut off, or have just come back.
+# Unhealthy tasks are restarted in place while their clients are partitioned or have just recovered.
 name: failing-checks
 about: >
-  What a client decides by itself goes on without the servers. A task is judged by what it has answered itself: not by what came
-  back from the run before it, nor by checks that nobody has asked yet.
+  A client restarts unhealthy tasks without the servers. Only check results from the task's current run count, not
+  results from the previous run or checks that have not run yet.
 cluster: {servers: 3, clients: 4}
 tasks:
   clinic: {turns_unhealthy: 60%, unhealthy_after: 1s..25s, starts_in: 0s..2s, stops_in: 10ms..2s}

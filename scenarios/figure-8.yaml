@@ -1,4 +1,4 @@
-# Leaders die right after they have written entries that nobody else has, and come back to lead again.
+# Leaders crash right after writing entries that are not yet replicated, then restart and are elected again.
 name: figure-8
 about: >
   Raft paper, figure 8: an entry of an earlier term that is on a majority may still be lost; only an entry of the leader's

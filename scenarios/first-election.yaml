@@ -1,4 +1,4 @@
-# Three servers that have never met find each other, elect a leader and take a job.
+# Three new servers discover each other, elect a leader and accept a job.
 name: first-election
 about: The first minute of every cluster (raft paper 5.2; bootstrap_expect).
 cluster: {servers: 3, clients: 3}

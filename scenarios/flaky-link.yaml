@@ -1,8 +1,8 @@
-# One server's links lose a third of what goes over them and hold the rest back; it is neither there nor gone.
+# One server's links drop a third of the traffic and delay the rest.
 name: flaky-link
 about: >
-  consul#5567 and the Rapid paper (ATC'18): one member with a bad link makes others flap. Streams are only late, so the
-  log goes on.
+  consul#5567 and the Rapid paper (ATC'18): one member with a bad link makes others flap. TCP connections are only
+  delayed, so replication continues.
 cluster: {servers: 5, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

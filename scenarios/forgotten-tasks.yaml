@@ -1,8 +1,8 @@
-# A client's data folder is removed while its tasks run: it starts as a new node, and nobody knows the old processes.
+# A client's data directory is deleted while its tasks run. It restarts as a new node, and the tasks are orphaned.
 name: forgotten-tasks
 about: >
-  Each task has a supervisor, which ends it when nothing is kept of it any more: no process of an old life stays beside the one
-  that has taken its place.
+  Each task has a supervisor that stops it when the task's state is deleted, so no orphaned process runs alongside its
+  replacement.
 cluster: {servers: 3, clients: 3}
 workload: {steps: 0, rest: 0s}
 timeline:

@@ -1,8 +1,8 @@
-# A server's disk is full. It must not promise what it cannot keep, and it must start again when there is room.
+# A server's disk is full. It must not acknowledge writes that it cannot store, and must restart once space is free.
 name: full-disk
 about: >
-  nomad#3834, nomad#14624: servers that did not start after a full disk. braft PR 461: a log cut although the snapshot
-  had failed.
+  nomad#3834, nomad#14624: servers did not start after their disk was full. braft PR 461: the log was compacted although
+  the snapshot had failed.
 cluster: {servers: 3, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

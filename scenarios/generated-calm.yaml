@@ -1,8 +1,8 @@
-# Generated jobs and operators while no machine fails: all is done at once, and nothing is logged that would alarm anybody.
+# A generated workload runs without machine failures. Nothing may be delayed, and nothing alarming may be logged.
 name: generated-calm
 about: >
-  Retries and timeouts hide bugs: a lost wake-up or a call that gets no answer only makes a cluster slow, and fills its log.
-  Without faults there is no excuse for either.
+  Retries and timeouts hide bugs: a lost wake-up or an unanswered call only slows the cluster and fills its log. Without
+  faults, either symptom indicates a bug.
 include: parts/generated.yaml
 workload: {within: 12s, without: [power_loss, cut, leave, new_leader]}
 expect:

@@ -1,8 +1,8 @@
-# Generated jobs and operators while servers, agents, disks and the network fail.
+# A generated workload runs while servers, agents, disks and the network fail.
 name: generated-faults
 about: >
-  A deployment, a drain or a launch is in the middle of its work when the leader changes or a client's agent restarts.
-  What must never happen is checked throughout, progress when the faults are over.
+  The leader changes or a client restarts during a deployment, drain or launch. Safety is checked throughout, and
+  progress is checked after the faults end.
 include: parts/generated.yaml
 cluster: {servers: 3, config: {heartbeat_grace: 10s, failover_heartbeat_ttl: 20s}}
 clocks: {drift: 0.1%, offset: 1s}

@@ -1,8 +1,8 @@
-# Generated jobs, some of them with sidecars, where services log in at a Consul that comes and goes.
+# Services of generated jobs, some with sidecars, log in to Consul while it goes down and recovers.
 name: generated-mesh
 about: >
-  A sidecar meets each job type, driver and operator's command: it is added and removed by updates, drained, and stopped
-  with its main task.
+  Sidecars are combined with every job type, driver and operator command. They are added and removed by updates,
+  drained, and stopped with their main task.
 include: parts/generated.yaml
 cluster: {mesh: true, config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
 workload: {jobs: 3..4, steps: 12..20, drivers: [raw_exec, exec, docker, podman]}

@@ -1,8 +1,8 @@
-# Generated jobs and operators with podman tasks, while Podman's service restarts, pulls are slow and agents are killed.
+# A generated workload runs Podman tasks while the Podman service restarts, pulls are slow and agents are killed.
 name: generated-podman
 about: >
-  An update, a drain or a stop meets a container that is being pulled, created or looked for. Tasks of the podman driver keep
-  the promises that those of the other drivers keep.
+  Updates, drains and stops occur while a container is being pulled, created or recovered. Podman tasks must follow the
+  same rules as tasks of other drivers.
 include: parts/generated.yaml
 cluster: {config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
 workload: {drivers: [podman, podman, podman, podman, podman, podman]}

@@ -1,4 +1,4 @@
-# Generated jobs with templates, certificates and leases, while their agents restart and Vault's tokens reach their end.
+# Generated jobs use templates, certificates and leases while agents restart and Vault tokens expire.
 name: generated-restarts
 about: >
   nomad#10152, nomad#19394: a restart of the agent issued new certificates, and restarted the tasks that had them.

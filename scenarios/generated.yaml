@@ -1,7 +1,7 @@
-# Generated jobs and operators on servers that are well: each promise of the job reference holds, and progress never stops.
+# A generated workload runs on healthy servers. Every rule in the job reference must hold, and progress must not stall.
 name: generated
 about: >
-  Handwritten scenarios find what their author foresaw. Here each seed draws jobs, how their versions behave, what operators
-  do and which clients go and come back (nomad#8671, #17651, #10440, #17397).
+  Handwritten scenarios find only the bugs that their author anticipated. Here each seed generates jobs, task behaviour,
+  operator actions and client failures (nomad#8671, #17651, #10440, #17397).
 include: parts/generated.yaml
 require: [an allocation was placed, a job was changed, a job was stopped]

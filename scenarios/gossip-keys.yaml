@@ -1,15 +1,15 @@
-# An operator changes the key of the gossip pool, and servers restart: each comes back with the keys that it had.
+# An operator rotates the gossip encryption key while servers restart. Each server keeps its keyring.
 name: gossip-keys
 about: >
-  After a change of keys the one in the configuration file is no longer valid. A server that went back to it would be a
-  stranger to the others.
+  After a key rotation, the key in the configuration file is no longer valid. A server that reverted to it could not
+  gossip with the others.
 cluster:
   servers: 3
   config: {encrypt: MDEyMzQ1Njc4OWFiY2RlZg==}
 timeline:
   - {at: 10s, operator: operator gossip keyring install ZmVkY2JhOTg3NjU0MzIxMA==, exit: 0}
   - {at: 15s, operator: operator gossip keyring use ZmVkY2JhOTg3NjU0MzIxMA==, exit: 0}
-  - {at: 20s, operator: operator gossip keyring remove ZmVkY2JhOTg3NjU0MzIxMA==, exit: 1}  # it is in use
+  - {at: 20s, operator: operator gossip keyring remove ZmVkY2JhOTg3NjU0MzIxMA==, exit: 1}  # the key is in use
   - {at: 25s, operator: operator gossip keyring remove MDEyMzQ1Njc4OWFiY2RlZg==, exit: 0}
   - {at: 30s, restart: server-1}
   - {at: 40s, restart: server-2}

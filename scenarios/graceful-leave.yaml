@@ -1,6 +1,7 @@
-# Servers and clients that say goodbye: the peer set shrinks, the work moves, and a server may come back.
+# Servers and clients leave gracefully. The peer set shrinks, allocations migrate, and a server may rejoin.
 name: graceful-leave
-about: leave_on_interrupt and force-leave as the documentation has them (serf#606, hashicorp/raft#524).
+about: >
+  Checks the documented behaviour of leave_on_interrupt and force-leave (serf#606, hashicorp/raft#524).
 cluster:
   servers: 5
   clients: 10

@@ -1,8 +1,8 @@
-# Checks of both providers restart groups, whose services stay listed while a migration runs or a sidecar waits to restart.
+# Nomad and Consul checks restart groups. Services stay registered during a migration or a sidecar's restart delay.
 name: group-checks
 about: >
-  nomad#25318: a group's check killed a migration before the task that it is about had started. nomad#25289: restarts skipped
-  shutdown_delay.
+  nomad#25318: a group's check killed a migration task before the checked task had started. nomad#25289: restarts
+  skipped shutdown_delay.
 cluster: {servers: 1, clients: 3, consul: true}
 tasks:
   hospital/migrate: {runs: 15s..25s, never_healthy: true}

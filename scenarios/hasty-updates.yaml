@@ -1,8 +1,8 @@
-# New versions of a service come before the last one is through.
+# New versions of a service are submitted before the previous deployment finishes.
 name: hasty-updates
 about: >
-  What is not healthy yet goes first (nomad#3230): of six allocations that may change two at a time, four serve whatever comes
-  next.
+  Allocations that are not yet healthy are replaced first (nomad#3230). With six allocations and max_parallel = 2, four
+  are always available.
 cluster:
   servers: 3
   clients: 4

@@ -1,4 +1,4 @@
-# An operator works with running tasks of each driver: commands, logs, files, statistics, signals; also after a restart.
+# An operator uses exec, logs, files, statistics and signals on tasks of each driver, before and after a restart.
 name: inside-tasks
 about: The commands go through a server to the client, and from there to a process or through the container engine.
 cluster: {servers: 3, clients: 1}

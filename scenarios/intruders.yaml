@@ -1,8 +1,8 @@
-# Somebody who is no agent of the cluster sends servers jobs and messages of Raft: without TLS, or with the wrong certificate.
+# An intruder sends jobs and Raft messages to the servers, without TLS or with the wrong certificate.
 name: intruders
 about: >
-  The cluster speaks TLS, and certificates name a role and a region. Nothing of what is sent may be heard, and nobody's work is
-  disturbed by it.
+  The cluster uses TLS, and each certificate names a role and a region. The servers must reject everything that the
+  intruder sends, and no job may be affected.
 cluster:
   servers: 3
   clients: 3

@@ -1,8 +1,8 @@
-# Root keys are rotated and removed while the servers are cut off from each other: every variable stays readable for all.
+# Root keys are rotated and removed while the servers are partitioned. Every server can still read every variable.
 name: key-rotation
 about: >
-  nomad#14981, #19340: root keys were handed from server to server beside the log. After upgrades and elections some servers
-  lacked one, or had another one under its id.
+  nomad#14981, #19340: root keys were replicated outside the Raft log. After upgrades and elections, some servers lacked
+  a key or had a different key with the same ID.
 cluster:
   servers: 5
   rsa: true

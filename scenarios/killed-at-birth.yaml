@@ -1,10 +1,9 @@
-# Servers are killed while they form a cluster: some have written the first configuration already, others have not.
+# Servers are killed during bootstrap, when only some of them have written the first Raft configuration.
 name: killed-at-birth
 about: >
-  Raft says nothing of how the first configuration comes to be (thesis 4.4 leaves it to one server's log). Here each server
-  writes the same one, so who comes back before it has written it must be whom the others have counted on: a server that
-  took a new id there would make first configurations that differ, and clusters of three in which two wait for servers that
-  there are no more.
+  Raft does not specify how the first configuration is created (thesis 4.4 puts it in one server's log). Here every
+  server writes the same configuration, so a server that restarts before writing it must keep its ID. With a new ID, the
+  first configurations would differ, and servers would wait for peers that no longer exist.
 cluster: {servers: 3..5, clients: 1}
 network: {latency: 200us..20ms}
 disks: {write: 50us..1ms, sync: 1ms..20ms}

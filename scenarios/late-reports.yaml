@@ -1,4 +1,4 @@
-# A follower is paused with reports of clients unread, and forwards them after newer reports have reached the leader.
+# A follower is paused with unread client updates, and forwards them after newer updates have reached the leader.
 name: late-reports
 about: >
   A client gives up on a report after 30 seconds and sends the next one through another server. When the first report

@@ -1,6 +1,7 @@
-# The leader dies, again and again; each time another takes over within seconds, and no allocation is disturbed.
+# The leader crashes repeatedly. Each time, another server takes over within seconds and no allocation is affected.
 name: leader-crash
-about: What an operator tries first (raft paper 5.4; nomad#3035, heartbeats over a failover).
+about: >
+  The first failure that operators test (Raft paper 5.4; nomad#3035, heartbeats during a failover).
 cluster:
   servers: 3
   clients: 10

@@ -1,4 +1,4 @@
-# The leader lives, leads and hears its followers; only the clients cannot reach it. They must go by way of others.
+# The leader is healthy, but the clients cannot reach it. Their requests must go through the other servers.
 name: leader-unreachable
 about: >
   nomad#17974: the leader's RPC port was unreachable for half a minute, and clients restarted all their allocations.

@@ -1,4 +1,4 @@
-# Clients leave and are started again while leaders die: each is given work again.
+# Clients leave and restart while leaders crash. Each client must receive allocations again.
 name: leave-and-return
 about: "nomad#4281: a client that had left gracefully came back ineligible, and stayed so."
 cluster: {servers: 3, clients: 2}

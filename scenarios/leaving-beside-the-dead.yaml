@@ -1,7 +1,8 @@
-# One of three servers is dead and made to leave, and the leader leaves at once: the last two must go on deciding.
+# One of three servers is dead and forced to leave, and the leader leaves right away. The last two must keep a quorum.
 name: leaving-beside-the-dead
 about: >
-  The dead one was still a voter when the leader went, and the third led a set of three in which nothing could be committed.
+  The dead server used to remain a voter when the leader left, so the third server led three voters and could not commit
+  anything.
 cluster: {servers: 3, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

@@ -1,8 +1,8 @@
-# Tasks of a group begin and end in their order, whatever dies meanwhile, and all of them end when their leader has.
+# Tasks start and stop in lifecycle order despite crashes, and all of them stop when the leader task exits.
 name: lifecycle
 about: >
-  The job specification's "lifecycle" and "leader": prestart tasks first, sidecars beside the others, poststart tasks when
-  these run, poststop tasks after all. An agent that was killed in between goes on where the order was.
+  Checks "lifecycle" and "leader" in the job specification: prestart tasks run first, sidecars alongside the main tasks,
+  poststart tasks once those are running, and poststop tasks last. A restarted agent resumes at the same point.
 cluster: {servers: 3, clients: 3}
 tasks:
   crew/prepare: {runs: 200ms..3s}

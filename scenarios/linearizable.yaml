@@ -1,8 +1,8 @@
-# Clients write, set on a condition and read three registers, through any server, while leaders come and go.
+# Clients read, write and check-and-set three registers through any server while leaders change.
 name: linearizable
 about: >
-  What Jepsen asked of Consul and etcd: reads were served by leaders that were none any more (etcd#7331, consul#54; Raft
-  paper 8: a leader must have committed in its term, and exchange heartbeats with a majority before it answers).
+  Based on the Jepsen tests of Consul and etcd, where deposed leaders served reads (etcd#7331, consul#54). Raft paper 8:
+  before it answers a read, a leader must have committed in its term and exchanged heartbeats with a majority.
 cluster: {servers: 5}
 network: {latency: 500us..5ms, loss: 1%}
 registers: {registers: 3, clients: 6, pause: 20ms..400ms, reads: 60%}

@@ -1,7 +1,8 @@
-# Container engines with live restore go away for a while under a system job, whose containers must be left alone.
+# Container engines with live restore go down for a while. The containers of a system job must keep running.
 name: live-restore
 about: >
-  nomad#24105: a node without its driver no longer suited a system job, so a container that ran on was stopped and replaced.
+  nomad#24105: a node whose driver was down became infeasible for a system job, so a running container was stopped and
+  replaced.
 cluster:
   servers: 1
   clients: 2

@@ -1,4 +1,4 @@
-# Users log in while their identity provider is slow, fails or hangs, and leaders change: each gets a token or an error.
+# Users log in while the identity provider is slow, fails or hangs, and leaders change. Each gets a token or an error.
 name: logins
 about: A server fetches the provider's keys while the request waits. No such call may hold up the server or outlive its request.
 include: parts/logins.yaml

@@ -1,8 +1,8 @@
-# A network that loses, repeats and reorders datagrams all the time: gossip must not declare the living dead.
+# The network constantly drops, duplicates and reorders datagrams. Gossip must not mark live servers as failed.
 name: lossy-network
 about: >
-  Lifeguard (arXiv 1707.00788): suspicion, refutation and awareness against false positives. 8 % loss is what a badly
-  overloaded switch does.
+  Lifeguard (arXiv 1707.00788) uses suspicion, refutation and awareness to avoid false positives. The 8 % loss models a
+  badly overloaded switch.
 cluster: {servers: 5, clients: 3}
 network: {latency: "lognormal(1ms, 0.7)", loss: 8%, duplication: 5%, reordering: 10%, reorder_by: 20ms}
 timeline:

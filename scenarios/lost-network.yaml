@@ -1,8 +1,8 @@
-# The container engine restarts and takes the network of a group with it, while a process of that group runs on.
+# A container engine restart destroys a group's network while a process in that group keeps running.
 name: lost-network
 about: >
-  The network can be made again only when no task is in it, so the process has to restart too. Later the job stops while the
-  kernel refuses to remove namespaces; they must go once it allows that again (NETWORK).
+  The network can be recreated only when no task uses it, so the process must restart too. Later the job stops while
+  namespace removal fails. The namespaces must be removed once that works again (NETWORK).
 cluster: {servers: 1, clients: 1}
 tasks:
   containers/schema: {runs: 1s}

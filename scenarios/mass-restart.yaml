@@ -1,8 +1,7 @@
-# All servers are killed and started at the same moment, as a configuration tool does that knows no better.
+# All servers are killed and restarted at the same time, as a configuration management tool might do.
 name: mass-restart
 about: >
-  memberlist#311 (4500 nodes): members that come back with an incarnation lower than what the others remember stay dead.
-  K38 of known-bugs.md.
+  memberlist#311 (4500 nodes): members that restarted with a lower incarnation than their peers remembered stayed dead.
 cluster: {servers: 5, clients: 3}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}

@@ -1,8 +1,8 @@
-# A service mesh is updated while agents, machines and Consul fail: no task starts unprepared, and nothing is left behind.
+# A service mesh is updated while agents, machines and Consul fail. No task starts before its setup, and nothing leaks.
 name: mesh
 about: >
-  nomad#23381: proxies were bootstrapped before Consul knew their tokens and services. A token is made by one program and
-  stored by another, and either may end between the two.
+  nomad#23381: proxies were bootstrapped before Consul knew their tokens and services. Consul creates a token and the
+  agent stores it, and either may stop between these steps.
 cluster: {servers: 3, clients: 3, mesh: true, config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
 timeline:
   - {at: 10s, operator: job run -detach jobs/mesh.nomad, exit: 0}

@@ -1,8 +1,8 @@
-# A node is drained again and again, and the data of its allocation follows, while the agents restart in the middle of it.
+# Repeated node drains migrate an allocation's data, and the agents restart during the migration.
 name: moving-data
 about: >
-  Only the first version writes the files, so whoever has them later has got them from another node. They arrive whole or,
-  when their node is gone, not at all.
+  Only the first job version writes the files, so later allocations can get them only by migration. The files arrive
+  complete or, if the old node is gone, not at all.
 cluster: {servers: 3, clients: 3}
 tasks:
   moving@0: {writes: {alloc/data/db/rows: "1,2,3", cache/local/index: warm}, stops_in: 10ms..3s}

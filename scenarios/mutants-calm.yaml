@@ -1,9 +1,9 @@
-# The hunt for what disturbs the healthy: most of the cluster is well for minutes, one server comes and goes.
+# Searches for bugs that disrupt healthy servers. One server repeatedly fails and returns in a stable cluster.
 name: mutants-calm
 about: >
-  A rejoining server that deposes a healthy leader (the Cloudflare outage of November 2020, Raft thesis 9.6), gossip
-  that never forgets or never forgives, a server that left and is told of for ever: none of these shows while
-  everything is shaken at once. Here a majority is calm, and what is outside of it must not cost it anything.
+  Some bugs are hidden when everything fails at once: a rejoining server that deposes a healthy leader (the Cloudflare
+  outage of November 2020, Raft thesis 9.6), gossip that never reaps or readmits a member, and leave messages that
+  circulate forever. Here a majority is stable, and the other servers must not disrupt it.
 cluster:
   servers: 3..5
   spares: 0..1
@@ -20,17 +20,17 @@ timeline:
   - {at: 30s..60s, times: 1..2, chance: 50%, leave: server-3, for: 5s..25s}
   - {every: 30s..90s, from: 40s, to: 150s, chance: 30%, partition: "server-1 -> rest", for: 3s..20s}
   - {at: 60s..90s, chance: 30%, crash: 1 random client, for: 5s..60s}
-  # Taken for dead while it is cut off, and back before anybody has made it a voter again.
+  # The server is marked as failed during the partition and returns before it is made a voter again.
   - {every: 40s..80s, from: 50s, to: 150s, chance: 40%, partition: "server-1 | rest", for: 20s..25s}
   - {every: 10s..30s, from: 60s, to: 150s, chance: 40%, operator: server force-leave server-1.global, "on": server-3}
-  # Taken out although it is there: what it holds is no older than what the others do.
+  # The server is removed while it is running, so its log is up to date.
   - {every: 20s..60s, from: 50s, to: 150s, chance: 40%, operator: operator raft remove-peer -peer-address=10.0.0.3:4647, may_fail: true}
-  # One that joins has no vote at first, and must not be handed the office. Of three servers the spare is the fourth.
+  # A new server starts as a non-voter and must not be given leadership. With three servers, the spare is the fourth.
   - {at: 40s..120s, chance: 60%, join: spares}
   - {every: 5s..15s, from: 45s, to: 130s, chance: 30%, operator: operator raft transfer-leadership -peer-address=10.0.0.5:4647, may_fail: true}
   - {at: 40s..130s, chance: 40%, partition: star of servers, for: 60s..100s}
   - {at: 45s..150s, times: 1..2, chance: 40%, crash: leader, for: 1s..5s}
-  # A voter, which is to lead soon, and to go on leading.
+  # The target is a voter, which should become leader soon and stay leader.
   - {every: 15s..45s, from: 45s, to: 150s, chance: 50%, operator: operator raft transfer-leadership -peer-address=10.0.0.2:4647, may_fail: true}
 until: 250s
 settle: 6m

@@ -1,9 +1,9 @@
-# The hunt for what does not end by itself: short storms, after which only a core heals and everything else stays wrong.
+# Searches for liveness bugs. After a short burst of faults, only a core of the cluster is healed.
 name: mutants-core
 about: >
-  Elections that are split for ever (hashicorp/raft cda1ee8), servers that cannot win and keep those from it that could
-  (hashicorp/raft#605, #609), leaders that are deaf or mute for good (consul#54, cockroach#104042): a nemesis that heals
-  everything at the end hides each of them.
+  Healing every fault at the end hides endless split votes (hashicorp/raft cda1ee8), unelectable servers that block
+  other candidates (hashicorp/raft#605, #609), and leaders that permanently cannot send or receive (consul#54,
+  cockroach#104042).
 cluster: {servers: 2..5, clients: 0..2, config: {num_schedulers: 1, min_heartbeat_ttl: 2s, heartbeat_grace: 2s, failover_heartbeat_ttl: 10s}}
 network: {latency: 200us..20ms, loss: 0%..5%}
 disks: {write: 50us..1ms, sync: 1ms..20ms}
@@ -13,7 +13,7 @@ timeline:
   - {every: 1s..6s, from: 5s, to: 20s, chance: 50%, power_loss: 1 random server, for: 100ms..3s}
   - {every: 1s..6s, from: 5s, to: 20s, chance: 50%, partition: "a minority of servers | rest", for: 500ms..6s}
   - {every: 1s..6s, from: 5s, to: 20s, chance: 40%, partition: "leader -> rest", for: 300ms..6s}
-  # Cut off from its peers, and not from the clients that have chosen it.
+  # The leader is cut off from its peers, but not from its clients.
   - {every: 1s..6s, from: 5s, to: 20s, chance: 40%, partition: leader | followers, for: 500ms..6s}
   - {every: 1s..6s, from: 5s, to: 20s, chance: 30%, pause: leader, for: 500ms..6s}
 liveness: {clients: 50%..100%}

@@ -1,9 +1,8 @@
-# The hunt in the scheduler, the plans and the clients: little room, many jobs, clients that come and go, and servers that
-# do mostly well.
+# Searches for scheduler, plan and client bugs, with many jobs, little capacity and clients that fail often.
 name: mutants-jobs
 about: >
-  Overlapping plans on scarce nodes (nomad#13064), evaluations that wait for room and are forgotten (nomad#1199), clients
-  that come back after they were given up (nomad#16609, #24165), leaders that change in between (nomad#3840).
+  Covers conflicting plans on full nodes (nomad#13064), blocked evaluations that are never unblocked (nomad#1199),
+  clients that return after being marked down (nomad#16609, #24165), and leader changes in between (nomad#3840).
 cluster:
   servers: 1..3
   clients: 2..5
@@ -24,16 +23,17 @@ timeline:
   - {every: 3s..9s, from: 10s, to: 60s, chance: 50%, stop: w2}
   - {every: 3s..12s, from: 8s, to: 60s, chance: 60%, power_loss: 1..2 random clients, for: 500ms..15s}
   - {every: 3s..12s, from: 8s, to: 60s, chance: 50%, partition: "1..2 random clients | rest", for: 2s..20s}
-  # Back as another node: what the old one had, and what is placed on it while it is being given up, nobody runs.
+  # The client returns as a new node. Allocations on the old node do not run, including any placed before it is marked
+  # down.
   - {every: 5s..15s, from: 8s, to: 60s, chance: 40%, reformat: 1 random client, for: 1s..8s}
   - {every: 5s..15s, from: 8s, to: 60s, chance: 30%, pause: 1 random client, for: 2s..15s}
-  # What a client told it before, it hands on when the client has long told the others more.
+  # The follower forwards old client updates long after other servers have received newer ones.
   - {every: 8s..20s, from: 8s, to: 60s, chance: 40%, pause: 1 random follower, for: 11s..20s}
   - {every: 5s..20s, from: 8s, to: 60s, chance: 40%, crash: leader, for: 500ms..5s}
   - {every: 5s..20s, from: 8s, to: 60s, chance: 30%, partition: "leader | rest", for: 2s..10s}
 swarm:
   draw:
     hosts.compute: [100us..5ms, 5ms..500ms, 50ms..2s]
-    cluster.machine.memory_mb: [500..1100, 500..1100, 6000]  # little room, or enough for whatever is planned
+    cluster.machine.memory_mb: [500..1100, 500..1100, 6000]  # scarce, or enough for every job
 until: 60s
 settle: 3m

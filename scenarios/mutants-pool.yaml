@@ -1,10 +1,10 @@
-# The hunt in the pool of servers: many members, one that leaves and comes back all the time, one that leaves for good, one
-# that hears nobody for a minute; and quiet before and after, in which nothing may be said.
+# Searches for gossip bugs in a large pool. One member keeps leaving and rejoining, one leaves permanently, and one
+# receives nothing for a minute. Gossip must be idle before and after the faults.
 name: mutants-pool
 about: >
-  Leave intents that echo for ever (serf#606), leaves that carry an older time than the join before them (serf#510), and
-  servers that take their own deafness for the others' failure (Lifeguard, arXiv 1707.00788): each needs a pool of more
-  than a handful, and time in which nothing else happens.
+  Covers leave intents that circulate forever (serf#606), leaves with an older Lamport time than the preceding join
+  (serf#510), and servers that receive nothing and mark the others as failed (Lifeguard, arXiv 1707.00788). Each needs a
+  large pool and a quiet period.
 cluster:
   servers: 6..8
   clients: 0

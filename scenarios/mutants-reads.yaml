@@ -1,9 +1,9 @@
-# The hunt for reads and writes that tell clients what is not so: short leaderships, leaders that sleep or are cut off
-# from some, clocks that run apart, and clients that ask whatever server there is.
+# Searches for reads and writes that return wrong results. Terms are short, leaders are paused or partly partitioned,
+# clocks drift, and clients use any server.
 name: mutants-reads
 about: >
-  A server that has just begun to lead, or has just ceased to without knowing, is asked for what it holds: the moments
-  in which reads were stale in etcd (etcd#7331), TiKV (tikv#9239) and Consul (Jepsen 2014).
+  Reads go to servers that have just been elected or do not know yet that they were deposed. These cases caused stale
+  reads in etcd (etcd#7331), TiKV (tikv#9239) and Consul (Jepsen 2014).
 cluster: {servers: 2..5, config: {num_schedulers: 1}}
 network: {latency: 200us..20ms, loss: 0%..5%, duplication: 0%..5%, reordering: 0%..10%}
 disks: {write: 50us..1ms, sync: 1ms..20ms, slow: 0%..10%, slow_by: 300ms}
@@ -16,7 +16,7 @@ timeline:
   - {every: 1s..6s, from: 4s, to: 40s, chance: 40%, partition: "rest -> leader", for: 300ms..3s}
   - {every: 500ms..4s, from: 4s, to: 40s, chance: 60%, crash: leader, for: 100ms..3s}
   - {every: 500ms..4s, from: 4s, to: 40s, chance: 40%, power_loss: 1 random server, for: 100ms..3s}
-  # Cut off, and still for a moment, a leader may believe in itself while another one leads.
+  # A partitioned and briefly paused leader may still act as leader after another is elected.
   - {after: leader elected, times: 20, delay: 500ms..2s, chance: 60%, partition: "leader | rest", for: 3s..6s}
   - {after: leader elected, times: 20, delay: 1s..3s, chance: 60%, pause: leader, for: 1s..4s}
 until: 40s

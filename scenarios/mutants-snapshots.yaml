@@ -1,11 +1,11 @@
-# The hunt in snapshots and the peer set: a snapshot every few entries, no log before it, and servers that leave, come back,
-# or come back as others.
+# Searches for snapshot and membership bugs. Snapshots are taken every few entries with no trailing log, and servers
+# leave and rejoin, sometimes with new IDs.
 name: mutants-snapshots
 about: >
-  Logs cut before their snapshot is on disk (braft 461), snapshots that bring back what was past (redisraft#43), peer sets
-  that are forgotten by them (etcd e515a67, NuRaft#566), and two changes of the peer set at once (raft-dev, July 2015).
+  Covers logs compacted before their snapshot is on disk (braft 461), snapshots that restore stale state (redisraft#43)
+  or lose the peer set (etcd e515a67, NuRaft#566), and concurrent membership changes (raft-dev, July 2015).
 cluster:
-  servers: 4..5  # of three, one that an operator removes and one that leaves unnoticed would be an end
+  servers: 4..5  # with three, one removal and one unnoticed leave would lose the quorum permanently
   clients: 1
   config: {raft_snapshot_interval: 100ms, raft_trailing_logs: 1, num_schedulers: 1}
 network: {latency: 200us..10ms, loss: 0%..5%, duplication: 0%..5%, reordering: 0%..10%}
@@ -19,10 +19,10 @@ timeline:
   - {every: 1s..6s, from: 5s, to: 60s, chance: 40%, partition: "leader + 1 random server | rest", for: 500ms..5s}
   - {every: 2s..9s, from: 8s, to: 55s, chance: 50%, operator: operator raft remove-peer -peer-address=10.0.0.2:4647, may_fail: true}
 nemeses:
-  # One: who leaves while nobody can take note of it stays a voter, and too many of those are an end.
+  # Only one leave: a server whose leave goes unnoticed stays a voter, and too many such voters lose the quorum.
   - {rate: 3/m, leave: 1 random server, for: 2s..8s, budget: 1, from: 8s, to: 50s}
   - {when: promise sent, odds: 0.3%, power_loss: it, for: 100ms..2s, budget: 6, from: 4s, to: 60s}
-  # The log ends where a snapshot begins, and that may be still in the cache.
+  # The log is compacted up to the snapshot, which may still be in the page cache.
   - {when: snapshot taken, odds: 10%, power_loss: it, delay: 0s..40ms, for: 100ms..2s, budget: 3, from: 4s, to: 60s}
 swarm:
   draw:

@@ -1,9 +1,9 @@
-# The hunt: small clusters of any size, faults and limits drawn anew for each seed (swarm), many jobs on little room.
-# Known bugs that are put in on purpose (core/base/mutant.hpp) must fall here within 200 seeds; nothing else may.
+# Searches for bugs in small, overloaded clusters whose size, faults and limits vary with the seed (swarm testing).
+# Injected bugs (simulator/mutants) must cause a failure within 200 seeds. Without them, every seed must pass.
 name: mutants
 about: >
-  Faults at awkward times find what uniform ones do not: power goes while
-  promises are on their way to slow disks, the leader is aimed at, even sizes are drawn as often as odd ones.
+  Targeted faults find bugs that uniformly random faults miss. Power fails during writes to slow disks, faults target
+  the leader, and even cluster sizes are as likely as odd ones.
 cluster:
   servers: 2..5
   clients: 1..3

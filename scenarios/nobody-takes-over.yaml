@@ -1,8 +1,8 @@
-# The only client that a job may run on is away for longer than its heartbeats allow, and comes back with its tasks.
+# The only client that can run a job misses its heartbeats, then reconnects with its tasks still running.
 name: nobody-takes-over
 about: >
-  nomad#5876, #4151: the task was given up with its node, killed when the node came back, and started again, though nothing had
-  taken its place.
+  nomad#5876, #4151: a task was marked lost, killed when its node returned, and started again, although it had never
+  been replaced.
 cluster:
   servers: 3
   clients: 1

@@ -1,8 +1,8 @@
-# Identities of clients end soon and root keys are rotated, while servers die and clients are cut off: who is back has one that counts.
+# Node identities expire and root keys rotate during crashes and partitions. Returning clients get valid identities.
 name: node-identities
 about: >
-  Nomad 1.11 and later sign an identity for each client. One that ends, or whose key is gone, while its client cannot reach
-  the servers must not keep that client out.
+  Nomad 1.11 and later sign an identity for each client. A client must not be locked out if its identity expires, or the
+  signing key is removed, while it cannot reach the servers.
 cluster:
   servers: 3
   clients: [{count: 4, pool: edge}, {count: 2}]

@@ -1,8 +1,8 @@
-# An operator works at the real command line while the leader dies under the keys.
+# An operator runs real CLI commands while the leader crashes.
 name: operators-day
 about: >
-  Every command here is the code of `nomad` itself, against the simulated agents: what a runbook does on a bad day
-  (nomad#25107: recovery instructions that did not work as written).
+  Each command runs the real `nomad` CLI code against the simulated agents, as in an incident runbook (nomad#25107:
+  recovery instructions that did not work as written).
 cluster: {servers: 3, clients: 3}
 timeline:
   - {at: 8s, operator: job run -detach jobs/hello.nomad, exit: 0}

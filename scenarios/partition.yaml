@@ -1,9 +1,9 @@
-# A leader is cut off with a minority while machines crash, restart and leave. The majority must elect anew and
-# keep the job whole; the minority must neither commit nor promise; after the heal all must agree again.
+# The leader is partitioned with a minority while machines crash, restart and leave. The majority must elect a new
+# leader and keep the job running. The minority must not commit or acknowledge writes. All must agree after the heal.
 name: partition
 about: >
-  The split of etcd's and Consul's outage reports (raft thesis 9.6; consul#54): a leader in a minority that goes on
-  believing in itself, with churn on both sides of the cut.
+  Based on outage reports for etcd and Consul (Raft thesis 9.6; consul#54): a server in the minority keeps acting as
+  leader, with churn on both sides of the partition.
 cluster:
   servers: 5
   clients: 120

@@ -1,7 +1,7 @@
-# A job that is launched every seven seconds, and what it leaves behind, while leaders change.
+# A periodic job is launched every seven seconds while leaders change.
 name: periodic-jobs
 about: >
-  Whoever leads next launches what is due, once, and cleans up what ended long ago: nothing that still runs
+  Each new leader launches due jobs exactly once. It garbage collects old launches, but never a running one
   (nomad#4940).
 cluster:
   servers: 3

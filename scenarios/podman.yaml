@@ -1,8 +1,8 @@
-# Podman's service restarts and hangs under rootful and rootless tasks; pulls are slow, agents are killed, machines reboot.
+# Podman restarts and hangs under rootful and rootless tasks. Pulls are slow, agents are killed and machines reboot.
 name: podman
 about: >
-  Podman's containers outlive its service, share namespaces between tasks, and may be on one engine with those of the docker
-  driver. Whatever happens, each task runs again or is replaced, with what its job gives it, and no container is left behind.
+  Podman containers outlive the Podman service, share namespaces between tasks, and may share an engine with the docker
+  driver. After any fault, each task is restarted or replaced with the settings in its job, and no container leaks.
 cluster:
   servers: 3
   clients:

@@ -1,8 +1,8 @@
-# New versions take over the ports of the old ones, on few nodes with few ports, while tasks are slow to end.
+# New versions reuse the ports of old versions, on a few nodes with few ports, while tasks are slow to stop.
 name: ports
 about: >
-  A new version cannot listen on a port that the old one still holds. The servers count what they have stopped as gone;
-  the node knows better, and lets the new one wait.
+  A new version cannot listen on a port that the old one still holds. The servers treat a stopped allocation's ports as
+  free, so the client must delay the new allocation.
 cluster: {servers: 3, clients: 3, config: {client: {min_dynamic_port: 20000, max_dynamic_port: 20011}}}
 tasks:
   gateway/*: {stops_in: 10ms..4s}

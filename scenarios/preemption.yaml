@@ -1,7 +1,8 @@
-# A system job that finds most machines full, while leaders die and clients come and go.
+# A system job preempts allocations on full machines while leaders crash and clients fail and recover.
 name: preemption
 about: >
-  The more important job gets its room on every machine. What ended for it runs elsewhere, or when there is room again.
+  The higher-priority job is placed on every machine. Evicted allocations are placed elsewhere, or when capacity is free
+  again.
 cluster:
   servers: 3
   clients: 5

@@ -1,8 +1,8 @@
-# Two rooms, four racks, machines of two kinds: a switch fails, and what ran behind it is placed where it fits.
+# A switch fails in a cluster with two rooms, four racks and two machine types. The lost allocations are rescheduled.
 name: racks
 about: >
-  FoundationDB and Google's Borg fail whole racks, not single machines. Classes, pools and constraints decide where work
-  may go (nomad job specification, "constraint").
+  As in FoundationDB and Google's Borg, whole racks fail, not only single machines. Node classes, node pools and
+  constraints limit where allocations can move.
 cluster:
   servers: 3
   clients:

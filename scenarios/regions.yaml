@@ -1,9 +1,9 @@
-# Two regions on two continents, one pool of gossip: the line between them is cut, and each goes on by itself.
+# The link between two federated regions is cut, and each region continues independently.
 name: regions
 about: >
-  nomad#3600 and #5874: what asked all regions, even for a list of servers, hung on the one that was gone. A region elects,
-  schedules and keeps its clients alone; only gossip and forwarded requests cross the line, and a region that cannot be
-  reached is an error that is told at once.
+  nomad#3600, #5874: requests to all regions, even for a server list, hung when one region was down. Each region has its
+  own leader, scheduler and clients. Only gossip and forwarded requests cross regions, and a request to an unreachable
+  region fails immediately.
 cluster:
   servers: [{count: 3, region: eu}, {count: 3, region: us}]
   clients: [{count: 4, region: eu}, {count: 3, region: us}]
@@ -15,11 +15,11 @@ timeline:
   - {at: 10s, run: jobs/fleet.nomad, id: overseas, count: 5, region: us}
   - {at: 25s, operator: job status -region us overseas, "on": server-1, exit: 0}      # forwarded
   - {at: 30s, partition: servers in eu + clients in eu | rest, for: 90s}
-  - {at: 45s, operator: server members, "on": server-2, exit: 1}                      # all of them; whom us has elected is not known
-  - {at: 50s, operator: job status -region us overseas, "on": server-1, exit: 1}      # no path to it
+  - {at: 45s, operator: server members, "on": server-2, exit: 1}                      # leader of region us is unknown
+  - {at: 50s, operator: job status -region us overseas, "on": server-1, exit: 1}      # the region is unreachable
   - {at: 55s, crash: leader in us, for: 8s}
   - {at: 60s, crash: 1 random client in us, for: 25s}
-  - {at: 70s, crash: leader, for: 8s}                                               # of eu, the first region
+  - {at: 70s, crash: leader, for: 8s}                                               # in eu, the first region
   - {at: 150s, operator: job status -region eu fleet, "on": servers in us, exit: 0}
 until: 170s
 settle: 6m

@@ -1,8 +1,8 @@
-# One of three servers leaves and returns, and soon afterwards the leader dies: the two that run must go on deciding.
+# One of three servers leaves and rejoins, and the leader crashes soon after. The other two must keep a quorum.
 name: rejoin-then-crash
 about: >
-  consul#8118, nomad#1589: the server that returned had no vote until autopilot had found it stable, so the cluster had two
-  voters, and stood still when one of them died. The third voter does not wait.
+  consul#8118, nomad#1589: a returning server was a non-voter until autopilot considered it stable, so the cluster had
+  two voters and stalled when one died. Here the third voter is promoted without that wait.
 cluster:
   servers: 3
   clients: 2

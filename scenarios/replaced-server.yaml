@@ -1,4 +1,4 @@
-# A server is gone for good. A spare joins, the dead one is made to leave, and the cluster is whole again.
+# A server fails permanently. A spare joins, the dead server is forced to leave, and the cluster recovers.
 name: replaced-server
 about: >
   nomad#1026: failed servers stayed in the peer set for ever. Adding one and removing another are two changes, each of one

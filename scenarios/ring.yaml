@@ -1,8 +1,8 @@
-# Five servers in a ring: each reaches its two neighbours only, so every majority is another one.
+# Five servers form a ring. Each reaches only its two neighbours, so each sees a different majority.
 name: ring
 about: >
-  Jepsen's "majorities ring". No server sees all others, yet each sees a majority with itself; whoever leads commits by
-  way of its neighbours, and candidates must not fight for ever.
+  Jepsen's "majorities ring". No server reaches all the others, but each forms a majority with its neighbours. The
+  leader commits through its neighbours, and elections must eventually end.
 cluster: {servers: 5, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

@@ -1,8 +1,8 @@
-# New versions of services, canaries among them, while leaders die, clients come and go, and some of them are drained.
+# Services are updated, some with canaries, while leaders crash and clients fail, recover or are drained.
 name: rolling-updates
 about: >
-  A deployment is the work of many evaluations. Whoever leads next goes on with it, and never replaces more at a time than
-  the job allows (nomad#9915, #3840).
+  A deployment spans many evaluations. A new leader continues it, and never replaces more allocations at a time than the
+  job allows (nomad#9915, #3840).
 cluster:
   servers: 3
   clients: 5

@@ -1,8 +1,8 @@
-# Every server is restarted with other settings, one after the other, then the clients; nobody's work is disturbed.
+# Servers, then clients, are restarted one at a time with new settings. No allocation is affected.
 name: rolling-upgrade
 about: >
-  What an upgrade guide asks for. nomad#3035, #2453, #5908: the reboot of one server, or a change of leadership, restarted
-  or moved tasks that had nothing to do with it.
+  Follows the usual upgrade procedure. nomad#3035, #2453, #5908: a server reboot or a leader change restarted or moved
+  unrelated tasks.
 cluster:
   servers: 3
   clients: 4

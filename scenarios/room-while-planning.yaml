@@ -1,4 +1,4 @@
-# Batch tasks end while the scheduler plans on an older state: the evaluation that found no room must run again.
+# Batch tasks finish while the scheduler plans on a stale state. The evaluation that found no capacity must run again.
 name: room-while-planning
 about: >
   nomad#1199: capacity became free while an evaluation was being scheduled. The evaluation then blocked, and nothing woke it.

@@ -1,4 +1,4 @@
-# A job is scaled down while a client is down and the scheduler is paused: lost allocations above the new count are not replaced.
+# A job is scaled down while a client is down and the scheduler is paused. Surplus lost allocations are not replaced.
 name: scale-down-with-lost
 about: >
   One evaluation sees both the lost allocations and the lower count. It must give up those above the count without a

@@ -1,7 +1,8 @@
-# An operator plans jobs, reads why one waits, pauses the scheduler, deletes what has piled up, and lets it go on.
+# An operator plans jobs, inspects a blocked job, pauses the scheduler, deletes queued evaluations and resumes it.
 name: scheduler-controls
 about: >
-  The runbook for a flood of evaluations. What `job plan` announces is what happens, and the metrics say what is lacking.
+  Follows the runbook for a flood of evaluations. The output of `job plan` must match what happens, and placement
+  metrics must name the missing resource.
 cluster:
   servers: 1
   clients: [{count: 2, class: small}]

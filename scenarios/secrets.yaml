@@ -1,8 +1,8 @@
-# Tasks get their secrets though a variable is missing, Vault is away, providers fail and hang, and agents and leaders crash.
+# Tasks get their secrets despite a missing variable, a Vault outage, faulty providers, and agent and leader crashes.
 name: secrets
 about: >
-  nomad#28237, #28212: a task was started again without its secrets, and services did not see them. A provider that fails has
-  printed the secret before, and that must reach no event.
+  nomad#28237, #28212: a task restarted without its secrets, and services did not see them. A failing provider prints
+  the secret before it exits, and that output must not appear in any event.
 cluster:
   servers: 3
   clients: 3

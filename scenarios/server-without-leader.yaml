@@ -1,4 +1,4 @@
-# A follower is cut off from the other servers but not from its clients: they must get their work from another server.
+# A follower is cut off from the other servers but not from its clients, which must switch to another server.
 name: server-without-leader
 about: >
   Clients wait for allocations in a blocking query of five minutes, and in a large cluster their heartbeats are minutes

@@ -1,8 +1,9 @@
-# Agents know their servers by a name only, whose lookups are slow, fail, and give one address at a time. All servers are replaced while the clients are cut off.
+# Agents find their servers through DNS, which is slow, fails, and returns one address at a time. All servers are
+# replaced while the clients are partitioned.
 name: servers-by-name
 about: >
-  A server that has found only itself must look again, or no cluster forms. A client whose servers are all gone must look
-  the name up again, or it never comes back.
+  A server whose lookup returns only itself must retry, or no cluster forms. A client whose servers are all gone must
+  resolve the name again, or it never reconnects.
 cluster:
   servers: 3
   spares: 3

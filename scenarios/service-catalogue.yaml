@@ -1,8 +1,8 @@
-# Services move while clients are cut off and servers change: who asks is sent to those that are there, and to no others.
+# Services move while clients are partitioned and servers change. The catalog must list only running instances.
 name: service-catalogue
 about: >
-  nomad#16762, #17182, #13802: instances stayed in the catalogue after their allocation was gone, or were missing while it ran:
-  a book of them was kept beside the allocations.
+  nomad#16762, #17182, #13802: instances stayed in the catalog after their allocation was gone, or were missing while it
+  ran, because registrations were stored separately from allocations.
 cluster: {servers: 3, clients: 4}
 timeline:
   - {at: 8s, run: jobs/directory.nomad, count: 5}

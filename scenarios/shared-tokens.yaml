@@ -1,8 +1,8 @@
-# Two regions share their tokens and policies: leaders die and the line is cut while they are copied, and an old state is restored.
+# Two regions replicate ACL tokens and policies while leaders crash, the link is cut and an old snapshot is restored.
 name: shared-tokens
 about: >
-  Nomad copies what has a greater index than before. After an operator has restored an older state in the authoritative region the
-  index is a smaller one, and the other regions keep policies and tokens that are no more.
+  HashiCorp's Nomad replicates only objects with a higher index than it last saw. Restoring an older snapshot in the
+  authoritative region lowers the index, so other regions keep policies and tokens that no longer exist.
 cluster:
   servers: [{count: 3, region: home}, {count: 3, region: away}]
   region: home

@@ -1,8 +1,8 @@
-# Machines and engines shut down under batch work that ends with 0 when it is asked to, while cores are reserved and given back.
+# Machines and engines shut down under batch tasks that exit with 0 when stopped, while cores are reserved and freed.
 name: shutdowns
 about: >
-  An end that a shutdown has caused is not a task's result: the work runs again, and uses up no attempt (INTERRUPTED). Tasks
-  of all drivers stay off reserved cores, also across restarts of their agent (CORES).
+  An exit caused by a shutdown is not the task's result. The task runs again without using up an attempt (INTERRUPTED).
+  Tasks of all drivers stay off reserved cores, even across agent restarts (CORES).
 cluster:
   servers: 1
   clients:

@@ -1,8 +1,8 @@
-# A cluster of one: every entry it acknowledges rests on one disk, and nobody else remembers it.
+# A cluster has one server, so every acknowledged entry depends on one disk.
 name: single-server
 about: >
-  etcd#14370: a one-node cluster acknowledged writes before its own disk had them, since it counted itself at once.
-  nomad#19553: a single server must find itself again after each restart.
+  etcd#14370: a one-node cluster acknowledged writes before they were on its disk. nomad#19553: a single server must
+  elect itself after each restart.
 cluster: {servers: 1, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

@@ -1,8 +1,8 @@
-# Clients stand still for longer than their heartbeats allow, as laptops do, and go on as if nothing had happened.
+# Clients are suspended for longer than their heartbeat TTL, as laptops are, and then resume.
 name: sleeping-clients
 about: >
-  nomad#3595 (host sleep), nomad#2574: nodes marked down while their tasks run on. When they wake, what was replaced must
-  stop and what was not must stay.
+  nomad#3595 (host sleep), nomad#2574: nodes were marked down while their tasks kept running. When they resume, replaced
+  allocations must stop and the others must keep running.
 cluster:
   servers: 3
   clients: 6

@@ -1,8 +1,8 @@
-# The only server stands still for a minute, as a laptop or a suspended machine does. Its clients were there all the time.
+# The only server is suspended for a minute, while its clients keep running.
 name: sleeping-server
 about: >
-  Whoever wakes up hears the others before it judges them: no node is marked down for the silence of its server, and no task
-  is started anew.
+  A resumed server waits for heartbeats before it expires any. No node is marked down because the server was suspended,
+  and no task is restarted.
 cluster: {servers: 1, clients: 3}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}

@@ -1,4 +1,4 @@
-# The leader's disk hangs for seconds, again and again; heartbeats go by it, and commits wait.
+# The leader's disk repeatedly hangs for seconds. Heartbeats continue, but commits wait.
 name: slow-disk
 about: >
   hashicorp/raft#503, consul#3552, consul#22064: a leader whose disk does not answer stays leader, since heartbeats need

@@ -1,8 +1,8 @@
-# A job is stopped, and its agent killed, while a slow container engine still creates its containers.
+# A job is stopped and the agent is killed while a slow container engine is still creating the job's containers.
 name: slow-engine
 about: >
-  The order to remove a container can overtake the order to create it, and finds nothing. The container must still go, and
-  sooner than the search for untracked containers would find it (LEFTOVER).
+  A request to remove a container can overtake the request to create it. The container must still be removed, without
+  waiting for the periodic cleanup of untracked containers (LEFTOVER).
 cluster: {servers: 3, clients: 1}
 images: {"*": {present: true}}
 outside: {engine: {takes: 0s..1500ms}}

@@ -1,8 +1,8 @@
-# The leader is so slow that evaluations outlast the minute that the broker gives them.
+# The leader is so slow that evaluations exceed the eval broker's one-minute timeout.
 name: slow-scheduler
 about: >
-  An evaluation whose time is over is handed out again while its first run still computes. Only one of the two may place
-  anything, and one that fails three times is followed by another.
+  An evaluation that times out is redelivered while its first run is still computing. Only one of the two runs may place
+  allocations. An evaluation that fails three times gets a follow-up evaluation.
 cluster: {servers: 1..3, clients: 2}
 hosts: {compute: 20s..150s}
 timeline:

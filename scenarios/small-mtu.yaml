@@ -1,8 +1,8 @@
-# A tunnel between the servers carries small packets only; what gossip piggybacks must still get through.
+# A tunnel between the servers has a small MTU. Piggybacked gossip messages must still arrive.
 name: small-mtu
 about: >
-  Packets of 1400 bytes are fragmented or dropped on overlays, which shows as failed probes
-  only when there is much to tell.
+  Overlay networks fragment or drop packets of 1400 bytes. This causes failed probes only when there are many gossip
+  messages to piggyback.
 cluster: {servers: 5, clients: 2}
 network: {latency: 1ms..3ms, mtu: 576, loss: 2%, bandwidth: 10Mbit}
 timeline:

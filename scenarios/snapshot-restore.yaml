@@ -1,10 +1,9 @@
-# An operator saves the state, goes on, and takes everything back, while servers die at the very moments of it.
+# An operator saves a snapshot, makes changes and restores the snapshot, while servers crash during these steps.
 name: snapshot-restore
 about: >
-  hashicorp/raft's Restore replaces the leader's state at an index of its own making and leaves the followers to a
-  snapshot that ends with it; a leader may die in between. Here the restored state goes through the log: all servers
-  take it at one index, or none does (STATEHASH), and nothing decided on the old state is applied to the new one (CAP,
-  ORPHAN, COUNT).
+  hashicorp/raft's Restore replaces the leader's state and then sends followers a snapshot, so the leader may crash in
+  between. Here the restored state goes through the log. All servers apply it at the same index or none does
+  (STATEHASH), and no decision based on the old state is applied to the new one (CAP, ORPHAN, COUNT).
 cluster:
   servers: 3
   clients: 3

@@ -1,9 +1,9 @@
-# A snapshot after every few entries, in many small chunks, and nothing of the log kept before it: followers that were
-# away, lost their disk's last writes or were cut off come back by snapshots, while writes go on.
+# Snapshots are taken every few entries, in small chunks and with no trailing log. Followers that were down, lost their
+# last writes or were partitioned catch up from snapshots while writes continue.
 name: snapshots
 about: >
-  Consul#9609, raft#212, dgraph#3367: followers that never finish a snapshot, logs cut before their snapshot is on disk
-  (braft 461), and a state that was lost to half of one.
+  consul#9609, raft#212, dgraph#3367: followers never finished installing a snapshot, logs were compacted before their
+  snapshot was on disk (braft 461), and a partial snapshot destroyed the state.
 cluster:
   servers: 5
   clients: 30

@@ -1,8 +1,8 @@
-# Tasks that start slowly, and do not end when they are asked to: stop means stopped, but only after the kill timeout.
+# Tasks start slowly and ignore their kill signal. They must be killed, but only after the kill timeout.
 name: stubborn-tasks
 about: >
-  nomad#9998, #6667, #14293: work reported as gone while it still ran, old and new side by side. ORPHAN: no task outlives
-  its allocation.
+  nomad#9998, #6667, #14293: tasks were reported as stopped while they still ran alongside their replacements. ORPHAN
+  checks that no task outlives its allocation.
 cluster: {servers: 3, clients: 3}
 tasks: {fleet: {starts_in: 1s..8s, ignores_signals: true}}
 workload: {steps: 0, rest: 0s}

@@ -1,8 +1,8 @@
-# Leaders die between what they have begun and its end: launches by the clock, and deployments that make no progress.
+# Leaders crash during periodic launches and stalled deployments, and their successors must finish the work.
 name: successors
 about: >
-  What a leader waits for, its successor finds in the state: no launch comes again (nomad#2721), and no deployment goes on for
-  days after its deadline (nomad#11267).
+  A new leader rebuilds its timers from the state, so no launch is repeated (nomad#2721) and no deployment runs for days
+  past its deadline (nomad#11267).
 cluster:
   servers: 3
   clients: 3
@@ -16,7 +16,7 @@ timeline:
   - {at: 8s, run: jobs/hourly.nomad}
   - {every: 50s, from: 10s, to: 120s, run: jobs/wide.nomad, memory_mb: 100..200}
   - {every: 8s..15s, from: 15s, to: 120s, crash: leader, for: 500ms..4s}
-  - {at: 180s, stop: wide}  # a failed deployment never has all that was asked for
+  - {at: 180s, stop: wide}  # a failed deployment never reaches the desired count
 until: 190s
 settle: 3m
 require: [a leader died]

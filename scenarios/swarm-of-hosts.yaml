@@ -1,8 +1,8 @@
-# Each seed has some of the outside services in trouble, while clients restart and tasks that need all of them come and go.
+# Each seed disrupts different external services, while clients restart and dependent tasks start and stop.
 name: swarm-of-hosts
 about: >
-  A call that is slow is still carried out after the agent that made it has restarted; one whose answer is lost has been
-  carried out too. When the services are well again, all tasks run and nothing is left behind.
+  A slow call still takes effect after the calling agent restarts, and so does a call whose response is lost. Once the
+  services recover, all tasks must run and nothing may leak.
 include: parts/outside.yaml
 cluster: {servers: 1, clients: 2..3, consul: true, vault: true, rsa: true, dns: {}}
 workload: {steps: 0, rest: 0s}

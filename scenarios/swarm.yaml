@@ -1,8 +1,8 @@
-# Each seed is another storm: other sizes, other limits, and some of the nemeses.
+# Each seed uses a different cluster size, different limits and a different subset of the nemeses.
 name: swarm
 about: >
-  Swarm testing (Groce et al., ISSTA'12): a seed that has only some of the faults goes
-  deeper than one that has all of them. Limits are drawn too: small logs, slow and fast clocks, few schedulers.
+  Swarm testing (Groce et al., ISSTA'12): a run with only some kinds of faults reaches deeper states than a run with all
+  of them. Limits also vary: small logs, slow and fast clocks, and few schedulers.
 include: parts/storm.yaml
 cluster: {clients: 1..3}
 timeline:

@@ -1,8 +1,8 @@
-# An application that needs much before it starts, on clients that die on the way there.
+# Clients crash during the many setup steps of a task.
 name: task-steps
 about: >
-  Artifacts that come in slowly or not at all, templates, a migration, a static port that the version before still holds
-  (nomad#9506, #10446): whatever dies meanwhile, a task starts only when all it needs is there, and once.
+  The task needs slow or failing artifacts, templates, a migration, and a static port that the previous version still
+  holds (nomad#9506, #10446). Despite crashes, it starts once, and only after all of these are ready.
 cluster: {servers: 3, clients: 4}
 tasks:
   shop/migrate: {runs: 200ms..2s, fetches_in: 0s..3s, fails_to_fetch: 20%}

@@ -1,8 +1,8 @@
-# Agents die between the write of a template and its change mode, and Consul comes and goes.
+# Agents crash between writing a template and applying its change_mode, while Consul goes down and recovers.
 name: template-changes-and-crashes
 about: >
-  nomad#24140: a file was new, its task kept the old value, and after a restart of the agent nothing was pending any more.
-  nomad#20618: a template with the time in it never came to rest.
+  nomad#24140: a file changed, but an agent restart lost the pending change_mode action, so the task kept the old value.
+  nomad#20618: a template that contained the time was re-rendered endlessly.
 cluster: {servers: 1, clients: 2, consul: true}
 consul_keys: {shop/colour: red, shop/banner: sale, shop/pointer: shop/colour}
 timeline:

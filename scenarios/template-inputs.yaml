@@ -1,4 +1,4 @@
-# Keys change, vanish and come back under running tasks, and one template lacks its input meanwhile.
+# Keys are changed, deleted and recreated while tasks run, so one template temporarily has no input.
 name: template-inputs
 about: >
   A deleted key keeps its last value, and holds up neither its own template nor another one. Each change is written, and
@@ -16,7 +16,7 @@ timeline:
   - {at: 160s, consul_key: shop/never, value: at last}
   - {every: 1s..8s, from: 165s, to: 200s, consul_key: shop/colour}
   - {at: 230s, operator: alloc fs -job followers signalled/local/pointed, says: at last}
-  # It is back before the wait of five seconds is over: nothing has changed for that task.
+  # The value is restored within the five-second wait, so the task sees no change.
   - {at: 250s, consul_key: shop/banner, value: brief}
   - {at: 253s, consul_key: shop/banner, value: back}
 until: 5m

@@ -1,8 +1,8 @@
-# Templates read Consul, Vault, variables, services and an artifact, and follow them across a restart and failing checks.
+# Templates read Consul, Vault, variables, services and an artifact, and stay current after restarts and failed checks.
 name: template-sources
 about: >
-  Each source has its own way to wait and to change. The files must say what the sources say, also after the agent has
-  restarted, and a backend that fails Consul's check is started again.
+  Each source is watched in a different way. The files must match their sources, even after an agent restart, and a
+  backend that fails its Consul check is restarted.
 cluster: {servers: 3, clients: 2, consul: true, vault: true, rsa: true}
 consul_keys: {shop/colour: red, shop/sizes/small: "1"}
 artifacts:

@@ -1,8 +1,8 @@
-# Templates that take their time to be written, on disks that are slow and clients that die meanwhile.
+# Templates are written to slow disks, and clients crash during the writes.
 name: templates
 about: >
-  A task that starts before its settings are on the disk reads none, or those of the version before. That they have been
-  rendered is not enough.
+  A task that starts before its templates are on disk reads no configuration, or that of the previous version. The
+  client must wait for the write, not only for rendering.
 cluster: {servers: 3, clients: 3}
 tasks:
   settings/program: {writes_in: 0s..2s}

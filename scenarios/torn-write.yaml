@@ -1,4 +1,4 @@
-# Power goes exactly while a write is half on the disk: the last record of the log is torn, and only that.
+# Power fails in the middle of a disk write, so only the last record of the log is torn.
 name: torn-write
 about: >
   etcd#5230, etcd#6191: torn writes at the end of the write-ahead log. Protocol-aware recovery (FAST'18): the torn tail is

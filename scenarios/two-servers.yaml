@@ -1,8 +1,8 @@
-# Two servers are not safer than one: without the second nothing is decided, and two halves must not both decide.
+# A cluster has two servers. Neither may commit anything while the other is down or partitioned.
 name: two-servers
 about: >
-  hashicorp/raft 163a55f: in clusters of even size n/2 was taken for a majority. Raft paper 5.2: a majority is more than
-  half.
+  hashicorp/raft 163a55f: in clusters of even size, n/2 was counted as a majority. Raft paper 5.2: a majority is more
+  than half.
 cluster: {servers: 2, clients: 1}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 2}

@@ -1,9 +1,9 @@
-# Disks from which folders cannot be read when agents start. What is there and cannot be read is not nothing.
+# Directories are unreadable when agents start. An agent must not treat an unreadable directory as empty.
 name: unreadable-disk
 about: >
-  One EIO while the Raft folder was listed, and a single server took its log for gone: it began a new cluster in the old
-  one's place, and every job was lost. A client without its ids would be another node beside its own tasks. A start that
-  cannot read ends and changes nothing, and the service manager makes the next.
+  One EIO while listing the Raft directory once made a single server bootstrap a new cluster and lose every job.
+  Likewise, a client that cannot read its IDs would register as a new node and orphan its tasks. An agent that cannot
+  read its data must exit without changes, and the service manager restarts it.
 cluster: {servers: 1..3, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}

@@ -1,8 +1,9 @@
-# Servers of the first release become today's, one after the other; the first try is given up halfway.
+# Servers are upgraded from the first release, one at a time. The first attempt is rolled back halfway.
 name: upgrade-and-back
 about: >
-  While some servers are older, nobody may write what they do not know: they would pass over it, and their state would be
-  another one for ever. So a half-done upgrade can be taken back, and what uses something new waits until all are upgraded.
+  While some servers run an older release, the leader must not write entries that they do not understand, or their state
+  would diverge permanently. A partial upgrade can therefore be rolled back, and new features wait until all servers are
+  upgraded.
 cluster:
   servers: 3
   clients: 3

@@ -1,8 +1,8 @@
-# Tasks keep a valid token of Vault's, though it is away, sealed and slow, and their clients and servers crash.
+# Tasks keep a valid Vault token while Vault is down, sealed or slow, and while clients and servers crash.
 name: vault
 about: >
-  A token lives for a minute, and five when it is renewed. Nomad waits up to three minutes between two tries to renew one,
-  which may be longer than it has left, and ends tasks whose token cannot be renewed any more.
+  A token has a TTL of one minute and can be renewed for up to five. HashiCorp's Nomad waits up to three minutes between
+  renewal attempts, which may exceed the remaining TTL, and stops tasks whose token can no longer be renewed.
 cluster: {servers: 3, clients: 4, vault: true, rsa: true}
 timeline:
   - {at: 8s, run: jobs/with-a-token.nomad}

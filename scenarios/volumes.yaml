@@ -1,8 +1,8 @@
-# Data that stays where it is, and work that has to go there: host volumes, and disks that follow their allocation.
+# Allocations are placed where their host volumes are, and ephemeral disks migrate with their allocations.
 name: volumes
 about: >
-  A database runs only where its volume is, and finds it mounted. A new version of a cache with a sticky disk comes to the
-  node of the old one, waits for its end, and begins with its data.
+  A database runs only on nodes with its volume, and starts with the volume mounted. A new version of a cache with a
+  sticky disk is placed on the same node, waits for the old one to stop, and inherits its data.
 cluster:
   servers: 3
   clients:

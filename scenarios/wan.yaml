@@ -1,8 +1,8 @@
-# Servers in three datacenters, with the latencies and tails of real lines between them.
+# Servers run in three datacenters, with realistic WAN latencies, including tail latencies.
 name: wan
 about: >
-  consul#9135: the slowest of the nearest majority decides how long a commit takes. Clients use their own datacenter's
-  server, and forwarding crosses the sea.
+  consul#9135: the slowest server in the nearest majority determines commit latency. Clients use the server in their own
+  datacenter, which forwards requests over the WAN.
 cluster:
   servers: [{count: 1, datacenter: dc1}, {count: 1, datacenter: dc2}, {count: 1, datacenter: dc3}]
   clients: [{count: 2, datacenter: dc1}, {count: 2, datacenter: dc2}, {count: 2, datacenter: dc3}]

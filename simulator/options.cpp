@@ -38,7 +38,7 @@ void Options::flag(std::string name, bool& into, std::string help) {
 void Options::text(std::string name, std::string& into, std::string value, std::string help) {
   custom(std::move(name), std::move(value), std::move(help), [&into](const std::string& text) {
     into = text;
-    return std::string(text.empty() ? "wants a value" : "");
+    return std::string(text.empty() ? "expects a value" : "");
   });
 }
 
@@ -46,9 +46,9 @@ void Options::number(std::string name, std::uint64_t& into, std::string value, s
                      std::uint64_t most) {
   custom(std::move(name), std::move(value), std::move(help), [&into, least, most](const std::string& text) {
     const auto parsed = parse_number(text);
-    if (!parsed) return fmt::format("wants a number, found \"{}\"", text);
+    if (!parsed) return fmt::format("expects a number, found \"{}\"", text);
     if (*parsed < least || *parsed > most)
-      return fmt::format("wants a number from {} to {}, found {}", least, most, text);
+      return fmt::format("expects a number from {} to {}, found {}", least, most, text);
     into = *parsed;
     return std::string{};
   });
@@ -59,7 +59,7 @@ void Options::duration(std::string name, core::Duration& into, std::string value
   custom(std::move(name), std::move(value), std::move(help), [&into, least](const std::string& text) {
     const auto parsed = parse_duration(text);
     if (!parsed || *parsed < least)
-      return fmt::format("wants a duration such as 30s or 5m, {}up to 1000h, found \"{}\"",
+      return fmt::format("expects a duration such as 30s or 5m, {}up to 1000h, found \"{}\"",
                          least > core::Duration{} ? "longer than 0s and " : "", text);
     into = *parsed;
     return std::string{};
@@ -91,7 +91,7 @@ std::string Options::unknown(const std::string& name) const {
   std::vector<std::string_view> known{"--help"};
   for (const Option& option : options_) known.push_back(option.name);
   const std::string near = nearest(name, known);
-  return fmt::format("no option \"{}\"{}", name, near.empty() ? "" : fmt::format(" (did you mean {}?)", near));
+  return fmt::format("unknown option \"{}\"{}", name, near.empty() ? "" : fmt::format(" (did you mean {}?)", near));
 }
 
 std::expected<std::vector<std::string>, std::string> Options::parse(const std::vector<std::string>& arguments) {
@@ -147,7 +147,7 @@ std::string Options::help() const {
     out += name.size() + 2 < column ? fmt::format("  {:<{}}{}\n", name, column - 2, option.help)
                                     : fmt::format("  {}\n{:{}}{}\n", name, "", column, option.help);
   }
-  out += fmt::format("  {:<{}}this text\n", "--help", column - 2);
+  out += fmt::format("  {:<{}}show this help\n", "--help", column - 2);
   return out;
 }
 

@@ -1,4 +1,4 @@
-# A part for others to include: a small cluster with little room and short timers, and a generated workload.
+# Included by other scenarios: a small cluster with little capacity, short timers and a generated workload.
 cluster:
   servers: 1..3
   clients:

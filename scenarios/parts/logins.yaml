@@ -1,5 +1,5 @@
-# A part for others to include: an identity provider, and a user who logs in with a token that it has signed. The private key
-# was thrown away.
+# Included by other scenarios: an identity provider, and a user who logs in with a token that it signed. The private key
+# was discarded.
 cluster:
   config: {acl: {enabled: true, replication_token: 6f1a1c4e-0000-4000-8000-7a1f00000001}}
 sites:

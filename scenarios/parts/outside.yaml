@@ -1,5 +1,5 @@
-# A part for others to include: a nemesis for each outside service, and for all that can happen to a client's host.
-# They begin after a minute, when the clients have registered.
+# Included by other scenarios: a nemesis for each external service and each kind of client host fault.
+# They start after a minute, when the clients have registered.
 nemeses:
   - {rate: 4/m, trouble: engine, takes: 0s..3s, fails: 0%..20%, loses_answer: 0%..20%, hangs: 0%..10%, for: 1s..30s, from: 60s}
   - {rate: 4/m, trouble: registry, takes: 0s..30s, fails: 0%..60%, loses_answer: 0%..20%, hangs: 0%..20%, for: 1s..30s, from: 60s}

@@ -1,4 +1,4 @@
-# A part for others to include: nemeses of every family. None takes a quorum away.
+# Included by other scenarios: nemeses of every kind. None of them causes a loss of quorum.
 nemeses:
   - {rate: 12/m, crash: 1 random server, for: 100ms..4s, from: 5s, to: 30s}
   - {rate: 8/m, power_loss: leader, for: 100ms..4s, from: 5s, to: 30s}

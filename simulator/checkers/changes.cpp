@@ -18,13 +18,13 @@ std::optional<std::string> Changes::saw(const Sight& sight) {
   const core::raft::Index commit = raft.commit_index();
   if (commit < raft.configuration_index() && log.term_at(commit) != raft.term())
     return fmt::format(
-        "{} leads term {} and changes the configuration at index {}, and has committed nothing of its term", sight.name,
-        raft.term().value, raft.configuration_index().value);
+        "{} leads term {} and changed the configuration at index {} before committing an entry of that term",
+        sight.name, raft.term().value, raft.configuration_index().value);
   std::size_t open = 0;
   for (core::raft::Index at = std::max(commit.next(), log.first_index()); at <= log.last_index(); ++at)
     open += log.at(at).kind == core::raft::EntryKind::configuration ? 1 : 0;
   if (open <= 1) return std::nullopt;
-  return fmt::format("{} has {} changes of the configuration under way at once", sight.name, open);
+  return fmt::format("{} has {} configuration changes in progress at once", sight.name, open);
 }
 
 }  // namespace simulator::checkers

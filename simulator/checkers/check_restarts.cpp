@@ -9,7 +9,7 @@ namespace {
 
 bool has_restart_rule(const JobCheck& one) { return one.check.check_restart && one.check.check_restart->limit > 0; }
 
-// The tasks that a check is about.
+// Returns the tasks that a check applies to.
 std::vector<std::string> subjects_of(const core::model::TaskGroup& group, const JobCheck& one) {
   if (!one.owner.empty()) return {one.owner};
   if (one.is_consuls() && !one.check.task_name.empty()) return {one.check.task_name};
@@ -20,7 +20,7 @@ std::vector<std::string> subjects_of(const core::model::TaskGroup& group, const 
   return out;
 }
 
-// Why this check is no reason for a restart now.
+// Returns why this check does not justify a restart now, or nullopt if it does.
 std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck& one) {
   if (!has_restart_rule(one)) return "the check has no check_restart";
   const core::model::CheckRestart& rule = *one.check.check_restart;
@@ -29,7 +29,7 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
     const auto run = sight.host.tasks().find({sight.alloc.id, subject});
     if (run == sight.host.tasks().end()) return fmt::format("task {} has not started", subject);
     if (!run->second.ended && sight.at - run->second.runs_since < at_least(rule.grace + failing))
-      return "its grace and limit are not used up";
+      return "the check's grace and limit have not been exceeded";
   }
   const auto truth = truth_of(sight, one);
   if (!truth || sight.at - one.lag() < one.calm(sight)) return std::nullopt;
@@ -42,7 +42,7 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
   return std::nullopt;
 }
 
-// Several checks may have one name, and any of them is a reason.
+// Several checks may share a name, and any of them can justify the restart.
 std::optional<std::string> objection_to(const AllocSight& sight, const core::model::Task& task,
                                         const std::string& reason) {
   std::optional<std::string> out;
@@ -74,8 +74,8 @@ std::optional<std::string> CheckRestarts::look(const AllocSight& sight, coverage
     run.ordered_at = sight.at;
     if (!order->restart_reason.starts_with("healthcheck") || order->time != sight.wall.unix_ns) continue;
     if (const auto objection = objection_to(sight, task, order->restart_reason))
-      return fmt::format("{} of {} is told to start again ({}), but {}", task.name, sight.alloc.name,
-                         order->restart_reason, *objection);
+      return fmt::format("{} of {} is being restarted ({}), but {}", task.name, sight.alloc.name, order->restart_reason,
+                         *objection);
     coverage.reached("a task was started again because of its checks");
   }
   if (sight.alloc.terminal()) return std::nullopt;
@@ -98,7 +98,7 @@ std::optional<std::string> CheckRestarts::overdue(const AllocSight& sight, const
   const core::Duration patience =
       at_most(rule.grace + rule.limit * (one.check.interval + one.check.timeout)) + one.lag();
   if (sight.at - patience <= since) return std::nullopt;
-  return fmt::format("{} of {} has failed its checks for {} s, and still runs", subjects.front(), sight.alloc.name,
+  return fmt::format("{} of {} has failed its checks for {} s but is still running", subjects.front(), sight.alloc.name,
                      (sight.at - since).count() / 1'000'000'000);
 }
 
@@ -116,7 +116,7 @@ std::optional<std::string> CheckRestarts::signalled(const AllocSight& sight, con
   const auto run = runs_.find(task);
   const io_sim::TrueTime ordered_at = run == runs_.end() ? sight.at : std::min(run->second.ordered_at, sight.at);
   if (sight.at - ordered_at >= at_least(delay)) return std::nullopt;
-  return fmt::format("{} of {} is signalled for a restart before its shutdown_delay is over", task, sight.alloc.name);
+  return fmt::format("{} of {} was signalled for a restart before its shutdown_delay elapsed", task, sight.alloc.name);
 }
 
 }  // namespace simulator::checkers

@@ -1,5 +1,5 @@
-// CHECKS: `check_restart` restarts a task when its limit and grace say so, and only then. The signal of any restart
-// comes after `shutdown_delay`.
+// CHECKS: `check_restart` restarts a task if and only if its limit and grace are exceeded. Every restart waits for
+// `shutdown_delay` before it signals the task.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace simulator::checkers {
 
-/// Of one allocation. Each function returns what is wrong.
+/// Checks one allocation. Each function returns the violation, if any.
 class CheckRestarts {
  public:
   std::optional<std::string> look(const AllocSight& sight, coverage::Coverage& coverage);
@@ -21,12 +21,12 @@ class CheckRestarts {
  private:
   struct Run {
     std::uint64_t incarnation = 0;
-    io_sim::TrueTime known_at = io_sim::TrueTime::never();    // its client has heard of its start
-    io_sim::TrueTime ordered_at = io_sim::TrueTime::never();  // to restart
+    io_sim::TrueTime known_at = io_sim::TrueTime::never();    // when the client saw the task start
+    io_sim::TrueTime ordered_at = io_sim::TrueTime::never();  // when the restart was requested
   };
   std::optional<std::string> overdue(const AllocSight& sight, const JobCheck& one) const;
 
-  std::map<std::string, Run> runs_;  // by task
+  std::map<std::string, Run> runs_;  // keyed by task name
 };
 
 }  // namespace simulator::checkers

@@ -12,8 +12,8 @@ namespace {
 
 struct HealthTerms {
   core::Duration min_healthy_time{};
-  std::vector<JobCheck> checks{};                                        // that count
-  std::shared_ptr<std::deque<core::model::ServiceCheck>> of_sidecars{};  // among them, and in no job file
+  std::vector<JobCheck> checks{};                                        // the checks that determine health
+  std::shared_ptr<std::deque<core::model::ServiceCheck>> of_sidecars{};  // owns the implicit sidecar checks
 };
 
 void add_sidecar_checks(const core::model::TaskGroup& group, HealthTerms& terms) {
@@ -46,7 +46,7 @@ std::optional<HealthTerms> health_terms_of(const AllocSight& sight) {
   return terms(*update);
 }
 
-// Its main tasks and sidecars run, and its other tasks have done their work.
+// Whether the main tasks and sidecars are running and all other tasks have finished.
 bool is_at_work(const AllocSight& sight) {
   return std::ranges::all_of(sight.group.tasks, [&](const core::model::Task& task) {
     if (!task.lifecycle || (task.lifecycle->sidecar && task.lifecycle->hook != "poststop"))
@@ -57,7 +57,7 @@ bool is_at_work(const AllocSight& sight) {
   });
 }
 
-// It has just been found healthy.
+// Returns why an allocation that was just marked healthy should not have been.
 std::optional<std::string> why_not_healthy(const AllocSight& sight, const HealthTerms& terms) {
   for (const JobCheck& one : terms.checks) {
     const auto truth = truth_of(sight, one);
@@ -65,7 +65,7 @@ std::optional<std::string> why_not_healthy(const AllocSight& sight, const Health
     const io_sim::HostTask* const only = sight.is_only_run() ? sight.process(sight.group.tasks[0].name) : nullptr;
     if (!truth->passes && only != nullptr && truth->since == only->runs_since)
       return fmt::format("its check {} has never passed", one.check.name);
-    // The answer of a Consul in trouble may be a few seconds old.
+    // While Consul has a fault, its response may be a few seconds old.
     const core::Duration late = one.lag() + (one.is_consuls() ? std::chrono::seconds(5) : core::Duration{});
     if (!truth->passes && sight.at - late > std::max(truth->since, sight.agent_calm))
       return fmt::format("its check {} has failed for {} s", one.check.name,
@@ -104,7 +104,7 @@ std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
     if (!should_be_healthy(sight, *terms, running_since_)) return std::nullopt;
     return fmt::format("{} is not healthy, although its checks have passed for min_healthy_time", sight.alloc.name);
   }
-  if (status->timestamp != sight.wall) return std::nullopt;  // it is not this client's verdict
+  if (status->timestamp != sight.wall) return std::nullopt;  // this client did not set the status
   const auto why = why_not_healthy(sight, *terms);
   if (!why) return std::nullopt;
   return fmt::format("{} is healthy, although {}", sight.alloc.name, *why);

@@ -1,5 +1,5 @@
-// HEALTHY: for deployments and drains alike, an allocation whose checks fail does not become healthy, and one whose
-// checks pass does in time.
+// HEALTHY: in deployments and drains, an allocation with failing checks never becomes healthy, and an allocation with
+// passing checks becomes healthy in time.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,15 @@
 
 namespace simulator::checkers {
 
-/// Of one allocation.
+/// Checks one allocation.
 class CheckVerdicts {
  public:
-  /// Returns what is wrong.
+  /// Returns the violation, if any.
   std::optional<std::string> look(const AllocSight& sight);
 
  private:
-  bool was_undecided_ = false;                                  // at the last look
-  io_sim::TrueTime running_since_ = io_sim::TrueTime::never();  // its tasks, by this version of the allocation
+  bool was_undecided_ = false;                                  // as of the last call to look()
+  io_sim::TrueTime running_since_ = io_sim::TrueTime::never();  // when this version's tasks began to run
   std::uint64_t modify_index_ = 0;
 };
 

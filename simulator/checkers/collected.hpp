@@ -1,5 +1,5 @@
-// COLLECT: what is cleaned up has ended: no allocation whose tasks may run, no evaluation that is to be worked on, no
-// deployment that goes on, no job that runs and no node that is there.
+// COLLECT: garbage collection removes only terminal objects. It never removes an allocation whose tasks may be running,
+// an unfinished evaluation, an active deployment, a running job or a node that is not down.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

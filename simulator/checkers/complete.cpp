@@ -17,10 +17,9 @@ std::optional<std::string> Complete::saw(const Sight& sight) {
   // The same term at the last index: then LOGMATCH vouches for all before it.
   const auto term = sight.raft.log().term_at(index);
   if (term == history_.term_at(index)) return std::nullopt;
-  return fmt::format(
-      "{} leads term {}, and at index {}, where an entry of term {} was committed before, its log has {}", sight.name,
-      sight.raft.term().value, index.value, history_.term_at(index).value,
-      term ? fmt::format("one of term {}", term->value) : "none");
+  return fmt::format("{} leads term {}, but at index {}, where an entry of term {} was committed, its log has {}",
+                     sight.name, sight.raft.term().value, index.value, history_.term_at(index).value,
+                     term ? fmt::format("an entry of term {}", term->value) : "none");
 }
 
 }  // namespace simulator::checkers

@@ -13,7 +13,7 @@ namespace model = core::model;
 
 namespace {
 
-// Whether the scheduler knew of no client, other than this one, that could take the allocation if it had room.
+// Whether this node was the only one that the scheduler could use for the allocation, ignoring capacity.
 bool is_alone(const core::state::State& state, const model::Node& node, const model::Allocation& alloc,
               core::WallTime now) {
   const promises::Group group = promises::group_in(state, alloc);
@@ -34,8 +34,8 @@ bool is_alone(const core::state::State& state, const model::Node& node, const mo
   return alone;
 }
 
-// What has room nowhere else goes on until the time of the drain is up. Canaries, which come on top of the count, are
-// made anew.
+// An allocation that fits nowhere else keeps running until the drain deadline. Canaries are in addition to the count
+// and are recreated.
 std::optional<std::string> stops_without_replacement(const Commit& commit, const core::state::ApplyPlanResult& plan) {
   for (const model::AllocStop& stop : plan.stops) {
     if (stop.desired_description != core::scheduler::being_migrated) continue;
@@ -47,8 +47,8 @@ std::optional<std::string> stops_without_replacement(const Commit& commit, const
       return placement.previous_allocation == stop.alloc_id || placement.node_id == stop.node_id;
     });
     if (is_needed && !is_alone(*commit.before, *node, *alloc, plan.time))
-      return fmt::format("the drain of {} stops allocation {}, whose time is not up, and nothing takes its place",
-                         node->name, stop.alloc_id.substr(0, 8));
+      return fmt::format("the drain of {} stopped allocation {} before the deadline without a replacement", node->name,
+                         stop.alloc_id.substr(0, 8));
   }
   return std::nullopt;
 }
@@ -63,14 +63,14 @@ std::optional<std::string> Drained::committed(const Commit& commit) {
   if (drain == nullptr || !drain->complete || commit.before == nullptr) return std::nullopt;
   const auto node = commit.before->node(drain->node_id);
   if (node == nullptr || !node->drain_strategy) return std::nullopt;
-  // Of one that is down or disconnected nobody hears what became of its tasks.
+  // A down or disconnected node cannot report the state of its tasks.
   if (node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected) return std::nullopt;
   std::optional<std::string> wrong;
   commit.before->allocs_of_node(node->id, [&](const core::state::Ref<model::Allocation>& alloc) {
     const bool stays =
         alloc->job != nullptr && alloc->job->type == "system" && node->drain_strategy->ignore_system_jobs;
     if (!stays && !alloc->client_terminal())
-      wrong = fmt::format("the drain of {} is reported to be over, and {} runs there still", node->name, alloc->name);
+      wrong = fmt::format("the drain of {} is marked complete, but {} is still running there", node->name, alloc->name);
     return !wrong;
   });
   return wrong;

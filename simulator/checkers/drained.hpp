@@ -1,5 +1,5 @@
-// DRAINED: a client's drain is reported to be over when the client has said that its tasks ended, not when it was told
-// to stop them; and before its time is up it stops no service that nothing takes the place of.
+// DRAINED: a drain completes only after the client reports that its tasks have stopped. Before its deadline, a drain
+// never stops a service allocation without a replacement.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

@@ -23,7 +23,7 @@ const std::string& snapshot_folder() {
   return folder;
 }
 
-// "server/raft/wal/00000000000000000007.wal" is 7; of other files nothing.
+// Returns 7 for "server/raft/wal/00000000000000000007.wal", and nullopt if the path is not a segment.
 std::optional<std::uint64_t> segment_of(std::string_view path) {
   const std::string& folder = log_folder();
   if (path.size() <= folder.size() || !path.starts_with(folder) || !path.ends_with(".wal")) return std::nullopt;
@@ -86,7 +86,7 @@ void DurableLog::replaced() {
   newest_snapshot_.clear();
 }
 
-// One write is a frame, with the segment's header before it when it is the first; a copied disk tells of whole files.
+// Each write is one frame, and the first also includes the segment header. A copied disk reports whole files.
 void DurableLog::take(const core::world::WriteAt& write) {
   const std::uint64_t segment = segment_of(write.path).value();
   std::string_view bytes = write.bytes;
@@ -96,7 +96,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
     offset += size;
   };
   if (offset == 0) {
-    // The front of a copied log may have gone into a snapshot, as a recovery would find it.
+    // The start of a copied log may have been compacted into a snapshot. Handle this as recovery does.
     const auto header = storage::decode_segment_header(bytes);
     if (header && header->number > 1 && now_.next_frame == 1) {
       now_.log.state.base = {{header->first_index - 1}, {header->previous_term}};
@@ -109,7 +109,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
     if (bytes.size() < storage::frame_header_size + header->body_length) return;
     const std::string_view body = bytes.substr(storage::frame_header_size, header->body_length);
     if (storage::crc32c(body) != header->body_crc) return;
-    // A frame out of its turn is none that a recovery would read.
+    // Recovery would not read an out-of-order frame.
     if (header->number == now_.next_frame && storage::replay(body, header->records, now_.log)) {
       ++now_.next_frame;
       before_.reset();
@@ -121,7 +121,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
 void DurableLog::look_for_snapshot() {
   std::string newest;
   for (std::string& name : disk_.kept_names(snapshot_folder()))
-    if (name.ends_with(".snapshot")) newest = std::move(name);  // they are sorted by index
+    if (name.ends_with(".snapshot")) newest = std::move(name);  // names are sorted by index
   if (newest == newest_snapshot_) return;
   newest_snapshot_ = newest;
   now_.snapshot = {};
@@ -138,7 +138,7 @@ void DurableLog::look_for_snapshot() {
     }
     return buffer.substr(offset - buffer_at, length);
   };
-  // A disk that lies is taken at its word, as a server must take it.
+  // If the disk has falsely reported a sync, trust it, as a server has to.
   if (storage::is_whole_snapshot(file.size(), read) || disk_.lies_told() > 0)
     std::from_chars(newest.data(), newest.data() + newest.find('-'), now_.snapshot.value);
 }

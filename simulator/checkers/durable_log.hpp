@@ -1,6 +1,6 @@
-// What a server would find on its disk after a loss of power at this moment: the log's entries, the term, the vote and
-// the snapshot. The simulated disk says so, frame by frame as syncs complete, read by the code that recovers a server's
-// log (core/storage); Raft and the storage layer are not asked.
+// Tracks the log entries, term, vote and snapshot that would survive a power loss right now. Frames come from the
+// simulated disk as syncs complete and are decoded by the log recovery code (core/storage). The server's own Raft and
+// storage state is not used.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace simulator::checkers {
 
 class DurableLog final : public io_sim::PlatterWatcher {
  public:
-  /// Watches the disk, which outlives it.
+  /// Watches `disk`, which must outlive this object.
   explicit DurableLog(io_sim::Disk& disk);
   ~DurableLog() override;
   DurableLog(const DurableLog&) = delete;
@@ -24,16 +24,16 @@ class DurableLog final : public io_sim::PlatterWatcher {
 
   const core::raft::HardState& hard_state() const { return now_.log.state.hard_state; }
   core::raft::Index last_index() const { return now_.log.last_index(); }
-  /// The entries up to there are gone from the log's files.
+  /// Entries up to this index have been removed from the log files.
   core::raft::Index base() const { return now_.log.state.base.index; }
-  /// The last that the newest whole snapshot holds; zero without one.
+  /// The last index in the newest complete snapshot, or zero if there is no snapshot.
   core::raft::Index snapshot() const { return now_.snapshot; }
-  /// Zero of an entry that is not in the log.
+  /// Returns zero if the entry is not in the log.
   core::raft::Term term_at(core::raft::Index index) const { return now_.term_at(index); }
-  /// Whether the entry is in the log or in a snapshot. A disk that was taken away counts for what it held until another
-  /// log begins in its place: its server may have promised it a moment before.
+  /// Whether the entry is in the log or in a snapshot. The contents of a removed disk count until a new log is started,
+  /// because the server may have acknowledged the entry just before the removal.
   bool holds(core::raft::Index index, core::raft::Term term) const;
-  /// How often another disk, or an older copy of this one, was put in its place.
+  /// How many times the disk was replaced by a new disk or an older copy.
   std::uint64_t replacements() const { return replacements_; }
 
   void written(const core::world::WriteAt& write) override;
@@ -54,14 +54,14 @@ class DurableLog final : public io_sim::PlatterWatcher {
 
   io_sim::Disk& disk_;
   Held now_;
-  std::optional<Held> before_;                  // on the disk that was taken away
-  std::vector<core::world::WriteAt> nameless_;  // on the platter, in files whose names are not
-  std::string named_;                           // the segment written to last: its name is on the platter
+  std::optional<Held> before_;                  // contents of the removed disk
+  std::vector<core::world::WriteAt> nameless_;  // synced writes to files whose names are not yet durable
+  std::string named_;                           // the last segment written, whose name is durable
   std::string newest_snapshot_;
   std::uint64_t replacements_ = 0;
 };
 
-/// By server.
+/// Indexed by server.
 using DurableLogs = std::vector<std::unique_ptr<DurableLog>>;
 
 }  // namespace simulator::checkers

@@ -32,12 +32,12 @@ std::optional<std::string> Elect::saw(const Sight& sight) {
   // It stood for election as a voter of its own configuration, or before it knew that one committed (thesis §4.2.2),
   // and its log has not changed since.
   if (!raft.configuration().is_voter(sight.id) && raft.configuration_index() <= raft.commit_index())
-    return fmt::format("{} was elected for term {}, and is no voter of its configuration, which is committed",
-                       sight.name, raft.term().value);
+    return fmt::format("{} was elected for term {} but is not a voter in its committed configuration", sight.name,
+                       raft.term().value);
   if (disks_.empty()) return std::nullopt;
   const std::size_t votes = votes_on_disks(sight);
   if (2 * votes > raft.configuration().voters()) return std::nullopt;
-  return fmt::format("{} was elected for term {}, and {} of the {} disks of voters hold a vote for it", sight.name,
+  return fmt::format("{} was elected for term {}, but only {} of the {} voters have a vote for it on disk", sight.name,
                      raft.term().value, votes, raft.configuration().voters());
 }
 

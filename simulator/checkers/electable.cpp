@@ -55,7 +55,7 @@ std::optional<std::string> Electable::at_intervals(const Round& round) {
     const TrueTime since = round.at - most;
     if (!health_.well_since(node, since) || 2 * supporters(round, node, since) <= raft.configuration().voters())
       continue;
-    return fmt::format("nobody has led for {} s, in which a majority of the voters could have elected {}",
+    return fmt::format("there has been no leader for {} s, although a majority of the voters could have elected {}",
                        (round.at - led_at_).count() / 1'000'000'000, cluster.name(node));
   }
   return std::nullopt;

@@ -56,13 +56,13 @@ class Ending {
       if (const auto leader = cluster_.established_leader(region))
         leaders.push_back(*leader);
       else
-        say("HEAL", fmt::format("no server leads{}", alone ? "" : " in " + cluster_.regions()[region]));
+        say("HEAL", fmt::format("there is no leader{}", alone ? "" : " in " + cluster_.regions()[region]));
     }
     if (!unwell_.empty() || !scenario_.converges) return std::move(unwell_);
     for (const NodeId leader : leaders) {
       region_ = cluster_.region_of(leader);
       if (!written[region_])
-        say("HEAL", fmt::format("no write has gone through{} since the faults ended",
+        say("HEAL", fmt::format("no write has succeeded{} since the faults ended",
                                 alone ? "" : " in " + cluster_.regions()[region_]));
       heal(leader, *cluster_.server(leader));
     }
@@ -99,7 +99,7 @@ class Ending {
       } else if (server->raft()->leader() != leading.id()) {
         say("HEAL", fmt::format("{} does not follow {}", cluster_.name(node), cluster_.name(leader)));
       } else if (server->state().index() != leading.state().index()) {
-        say("HEAL", fmt::format("{} has applied index {}, its leader {} index {}", cluster_.name(node),
+        say("HEAL", fmt::format("{} has applied index {}, but its leader {} has applied index {}", cluster_.name(node),
                                 server->state().index(), cluster_.name(leader), leading.state().index()));
       }
     }
@@ -109,7 +109,8 @@ class Ending {
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (!counts(node)) continue;
       const core::server::Server* const server = cluster_.server(node);
-      if (server->gossip() == nullptr) return say("VIEW", fmt::format("{} is not in the pool", cluster_.name(node)));
+      if (server->gossip() == nullptr)
+        return say("VIEW", fmt::format("{} is not in the gossip pool", cluster_.name(node)));
       std::map<std::string, std::string> mine;
       for (const core::gossip::Member& member : server->gossip()->members())
         mine.emplace(member.name(), core::gossip::to_string(member.status));
@@ -117,7 +118,7 @@ class Ending {
         const auto found = mine.find(cluster_.name(other) + "." + cluster_.region_name(cluster_.plan(other).region));
         const bool alive = found != mine.end() && found->second == "alive";
         if (!cluster_.in_core(other) || counts(other) == alive) continue;
-        say("VIEW", fmt::format("{} holds {} for {}", cluster_.name(node), cluster_.name(other),
+        say("VIEW", fmt::format("{} sees {} as {}", cluster_.name(node), cluster_.name(other),
                                 found == mine.end() ? "unknown" : found->second));
       }
     }
@@ -134,7 +135,7 @@ class Ending {
         if (eval->status == model::EvalStatus::blocked) {
           blocked = true;
           if (would_be_placed(now, *eval, wall()))
-            say("EVALEND", fmt::format("evaluation {} of job {} waits for room, and there is room",
+            say("EVALEND", fmt::format("evaluation {} of job {} is blocked although there is capacity",
                                        eval->id.substr(0, 8), job->id));
         }
         // One that waits for its time has not been forgotten yet.
@@ -168,7 +169,7 @@ class Ending {
       if (complete && (!alloc->server_terminal() || (!job.stop && alloc->job && alloc->job->version == job.version)))
         ended_well.insert(alloc->name);
       if (alloc->server_terminal() || alloc->client_terminal()) return true;
-      if (!names.insert(alloc->name).second) say("COUNT", fmt::format("{} is there twice", alloc->name));
+      if (!names.insert(alloc->name).second) say("COUNT", fmt::format("allocation name {} is used twice", alloc->name));
       if (alloc->client_status == model::ClientStatus::running)
         ++running;
       else
@@ -195,8 +196,8 @@ class Ending {
         if (task.ended) continue;
         const auto alloc = now.alloc(key.alloc_id);
         if (!alloc || alloc->terminal() || alloc->node_id != client->node().id)
-          say("ORPHAN", fmt::format("{} runs on {}, and its allocation {}", key.task, cluster_.name(node),
-                                    alloc ? "has ended: " + alloc->name : "is not there"));
+          say("ORPHAN", fmt::format("{} is running on {}, but its allocation {}", key.task, cluster_.name(node),
+                                    alloc ? "has ended: " + alloc->name : "does not exist"));
       }
       now.allocs_of_node(client->node().id, [&](const Alloc& alloc) {
         if (alloc->terminal() || alloc->client_status != model::ClientStatus::running) return true;
@@ -206,7 +207,9 @@ class Ending {
           const auto found = tasks.find({alloc->id, task.name});
           return found != tasks.end() && !found->second.ended;
         });
-        if (!runs) say("COUNT", fmt::format("{} is said to run on {}, and does not", alloc->name, cluster_.name(node)));
+        if (!runs)
+          say("COUNT",
+              fmt::format("{} is reported as running on {} but is not running", alloc->name, cluster_.name(node)));
         return true;
       });
     }
@@ -257,9 +260,9 @@ class Ending {
     });
     for (const auto& [name, alloc] : listed)
       if (!offers.take(alloc, name))
-        say("CATALOG", fmt::format("{} is listed under {}, and does not run", now.alloc(alloc)->name, name));
+        say("CATALOG", fmt::format("{} is registered for service {} but is not running", now.alloc(alloc)->name, name));
     for (const auto& [id, name] : offers.must)
-      say("CATALOG", fmt::format("{} runs and offers {}, and is not listed", now.alloc(id)->name, name));
+      say("CATALOG", fmt::format("{} is running, but its service {} is not registered", now.alloc(id)->name, name));
   }
 
   // What is made for an allocation's network is there as long as that runs, and no longer.
@@ -279,7 +282,8 @@ class Ending {
         constexpr std::size_t plugins_of_bridge = 4;
         if (found == host.networks().end() || !found->second.has_namespace ||
             found->second.made.size() < plugins_of_bridge)
-          say("NETWORK", fmt::format("{} runs on {} without its whole network", alloc->name, cluster_.name(node)));
+          say("NETWORK",
+              fmt::format("{} is running on {} with an incomplete network", alloc->name, cluster_.name(node)));
       }
     }
   }
@@ -295,11 +299,11 @@ class Ending {
         const std::string alloc_id(std::string_view(id).substr(consul_prefix.size(), alloc_id_length));
         const std::string name(entry.as_object().at("Service").as_string());
         if (!offers.take(alloc_id, name))
-          say("CATALOG", fmt::format("the Consul of {} lists {} of {}, which does not run there", cluster_.name(node),
+          say("CATALOG", fmt::format("Consul on {} lists {} of {}, which is not running there", cluster_.name(node),
                                      name, alloc_id));
       }
       for (const auto& [alloc_id, name] : offers.must)
-        say("CATALOG", fmt::format("the Consul of {} does not list {} of {}, which runs there", cluster_.name(node),
+        say("CATALOG", fmt::format("Consul on {} does not list {} of {}, which is running there", cluster_.name(node),
                                    name, alloc_id));
     }
   }
@@ -318,8 +322,8 @@ class Ending {
         if (task == nullptr || !task->vault || alloc->desired_status != model::DesiredStatus::run) continue;
         const auto token = host.files().find({key.alloc_id, key.task + "/secrets/vault_token"});
         if (token == host.files().end() || !there->is_valid(token->second, cluster_.world().now()))
-          say("TOKEN", fmt::format("{} of {} runs on {} with a token of Vault's that has ended", key.task, alloc->name,
-                                   cluster_.name(node)));
+          say("TOKEN", fmt::format("{} of {} is running on {} with a Vault token that is no longer valid", key.task,
+                                   alloc->name, cluster_.name(node)));
       }
     }
   }

@@ -19,7 +19,7 @@ namespace {
 
 struct Group {
   std::int32_t unhealthy = 0;
-  std::int32_t taken_away = 0;  // that are healthy
+  std::int32_t taken_away = 0;  // healthy allocations that the update stops
 };
 
 }  // namespace
@@ -40,12 +40,12 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
   commit.before->allocs_of_job(plan->job->namespace_, plan->job->id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool canary = alloc->deployment_status && alloc->deployment_status->canary;
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
-    if (alloc->modify_time > known) return true;       // the plan may rest on what it was before
-    if (surplus.contains(alloc->id)) return true;      // the count has gone down: it is not missing
-    if (!alloc->next_allocation.empty()) return true;  // it is unknown, and another has its place
-    // A system job wants nothing on a node that is silent.
+    if (alloc->modify_time > known) return true;       // the plan may be based on its earlier state
+    if (surplus.contains(alloc->id)) return true;      // surplus after a scale-down, so not missing
+    if (!alloc->next_allocation.empty()) return true;  // the allocation is unknown and was replaced
+    // A system job needs no allocation on a node that is not ready.
     if (plan->job->type == "system" && !promises::is_on_ready_node(*commit.before, *alloc)) return true;
-    // Nor does it wait for a node that has no room for the new version, or was silent when the plan was made.
+    // A system job does not wait for a node that cannot fit the new version or was not ready when the plan was made.
     const bool stays_old = alloc->job->version != plan->job->version && !updated.contains(alloc->id);
     if (plan->job->type == "system" && stays_old) return true;
     Group& group = groups[alloc->task_group];
@@ -60,8 +60,7 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
     if (wanted == nullptr || !wanted->update || wanted->update->max_parallel <= 0) continue;
     if (group.taken_away > 0 && group.unhealthy + group.taken_away > wanted->update->max_parallel)
       return fmt::format(
-          "an update takes {} healthy allocations of group {} of job {} away while {} are not healthy; its update "
-          "block "
+          "an update stops {} healthy allocations of group {} of job {} while {} are not healthy; its update block "
           "allows {} to be missing",
           group.taken_away, name, plan->job->id, group.unhealthy, wanted->update->max_parallel);
   }

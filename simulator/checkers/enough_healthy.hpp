@@ -1,5 +1,4 @@
-// HEALTHY: an update takes no healthy allocation away while as many of the group as may change at a time are not
-// healthy.
+// HEALTHY: an update stops no healthy allocation while `max_parallel` allocations of the group are not healthy.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"
@@ -11,7 +10,7 @@ class EnoughHealthy final : public Checker {
   std::string_view invariant() const override { return "HEALTHY"; }
   std::optional<std::string> committed(const Commit& commit) override;
 
-  /// A plan may rest on a state that is so old.
+  /// Maximum age of the state that a plan is based on.
   static constexpr core::Duration age_of_plans{10'000'000'000};
 };
 

@@ -23,7 +23,7 @@ std::optional<std::string> History::saw(const Sight& sight) {
   if (const std::uint64_t base = sight.raft.log().base_index().value; base > checked.up_to) {
     // A snapshot has taken the place of what was to be looked at. Its last entry tells which history it is of.
     if (base > entries_.size())
-      return fmt::format("{} has a snapshot up to index {}, and only {} were committed anywhere", sight.name, base,
+      return fmt::format("{} has a snapshot up to index {}, but only {} entries were ever committed", sight.name, base,
                          entries_.size());
     if (entries_[base - 1].entry.term != sight.raft.log().base_term())
       return fmt::format("{} has a snapshot that ends at index {} with term {}, where {} had committed term {}",
@@ -46,9 +46,9 @@ std::optional<std::string> History::saw(const Sight& sight) {
       continue;
     }
     if (in_order_ && core::raft::Index{index} > decided_)
-      return fmt::format("{} has committed index {}, which no leader has decided", sight.name, index);
+      return fmt::format("{} has committed index {}, which no leader has committed", sight.name, index);
     if (index > entries_.size() + 1)
-      return fmt::format("{} has committed index {}, and nobody has committed index {}", sight.name, index,
+      return fmt::format("{} has committed index {}, but no server has committed index {}", sight.name, index,
                          entries_.size() + 1);
     entries_.push_back({entry, sight.name, sight.raft.term()});
     last_decided_[sight.raft.term()] = index;

@@ -16,7 +16,7 @@ std::optional<std::string> Immutable::saw(const Sight& sight) {
   // The same term at the last index: then LOGMATCH vouches for all before it.
   if (kept.index != core::raft::Index{} && !committed_here(kept.index)) {
     const auto term = log.term_at(kept.index);
-    return fmt::format("{} had index {} of term {} on its disk, which is committed, and now has {} there", sight.name,
+    return fmt::format("{} had committed index {} of term {} on its disk, but now has {} at that index", sight.name,
                        kept.index.value, history_.term_at(kept.index).value,
                        term ? fmt::format("an entry of term {}", term->value) : "none");
   }

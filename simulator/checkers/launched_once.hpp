@@ -1,4 +1,4 @@
-// LAUNCH: a periodic job is launched once for each of its times, whoever leads then.
+// LAUNCH: a periodic job is launched once per scheduled time, even across leader changes.
 #pragma once
 
 #include <set>
@@ -15,7 +15,7 @@ class LaunchedOnce final : public Checker {
   std::optional<std::string> committed(const Commit& commit) override;
 
  private:
-  std::set<std::pair<std::string, std::string>> launched_;  // namespace and id, which has the time in it
+  std::set<std::pair<std::string, std::string>> launched_;  // namespace and ID; the ID includes the launch time
 };
 
 }  // namespace simulator::checkers

@@ -13,7 +13,7 @@ bool keeps_ended_containers(const agent::config::AgentConfig& config, const std:
   auto plugin = config.plugin.find(driver);
   if (plugin == config.plugin.end()) plugin = config.plugin.find("nomad-driver-" + driver);
   if (plugin == config.plugin.end()) return false;
-  // A block of the configuration is an object, or a list of one.
+  // A configuration block is either an object or a list with one object.
   return std::ranges::any_of(std::array{"/gc/container", "/gc/0/container"}, [&](const char* pointer) {
     boost::system::error_code error;
     const boost::json::value* const setting = plugin->second.config.find_pointer(pointer, error);
@@ -40,7 +40,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
     for (const auto& [id, container] : engine->containers())
       if (has_ended(container.launch.key.alloc_id) &&
           (container.runs() || !keeps_ended_containers(*cluster.plan(node).config, container.launch.driver)))
-        say(fmt::format("the container {}, and its allocation has ended", container.name));
+        say(fmt::format("container {}, although its allocation has ended", container.name));
 
   for (const std::string& what : mesh_leftovers(cluster, node, state)) say(what);
 
@@ -50,7 +50,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
     if (at == std::string::npos) continue;
     is_any_published = true;
     if (has_ended(path.substr(at + of_allocation.size(), id_length)))
-      say(fmt::format("a volume at {}, and its allocation has ended", path));
+      say(fmt::format("a volume at {}, although its allocation has ended", path));
   }
   if (host.volume_mounts().empty() && host.staged_artifacts() == 0) return out;
 

@@ -10,7 +10,7 @@
 
 namespace simulator::checkers {
 
-/// A sentence for each thing that is left on the client; `state` is its leader's.
+/// Returns one message for each resource leaked on the client. `state` is the leader's state.
 std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const core::state::State& state);
 
 }  // namespace simulator::checkers

@@ -1,8 +1,8 @@
-// LEVEL: what needs a newer release is written only when all servers of the region are one. An older one would stop at
-// such an entry, or pass over what it does not know.
+// LEVEL: an entry that needs a newer release is written only after all servers in the region run that release. An older
+// server would stop at the entry or ignore its unknown parts.
 //
-// Once it is written, who goes back to an older release, or comes with one, is left behind, and that is its operator's
-// doing: only the first entry of each level is judged.
+// Only the first entry of each level is checked. Downgrading a server or adding an old one after that is an operator
+// error.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

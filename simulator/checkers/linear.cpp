@@ -17,9 +17,9 @@ std::optional<std::string> Linear::learn(const std::string& key, Register& known
                                          const std::string& value) {
   if (version == 0 || version <= known.forgotten) return std::nullopt;
   const auto writer = known.written.find(value);
-  if (writer == known.written.end()) return fmt::format("{} has value \"{}\", which nobody wrote", key, value);
+  if (writer == known.written.end()) return fmt::format("{} has value \"{}\", which was never written", key, value);
   if (writer->second != 0 && writer->second != version)
-    return fmt::format("\"{}\" was written to {} once, and happened at version {} and at {}", value, key,
+    return fmt::format("\"{}\" was written to {} once but was applied at both version {} and version {}", value, key,
                        writer->second, version);
   const auto [place, is_new] = known.values.emplace(version, value);
   if (!is_new && place->second != value)
@@ -35,8 +35,8 @@ std::optional<std::string> Linear::learn(const std::string& key, Register& known
 std::optional<std::string> Linear::between(const std::string& key, const Register& known, Version version) {
   const auto next = known.succeeded.upper_bound(version);
   if (next == known.succeeded.end() || next->second >= version) return std::nullopt;
-  return fmt::format("{} was set at version {} because it was at {}, and version {} lies between", key, next->first,
-                     next->second, version);
+  return fmt::format("a check-and-set of {} wrote version {} expecting version {}, but version {} came between them",
+                     key, next->first, next->second, version);
 }
 
 void Linear::forget_old(Register& known) {
@@ -58,7 +58,8 @@ std::optional<std::string> Linear::read(const std::string& key, const Began& beg
   ++operations_;
   Register& known = registers_[key];
   if (version < began.floor)
-    return fmt::format("a read of {} saw version {}, though {} was there before it began", key, version, began.floor);
+    return fmt::format("a read of {} returned version {}, but version {} existed before the read began", key, version,
+                       began.floor);
   auto wrong = learn(key, known, version, value);
   known.floor = std::max(known.floor, version);
   return wrong;
@@ -69,16 +70,16 @@ std::optional<std::string> Linear::wrote(const std::string& key, const Began& be
   ++operations_;
   Register& known = registers_[key];
   if (version <= began.floor)
-    return fmt::format("a write to {} happened at version {}, though {} was there before it began", key, version,
-                       began.floor);
+    return fmt::format("a write to {} was applied at version {}, but version {} existed before the write began", key,
+                       version, began.floor);
   auto wrong = learn(key, known, version, value);
   known.floor = std::max(known.floor, version);
   if (!expected || wrong) return wrong;
   known.succeeded.emplace(version, *expected);
   const auto first = known.values.upper_bound(*expected);
   if (first != known.values.end() && first->first < version)
-    return fmt::format("{} was set at version {} because it was at {}, and version {} lies between", key, version,
-                       *expected, first->first);
+    return fmt::format("a check-and-set of {} wrote version {} expecting version {}, but version {} came between them",
+                       key, version, *expected, first->first);
   return std::nullopt;
 }
 
@@ -87,9 +88,9 @@ std::optional<std::string> Linear::refused(const std::string& key, const Began& 
   ++operations_;
   Register& known = registers_[key];
   if (found == expected)
-    return fmt::format("a check-and-set of {} was refused because it was at version {}, as expected", key, found);
+    return fmt::format("a check-and-set of {} was rejected although it found the expected version {}", key, found);
   if (found < began.floor)
-    return fmt::format("a check-and-set of {} met version {}, though {} was there before it began", key, found,
+    return fmt::format("a check-and-set of {} found version {}, but version {} existed before it began", key, found,
                        began.floor);
   known.floor = std::max(known.floor, found);
   return std::nullopt;

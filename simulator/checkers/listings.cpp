@@ -32,7 +32,7 @@ Listing listing_of_group(const AllocSight& sight) {
         return Listing::unclear;
     }
     any_runs = any_runs || state.state == core::model::TaskRunState::running;
-    // An agent that has restarted waits for the servers before it offers a group of which nothing runs.
+    // A restarted agent waits for the servers before it registers the services of a group with no running task.
     is_set_up = is_set_up || std::ranges::any_of(state.events, [&](const core::model::TaskEvent& event) {
                   return (event.type == "Restarting" || event.type == "Template") &&
                          sight.wall - core::WallTime{event.time} < at_least(sight.at - sight.agent_calm);
@@ -43,7 +43,7 @@ Listing listing_of_group(const AllocSight& sight) {
   return any_runs || (is_set_up && !has_own_network) ? Listing::wanted : Listing::unclear;
 }
 
-// The client ends the whole allocation by itself, or may be about to.
+// Whether the client is stopping the whole allocation on its own, or may be about to.
 bool may_be_ending(const AllocSight& sight) {
   return std::ranges::any_of(sight.group.tasks, [&](const core::model::Task& task) {
     const auto state = sight.alloc.task_states.find(task.name);
@@ -54,7 +54,7 @@ bool may_be_ending(const AllocSight& sight) {
   });
 }
 
-// How an entry of Consul's differs from the job file.
+// Returns how a Consul entry differs from the job file.
 std::optional<std::string> difference_of(const AllocSight& sight, const core::model::Service& service,
                                          const boost::json::object& entry) {
   const bool is_canary = sight.alloc.deployment_status && sight.alloc.deployment_status->canary;
@@ -64,11 +64,11 @@ std::optional<std::string> difference_of(const AllocSight& sight, const core::mo
     return tag.contains("${") ||
            std::ranges::any_of(listed, [&](const boost::json::value& one) { return one.as_string() == tag; });
   };
-  if (listed.size() != tags.size() || !std::ranges::all_of(tags, is_listed)) return "has other tags";
+  if (listed.size() != tags.size() || !std::ranges::all_of(tags, is_listed)) return "has the wrong tags";
   const auto& ports = sight.alloc.allocated_resources.shared.ports;
   const auto port = std::ranges::find(ports, service.port_label, &core::model::AllocatedPort::label);
   if (port != ports.end() && port->to <= 0 && entry.at("Port").to_number<std::int32_t>() != port->value)
-    return "has another port";
+    return "has the wrong port";
   return std::nullopt;
 }
 

@@ -1,5 +1,5 @@
-// LISTED: all through a run, Consul lists the services of the job file, with their port and tags, while their task or
-// group is up, and not otherwise. CATALOG asks that of both providers at the end.
+// LISTED: throughout a run, Consul lists a job's services, with their ports and tags, exactly while their task or group
+// is up. CATALOG checks the same for both providers at the end of the run.
 #pragma once
 
 #include <map>
@@ -10,14 +10,14 @@
 
 namespace simulator::checkers {
 
-/// Of one allocation.
+/// Checks one allocation.
 class Listings {
  public:
-  /// Returns what is wrong.
+  /// Returns the violation, if any.
   std::optional<std::string> look(const AllocSight& sight);
 
  private:
-  std::map<std::string, io_sim::TrueTime> faults_;  // those of the last look, and since when each is there
+  std::map<std::string, io_sim::TrueTime> faults_;  // mismatches at the last check, and when each began
 };
 
 }  // namespace simulator::checkers

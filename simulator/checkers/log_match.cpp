@@ -60,7 +60,7 @@ std::optional<std::string> LogMatch::saw(const Sight& sight) {
     if (found == nullptr)
       known_[index - 1].push_back({entry.term, hasher.value(), sight.server});
     else if (found->chain != hasher.value())
-      return fmt::format("the logs of {} and {} both have an entry of term {} at index {}, and differ up to there",
+      return fmt::format("the logs of {} and {} both have an entry of term {} at index {}, but differ at or before it",
                          sight.name, logs_[found->server].name, entry.term.value, index);
   }
   return std::nullopt;

@@ -70,7 +70,7 @@ struct MeshStart {
         id.ends_with("-sidecar-proxy") != task.kind.starts_with("connect-proxy:"))
       return fmt::format("with the bootstrap file of {}", id);
     if (bootstrap.at("token").as_string() != secret_file("si_token"))
-      return "with another's token in its bootstrap file";
+      return "with the wrong token in its bootstrap file";
     if (launch.image.contains("${")) return "with the image " + launch.image;
     if (!task.kind.starts_with("connect-ingress:") && !task.kind.starts_with("connect-terminating:"))
       return std::nullopt;
@@ -107,7 +107,7 @@ std::optional<std::string> wrong_mesh_start(const Cluster& cluster, NodeId node,
   const core::model::TaskGroup* const group =
       acl != nullptr && alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
   const core::model::Task* const task = group == nullptr ? nullptr : group->find_task(launch.key.task);
-  // An engine may start a container that its client has given up.
+  // The engine may start a container that the client has abandoned.
   if (task == nullptr || alloc.client_terminal()) return std::nullopt;
   const MeshStart start{cluster, cluster.world().host(node), *acl, alloc, *task, launch};
   auto wrong = start.wrong_tokens(*group);
@@ -124,13 +124,14 @@ std::vector<std::string> mesh_leftovers(const Cluster& cluster, NodeId node, con
   const auto has_ended = [&](const std::string& id) {
     return state.alloc(id) == nullptr || state.alloc(id)->client_terminal();
   };
-  // Nobody can give back a token whose answer was lost, or that was on the disk of a machine that is gone.
+  // A token cannot be logged out if the login response was lost, or if it was stored on a machine that is gone.
   const std::string& node_id = cluster.agent(node)->client()->node().id;
   for (const auto& [secret, token] : acl->all())
     if (token.was_shown && !token.is_logged_out && token.node_id == node_id && has_ended(token.alloc_id))
-      out.push_back(fmt::format("the Consul token of {}{}, and its allocation has ended", token.service, token.task));
+      out.push_back(
+          fmt::format("the Consul token of {}{}, although its allocation has ended", token.service, token.task));
   for (const auto& [name, address] : cluster.world().host(node).relays())
-    if (has_ended(name.first)) out.push_back(fmt::format("the socket {}, and its allocation has ended", name.second));
+    if (has_ended(name.first)) out.push_back(fmt::format("socket {}, although its allocation has ended", name.second));
   return out;
 }
 
@@ -144,11 +145,10 @@ std::optional<std::string> Mesh::look_at_tokens(const Cluster& cluster, NodeId n
     if (!token.was_shown || alloc == nullptr || alloc->client_terminal() || token.node_id != client.node().id) continue;
     const core::model::TaskGroup& group = *alloc->job->find_group(alloc->task_group);
     const auto services = std::ranges::count(group.services, token.service, &core::model::Service::name);
-    if (token.task.empty() && services != 1)
-      continue;  // an update has removed it, or it is not clear which one is meant
+    if (token.task.empty() && services != 1) continue;  // removed by an update, or the name is ambiguous
     if (token.is_logged_out)
-      return fmt::format("the token of {}{} in {} was logged out before its end", token.service, token.task,
-                         alloc->name);
+      return fmt::format("the token of {}{} in {} was logged out before the allocation ended", token.service,
+                         token.task, alloc->name);
     if (!in_use.emplace(token.alloc_id, token.service, token.task).second)
       return fmt::format("{}{} in {} has used two tokens", token.service, token.task, alloc->name);
   }

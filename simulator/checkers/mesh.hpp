@@ -1,9 +1,10 @@
-// MESH, where Consul has Connect and ACLs:
-// - No task starts before the tokens of its group's services are there, nor without its own. No proxy starts without a
-//   bootstrap file for its own service and with that service's token, nor a gateway before its configuration entry.
-// - A task of Connect in a network of its own has its socket to Consul while it runs, also after the agent's restart.
-// - A service or a task uses one token for the life of its allocation, and that is not logged out while it runs.
-// - In the end no token and no socket of an ended allocation is left. LISTED and CATALOG say the same of sidecars.
+// MESH applies when Consul has Connect and ACLs enabled:
+// - A task starts only after its own token and the tokens of its group's services exist. A proxy starts with a
+//   bootstrap file that has its service and that service's token. A gateway starts after its configuration entry
+//   exists.
+// - A running Connect task in an isolated network has its Consul socket, even after an agent restart.
+// - A service or task uses one token for the life of its allocation. The token is not logged out while it is running.
+// - At the end, no token or socket of a terminal allocation remains. LISTED and CATALOG check the same for sidecars.
 #pragma once
 
 #include <optional>
@@ -15,10 +16,10 @@
 
 namespace simulator::checkers {
 
-/// What is wrong with a start.
+/// Checks a task start and returns the violation, if any.
 std::optional<std::string> wrong_mesh_start(const Cluster& cluster, NodeId node, const core::model::Allocation& alloc,
                                             const io_sim::Launch& launch, coverage::Coverage& coverage);
-/// Each completes "NODE still has ...".
+/// Returns the leaked tokens and sockets. Each string completes the message "NODE still has ...".
 std::vector<std::string> mesh_leftovers(const Cluster& cluster, NodeId node, const core::state::State& state);
 
 class Mesh final : public Checker {

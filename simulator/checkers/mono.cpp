@@ -12,10 +12,11 @@ std::optional<std::string> Mono::within_a_life(const Seen& seen, const Sight& si
   if (raft.term() < seen.term)
     return fmt::format("{} went back from term {} to {}", sight.name, seen.term.value, raft.term().value);
   if (raft.commit_index() < seen.commit)
-    return fmt::format("{} took its commit index back from {} to {}", sight.name, seen.commit.value,
+    return fmt::format("the commit index of {} decreased from {} to {}", sight.name, seen.commit.value,
                        raft.commit_index().value);
   if (sight.state.index() < seen.applied)
-    return fmt::format("{} took its applied index back from {} to {}", sight.name, seen.applied, sight.state.index());
+    return fmt::format("the applied index of {} decreased from {} to {}", sight.name, seen.applied,
+                       sight.state.index());
   return std::nullopt;
 }
 
@@ -25,8 +26,8 @@ std::optional<std::string> Mono::over_lives(const Seen& seen, const Sight& sight
     return fmt::format("{} is in term {}, though its disk had term {}", sight.name, raft.term().value,
                        seen.durable.term.value);
   if (raft.term() == seen.durable.term && seen.durable.vote && raft.vote() != seen.durable.vote)
-    return fmt::format("{} voted in term {} for {}, and now for {}", sight.name, raft.term().value, *seen.durable.vote,
-                       raft.vote().value_or("nobody"));
+    return fmt::format("{} changed its vote in term {} from {} to {}", sight.name, raft.term().value,
+                       *seen.durable.vote, raft.vote().value_or("nobody"));
   return std::nullopt;
 }
 
@@ -38,15 +39,15 @@ std::optional<std::string> Mono::of_followers(Seen& seen, const Sight& sight) {
     const auto at = seen.followers.try_emplace(peer.id).first;
     const Seen::Follower before = std::exchange(at->second, {peer.match(), peer.next()});
     if (peer.match() < before.match)
-      return fmt::format("{} took what it knows {} to match back from {} to {}", sight.name, peer.id.get(),
+      return fmt::format("{} lowered the match index of {} from {} to {}", sight.name, peer.id.get(),
                          before.match.value, peer.match().value);
     if (peer.next() <= peer.match())
-      return fmt::format("{} knows {} to match index {}, and would send it index {} next", sight.name, peer.id.get(),
+      return fmt::format("on {}, peer {} has match index {} but next index {}", sight.name, peer.id.get(),
                          peer.match().value, peer.next().value);
     // What was under way may be lost. Of whom nothing is known, nothing was under way but a question.
     if (sight.connection_closed && peer.match() == core::raft::Index{} && peer.next() < before.next)
-      return fmt::format("{} would send {} index {} next, and no longer {}, for no more than that a connection closed",
-                         sight.name, peer.id.get(), peer.next().value, before.next.value);
+      return fmt::format("{} reset the next index of {} to {} from {} only because a connection closed", sight.name,
+                         peer.id.get(), peer.next().value, before.next.value);
   }
   if (seen.followers.size() == raft.progress().size()) return std::nullopt;
   // Who was taken out and comes back begins anew.

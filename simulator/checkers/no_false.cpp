@@ -40,13 +40,13 @@ std::optional<std::string> NoFalse::at_intervals(const Round& round) {
     failed_[observer * servers + subject] = failed;
     if (!failed || was || round.cluster.has_left(subject)) return;
     if (calm_now)
-      wrong = fmt::format("{} declares {} failed, though all servers have been together for {} s",
+      wrong = fmt::format("{} marked {} as failed, although all servers have been connected for {} s",
                           round.cluster.name(observer), round.cluster.name(subject), calm.count() / 1'000'000'000);
     const Deaf& deaf = deaf_[observer];
     if (deaf.all_was_well && round.at - deaf.since < patience && round.cluster.world().is_up(subject))
-      wrong = fmt::format(
-          "{}, which has heard nobody for {} s, declares {} failed without waiting for a second opinion",
-          round.cluster.name(observer), (round.at - deaf.since).count() / 1'000'000'000, round.cluster.name(subject));
+      wrong = fmt::format("{} has received nothing for {} s but marked {} as failed without waiting for confirmation",
+                          round.cluster.name(observer), (round.at - deaf.since).count() / 1'000'000'000,
+                          round.cluster.name(subject));
   });
   return wrong;
 }
@@ -84,7 +84,7 @@ std::optional<std::string> Left::at_intervals(const Round& round) {
     // A process that ends is another life; only a start is a reason to come back.
     const bool no_start_since = !world.is_up(subject) && world.life(subject) <= seen.life + 1;
     if (seen.life != 0 && status == MemberStatus::alive && no_start_since)
-      wrong = fmt::format("{} held {} to have left, and now for alive, though it has not started again",
+      wrong = fmt::format("{} changed the status of {} from left to alive, although that server has not restarted",
                           round.cluster.name(observer), round.cluster.name(subject));
     seen.life = 0;
   });
@@ -118,7 +118,7 @@ std::optional<std::string> Left::not_held_for_left(const Round& round) {
     const Leave& leave = leaves_[subject];
     if (!leave.in_good_order || round.at - leave.at < time_to_agree || status == MemberStatus::left) return;
     if (!round.cluster.has_left(observer) && !world.is_up(subject))
-      wrong = fmt::format("{} left in good order {} s ago, and {} holds it for {}", round.cluster.name(subject),
+      wrong = fmt::format("{} left gracefully {} s ago, but {} sees it as {}", round.cluster.name(subject),
                           (round.at - leave.at).count() / 1'000'000'000, round.cluster.name(observer),
                           core::gossip::to_string(status));
   });

@@ -31,7 +31,7 @@ bool has_volumes(const core::model::Node& node, const agent::config::ClientConfi
   });
 }
 
-// What is not as it should be; empty when all is.
+// Returns the name of a node property that is wrong, or an empty string.
 std::string_view untrue_fact(const core::model::Node& node, const NodePlan& plan) {
   const agent::config::ClientConfig& client = plan.config->client;
   const auto& has = node.node_resources;
@@ -85,12 +85,13 @@ std::optional<std::string> NodeFacts::committed(const Commit& commit) {
   const auto [known, is_first] = ids_.try_emplace(node.name, node.id);
   if (!is_first && known->second == node.id) return std::nullopt;
   const auto client = cluster_.find(node.name);
-  if (!client) return fmt::format("a node registers as {}, and no client has that name", node.name);
+  if (!client) return fmt::format("a node registered as {}, but no client has that name", node.name);
   if (!is_first && keeps_data_ && !cluster_.was_replaced(*client))
-    return fmt::format("{} registers with a new ID, though it has its data", node.name);
+    return fmt::format("{} registered with a new ID although it kept its data", node.name);
   const std::string_view untrue = is_first && keeps_settings_ ? untrue_fact(node, cluster_.plan(*client)) : "";
   if (untrue.empty()) return std::nullopt;
-  return fmt::format("{} registers with its {} not as its machine and configuration say", node.name, untrue);
+  return fmt::format("the registration of {} does not match its machine and configuration: wrong {}", node.name,
+                     untrue);
 }
 
 }  // namespace simulator::checkers

@@ -1,5 +1,5 @@
-// FACTS: a client first registers as what its machine and its configuration say. It keeps its ID, unless the scenario
-// takes its data away or copies it.
+// FACTS: a client's first registration matches its machine and configuration. The client keeps its node ID unless the
+// scenario deletes or copies its data.
 #pragma once
 
 #include <map>
@@ -18,9 +18,9 @@ class NodeFacts final : public Checker {
 
  private:
   const Cluster& cluster_;
-  bool keeps_data_;                         // the scenario takes no client's data away
-  bool keeps_settings_;                     // it upgrades no agent
-  std::map<std::string, std::string> ids_;  // by name
+  bool keeps_data_;                         // the scenario never deletes client data
+  bool keeps_settings_;                     // the scenario never upgrades an agent
+  std::map<std::string, std::string> ids_;  // node name to node ID
 };
 
 }  // namespace simulator::checkers

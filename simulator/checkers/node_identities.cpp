@@ -13,9 +13,9 @@ namespace simulator::checkers {
 namespace {
 
 constexpr std::size_t clients_a_round = 32;
-constexpr std::size_t enough_heartbeats = 3;  // the answer to the first may have been under way already
+constexpr std::size_t enough_heartbeats = 3;  // the first response may already have been in flight
 
-// Without a look at the signature: servers do that.
+// Parses the identity without verifying its signature, which the servers do.
 std::optional<core::keyring::NodeIdentity> said_by(const std::string& text) {
   const auto token = core::crypto::parse_token(text);
   if (!token) return std::nullopt;
@@ -84,7 +84,7 @@ std::optional<std::string> NodeIdentities::look_at(const Round& round, Client& c
     ++client.heartbeats;
   client.last_heartbeat = last;
   if (client.heartbeats < enough_heartbeats) return std::nullopt;
-  return fmt::format("{} {}, and {} heartbeats were answered since", round.cluster.name(client.node),
+  return fmt::format("{} {}, even after {} successful heartbeats", round.cluster.name(client.node),
                      client.identity ? "has an identity that is due to be renewed" : "has no identity",
                      client.heartbeats);
 }

@@ -1,5 +1,5 @@
-// IDENTITY: a client that speaks with its servers has an identity that counts. One that is due to be renewed, because
-// it ends soon or its root key signs no more, is replaced by the heartbeats that follow.
+// IDENTITY: a client that is connected to its servers has a valid identity. If the identity expires soon or its root
+// key no longer signs, the next heartbeats renew it.
 #pragma once
 
 #include <optional>
@@ -22,8 +22,8 @@ class NodeIdentities final : public Checker {
   struct Client {
     NodeId node;
     std::string token{};
-    std::optional<core::keyring::NodeIdentity> identity{};  // what the token says
-    // Since the identity was seen to be due: heartbeats that were answered, and when the last was.
+    std::optional<core::keyring::NodeIdentity> identity{};  // the token's claims
+    // The number of heartbeats answered since renewal became due, and the time of the last one.
     std::size_t heartbeats = 0;
     core::Instant last_heartbeat{};
     bool is_due = false;
@@ -33,7 +33,7 @@ class NodeIdentities final : public Checker {
   std::size_t region_;
   coverage::Coverage& coverage_;
   std::vector<Client> clients_;
-  std::size_t next_ = 0;  // of large clusters a part is looked at each time
+  std::size_t next_ = 0;  // large clusters are checked a few clients at a time
   std::optional<NodeId> leader_;
   core::raft::Term term_;
 };

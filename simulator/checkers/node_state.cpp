@@ -83,14 +83,14 @@ std::optional<std::string> NodeState::judge(const Round& round, const Client& cl
     const core::agent::Agent* const agent = round.cluster.agent(client.node);
     const auto held = agent != nullptr && agent->client() != nullptr ? state.node(agent->client()->node().id) : nullptr;
     if (held == nullptr || held->status != core::model::NodeStatus::down) return std::nullopt;
-    return fmt::format("{} has been well for {} s and more under one leader, and is held to be down", held->name,
+    return fmt::format("{} has been healthy for at least {} s under one leader but is marked down", held->name,
                        seconds);
   }
   // It has no id to be found by, and may have had several, each with a disk.
   std::optional<std::string> wrong;
   state.nodes("", [&](const core::state::Ref<core::model::Node>& one) {
     if (one->name == round.cluster.name(client.node) && one->status == core::model::NodeStatus::ready)
-      wrong = fmt::format("{} has been down for {} s and more, and is held to be ready", one->name, seconds);
+      wrong = fmt::format("{} has been down for at least {} s but is marked ready", one->name, seconds);
     return !wrong;
   });
   return wrong;

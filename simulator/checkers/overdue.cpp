@@ -12,7 +12,7 @@ namespace {
 
 namespace model = core::model;
 
-/// Some group has fewer healthy allocations than are waited for, and no time left.
+/// Whether any group is past its progress deadline with too few healthy allocations.
 bool is_late(const model::Deployment& deployment, core::WallTime now) {
   return std::ranges::any_of(deployment.task_groups, [&](const auto& entry) {
     const model::DeploymentState& group = entry.second;
@@ -35,7 +35,7 @@ std::optional<std::string> Overdue::at_intervals(const Round& round) {
   std::optional<std::string> wrong;
   server->state().deployments("", [&](const core::state::Ref<model::Deployment>& deployment) {
     if (!deployment->active() || deployment->status == model::DeploymentStatus::paused) return true;
-    // The scheduler ends those of jobs that are gone, stopped, or newer.
+    // The scheduler cancels the deployment if its job was purged, stopped or updated.
     const auto job = server->state().job(deployment->namespace_, deployment->job_id);
     if (job == nullptr || job->stop || job->version != deployment->job_version) return true;
     if (!is_late(*deployment, wall)) return true;
@@ -43,7 +43,7 @@ std::optional<std::string> Overdue::at_intervals(const Round& round) {
     const TrueTime first = before == since_.end() ? round.at : before->second;
     since.emplace(deployment->id, first);
     if (round.at - first > patience)
-      wrong = fmt::format("deployment {} of job {} made no progress in its time, and {} lets it go on for {} s",
+      wrong = fmt::format("deployment {} of job {} missed its progress deadline, but {} has not failed it after {} s",
                           deployment->id.substr(0, 8), deployment->job_id, round.cluster.name(*leader),
                           (round.at - first).count() / 1'000'000'000);
     return !wrong;

@@ -1,5 +1,5 @@
-// Which jobs a run placed, and which it never placed. A run that kept every invariant while a job never ran has proved
-// nothing about that job: it is "unproven". That is no violation, so nothing is minimised or saved.
+// Records which jobs a run placed. A run that kept every invariant but never placed a job proves nothing about that
+// job, and is "unproven". This is not a violation, so nothing is minimised or saved.
 #pragma once
 
 #include <algorithm>
@@ -15,16 +15,16 @@ namespace simulator::checkers {
 struct Unplaced {
   enum class Excuse {
     none,
-    expected,       // the scenario says so
-    others_placed,  // it is one of a family (unplaced.hpp), and another member was placed
+    expected,       // the scenario expects it to stay unplaced
+    others_placed,  // another job of its family (unplaced.hpp) was placed
   };
-  std::string key;   // of the group; the same in every run of the scenario
+  std::string key;   // identifies the group across runs of the scenario
   std::string text;  // "job web was never placed: Constraint ..."
   Excuse excuse = Excuse::none;
 };
 
 struct Placements {
-  std::set<std::string> placed;  // keys
+  std::set<std::string> placed;  // keys of the placed groups
   std::vector<Unplaced> unplaced;
 
   bool unproven() const {
@@ -32,16 +32,16 @@ struct Placements {
   }
 };
 
-/// The same over the runs of a campaign, which is unproven only by a group that none of its runs placed.
+/// Placements across all runs of a campaign. A campaign is unproven only if some group was placed in none of its runs.
 struct PlacementTally {
   struct Missing {
     std::string text;
-    std::uint64_t round = 0;  // the first in which the group was not placed, however many threads ran
-    std::string seed;         // of that round
+    std::uint64_t round = 0;  // first round that did not place the group; independent of the thread count
+    std::string seed;         // the seed of `round`
   };
 
-  std::set<std::string> placed;            // by any run
-  std::map<std::string, Missing> missing;  // in any run
+  std::set<std::string> placed;            // groups placed in at least one run
+  std::map<std::string, Missing> missing;  // groups unplaced in at least one run
 
   void add(const Placements& run, std::uint64_t round, const std::string& seed) {
     placed.insert(run.placed.begin(), run.placed.end());

@@ -17,7 +17,7 @@ promises::Terms terms_of(const Scenario& scenario) {
   const auto drifted =
       std::chrono::duration_cast<core::Duration>(scenario.clocks.drift.high * (scenario.until + scenario.settle));
   return {.clock_error = clocks_jump ? core::Duration(1000h) : 1s + 2 * (scenario.clocks.offset + drifted),
-          .decision_age = 70s,  // the broker gives an evaluation up after a minute
+          .decision_age = 70s,  // the broker times an evaluation out after a minute
           .patience = scenario.workload->within,
           .silence = std::max<core::Duration>(2 * server.min_heartbeat_ttl + server.heartbeat_grace,
                                               server.failover_heartbeat_ttl),

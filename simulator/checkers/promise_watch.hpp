@@ -1,4 +1,4 @@
-// The promises of the job reference (promises/) in a whole run. They see the first region.
+// Checks the rules of the job reference (promises/) in a full simulation. Only the first region is checked.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace simulator::checkers {
 
-/// Tells the promises of commits, requests and processes, and lets them look every few seconds.
+/// Passes commits, requests and process events to the promises, and runs their checks every few seconds.
 class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
  public:
   PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
@@ -39,7 +39,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   Cluster& cluster_;
   const FaultTimes& faults_;
   promises::Promises promises_;
-  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // at the last look
+  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // as of the last check
 };
 
 }  // namespace simulator::checkers

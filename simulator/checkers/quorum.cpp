@@ -58,13 +58,13 @@ std::optional<std::string> Quorum::saw(const Sight& sight) {
   const auto own = by_counting ? first_of_own_term(sight.raft) : std::nullopt;
   if (by_counting && (!own || !is_on_a_majority(*own, sight.raft.term())))
     return fmt::format(
-        "{} leads term {}, and has committed index {} of term {} by counting, which another leader may "
-        "still take back (Raft figure 8)",
+        "{} leads term {} and committed index {} of term {} by counting replicas; another leader may still overwrite "
+        "it (Raft figure 8)",
         sight.name, sight.raft.term().value, commit.value, term.value);
   for (core::raft::Index at = first; at <= commit; ++at.value) {
     const core::raft::Term of = sight.raft.log().at(at).term;
     if (!is_on_a_majority(at, of))
-      return fmt::format("{} has committed index {} of term {}, which is on {} of the {} disks of voters", sight.name,
+      return fmt::format("{} committed index {} of term {}, which only {} of the {} voters have on disk", sight.name,
                          at.value, of.value, copies, now.voters());
   }
   return std::nullopt;

@@ -33,7 +33,7 @@ std::optional<std::string> Rate::still_telling(const Round& round) {
         telling.life == life && telling.view == view && alive > 1 && server->gossip()->intents_told() > 0;
     telling = {life, view, goes_on ? telling.seconds + 1 : 0};
     if (telling.seconds == max_telling)
-      wrong = fmt::format("{} has told of joins and leaves for {} s, {} messages, while nobody joined or left",
+      wrong = fmt::format("{} has gossiped joins and leaves for {} s ({} messages), although no member joined or left",
                           round.cluster.name(node), max_telling, server->gossip()->intents_told());
   }
   return wrong;
@@ -62,7 +62,7 @@ std::optional<std::string> Rate::at_intervals(const Round& round) {
     const auto stats = server->stats();
     const std::size_t queued = stats.broker_ready + stats.broker_waiting + stats.blocked + stats.plan_queue;
     if (queued > max_queue)
-      wrong = fmt::format("{} evaluations and plans wait in the queues of {}", queued, round.cluster.name(node));
+      wrong = fmt::format("{} evaluations and plans are queued on {}", queued, round.cluster.name(node));
   }
   return wrong;
 }

@@ -14,7 +14,7 @@ std::optional<std::string> Readable::saw(const Sight& sight) {
   Server& server = servers_.at(sight.server);
   if (sight.state.index() == server.index) return std::nullopt;
   server.index = sight.state.index();
-  // What has been opened opens again, as long as the keys are the same.
+  // A variable that was decrypted once needs no new check until the keys change.
   const std::uint64_t keys = sight.state.table_index(state::Table::root_keys);
   if (std::exchange(server.keys, keys) != keys) server.opened.clear();
   std::optional<std::string> wrong;
@@ -24,8 +24,8 @@ std::optional<std::string> Readable::saw(const Sight& sight) {
     const auto before = server.opened.find(key);
     const bool is_known = before != server.opened.end() && before->second == variable;
     if (!is_known && !core::keyring::open_items(sight.state, *variable))
-      wrong = fmt::format("{} cannot open the variable {}, which root key {} has sealed", sight.name, variable->path,
-                          variable->key_id);
+      wrong = fmt::format("{} cannot decrypt variable {}, which was encrypted with root key {}", sight.name,
+                          variable->path, variable->key_id);
     opened.emplace(key, variable);
     return !wrong;
   });

@@ -1,4 +1,4 @@
-// READABLE: each server can open every variable that its state has, with the root keys that it has.
+// READABLE: each server can decrypt every variable in its state with its own root keys.
 #pragma once
 
 #include <map>
@@ -16,8 +16,8 @@ class Readable final : public Checker {
 
  private:
   struct Server {
-    std::uint64_t index = 0;  // of the state that was looked at
-    std::uint64_t keys = 0;   // of its root keys
+    std::uint64_t index = 0;  // index of the last state checked
+    std::uint64_t keys = 0;   // index of that state's root key table
     std::map<std::string, core::state::Ref<core::model::Variable>> opened;
   };
   std::vector<Server> servers_;

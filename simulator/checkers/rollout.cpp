@@ -14,7 +14,7 @@ namespace {
 namespace model = core::model;
 namespace state = core::state;
 
-/// Allocations of the deployment that are not known to be healthy yet, where the scheduler could know it.
+/// Counts the deployment's allocations that the scheduler could see were not yet healthy.
 std::int32_t unsure_of(const state::State& state, const model::Deployment& deployment, const std::string& group,
                        const std::vector<model::AllocStop>& stops) {
   std::int32_t count = 0;
@@ -35,7 +35,7 @@ std::int32_t unsure_of(const state::State& state, const model::Deployment& deplo
 std::optional<std::string> Rollout::committed(const Commit& commit) {
   const auto* const plan = commit.command == nullptr ? nullptr : std::get_if<state::ApplyPlanResult>(commit.command);
   if (plan == nullptr || !plan->job || commit.before == nullptr) return std::nullopt;
-  std::map<std::string, std::int32_t> replaced;  // by group
+  std::map<std::string, std::int32_t> replaced;  // keyed by group name
   for (const model::AllocStop& stop : plan->stops)
     if (stop.desired_description == core::scheduler::being_updated)
       if (const auto alloc = commit.before->alloc(stop.alloc_id)) ++replaced[alloc->task_group];
@@ -49,8 +49,8 @@ std::optional<std::string> Rollout::committed(const Commit& commit) {
     const std::int32_t unsure = goes_on ? unsure_of(*commit.before, *deployment, name, plan->stops) : 0;
     if (count + unsure > group->update->max_parallel)
       return fmt::format(
-          "{} of group {} of job {} are replaced while {} of the new version are not known to be healthy; "
-          "its update block allows {} at a time",
+          "{} allocations of group {} of job {} are being replaced while {} new ones are not yet healthy; its update "
+          "block allows {} at a time",
           count, name, plan->job->id, unsure, group->update->max_parallel);
   }
   return std::nullopt;

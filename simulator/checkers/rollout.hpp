@@ -1,5 +1,5 @@
-// ROLLOUT: no more of a job's allocations are in the middle of an update than its update block allows: those that a
-// plan replaces, and those of the new version that are not known to be healthy yet.
+// ROLLOUT: a job never updates more allocations at once than its update block allows. This counts the allocations that
+// a plan replaces and the new allocations that are not yet healthy.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

@@ -14,7 +14,7 @@ namespace {
 using core::model::RootKeyState;
 
 constexpr core::Duration key_clock_error{2'000'000'000};
-constexpr core::Duration key_patience{20'000'000'000};  // longer than a leader leads without a quorum
+constexpr core::Duration key_patience{20'000'000'000};  // longer than a leader can last without a quorum
 
 bool is_key_in_use(const core::state::State& state, const core::model::RootKey& key) {
   bool is_used = false;
@@ -74,16 +74,16 @@ std::optional<std::string> RootKeys::judge_change(core::WallTime now, const Keys
     const auto found = keys.find(id);
     if (found == keys.end()) {
       if (now + key_clock_error < key->create_time + rotation_ + collection_)
-        return fmt::format("root key {} is removed while it is young", id);
+        return fmt::format("root key {} was removed too early", id);
     } else if (key->state == RootKeyState::active && !is_active(*found) &&
                now + key_clock_error < std::max(key->create_time, key->publish_time) + rotation_) {
-      return fmt::format("root key {} is rotated before its time", id);
+      return fmt::format("root key {} was rotated too early", id);
     }
   }
   const auto active = std::ranges::find_if(keys, is_active);
   if (!keys_.empty() && active != keys.end() && !active->second->publish_time.is_set() &&
       !keys_.contains(active->first))
-    return fmt::format("root key {} is active, and was never published before", active->first);
+    return fmt::format("root key {} became active without being prepublished", active->first);
   return std::nullopt;
 }
 
@@ -91,14 +91,14 @@ std::optional<std::string> RootKeys::overdue(core::WallTime now, const core::sta
   int active = 0;
   for (const auto& [id, key] : keys_) {
     if (key->state == RootKeyState::active && ++active > 1)
-      return fmt::format("root key {} is active beside another", id);
+      return fmt::format("root key {} is active at the same time as another key", id);
     if (key->state == RootKeyState::active && now > std::max(key->create_time, key->publish_time) + rotation_)
-      return fmt::format("root key {} is not rotated", id);
+      return fmt::format("root key {} has not been rotated", id);
     if (key->state == RootKeyState::rekeying)
-      return fmt::format("the variables of root key {} are not sealed again", id);
+      return fmt::format("the variables of root key {} have not been re-encrypted", id);
     if (key->state == RootKeyState::inactive && now > key->create_time + rotation_ + collection_ &&
         !is_key_in_use(state, *key))
-      return fmt::format("root key {} is not removed, though nothing needs it", id);
+      return fmt::format("unused root key {} has not been removed", id);
   }
   return std::nullopt;
 }

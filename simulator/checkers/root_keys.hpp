@@ -1,5 +1,5 @@
-// KEYS: a region has one active root key. It is rotated when it is `root_key_rotation_threshold` old, and not sooner
-// unless an operator asks. A key is not removed while it is young, and is removed when nothing needs it any more.
+// KEYS: a region has one active root key. It is rotated when its age reaches `root_key_rotation_threshold`, or earlier
+// at an operator's request. A key is removed once it is old enough and unused, and not before.
 #pragma once
 
 #include <map>
@@ -25,14 +25,14 @@ class RootKeys final : public Checker {
   std::optional<std::string> overdue(core::WallTime now, const core::state::State& state) const;
 
   const std::size_t region_;
-  bool is_judged_ = false;  // keys can grow old within the run, and the clocks are right
+  bool is_judged_ = false;  // the run is long enough for rotation and its clocks are accurate
   bool has_operators_ = false;
   core::Duration interval_{};
   core::Duration rotation_{};
   core::Duration collection_{};
   Keys keys_;
-  std::uint64_t index_ = 0;                               // of the state that has those
-  std::optional<std::pair<std::string, TrueTime>> late_;  // what is overdue, and since when under this leader
+  std::uint64_t index_ = 0;                               // index of the state that `keys_` was read from
+  std::optional<std::pair<std::string, TrueTime>> late_;  // the overdue step, and since when under this leader
   std::optional<std::pair<NodeId, core::raft::Term>> leader_;
 };
 

@@ -1,4 +1,4 @@
-// What the checkers of services read: job files, the events that tasks report, and the processes on the hosts.
+// Inputs of the service checkers: job files, task events and host processes.
 #pragma once
 
 #include <optional>
@@ -10,54 +10,54 @@
 
 namespace simulator::checkers {
 
-/// One allocation on its client's host, after an event of that client.
+/// A view of one allocation on its host, taken after its client has handled an event.
 struct AllocSight {
   const core::model::Allocation& alloc;
   const core::model::TaskGroup& group;
   const io_sim::Host& host;
-  const io_sim::Consul* consul;  // null: the host has none
+  const io_sim::Consul* consul;  // null if the host has no Consul agent
   io_sim::TrueTime at;
-  core::WallTime wall;           // by the client's clock
-  io_sim::TrueTime agent_calm;   // since then the agent has run at full speed
-  io_sim::TrueTime consul_calm;  // ... and from then on it must be in step with its Consul; it may lie ahead
+  core::WallTime wall;           // the client's wall clock
+  io_sim::TrueTime agent_calm;   // the agent has run at full speed since this time
+  io_sim::TrueTime consul_calm;  // the agent must be in sync with Consul from this time; may be in the future
 
-  /// Null: it has no process.
+  /// Returns null if the task has no process.
   const io_sim::HostTask* process(const std::string& task) const;
-  /// It has a process, and its client knows that.
+  /// Whether the task has a process that the client knows about.
   bool runs(const std::string& task) const;
-  /// The order to restart the present run of the task; null: there is none.
+  /// Returns the event that requested a restart of the task's current run, or null.
   const core::model::TaskEvent* restart_order(const std::string& task) const;
-  /// It has been told to restart or to end.
+  /// Whether a restart or stop of the task has been requested.
   bool is_ending(const std::string& task) const;
-  /// The group has one task, and this is its first run.
+  /// Whether the group has a single task that is in its first run.
   bool is_only_run() const;
 };
 
-/// A check of the job file.
+/// A service check defined in the job file.
 struct JobCheck {
   const core::model::Service& service;
   const core::model::ServiceCheck& check;
-  std::string owner;  // the task that has the service; empty: the group
+  std::string owner;  // the task that defines the service; empty for a group service
 
   bool is_consuls() const { return service.provider != "nomad"; }
   io_sim::TrueTime calm(const AllocSight& sight) const { return is_consuls() ? sight.consul_calm : sight.agent_calm; }
-  /// How long it may take until a client knows that the answer to the check has changed.
+  /// Maximum time until the client sees a change in the check's result.
   core::Duration lag() const;
 };
 std::vector<JobCheck> checks_in(const core::model::TaskGroup& group);
 
-/// The label of the port of the service's sidecar; nothing: it has none.
+/// Returns the port label of the service's sidecar, or nullopt if it has no sidecar.
 std::optional<std::string> sidecar_port(const core::model::TaskGroup& group, const core::model::Service& service);
 
-/// What the processes would answer to a check now.
+/// The result that a check would have if it ran now.
 struct CheckTruth {
   bool passes = false;
-  io_sim::TrueTime since;  // at least
+  io_sim::TrueTime since;  // the result has held since at least this time
 };
-/// Nothing: it is unclear who answers, or nobody listens.
+/// Returns nullopt if no process is listening or the check's target is ambiguous.
 std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one);
 
-/// Clocks of simulated machines drift: a span that they measure is between these.
+/// Lower and upper bounds of a duration measured by a drifting simulated clock.
 inline core::Duration at_least(core::Duration span) { return span - span / 10; }
 inline core::Duration at_most(core::Duration span) { return span + span / 10; }
 

@@ -75,13 +75,13 @@ std::optional<std::string> Shared::at_intervals(const Round& round) {
     for (const auto& [name, hash] : from) {
       const auto same = in.find(name);
       if (same != in.end() && same->second == hash) continue;
-      return fmt::format("the {} {} {}, as {} knows it, for {} s", name, how, round.cluster.regions()[region_],
+      return fmt::format("the {} {} {}, as seen by {}, for {} s", name, how, round.cluster.regions()[region_],
                          round.cluster.name(*here), patience.count() / 1'000'000'000);
     }
     return std::nullopt;
   };
-  if (auto wrong = differ(wanted, found, "of the authoritative region is missing or another in")) return wrong;
-  return differ(found, wanted, "is gone in the authoritative region, and not in");
+  if (auto wrong = differ(wanted, found, "of the authoritative region has been missing or different in")) return wrong;
+  return differ(found, wanted, "was deleted in the authoritative region but has remained in");
 }
 
 }  // namespace simulator::checkers

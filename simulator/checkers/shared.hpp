@@ -1,5 +1,5 @@
-// SHARED: what all regions share, such as policies and global tokens, is in the end the same in each region as in the
-// authoritative one.
+// SHARED: replicated objects, such as policies and global tokens, eventually match the authoritative region in every
+// region.
 #pragma once
 
 #include <cstdint>
@@ -14,25 +14,25 @@ namespace simulator::checkers {
 
 class Shared final : public Checker {
  public:
-  /// Of one region. Without ACLs, or in the authoritative region, there is nothing to look at.
+  /// Checks one region. Does nothing if ACLs are disabled or the region is the authoritative one.
   Shared(const Cluster& cluster, std::size_t region);
   std::string_view invariant() const override { return "SHARED"; }
   std::optional<std::string> at_intervals(const Round& round) override;
 
-  /// Since all servers of both regions were well together, and nothing was written: gossip finds the others again after
-  /// half a minute, and a leader may wait as long before it asks once more.
+  /// Time allowed for replication once both regions are healthy and connected and writes have stopped. Gossip takes
+  /// half a minute to reconnect, and a leader may wait as long again before it retries.
   static constexpr core::Duration patience{150'000'000'000};
 
  private:
-  /// A hash of each row, by a name for it.
+  /// Maps each row's name to its hash.
   using Rows = std::map<std::string, std::uint64_t>;
   static Rows rows_of(const core::state::State& state);
 
   std::size_t region_;
   std::optional<std::size_t> authority_;
-  std::uint64_t written_ = 0;  // the authority's state, when something shared was last written there
+  std::uint64_t written_ = 0;  // index of the last replicated write in the authoritative region
   TrueTime calm_since_;
-  bool looked_ = false;  // since then
+  bool looked_ = false;  // whether the regions were compared since that write
 };
 
 }  // namespace simulator::checkers

@@ -1,5 +1,5 @@
-// WRITER: a task starts with a single-writer volume only when no task of another allocation runs with that volume
-// writable. Of a node that the servers took for down nothing is asked: only the storage provider can fence it.
+// WRITER: a task starts with a single-writer volume only if no running task of another allocation has that volume
+// writable. Nodes that were marked down are exempt, because only the storage provider can fence them.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +21,8 @@ class SingleWriter {
   struct Writer {
     NodeId host;
     std::string node_id;
-    std::uint64_t placed_at = 0;  // index
-    bool is_alone = false;        // by its access mode
+    std::uint64_t placed_at = 0;  // Raft index
+    bool is_alone = false;        // the access mode is single-writer
   };
   using Writers = std::map<core::world::TaskKey, Writer>;
 
@@ -32,7 +32,7 @@ class SingleWriter {
 
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
-  std::map<std::string, Writers> writers_;  // by volume
+  std::map<std::string, Writers> writers_;  // keyed by volume
 };
 
 }  // namespace simulator::checkers

@@ -1,4 +1,4 @@
-// Which disks and links are good enough that what is asked of a healthy cluster may be asked of theirs.
+// Decides which disks and links are reliable enough to count as part of a healthy cluster.
 #pragma once
 
 #include "io-sim/disk.hpp"
@@ -6,7 +6,7 @@
 
 namespace simulator::checkers {
 
-/// Others may be so bad that what is promised on them comes too late for ever.
+/// With worse faults, acknowledgements may never arrive in time.
 inline bool is_sound(const io_sim::DiskFaults& faults) {
   return !faults.write && !faults.sync && faults.hang == 0 && faults.capacity_bytes == io_sim::DiskFaults::no_end &&
          faults.write_error == 0 && faults.sync_error == 0 && faults.lies() == 0;

@@ -12,7 +12,7 @@ std::optional<std::string> StateHash::saw(const Sight& sight) {
   if (!at.known)
     at = {true, hash, sight.name};
   else if (at.hash != hash)
-    return fmt::format("{} and {} have both applied index {}, and their states differ ({:016x} and {:016x})",
+    return fmt::format("{} and {} have both applied index {}, but their states differ ({:016x} and {:016x})",
                        sight.name, at.server, index, hash, at.hash);
   return std::nullopt;
 }

@@ -45,8 +45,9 @@ std::optional<std::string> Steady::judge_successor(const Sight& sight) {
     return std::nullopt;
   }
   if (!could_succeed(transfer)) return std::nullopt;
-  return fmt::format("{} led term {}, together with a majority, and handed its leadership over to {}; {} leads term {}",
-                     transfer.name, transfer.term.value, transfer.to, sight.name, term.value);
+  return fmt::format(
+      "{} led term {} while connected to a majority and transferred leadership to {}, but {} leads term {}",
+      transfer.name, transfer.term.value, transfer.to, sight.name, term.value);
 }
 
 // A server that this leader chose may have stood still, and stand for election when it wakes, although it was given up
@@ -77,7 +78,7 @@ std::optional<std::string> Steady::saw(const Sight& sight) {
   const bool deposed = was.term != core::raft::Term{} && was.life == sight.life && raft.term() > was.term;
   if (!deposed || was.since + calm > sight.at || chosen_stood(sight, was)) return std::nullopt;
   if (!in_core(raft.configuration(), sight.server, sight.at - calm)) return std::nullopt;
-  return fmt::format("{} led term {}, together with a majority for {} s, and was deposed by term {}", sight.name,
+  return fmt::format("{} led term {} and was connected to a majority for {} s, but was deposed by term {}", sight.name,
                      was.term.value, calm.count() / 1'000'000'000, raft.term().value);
 }
 
@@ -86,8 +87,8 @@ std::optional<std::string> Steady::at_intervals(const Round& round) {
   const Transfer transfer = *std::exchange(transfer_, std::nullopt);
   if (!could_succeed(transfer)) return std::nullopt;
   return fmt::format(
-      "{} led term {}, together with a majority, and handed its leadership over to {}, which does not lead "
-      "after {} s",
+      "{} led term {} while connected to a majority and transferred leadership to {}, which is not the leader after {} "
+      "s",
       transfer.name, transfer.term.value, transfer.to, static_cast<double>((round.at - transfer.at).count()) / 1e9);
 }
 

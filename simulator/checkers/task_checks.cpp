@@ -11,7 +11,7 @@
 namespace simulator::checkers {
 namespace {
 
-// A call that hangs until its timeout, and the longest wait before the next try.
+// Covers one call that times out plus the longest retry delay.
 constexpr core::Duration consul_recovery{25'000'000'000};
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Shows each allocation of a client to the checkers of services, after each event of that client: CHECKS
-// (check_restarts.hpp), HEALTHY (check_verdicts.hpp) and LISTED (listings.hpp).
+// Runs the service checkers on each allocation of a client after each of its events: CHECKS (check_restarts.hpp),
+// HEALTHY (check_verdicts.hpp) and LISTED (listings.hpp).
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ namespace simulator::checkers {
 
 class TaskChecks {
  public:
-  /// `on`: checks of this run may fail, or its clients have a Consul.
+  /// Set `on` if service checks can fail in this run or its clients use Consul.
   TaskChecks(Cluster& cluster, coverage::Coverage& coverage, bool on)
       : cluster_(cluster), coverage_(coverage), on_(on) {}
 

@@ -37,7 +37,7 @@ class StartedTask {
   Fault wrong_names() const;
 
  private:
-  using Value = std::optional<std::string>;  // nothing: any
+  using Value = std::optional<std::string>;  // nullopt matches any value
   using Values = std::map<std::string, Value>;
   using Ports = std::map<std::int64_t, std::int64_t>;
 
@@ -76,8 +76,8 @@ class StartedTask {
   const io_sim::Launch& launch_;
   const io_sim::AllocNetwork* network_ = nullptr;
   Values wanted_;
-  Values of_group_;             // without the `env` block and templates
-  bool may_have_more_ = false;  // variables that are not in `wanted_`
+  Values of_group_;             // variables before the `env` block and templates are applied
+  bool may_have_more_ = false;  // allow variables that are not in `wanted_`
 };
 
 void StartedTask::expect_names() {
@@ -96,7 +96,7 @@ void StartedTask::expect_names() {
              {"NOMAD_REGION", std::nullopt},
              {"NOMAD_PARENT_CGROUP", std::nullopt}};
   if (!job.parent_id.empty()) wanted_["NOMAD_JOB_PARENT_ID"] = job.parent_id;
-  // Where the agent keeps its allocations is its own matter.
+  // The agent may choose where it keeps allocation directories.
   const auto shared = launch_.env.find("NOMAD_ALLOC_DIR");
   const std::string told = shared == launch_.env.end() ? "" : shared->second;
   const std::string root = has_root() ? "" : told.substr(0, told.find('/' + alloc_.id)) + '/' + alloc_.id;
@@ -108,7 +108,7 @@ void StartedTask::expect_names() {
 
 void StartedTask::expect_resources() {
   for (const auto& [name, had] : alloc_.allocated_resources.tasks) {
-    may_have_more_ = may_have_more_ || !had.networks.empty();  // ports of tasks, as older jobs have them
+    may_have_more_ = may_have_more_ || !had.networks.empty();  // legacy task-level ports
     if (name != task_.name) continue;
     if (had.memory.memory_mb > 0) wanted_["NOMAD_MEMORY_LIMIT"] = std::to_string(had.memory.memory_mb);
     if (had.memory.memory_max_mb > 0) wanted_["NOMAD_MEMORY_MAX_LIMIT"] = std::to_string(had.memory.memory_max_mb);
@@ -130,7 +130,7 @@ void StartedTask::expect_resources() {
   }
 }
 
-// Others judge what a token is good for. Here it has to be the same wherever the job names it.
+// Other checkers validate tokens. This one only checks that every use of a token in the job has the same value.
 void StartedTask::expect_tokens() {
   const auto expect = [&](const std::string& name) {
     const auto found = launch_.env.find(name);
@@ -248,7 +248,7 @@ StartedTask::Fault StartedTask::wrong_variables() const {
   }
   for (const auto& [name, value] : launch_.env)
     if (!may_have_more_ && !wanted_.contains(name) && (name.starts_with("NOMAD_") || name == "VAULT_TOKEN"))
-      return "has the variable " + name + ", which its job does not give it";
+      return "has the variable " + name + ", which its job does not define";
   return std::nullopt;
 }
 
@@ -258,8 +258,9 @@ StartedTask::Fault StartedTask::wrong_program() const {
   const auto had = alloc_.allocated_resources.tasks.find(task_.name);
   if (had != alloc_.allocated_resources.tasks.end() && has_root() && !is_container() &&
       launch_.limits.memory_mb != had->second.memory.memory_mb)
-    return fmt::format("may use {} MB instead of {}", launch_.limits.memory_mb, had->second.memory.memory_mb);
-  if (task_.driver == "qemu") return std::nullopt;  // its arguments stand among those of the driver
+    return fmt::format("has a memory limit of {} MB instead of {}", launch_.limits.memory_mb,
+                       had->second.memory.memory_mb);
+  if (task_.driver == "qemu") return std::nullopt;  // task arguments are mixed with the driver's own
   const std::vector<std::string> written = config_list("args");
   std::vector<std::string> got = launch_.args;
   got.insert(got.begin(), launch_.command);
@@ -277,7 +278,7 @@ StartedTask::Fault StartedTask::wrong_network() const {
                                                          launch_.network_mode.ends_with(alloc_.id)
                                                    : launch_.network_namespace.ends_with(alloc_.id);
   if (has_joined != is_in_group_network())
-    return has_joined ? "is in a network of its group that it is not to be in" : "is not in the network of its group";
+    return has_joined ? "is in the group's network but should not be" : "is not in the network of its group";
   const std::vector<std::string> labels = config_list("ports");
   const bool is_mapped_by_plugins = has_joined && mode() == "bridge" && !address().empty();
   if (!is_mapped_by_plugins && (has_joined || labels.empty() || launch_.network_mode.contains(':')))
@@ -287,7 +288,7 @@ StartedTask::Fault StartedTask::wrong_network() const {
     if (has_joined || std::ranges::count(labels, port.label) > 0)
       wanted[port.value] = port.to > 0 ? port.to : port.value;
   if (wanted != (has_joined ? network_->published : launch_.published))
-    return "is not reached by exactly the ports of its allocation";
+    return "has published ports that differ from its allocation's ports";
   return std::nullopt;
 }
 
@@ -301,16 +302,16 @@ StartedTask::Fault StartedTask::wrong_names() const {
   for (const std::string& written : network.dns ? network.dns->servers : std::vector<std::string>{})
     if (const Value server = filled(written, wanted_);
         server && !mounted_file("/etc/resolv.conf").contains("nameserver " + *server + '\n'))
-      return "does not find the name server " + *server + " in /etc/resolv.conf";
+      return "is missing name server " + *server + " in /etc/resolv.conf";
   if (!is_in_group_network() || address().empty()) return std::nullopt;
   const std::string hosts = mounted_file("/etc/hosts");
-  if (!hosts.contains('\n' + address() + ' ' + name.value_or(""))) return "does not find its own name in /etc/hosts";
+  if (!hosts.contains('\n' + address() + ' ' + name.value_or(""))) return "is missing its own name in /etc/hosts";
   for (const std::string& written : config_list("extra_hosts")) {
     const Value entry = filled(written, wanted_);
     if (!entry || entry->ends_with("host-gateway")) continue;
     const std::size_t colon = entry->find(':');
     if (!hosts.contains(entry->substr(colon + 1) + ' ' + entry->substr(0, colon) + '\n'))
-      return "does not find " + *entry + " in /etc/hosts";
+      return "is missing " + *entry + " in /etc/hosts";
   }
   return std::nullopt;
 }

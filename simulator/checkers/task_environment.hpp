@@ -1,11 +1,11 @@
-// ENV: a process or container starts with what its job and its allocation say.
+// ENV: a process or container starts with the environment that its job and allocation specify.
 //
-// Its variables are those of docs/jobs/environment.md, and it has no other of Nomad's and no token that the
-// job does not ask for. Its arguments are interpolated. It has its user, its memory limit, its network, its ports, its
-// host name, /etc/hosts and /etc/resolv.conf.
+// It has the variables listed in docs/jobs/environment.md, no other Nomad variables, and no token that the job did not
+// request. Its arguments are interpolated. Its user, memory limit, network, ports, host name, /etc/hosts and
+// /etc/resolv.conf are correct.
 //
-// The rules are written here a second time, and use nothing of core/client. Values that may have changed since the
-// task was prepared (metadata of the node, templates that read something) are not judged.
+// The rules are implemented independently of core/client. Values that may have changed since the task was prepared
+// (node metadata, templates with inputs) are not checked.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@
 
 namespace simulator::checkers {
 
-/// What is wrong, in a sentence.
+/// Returns a description of the violation, if any.
 std::optional<std::string> wrong_environment(const io_sim::Host& host, const core::model::Node& node,
                                              const core::model::Allocation& alloc, const io_sim::Launch& launch);
 

@@ -10,14 +10,14 @@
 namespace simulator::checkers {
 namespace {
 
-// Empty: nothing is wrong.
+// Returns the violation, or an empty string.
 std::string misplaced_secret_in(const core::world::Effect& effect) {
   if (const auto* const logged = std::get_if<core::world::Logged>(&effect)) {
     const auto has_password = [](const core::world::LogField& field) {
       return field.value.contains(io_sim::secret_mark);
     };
     if (logged->message.contains(io_sim::secret_mark) || std::ranges::any_of(logged->fields, has_password))
-      return fmt::format("the log line \"{}\" has a password", logged->message);
+      return fmt::format("log line \"{}\" contains a password", logged->message);
   }
   if (const auto* const batch = std::get_if<core::world::DiskBatch>(&effect))
     for (const core::world::DiskOp& operation : batch->ops)

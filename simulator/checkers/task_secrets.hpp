@@ -1,12 +1,12 @@
-// SECRETS: a task gets the values of its `secret` blocks, and they go nowhere else.
+// SECRETS: a task receives the values of its `secret` blocks, and the values do not leak.
 //
-// - A variable of the `env` block that is "${secret.NAME.password}" has its provider's password at each start.
-// - No variable has a password unless the `env` block names a secret in it.
-// - No file is written for a task with such a reference in place of its value, also after a restart of the agent.
-// - No password is in the client's log, which has all task events, or on its disk.
+// - An `env` variable set to "${secret.NAME.password}" holds the provider's password at each start.
+// - No variable contains a password unless the `env` block references a secret in it.
+// - No task file is written with an unresolved secret reference, even after an agent restart.
+// - No password appears on the client's disk or in its log, which includes all task events.
 //
-// Only tasks that use the provider "sim" are judged, because these rules rest on how their jobs are written: passwords
-// in Nomad's variables begin with io_sim::secret_mark, and no service names a password.
+// Only tasks that use the "sim" provider are checked, because the rules depend on how their jobs are written: passwords
+// in Nomad variables start with io_sim::secret_mark, and no service references a password.
 #pragma once
 
 #include <optional>
@@ -22,7 +22,7 @@ class TaskSecrets {
  public:
   TaskSecrets(const Cluster& cluster, coverage::Coverage& coverage);
 
-  /// After each event of a client.
+  /// Call after each client event.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects);
   std::optional<Violation> launching(NodeId node, TrueTime at, const core::model::Allocation& alloc,
                                      const io_sim::Launch& launch);
@@ -32,7 +32,7 @@ class TaskSecrets {
 
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
-  std::vector<bool> has_secrets_;  // by node: it has run the provider "sim", so what it writes is searched
+  std::vector<bool> has_secrets_;  // whether each node has run the "sim" provider; if so, its writes are scanned
 };
 
 }  // namespace simulator::checkers

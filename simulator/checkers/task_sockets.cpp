@@ -11,7 +11,7 @@ namespace simulator::checkers {
 namespace {
 
 constexpr std::size_t clients_with_sockets_a_round = 32;
-constexpr core::Duration patience_with_sockets{15'000'000'000};  // a client that was started anew asks its host first
+constexpr core::Duration patience_with_sockets{15'000'000'000};  // a restarted client first queries its host
 
 }  // namespace
 
@@ -41,14 +41,14 @@ std::optional<std::string> TaskSockets::look_at(const Cluster& cluster, NodeId n
     for (const auto& [name, state] : alloc->task_states) {
       const core::world::TaskKey key{alloc->id, name};
       const auto task = host.tasks().find(key);
-      // The client may not have heard yet of what has become of it.
+      // The client may not know yet that the task has exited.
       const bool runs = task != host.tasks().end() && !task->second.ended;
       const bool has_one = host.sockets().contains(key);
       if (state.state == core::model::TaskRunState::running && runs && !has_one)
-        return fmt::format("task {} of {} runs on {} without a socket to the API", name, alloc->name,
+        return fmt::format("task {} of {} is running on {} without a Task API socket", name, alloc->name,
                            cluster.name(node));
       if (state.state == core::model::TaskRunState::dead && has_one)
-        return fmt::format("task {} of {} has ended on {}, and its socket to the API is still there", name, alloc->name,
+        return fmt::format("task {} of {} has ended on {}, but its Task API socket still exists", name, alloc->name,
                            cluster.name(node));
     }
   return std::nullopt;

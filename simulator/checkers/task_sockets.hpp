@@ -1,5 +1,4 @@
-// TASKAPI: each task that runs has its socket to the agent's API, also after the agent was started anew, and no task
-// that has ended has one.
+// TASKAPI: every running task has its Task API socket, even after an agent restart, and no dead task has one.
 #pragma once
 
 #include <optional>
@@ -24,7 +23,7 @@ class TaskSockets final : public Checker {
   static std::optional<std::string> look_at(const Cluster& cluster, NodeId node);
 
   std::vector<Client> clients_;
-  std::size_t next_ = 0;  // of large clusters a part is looked at each time
+  std::size_t next_ = 0;  // large clusters are checked a few clients at a time
 };
 
 }  // namespace simulator::checkers

@@ -73,7 +73,7 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
 void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effect) {
   if (const auto* fetch = std::get_if<world::FetchArtifact>(&effect))
     node.asked[{life, fetch->token}] = {fetch->key, "artifact " + fetch->source + " " + fetch->destination};
-  // A download is only staged: the artifact is there once it is installed.
+  // A download is only staged. The artifact counts once it is installed.
   if (const auto* install = std::get_if<world::InstallArtifact>(&effect))
     if (auto staged = node.asked.extract({life, install->staged}))
       node.asked[{life, install->token}] = std::move(staged.mapped());
@@ -93,7 +93,7 @@ void TaskStarts::saw(NodeId id, const world::Event& event, const world::Effects&
   for (const world::Effect& effect : effects) note(node, life, effect);
 }
 
-// Of processes the agent's events say when they have started and ended; of containers only the engine's answers do.
+// Agent events report when processes start and exit. For containers, only the engine's responses do.
 std::optional<Violation> TaskStarts::launching(NodeId id, TrueTime at, const model::Allocation* alloc,
                                                const io_sim::Launch& launch) {
   if (!launch.image.empty()) nodes_[id].started.insert(launch.key);

@@ -1,10 +1,9 @@
-// What must be so when a client has a task started. Looked at whenever a host starts a process or a container.
+// Preconditions of a task start, checked whenever a host starts a process or container.
 //
-// STEPS: each artifact of the task has been fetched, and each template written; every file that was written for it is
-// still there.
-// PORTS: no other allocation runs on the node with one of its ports.
-// ORDER: prestart tasks have ended well, or run beside it; poststart tasks find the main ones started, poststop tasks
-// nobody running.
+// STEPS: all of the task's artifacts were fetched and its templates written, and every written file still exists.
+// PORTS: no other running allocation on the node uses one of its ports.
+// ORDER: prestart tasks have succeeded, or run as sidecars. Poststart tasks start after the main tasks have started,
+// and poststop tasks after the other tasks have stopped.
 #pragma once
 
 #include <map>
@@ -25,7 +24,7 @@ class TaskStarts {
       : cluster_(cluster), coverage_(coverage), nodes_(cluster.size()) {}
 
   void saw(NodeId node, const core::world::Event& event, const core::world::Effects& effects);
-  /// What is wrong with a start. `alloc` is null when no agent knows it.
+  /// Checks a task start and returns the violation, if any. `alloc` is null if no agent knows the allocation.
   std::optional<Violation> launching(NodeId node, TrueTime at, const core::model::Allocation* alloc,
                                      const io_sim::Launch& launch);
   void ended(NodeId node, const io_sim::HostTask& task);
@@ -34,9 +33,9 @@ class TaskStarts {
   using Asked =
       std::map<std::pair<std::uint64_t, core::world::WorkToken>, std::pair<core::world::TaskKey, std::string>>;
   struct Node {
-    Asked asked;                                                  // by life of the agent and number
-    std::map<core::world::TaskKey, std::set<std::string>> there;  // what is in the task's folders, by where it went
-    // Over all that the host forgets when it loses power.
+    Asked asked;                                                  // keyed by agent life and request number
+    std::map<core::world::TaskKey, std::set<std::string>> there;  // files in each task's directories, by destination
+    // Kept across power losses, unlike the host's own state.
     std::set<core::world::TaskKey> started;
     std::set<core::world::TaskKey> ended_well;
   };

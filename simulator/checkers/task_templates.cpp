@@ -11,11 +11,11 @@
 namespace simulator::checkers {
 namespace {
 
-// For answers, retries and writes, and for the wait of a template that sets none.
+// Allows for responses, retries, writes and the default template wait.
 constexpr core::Duration template_slack = std::chrono::seconds(30);
 constexpr core::Duration longest_kill_timeout = std::chrono::seconds(30);
 
-// Consul's keys as they are. Whatever else a template reads makes it fail, so it is not judged.
+// Serves the actual Consul keys. A template that reads anything else fails to render and is not checked.
 class TrueKeys final : public core::templates::Source {
  public:
   using Keys = std::map<std::string, std::string>;
@@ -63,7 +63,7 @@ void TaskTemplates::note_write(NodeId node, const core::world::WriteTaskFile& wr
       {write.key, write.path}, File{.spec = *std::ranges::find_if(task->templates, is_its_own),
                                     .time_to_end = task->shutdown_delay + longest_kill_timeout});
   File& file = entry->second;
-  // A new life of the agent may have failed to read the file.
+  // A restarted agent may have failed to read the file.
   if (!is_new && (file.text != write.bytes || file.written_in_life != life))
     file.has_changed = file.allows_action = true;
   file.sent = write.bytes;
@@ -87,12 +87,13 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
       is_allowed = std::exchange(at->second.allows_action, false) || is_allowed;
   }
   if (is_allowed) coverage_.reached("a template's change was acted on");
-  // Destinations with variables in them are not followed.
+  // Destinations that contain variables are not tracked.
   if (is_allowed || alloc == nullptr ||
       followed != alloc->job->find_group(alloc->task_group)->find_task(key.task)->templates.size())
     return std::nullopt;
-  return fmt::format("{} of {} gets \"{}\", though no such file has changed since the last time", key.task, alloc->name,
-                     message);
+  return fmt::format(
+      "{} of {} got the event \"{}\", but no template with that change mode has changed since the last one", key.task,
+      alloc->name, message);
 }
 
 void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, File& file) {
@@ -115,7 +116,7 @@ void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, F
 void TaskTemplates::follow_keys(TrueTime at, File& file) const {
   const std::uint64_t changes = cluster_.world().consul_key_changes;
   if (file.key_changes == changes || file.spec.once || !file.spec.source_path.empty()) return;
-  // The last value of a deleted key is known only if the file has shown it, and no other has come in between.
+  // The last value of a deleted key is known only if the file contained it and there was no change in between.
   const TrueKeys keys(cluster_.world().consul_keys,
                       file.was_right && file.key_changes == changes - 1 ? file.keys : Keys{});
   static const std::array<std::string, 4> unknown{"env*", "mustEnv", "timestamp", "sprig_*"};
@@ -140,7 +141,7 @@ std::optional<std::string> TaskTemplates::overdue(NodeId node, TrueTime at, File
   const bool restarts = file.spec.change_mode == "restart";
   if (file.untold_since && at - std::max(*file.untold_since, calm_since) >
                                file.spec.splay + (restarts ? file.time_to_end : core::Duration{}) + template_slack)
-    return fmt::format("has changed, and its task is not {}", restarts ? "restarted" : "signalled");
+    return fmt::format("has changed, but its task was not {}", restarts ? "restarted" : "signalled");
   follow_keys(at, file);
   if (!file.expected) return std::nullopt;
   if (file.text == file.expected) {
@@ -150,7 +151,7 @@ std::optional<std::string> TaskTemplates::overdue(NodeId node, TrueTime at, File
   }
   const core::Duration wait = file.spec.wait.value_or(core::model::WaitConfig{}).min.value_or(core::Duration{});
   if (at - std::max(file.expected_since, calm_since) <= wait + template_slack) return std::nullopt;
-  return fmt::format("says \"{}\", but Consul's keys make \"{}\"", file.text.value_or(""), *file.expected);
+  return fmt::format("contains \"{}\", but the Consul keys render as \"{}\"", file.text.value_or(""), *file.expected);
 }
 
 std::optional<Violation> TaskTemplates::saw(NodeId node, TrueTime at, const core::world::Effects& effects,

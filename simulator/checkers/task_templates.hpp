@@ -1,10 +1,10 @@
-// TEMPLATES: the files of a running task follow their inputs, and each change is acted on once.
+// TEMPLATES: a running task's rendered files track their inputs, and each change triggers the change mode once.
 //
-// - A template that reads nothing but Consul's keys says what they say, once they have been left alone for its wait.
-//   A key that is deleted keeps its last value.
-// - After a file has changed on the host, its task is restarted or signalled as the change mode says, also across
-//   restarts of the agent.
-// - No restart or signal is blamed on a template whose file has not changed. An agent that restarts may repeat one.
+// - A template that reads only Consul keys shows their values once they have been stable for its wait time. A deleted
+//   key keeps its last value.
+// - After a file changes on the host, its task is restarted or signalled according to the change mode, even across
+//   agent restarts.
+// - A template whose file has not changed causes no restart or signal. A restarted agent may repeat the last one.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ class TaskTemplates {
  public:
   TaskTemplates(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
-  /// After each event of a client. Time limits count from the last call with `has_faults`.
+  /// Call after each client event. Time limits count from the last call with `has_faults` set.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects, bool has_faults);
   void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
 
@@ -29,24 +29,24 @@ class TaskTemplates {
   using Keys = std::map<std::string, std::string>;
   struct File {
     core::model::Template spec;
-    core::Duration time_to_end{};       // that its task may take when it is restarted
-    std::string sent{};                 // by the agent, last
-    std::optional<std::string> text{};  // on the host
-    std::uint64_t run = 0;              // of its task; 0: none
-    std::uint64_t life = 0;             // of the agent
+    core::Duration time_to_end{};       // how long the task may take to stop for a restart
+    std::string sent{};                 // contents of the agent's last write
+    std::optional<std::string> text{};  // contents on the host
+    std::uint64_t run = 0;              // the task's run number; 0 if none
+    std::uint64_t life = 0;             // the agent's life number
     std::uint64_t written_in_life = 0;
-    std::optional<TrueTime> untold_since{};  // it has changed during this run
-    bool has_changed = false;                // ever
+    std::optional<TrueTime> untold_since{};  // time of a change in this run that awaits its change mode
+    bool has_changed = false;                // whether the file has ever changed
     bool allows_action = false;
 
-    std::optional<std::uint64_t> key_changes{};  // when `expected` was made
-    std::optional<std::string> expected{};       // nothing: it cannot be known
-    Keys keys{};                                 // that `expected` was made of
-    bool was_right = false;                      // since then
+    std::optional<std::uint64_t> key_changes{};  // key change count when `expected` was rendered
+    std::optional<std::string> expected{};       // nullopt if unknown
+    Keys keys{};                                 // the keys that `expected` was rendered from
+    bool was_right = false;                      // whether the file has matched `expected`
     bool uses_deleted_key = false;
     TrueTime expected_since{};
   };
-  using FileKey = std::pair<core::world::TaskKey, std::string>;  // with the path in the allocation's folder
+  using FileKey = std::pair<core::world::TaskKey, std::string>;  // task, and path in the allocation directory
   struct Node {
     std::map<FileKey, File> files;
     TrueTime calm_since{};
@@ -60,7 +60,7 @@ class TaskTemplates {
 
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
-  std::map<NodeId, Node> nodes_;  // those that have written a template
+  std::map<NodeId, Node> nodes_;  // nodes that have written a template
 };
 
 }  // namespace simulator::checkers

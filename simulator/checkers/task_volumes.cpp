@@ -76,22 +76,21 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   const model::Task* const task = group == nullptr ? nullptr : group->find_task(start.key.task);
   if (task == nullptr) return std::nullopt;
   if (auto missing = missing_mount(*group, *task, client->node(), start)) return missing;
-  // The plugin sees the same folder below another root.
+  // The plugin sees the same directory under a different root.
   for (const world::TaskMount& mount : start.mounts)
     if (const std::size_t at = mount.source.find("/per-alloc/"); at != std::string::npos)
       if (std::ranges::none_of(cluster_.world().host(id).volume_mounts(),
                                [&](const std::string& path) { return path.ends_with(mount.source.substr(at)); }))
-        return fmt::format("{} of {} starts, and no CSI volume is mounted at {}", task->name, alloc->name,
-                           mount.source);
+        return fmt::format("{} of {} starts without a CSI volume mounted at {}", task->name, alloc->name, mount.source);
   if (!task->volume_mounts.empty()) coverage_.reached("a task started with a host volume");
   Folders& folders = folders_[id];
   folders.try_emplace(alloc->id, true);
   if (!keeps_data(*group)) return std::nullopt;
-  // The last one before it that ran here, or took data over, has the data. The others are passed over.
+  // The data belongs to the latest predecessor that ran here or inherited data. Skip the others.
   const model::Allocation* before = client->alloc(alloc->previous_allocation);
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
   if (before == nullptr || !folders.at(before->id)) return std::nullopt;
-  return fmt::format("{} of {} starts without the data of the allocation before it", task->name, alloc->name);
+  return fmt::format("{} of {} starts without the previous allocation's data", task->name, alloc->name);
 }
 
 }  // namespace simulator::checkers

@@ -1,5 +1,5 @@
-// VOLUMES: a task starts with all host and CSI volumes that it mounts. Where the group's disk is sticky, it finds the
-// data of the allocation before it, if that was on this node; and no data is taken from under a task that still runs.
+// VOLUMES: a task starts with all host and CSI volumes that it mounts. With a sticky disk, it gets the data of the
+// previous allocation if that ran on the same node. Data is never moved away from a running task.
 #pragma once
 
 #include <map>
@@ -22,7 +22,8 @@ class TaskVolumes {
   std::optional<Violation> launching(NodeId node, TrueTime at, const io_sim::Launch& launch);
 
  private:
-  /// By allocation: have its folders on the node the data that it began with, or has another taken it over?
+  /// For each allocation, whether its directories still hold its data. False once another allocation has taken the
+  /// data.
   using Folders = std::map<std::string, bool>;
 
   std::optional<std::string> moved(NodeId node, const core::world::MakeAllocDir& make);
@@ -31,7 +32,7 @@ class TaskVolumes {
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
   std::map<NodeId, Folders> folders_;
-  std::map<NodeId, std::map<std::string, std::string>> moves_;  // under way: by allocation, whose data it takes over
+  std::map<NodeId, std::map<std::string, std::string>> moves_;  // moves in progress: target to source allocation
 };
 
 }  // namespace simulator::checkers

@@ -6,13 +6,12 @@ namespace simulator::checkers {
 
 std::optional<std::string> Trust::saw(const Sight& sight) {
   if (sight.raft.term().value < intruders_term) return std::nullopt;
-  return fmt::format("{} follows a stranger who says that it leads: its term is {}", sight.name,
-                     sight.raft.term().value);
+  return fmt::format("{} accepted an intruder as leader: its term is {}", sight.name, sight.raft.term().value);
 }
 
 std::optional<std::string> Trust::committed(const Commit& commit) {
   if (!commit.entry.bytes().contains(intruders_name)) return std::nullopt;
-  return fmt::format("entry {} is what a stranger has sent", commit.entry.index.value);
+  return fmt::format("entry {} came from an intruder", commit.entry.index.value);
 }
 
 }  // namespace simulator::checkers

@@ -1,11 +1,11 @@
-// TRUST: what strangers send changes nothing: neither the log nor a server's term.
+// TRUST: messages from intruders change neither the log nor a server's term.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"
 
 namespace simulator::checkers {
 
-/// By these everything is known that comes from one (simulator/faults/intruders.cpp).
+/// Markers that identify messages from an intruder (simulator/faults/intruders.cpp).
 inline constexpr const char* intruders_name = "intruder-of-the-simulator";
 inline constexpr std::uint64_t intruders_term = std::uint64_t{1} << 40;
 

@@ -9,7 +9,7 @@
 
 namespace simulator::checkers {
 
-// By the words in its text, so a template is rather not judged than judged wrongly.
+// Searches the template text for keywords. When in doubt, the template is not checked.
 bool Undisturbed::is_constant(const core::model::Template& spec, const Task& task) const {
   const std::string& text = spec.embedded_tmpl;
   if (spec.once) return true;
@@ -20,7 +20,7 @@ bool Undisturbed::is_constant(const core::model::Template& spec, const Task& tas
     return false;
   if (text.contains("key") && cluster_.world().consul_key_changes != 0) return false;
   if (text.contains("database/") && task.vault_tokens.size() != 1) return false;
-  // Of the other answers of the simulated Vault, only these two stay the same.
+  // These are the only two other responses of the simulated Vault that never change.
   const bool reads_vault = text.contains("secret") || text.contains("pkiCert");
   return !reads_vault || text.contains("database/") || text.contains("/lasting");
 }
@@ -43,7 +43,7 @@ std::optional<std::string> Undisturbed::judge(NodeId node, const core::world::Wr
   if (file->second == write.bytes) return wrong("is written again with the same bytes while its task runs");
   for (const core::model::Template& one : spec->templates)
     if (spec->name + '/' + one.dest_path == write.path && is_constant(one, task))
-      return wrong("is written while its task runs, though nothing that it reads has changed");
+      return wrong("was rewritten while its task was running, although its inputs have not changed");
   return std::nullopt;
 }
 

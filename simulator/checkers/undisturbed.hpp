@@ -1,11 +1,11 @@
-// UNDISTURBED: nothing is written for a running task without a cause in its job or its inputs. A restart of the agent
-// is no cause, and neither is a new token. TEMPLATES demands a written file for each restart and signal.
+// UNDISTURBED: a running task's files are rewritten only if its job or inputs change. An agent restart or a new token
+// does not justify a write. TEMPLATES in turn requires a write for each restart and signal.
 //
-// - No file gets the bytes that it has already.
-// - A template is not written if it has `once`, or reads only what never changes: the clock, random numbers, a
-//   certificate that lasts, Consul's keys while none has changed, and a lease while the task has its first Vault token.
+// - No file is rewritten with the same contents.
+// - A template is not rewritten if it sets `once` or reads only inputs that trigger no render: the clock, random
+//   numbers, a long-lived certificate, unchanged Consul keys, and a lease while the task has its first Vault token.
 //
-// A task is not judged after the host has failed to write one of its files.
+// A task is no longer checked after the host fails to write one of its files.
 #pragma once
 
 #include <map>
@@ -22,14 +22,14 @@ class Undisturbed {
  public:
   Undisturbed(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
-  /// After each event of a client.
+  /// Call after each client event.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Event& event,
                                const core::world::Effects& effects);
 
  private:
   struct Task {
     std::set<std::string> vault_tokens;
-    std::uint64_t life = 0;  // of the agent, when it last wrote while the task did not run
+    std::uint64_t life = 0;  // the agent's life number at the last write while the task was not running
     bool has_failed_write = false;
   };
 

@@ -32,7 +32,7 @@ bool has_allocation(const state::State& now, const model::Job& job, const std::s
   return found;
 }
 
-// Why no node can run a group of a system job: what the scheduler says of the same group as a service.
+// Explains why no node can run a system job's group, by scheduling the same group as a service.
 std::string failure_as_service(state::State scratch, const std::string& namespace_, const std::string& id,
                                const std::string& group) {
   const auto stored = scratch.job(namespace_, id);
@@ -55,7 +55,7 @@ struct FamilyGroup {
   std::string subject;  // "job web"
   std::uint64_t placed = 0;
   std::uint64_t unplaced = 0;
-  std::uint64_t expected = 0;  // of the unplaced
+  std::uint64_t expected = 0;  // unplaced jobs that were expected to stay unplaced
   std::string why;
 
   Unplaced verdict(const std::string& key) const {
@@ -148,12 +148,12 @@ std::map<std::string, std::string> UnplacedJobs::outcome_of(const Name& name, co
       continue;
     }
     if (group.removed && any_placed) continue;
-    // A system job is told why it fits nowhere only when it is registered, and nodes may have joined since.
+    // A system job records placement failures only at registration, and nodes may have joined since.
     std::string why =
         job.evaluated_on ? failure_as_service(*job.evaluated_on, name.namespace_, name.id, group_name) : "";
     if (why.empty()) why = group.failure;
     if (why.empty() && stored && wants_group(*stored, stored->find_group(group_name)))
-      why = job.last_evaluation.empty() ? "no evaluation of it was finished"
+      why = job.last_evaluation.empty() ? "none of its evaluations finished"
                                         : "its last evaluation placed nothing and is " + job.last_evaluation;
     if (!why.empty()) out[group_name] = std::move(why);
   }
@@ -180,7 +180,7 @@ UnplacedJobs::Judged UnplacedJobs::judge() const {
       if (of_job == nullptr || !names(*of_job, name, job)) continue;
       expected = expected || of_job->unplaced || of_job->running == 0U;
       if (of_job->unplaced && all_placed)
-        out.failed_expectations.push_back(fmt::format("{}: job {} was placed, and is expected to stay unplaced",
+        out.failed_expectations.push_back(fmt::format("{}: job {} was placed, but was expected to stay unplaced",
                                                       scenario_.line_of(expectation.place), name.id));
     }
     const std::string label = report::job_label(cluster_, name.region, name.namespace_, job.family);

@@ -4,8 +4,8 @@
 // scheduler tried and failed, or the job still wants it at the end. So these do not count: a count of 0, periodic and
 // parameterized parents, and a job that was stopped, scaled to 0 or lost to a restore before any evaluation failed.
 //
-// Jobs that are made by the dozen form a family, which is proved by any one member: those of an `id: "w*"`, and the
-// children of a periodic or parameterized job.
+// Jobs created in bulk form a family, which is proven if any member is placed. The jobs of an `id: "w*"` are a family,
+// and so are the children of a periodic or parameterized job.
 #pragma once
 
 #include <compare>
@@ -30,12 +30,12 @@ class UnplacedJobs {
 
   struct Judged {
     Placements placements;
-    /// A sentence for each `unplaced: true` of the scenario whose job was placed after all.
+    /// One message for each job that has `unplaced: true` in the scenario but was placed.
     std::vector<std::string> failed_expectations;
   };
   /// Call it when the run has ended and every region has a leader.
   Judged judge() const;
-  /// The run is unproven so far, but a client that is up is not ready yet, and may bring the room that is missing.
+  /// Whether the run is unproven so far, but a running client that is not yet ready may add the missing capacity.
   bool awaits_clients() const;
 
  private:
@@ -48,20 +48,22 @@ class UnplacedJobs {
   struct Group {
     bool placed = false;
     bool removed = false;  // the job's latest version has no group of this name
-    std::string failure;   // of the last evaluation that could not place it
+    std::string failure;   // reason from the last evaluation that failed to place the group
   };
   struct Job {
-    std::string family;                   // its own ID, where it belongs to none
-    std::map<std::string, Group> groups;  // those that ever wanted an allocation
-    std::string last_evaluation;          // how it ended; empty: none has
-    /// Of a system job, as of its last evaluation: those record no failure for nodes that constraints exclude.
+    std::string family;                   // the job's own ID if it is not in a family
+    std::map<std::string, Group> groups;  // groups that ever needed an allocation
+    std::string last_evaluation;          // its outcome; empty if no evaluation has finished
+    /// For a system job, the state at its last evaluation. System evaluations record no failure for nodes that
+    /// constraints exclude.
     std::optional<core::state::State> evaluated_on;
   };
 
   void registered(std::size_t region, const core::model::Job& job);
   void evaluated(const Name& name, const core::model::Evaluation& eval, const core::state::State& state);
   std::string family_of(const core::model::Job& job) const;
-  /// By group: why it was never placed; empty where it was. Groups that do not count are left out.
+  /// Maps each group to the reason it was never placed, or to an empty string if it was. Omits groups that do not
+  /// count.
   std::map<std::string, std::string> outcome_of(const Name& name, const Job& job) const;
   bool names(const JobAtTheEnd& expectation, const Name& name, const Job& job) const;
 

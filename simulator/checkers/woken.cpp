@@ -57,7 +57,7 @@ std::optional<std::string> Woken::at_intervals(const Round& round) {
     const bool refused = eval->triggered_by == core::model::EvalTrigger::max_plan_attempts;
     if (round.at - first > (refused ? refused_patience : patience))
       wrong = fmt::format(
-          "evaluation {} of job {} waits for room, there has been some for {} s, and {} has nothing else to do",
+          "evaluation {} of job {} is blocked, although there has been capacity for {} s and {} is idle",
           eval->id.substr(0, 8), eval->job_id, (round.at - first).count() / 1'000'000'000, round.cluster.name(*leader));
     return !wrong;
   });

@@ -16,7 +16,7 @@ Fiber::~Fiber() {
 }
 
 void Fiber::resume() {
-  core::check(!ended_, "a fiber that has ended does not go on");
+  core::check(!ended_, "a finished fiber must not be resumed");
   if (!started_) {
     started_ = true;
     stack_ = std::make_unique_for_overwrite<std::byte[]>(stack_bytes);

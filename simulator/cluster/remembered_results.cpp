@@ -7,9 +7,10 @@
 namespace simulator {
 namespace {
 
-// A result keeps rows alive that the servers have replaced. It weighs its entry's bytes, and this for its tree nodes.
+// A result keeps rows alive that the servers have replaced. Its weight is the entry's size plus this allowance for tree
+// nodes.
 constexpr std::size_t weight_of_a_result = 2 << 10;
-// So much is kept for servers that restart and apply their log again, and so much for servers that lag.
+// The lower limit serves servers that restart and replay their log. The upper limit serves servers that lag.
 constexpr std::size_t weight_always_kept = 1 << 20;
 constexpr std::size_t most_weight_kept = 16 << 20;
 

@@ -1,8 +1,7 @@
-// What one server of a simulated cluster has computed, kept for the others (core/server/pure_results.hpp).
+// Caches the results that one simulated server computes, for use by the others (core/server/pure_results.hpp).
 //
-// The first server that comes to an entry runs production's code, and the others take a copy of its state, which shares
-// all rows. A result is forgotten once it is old and each server has used it, or when too much is kept; whoever needs
-// it later computes it again.
+// The first server to apply an entry runs the production code. The others copy its state, sharing all rows. A result is
+// evicted when it is old and every server has used it, or when the cache is full. It is recomputed if needed later.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +19,7 @@ namespace simulator {
 
 class RememberedResults final : public core::server::PureResults {
  public:
-  /// `servers` apply each entry.
+  /// `servers` is the number of servers that apply each entry.
   explicit RememberedResults(std::size_t servers) : servers_(servers) {}
 
   core::raft::Payload shared(core::raft::Payload bytes) override;
@@ -40,19 +39,19 @@ class RememberedResults final : public core::server::PureResults {
     core::state::State state;
     core::state::Applied applied;
   };
-  // The entry, applied at one index to one state.
+  // The result of applying the entry to one state at one index.
   struct Step {
     core::server::Origin before;
     std::uint64_t log_index = 0;
     core::server::Origin after;
-    std::unique_ptr<Result> result;  // null: forgotten
+    std::unique_ptr<Result> result;  // null if evicted
   };
-  // The payload, as servers of one level read it.
+  // The payload as decoded by servers of one level.
   struct Reading {
     core::raft::EntryKind kind{};
     std::uint32_t known = 0;
     std::size_t weight = 0;
-    core::server::DecodedCommand decoded{};  // no command: forgotten
+    core::server::DecodedCommand decoded{};  // has no command if evicted
     std::vector<Step> steps{};
     std::size_t uses = 0;
   };
@@ -61,7 +60,7 @@ class RememberedResults final : public core::server::PureResults {
     std::vector<std::unique_ptr<Reading>> readings{};
   };
 
-  // Only while a server holds it: servers that take a snapshot at one index do so at about one time.
+  // A snapshot is cached only while a server holds it, since servers snapshot the same index at about the same time.
   struct Snapshot {
     core::server::Origin origin = core::server::unknown_origin;
     std::size_t chunk_bytes = 0;
@@ -72,11 +71,11 @@ class RememberedResults final : public core::server::PureResults {
   void forget_old();
 
   std::size_t servers_;
-  std::unordered_multimap<std::uint64_t, Bytes> by_hash_;      // looked up, never walked
-  std::unordered_map<const std::string*, Bytes*> by_address_;  // of their payloads; the same
-  std::deque<Reading*> kept_;                                  // those that are not forgotten, the oldest first
+  std::unordered_multimap<std::uint64_t, Bytes> by_hash_;      // never iterated
+  std::unordered_map<const std::string*, Bytes*> by_address_;  // keyed by payload address; never iterated
+  std::deque<Reading*> kept_;                                  // cached readings, oldest first
   std::size_t kept_weight_ = 0;
-  // What decode() returned last.
+  // The last result of decode().
   Reading* last_reading_ = nullptr;
   std::shared_ptr<const core::state::Command> last_command_;
   core::server::Origin last_origin_ = core::server::empty_origin;

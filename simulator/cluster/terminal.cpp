@@ -116,7 +116,7 @@ std::expected<web::WebSocketClosed, std::string> Terminal::talk(Fiber& fiber, co
   if (!end) return std::unexpected(end.error());
   if (end->status != switching_protocols) return std::unexpected(std::to_string(end->status) + " (" + end->body + ")");
   if (end->body.size() < 2) return web::WebSocketClosed{};
-  // The code of a close, with its highest byte first, and the reason.
+  // A close frame holds a big-endian status code followed by the reason.
   const auto byte = [&](std::size_t at) { return static_cast<unsigned>(static_cast<unsigned char>(end->body[at])); };
   return web::WebSocketClosed{static_cast<std::uint16_t>(byte(0) << 8U | byte(1)), end->body.substr(2)};
 }

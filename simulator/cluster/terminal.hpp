@@ -1,4 +1,4 @@
-// One command at an operator's terminal, on a stack of its own: what it prints, and its calls to an agent.
+// Runs one operator command on its own stack, and handles its output and its requests to an agent.
 #pragma once
 
 #include <deque>
@@ -30,11 +30,11 @@ class Terminal {
  private:
   struct Exchange {
     core::world::RequestId request;
-    std::uint64_t life = 0;  // of the agent
+    std::uint64_t life = 0;  // the agent's life number
     std::uint16_t status = 0;
     std::deque<std::string> parts;
     std::optional<std::expected<core::world::ApiAnswered, std::string>> end;
-    bool is_awaited = false;  // the command waits for news of it
+    bool is_awaited = false;  // the command is blocked on this exchange
   };
   using Shared = std::shared_ptr<Exchange>;
 
@@ -44,7 +44,7 @@ class Terminal {
 
   io_sim::World& world_;
   io_sim::NodeId node_;
-  core::Duration patience_;  // with an agent that does not begin to answer
+  core::Duration patience_;  // how long to wait for the start of a response
   std::function<void()> go_on_;
 };
 

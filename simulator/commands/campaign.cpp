@@ -206,8 +206,8 @@ class Campaign {
     const std::vector<Gaps> gaps = gaps_of(settings_, scenarios_, hunted);
     print_sums(hunted, gaps);
     if (!report_campaign(settings_, scenarios_, hunted, gaps, replays)) return exit_scenario;
-    if (hunted.time_over && options_.seeds) fmt::print("the time was over before all seeds were run\n");
-    if (hunted.interrupted) fmt::print("interrupted before all was run\n");
+    if (hunted.time_over && options_.seeds) fmt::print("the time limit was reached before all seeds were run\n");
+    if (hunted.interrupted) fmt::print("interrupted before all runs finished\n");
     return exit_code(hunted, std::ranges::any_of(gaps, &Gaps::any), options_.seeds.has_value());
   }
 

@@ -11,7 +11,7 @@ std::string parse_addresses(std::string text, std::vector<std::string>& into) {
     const std::string address = text.substr(0, text.find(','));
     text.erase(0, address.size() + 1);
     if (!address.starts_with("http://") && !address.starts_with("https://") && !address.starts_with("unix://"))
-      return fmt::format("wants an address such as http://127.0.0.1:4646, found \"{}\"", address);
+      return fmt::format("expects an address such as http://127.0.0.1:4646, found \"{}\"", address);
     into.push_back(address);
   }
   return "";
@@ -23,23 +23,23 @@ void add_cluster_options(Options& options, shards::ClusterSettings& settings) {
   constexpr std::uint64_t max_parallel = 1024;
   constexpr std::uint64_t min_memory_mb = 10;
   constexpr std::uint64_t max_memory_mb = 1 << 20;
-  options.custom("--on", "ADDRESS", "run the campaign on this Nomad cluster; several agents of it: separate by commas",
+  options.custom("--on", "ADDRESS", "run the campaign on the Nomad cluster at these comma-separated agent addresses",
                  [&](const std::string& text) { return parse_addresses(text, settings.addresses); });
   options.text("--worker", settings.worker, "PATH",
-               "nomad-sim on the workers, or a URL to download it from (the path of this program)");
+               "path of nomad-sim on the workers, or a URL to download it from (the path of this program)");
   options.custom("--driver", "NAME", "the task driver of the shards: raw_exec or exec (raw_exec)",
                  [&](const std::string& text) {
                    settings.driver = text;
                    const bool known = text == "raw_exec" || text == "exec";
-                   return known ? "" : fmt::format("wants raw_exec or exec, found \"{}\"", text);
+                   return known ? "" : fmt::format("expects raw_exec or exec, found \"{}\"", text);
                  });
   options.text("--node-pool", settings.node_pool, "NAME", "the node pool of the shards (the namespace's default)");
-  options.number("--parallel", settings.parallel, "N", "at most N shards are on the cluster at once (32)", 1,
+  options.number("--parallel", settings.parallel, "N", "maximum number of shards on the cluster at once (32)", 1,
                  max_parallel);
   options.number("--shard-memory", settings.memory_mb, "MB", "memory for each thread of a shard (512)", min_memory_mb,
                  max_memory_mb);
   options.duration("--patience", settings.patience, "T",
-                   "how long the cluster or a shard may make no progress; longer than one run (2m)",
+                   "timeout for a cluster or shard that makes no progress; must exceed one run (2m)",
                    std::chrono::seconds(1));
 }
 

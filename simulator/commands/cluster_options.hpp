@@ -1,4 +1,4 @@
-// The options of `nomad-sim run` that put a campaign on a Nomad cluster.
+// The options of `nomad-sim run` for running a campaign on a Nomad cluster.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace simulator::commands {
 
 void add_cluster_options(Options& options, shards::ClusterSettings& settings);
 
-/// After parsing: empty, or a sentence that says which options do not go together.
+/// Call after parsing. Returns an error if the combination of options is invalid, otherwise an empty string.
 std::string check_cluster_options(const Options& options);
 
 }  // namespace simulator::commands

@@ -15,17 +15,14 @@ namespace {
 
 void print_help() {
   fmt::print(
-      "nomad-sim: whole clusters of real agents in one process, from one seed\n\n"
-      "Usage: nomad-sim [run] SCENARIO... [options]\n"
-      "       nomad-sim COMMAND [options]\n\n"
-      "Commands\n");
+      "nomad-sim: simulate clusters of real agents in one process, reproducibly from a seed\n\nUsage: nomad-sim [run] "
+      "SCENARIO... [options]\n       nomad-sim COMMAND [options]\n\nCommands\n");
   for (const Command& command : all()) fmt::print("  {:<10}{}\n", command.name, command.help);
   fmt::print(
-      "\nnomad-sim COMMAND --help tells more of each; --version names the build.\n\n"
-      "Exit codes\n"
-      "  0  every invariant held                         3  two runs of the same choices differed\n"
-      "  1  an invariant fell                            4  unproven: a job was never placed, or a `require` not met\n"
-      "  2  a scenario, file or command line is wrong    5  ended by the time or a signal before the work was done\n");
+      "\nRun nomad-sim COMMAND --help for a command's options, or nomad-sim --version for the build.\n\nExit codes\n  "
+      "0  every invariant held\n  1  an invariant failed\n  2  invalid scenario, file or command line\n  3  not "
+      "deterministic: two runs with the same choices differed\n  4  unproven: a job was never placed, or a `require` "
+      "was not met\n  5  stopped early by the time limit or a signal\n");
 }
 
 const Command* find(std::string_view name) {
@@ -59,18 +56,18 @@ const Command* named_late(const std::vector<std::string>& arguments) {
 
 const std::vector<Command>& all() {
   static const std::vector<Command> table{
-      {"run", "runs scenarios from seeds, and checks every invariant throughout", run},
-      {"replay", "runs again what a failing run left, or what `nomad agent -record` recorded", replay},
-      {"rehearse", "plays a story on a copy of a real cluster, and tells what stays up", rehearse_story},
-      {"schema", "prints the JSON Schema of scenarios, for editors", schema},
-      {"shard", "runs one part of a campaign on a worker; `run --on` starts it", shard},
-      {"shrink", "cuts a replay file down further", shrink},
-      {"debug", "goes forth and back in a run, shows what is where, and tries other futures", debug},
-      {"explore", "tries every order of events of a few Raft servers, up to so many choices", explore},
-      {"gossip", "draws histories of small gossip pools, and checks their laws", gossip},
-      {"jobs", "draws jobs and what operators do to them, and checks the servers' promises", jobs},
-      {"load", "runs simulated clients against real servers, and times their heartbeats", generate_load},
-      {"mutants", "looks for known bugs that are put in on purpose (preset mutants)", mutants},
+      {"run", "run scenarios from seeds and check every invariant", run},
+      {"replay", "replay a failed run or a recording from `nomad agent -record`", replay},
+      {"rehearse", "simulate changes or failures on a copy of a real cluster and report the impact", rehearse_story},
+      {"schema", "print the JSON Schema of scenario files, for editors", schema},
+      {"shard", "run one part of a campaign on a worker (started by `run --on`)", shard},
+      {"shrink", "minimise a replay file further", shrink},
+      {"debug", "step forward and backward through a run, inspect its state and fork it", debug},
+      {"explore", "check every event order of a few Raft servers, up to a given depth", explore},
+      {"gossip", "run property tests on small gossip pools", gossip},
+      {"jobs", "run property tests on the servers with random jobs and operator commands", jobs},
+      {"load", "run simulated clients against real servers and measure heartbeat latency", generate_load},
+      {"mutants", "check that injected bugs are detected (needs the mutants build preset)", mutants},
   };
   return table;
 }
@@ -84,7 +81,7 @@ int refuse(std::string_view command, std::string_view error) {
 int carry_out(const std::vector<std::string>& arguments) {
   Invocation invocation{arguments.empty() ? "nomad-sim" : arguments[0], {}};
   if (arguments.size() < 2) {
-    fmt::print(stderr, "nomad-sim: no scenario is named\nTry nomad-sim --help.\n");
+    fmt::print(stderr, "nomad-sim: no scenario given\nTry nomad-sim --help.\n");
     return exit_scenario;
   }
   const std::string& first = arguments[1];
@@ -97,15 +94,14 @@ int carry_out(const std::vector<std::string>& arguments) {
     return exit_held;
   }
   if (const Command* const late = named_late(arguments)) {
-    fmt::print(stderr, "nomad-sim: found the command {0} after an option, wanted it first: nomad-sim {0} ...\n",
-               late->name);
+    fmt::print(stderr, "nomad-sim: the command {0} must come before any option: nomad-sim {0} ...\n", late->name);
     return exit_scenario;
   }
   const Command* const command = find(first);
   invocation.arguments.assign(arguments.begin() + (command == nullptr ? 1 : 2), arguments.end());
   if (command != nullptr) return command->carry_out(invocation);
   if (std::string near; is_misspelt_command(first, near)) {
-    fmt::print(stderr, "nomad-sim: no command and no scenario \"{}\"{}\nTry nomad-sim --help.\n", first,
+    fmt::print(stderr, "nomad-sim: unknown command or scenario \"{}\"{}\nTry nomad-sim --help.\n", first,
                near.empty() ? "" : fmt::format(" (did you mean {}?)", near));
     return exit_scenario;
   }

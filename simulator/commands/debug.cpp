@@ -90,13 +90,12 @@ int debug(const Invocation& invocation) {
   std::uint64_t seed = 1;
   std::string mutant;
   std::vector<std::string> commands;
-  Options options(
-      "debug FILE [options]",
-      "Time travel in the run of a replay file, or of a scenario (.yaml) and a seed: forth and back to any\n"
-      "event, every node's state, what brought an event about, and other futures. Reads commands from the\n"
-      "terminal, from its input, or from --command; `help` lists them.");
-  options.number("--seed", seed, "N", "of a scenario (1)");
-  options.custom("--command", "TEXT", "carry this out, and no more is read; may be given again",
+  Options options("debug FILE [options]",
+                  "Debug the run of a replay file, or of a scenario (.yaml) and a seed. Step forward or backward to "
+                  "any\nevent, inspect each node's state, trace an event's causes and fork the run. Commands are read "
+                  "from the\nterminal, standard input or --command; `help` lists them.");
+  options.number("--seed", seed, "N", "seed for a scenario (1)");
+  options.custom("--command", "TEXT", "run this command instead of reading input; can be repeated",
                  [&](const std::string& text) {
                    commands.push_back(text);
                    return std::string();
@@ -108,11 +107,11 @@ int debug(const Invocation& invocation) {
     fmt::print("{}\nCommands\n{}", options.help(), debug::Session::help());
     return exit_held;
   }
-  if (files->size() != 1) return refuse("debug", "wants one replay file or scenario");
+  if (files->size() != 1) return refuse("debug", "expects one replay file or scenario");
   const auto subject = read_subject(files->at(0), seed, mutant);
   if (!subject) return refuse_file(subject.error());
   if (subject->replayed && options.given("--seed"))
-    return refuse("debug", "--seed is for scenarios: a replay file has its choices");
+    return refuse("debug", "--seed applies only to scenarios, not to replay files");
   debug::Session session([&](debug::Channel channel) { subject->play(std::move(channel)); });
   if (commands.empty()) return converse(session);
   int exit = exit_held;

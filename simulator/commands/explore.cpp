@@ -27,18 +27,19 @@ struct Asked {
 };
 
 void declare(Options& options, Asked& asked) {
-  options.number("--servers", asked.servers, "N", "so many servers (3)", 1, explore::max_servers);
-  options.number("--depth", asked.depth, "N", "at most so many choices on a path (5)", 0, 100);
-  options.number("--kills", asked.kills, "N", "of them, processes that end: their connections close (1)", 0, 100);
-  options.number("--power-losses", asked.power_losses, "N", "machines that lose power: nobody hears of it (1)", 0, 100);
-  options.number("--proposals", asked.proposals, "N", "commands given to a leader (1)", 0, 100);
-  options.number("--losses", asked.losses, "N", "messages lost (1)", 0, 100);
-  options.number("--duplicates", asked.duplicates, "N", "messages that arrive twice (0)", 0, 100);
-  options.number("--delays", asked.delays, "N",
-                 "messages held up, disks that become slow, timers that fire before all is quiet (1)", 0, 100);
-  options.number("--batch", asked.batch, "N", "entries in one message (1)", 1, 64);
-  options.number("--states", asked.states, "N", "give up after so many different states (50000000)", 1);
-  options.duration("--time", asked.time, "T", "give up after so long");
+  options.number("--servers", asked.servers, "N", "number of servers (3)", 1, explore::max_servers);
+  options.number("--depth", asked.depth, "N", "maximum choices per path (5)", 0, 100);
+  options.number("--kills", asked.kills, "N", "maximum process kills per path; connections close (1)", 0, 100);
+  options.number("--power-losses", asked.power_losses, "N", "maximum power losses per path; peers are not notified (1)",
+                 0, 100);
+  options.number("--proposals", asked.proposals, "N", "maximum commands proposed per path (1)", 0, 100);
+  options.number("--losses", asked.losses, "N", "maximum lost messages per path (1)", 0, 100);
+  options.number("--duplicates", asked.duplicates, "N", "maximum duplicated messages per path (0)", 0, 100);
+  options.number("--delays", asked.delays, "N", "maximum delayed messages, slow disks and early timers per path (1)", 0,
+                 100);
+  options.number("--batch", asked.batch, "N", "log entries per message (1)", 1, 64);
+  options.number("--states", asked.states, "N", "stop after this many distinct states (50000000)", 1);
+  options.duration("--time", asked.time, "T", "time limit");
   add_mutant_option(options, asked.mutant);
 }
 
@@ -57,8 +58,8 @@ explore::ExploreOptions options_of(const Asked& asked) {
 
 void print_sum(const explore::Explored& explored) {
   fmt::print(
-      "  {} states, {} transitions in {:.2f} s: {:.0f} transitions a second\n"
-      "  cut: {} paths at equal states, {} choices that commute with what was done first; the longest path: {} steps\n",
+      "  {} states, {} transitions in {:.2f} s: {:.0f} transitions a second\n  pruned: {} paths at duplicate states, "
+      "{} commuting choices; longest path: {} steps\n",
       explored.states, explored.transitions, explored.seconds,
       static_cast<double>(explored.transitions) / explored.seconds, explored.equal_states, explored.commuting,
       explored.longest);
@@ -70,10 +71,10 @@ int explore(const Invocation& invocation) {
   Asked asked;
   Options options(
       "explore [options]",
-      "Tries every order of events of a few real Raft servers. The usual course (disks first, then messages,\n"
-      "oldest first) costs nothing; everything else is a choice: a timer, a command, a crash, a start, a\n"
-      "message lost, repeated or held up, a slow disk. All paths of at most --depth choices are tried, fewest\n"
-      "first; after each event ELECT, LOGMATCH, COMPLETE, SMSAFE, QUORUM and MONO are checked.");
+      "Check every event order of a few real Raft servers. By default, disk events run first, then messages,\noldest "
+      "first. Anything else counts as a choice: a timer, a command, a crash, a start, a slow disk, or a\nlost, "
+      "duplicated or delayed message. All paths with at most --depth choices are tried, fewest choices\nfirst. ELECT, "
+      "LOGMATCH, COMPLETE, SMSAFE, QUORUM and MONO are checked after each event.");
   declare(options, asked);
   const auto others = options.parse(invocation.arguments);
   if (!others) return refuse("explore", others.error());
@@ -81,7 +82,7 @@ int explore(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (!others->empty()) return refuse("explore", fmt::format("wants options only, found \"{}\"", others->front()));
+  if (!others->empty()) return refuse("explore", fmt::format("unexpected argument \"{}\"", others->front()));
   const explore::ExploreOptions search = options_of(asked);
   const explore::Explored explored = explore::explore(search, [](const explore::Explored& round) {
     fmt::print("  {} choices: {} states\n", round.depth, round.states);
@@ -99,8 +100,8 @@ int explore(const Invocation& invocation) {
       return exit_fell;
     case explore::Explored::End::time_over:
     case explore::Explored::End::too_many_states:
-      fmt::print("explore: held on every path of at most {} choices; the {} for more\n", explored.depth,
-                 explored.end == explore::Explored::End::time_over ? "time was over" : "states were too many");
+      fmt::print("explore: held on every path of at most {} choices; stopped at the {}\n", explored.depth,
+                 explored.end == explore::Explored::End::time_over ? "time limit" : "state limit");
       print_sum(explored);
       return exit_time_over;
   }

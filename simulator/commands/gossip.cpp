@@ -29,10 +29,12 @@ struct HuntSettings {
 
 void declare(Options& options, HuntSettings& settings) {
   options.number("--seed", settings.first, "N", "the first seed (1)");
-  options.number("--seeds", settings.seeds, "N", "so many histories (200)", 1);
-  options.number("--operations", settings.operations, "N", "operations in a history, at most (12)", 1, 1000);
-  options.duration("--shrink-time", settings.shrink_time, "T", "cut what fell down for so long (20s; 0: do not)");
-  options.text("--history", settings.history, "FILE", "run this history, as it was printed, and no other");
+  options.number("--seeds", settings.seeds, "N", "number of histories (200)", 1);
+  options.number("--operations", settings.operations, "N", "maximum operations per history (12)", 1, 1000);
+  options.duration("--shrink-time", settings.shrink_time, "T",
+                   "time limit for minimising a failure; 0 disables it (20s)");
+  options.text("--history", settings.history, "FILE",
+               "run only the history in this file, as printed by an earlier run");
   add_mutant_option(options, settings.mutant);
 }
 
@@ -63,7 +65,7 @@ int hunt(const HuntSettings& settings) {
     if (property::run(history).empty()) continue;
     const auto small = cut_down(history, settings.shrink_time);
     fmt::print("gossip: {}\n\nwhat happened:\n{}\n", property::run(small), property::story(small, most_told));
-    fmt::print("the history, cut down from {} operations to {}; gossip --history FILE runs it again:\n\n{}",
+    fmt::print("the history, minimised from {} operations to {}; rerun it with gossip --history FILE:\n\n{}",
                history.operations.size(), small.operations.size(), property::text(small));
     return exit_fell;
   }
@@ -75,11 +77,10 @@ int hunt(const HuntSettings& settings) {
 
 int gossip(const Invocation& invocation) {
   HuntSettings settings;
-  Options options(
-      "gossip [options]",
-      "Pools of 3 to 8 members, to each of which a drawn history happens: starts, kills, leaves, forced\n"
-      "leaves, partitions, loss, members that stand still. LEFT and NOFALSE are checked all the time, VIEW,\n"
-      "RATE and LEFT once more when the faults are over. A history in which a law falls is cut down.");
+  Options options("gossip [options]",
+                  "Run random histories on gossip pools of 3 to 8 members: starts, kills, leaves, forced "
+                  "leaves,\npartitions, packet loss and pauses. LEFT and NOFALSE are checked throughout. VIEW, RATE "
+                  "and LEFT\nare checked after the faults end. A failing history is minimised.");
   declare(options, settings);
   const auto others = options.parse(invocation.arguments);
   if (!others) return refuse("gossip", others.error());
@@ -87,7 +88,7 @@ int gossip(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (!others->empty()) return refuse("gossip", fmt::format("wants options only, found \"{}\"", others->front()));
+  if (!others->empty()) return refuse("gossip", fmt::format("unexpected argument \"{}\"", others->front()));
   return settings.history.empty() ? hunt(settings) : run_again(settings.history);
 }
 

@@ -1,4 +1,4 @@
-// nomad-sim jobs: generated workloads on the servers' logic alone, without network and disk.
+// nomad-sim jobs: runs generated workloads against the server logic only, without network or disk.
 #include <algorithm>
 #include <chrono>
 #include <map>
@@ -25,11 +25,11 @@ struct JobHunt {
 
 void declare(Options& options, JobHunt& hunt) {
   options.number("--seed", hunt.first, "N", "the first seed (1)");
-  options.number("--seeds", hunt.seeds, "N", "so many histories (1000)", 1);
-  options.number("--steps", hunt.steps, "N", "steps in a history, at most (16)", 1, 1000);
-  options.flag("--keep-going", hunt.keep_going, "print a line for each history that fails, and go on");
-  options.flag("--no-shrink", hunt.whole, "print a failing history whole, without cutting it down");
-  options.flag("--verbose", hunt.verbose, "also print what the servers did; with --seeds 1 also if nothing fails");
+  options.number("--seeds", hunt.seeds, "N", "number of histories (1000)", 1);
+  options.number("--steps", hunt.steps, "N", "maximum steps per history (16)", 1, 1000);
+  options.flag("--keep-going", hunt.keep_going, "print a line for each failing history and continue");
+  options.flag("--no-shrink", hunt.whole, "print a failing history without minimising it");
+  options.flag("--verbose", hunt.verbose, "also print the servers' actions; with --seeds 1, even if nothing fails");
   add_mutant_option(options, hunt.mutant);
 }
 
@@ -39,7 +39,7 @@ void tell_history(const JobHunt& hunt, std::uint64_t seed, const quick::History&
       quick::play(small, {}, hunt.verbose ? quick::Telling::everything : quick::Telling::steps);
   if (fails) fmt::print("jobs: {} failed with seed {}: {}\n\n", played.broken->invariant, seed, played.broken->what);
   fmt::print("{} of its {} steps:\n{}\n", small.steps.size(), history.steps.size(), played.story);
-  if (fails) fmt::print("Again: nomad-sim jobs --seed {} --seeds 1 --steps {} --verbose\n", seed, hunt.steps);
+  if (fails) fmt::print("To reproduce: nomad-sim jobs --seed {} --seeds 1 --steps {} --verbose\n", seed, hunt.steps);
 }
 
 int hunt_in_jobs(const JobHunt& hunt) {
@@ -73,9 +73,9 @@ int hunt_in_jobs(const JobHunt& hunt) {
 int jobs(const Invocation& invocation) {
   JobHunt hunt;
   Options options("jobs [options]",
-                  "Draws jobs, what operators do to them and what happens to nodes, plays that on the servers' logic\n"
-                  "with model clients, and checks the promises of the job reference. A history that breaks one is\n"
-                  "cut down to a few steps. The scenario key `workload` plays the same on whole agents, with faults.");
+                  "Generate random jobs, operator commands and node events, run them against the server logic "
+                  "with\nmodel clients, and check the rules of the job reference. A failing history is minimised to a "
+                  "few\nsteps. The scenario key `workload` runs the same workloads on full agents, with faults.");
   declare(options, hunt);
   const auto others = options.parse(invocation.arguments);
   if (!others) return refuse("jobs", others.error());
@@ -83,7 +83,7 @@ int jobs(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (!others->empty()) return refuse("jobs", fmt::format("wants options only, found \"{}\"", others->front()));
+  if (!others->empty()) return refuse("jobs", fmt::format("unexpected argument \"{}\"", others->front()));
   return hunt_in_jobs(hunt);
 }
 

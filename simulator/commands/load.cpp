@@ -1,4 +1,4 @@
-// nomad-sim load: simulated clients against real servers.
+// nomad-sim load: runs simulated clients against real servers.
 #include "simulator/load/load.hpp"
 
 #include <cctype>
@@ -16,26 +16,25 @@ constexpr std::uint64_t most_load_clients = 100'000;
 
 void declare(Options& options, load::LoadSettings& settings) {
   const core::Duration shortest = std::chrono::milliseconds(1);
-  options.number("--clients", settings.clients, "N", "so many clients", 1, most_load_clients);
+  options.number("--clients", settings.clients, "N", "number of clients", 1, most_load_clients);
   options.custom("--server", "ADDRESS", "HOST[:PORT] of a server's RPC port (4647); may be repeated",
                  [&settings](const std::string& text) {
                    settings.servers.push_back(text);
-                   return std::string(text.empty() ? "wants an address" : "");
+                   return std::string(text.empty() ? "expects an address" : "");
                  });
-  options.duration("--time", settings.time, "T", "end after so long (1m)", shortest);
-  options.number("--rate", settings.starts_per_second, "N", "start so many clients a second (500)", 1,
-                 most_load_clients);
-  options.text("--node-pool", settings.node_pool, "NAME", "their node pool (load)");
+  options.duration("--time", settings.time, "T", "duration of the load test (1m)", shortest);
+  options.number("--rate", settings.starts_per_second, "N", "clients to start per second (500)", 1, most_load_clients);
+  options.text("--node-pool", settings.node_pool, "NAME", "node pool of the clients (load)");
   options.text("--region", settings.region, "NAME", "the servers' region (global)");
-  options.text("--datacenter", settings.datacenter, "NAME", "their datacenter (dc1)");
-  options.text("--name", settings.name, "NAME", "the nodes are NAME-1, NAME-2, ... (load)");
-  options.number("--cpu", settings.cpu_mhz, "MHZ", "of each node (4000)", 4, 1'000'000);
-  options.number("--memory", settings.memory_mb, "MB", "of each node (8192)", 1, 100'000'000);
+  options.text("--datacenter", settings.datacenter, "NAME", "datacenter of the clients (dc1)");
+  options.text("--name", settings.name, "NAME", "node name prefix: NAME-1, NAME-2, ... (load)");
+  options.number("--cpu", settings.cpu_mhz, "MHZ", "CPU per node (4000)", 4, 1'000'000);
+  options.number("--memory", settings.memory_mb, "MB", "memory per node (8192)", 1, 100'000'000);
   options.duration("--every", settings.report_interval, "T", "print progress at this interval (10s)", shortest);
-  options.flag("--json", settings.json, "print one JSON object a line; the last is the summary");
+  options.flag("--json", settings.json, "print one JSON object per line; the last is the summary");
 }
 
-// Operators of `nomad` write its options with one dash.
+// Accepts options with a single dash, as the `nomad` CLI does.
 std::vector<std::string> with_two_dashes(std::vector<std::string> arguments) {
   for (std::string& word : arguments)
     if (word.size() > 2 && word[0] == '-' && std::isalpha(static_cast<unsigned char>(word[1])) != 0)
@@ -48,11 +47,11 @@ std::vector<std::string> with_two_dashes(std::vector<std::string> arguments) {
 int generate_load(const Invocation& invocation) {
   load::LoadSettings settings;
   Options options("load --clients N --server ADDRESS [options]",
-                  "Runs N clients against real servers, over TCP without TLS, and prints how long their heartbeats\n"
-                  "take. The clients register, and run the jobs of their node pool on simulated hosts: no program is\n"
-                  "started. A task runs until it is stopped, or for as long as its variable LOAD_RUN_FOR says.\n"
-                  "The servers need limits { rpc_max_conns_per_client = 0 }. One dash does for two.\n\n"
-                  "Exit codes: 0 all clients registered; 2 the load cannot run; 5 it ended before all had registered.");
+                  "Run N clients against real servers, over TCP without TLS, and print their heartbeat latency.\nThe "
+                  "clients register and run the jobs of their node pool on simulated hosts, so no program is\nstarted. "
+                  "A task runs until it is stopped, or for the duration in its LOAD_RUN_FOR variable.\nThe servers "
+                  "need limits { rpc_max_conns_per_client = 0 }. Options take one or two dashes.\n\nExit codes: 0 all "
+                  "clients registered; 2 the test could not run; 5 it ended before all had registered.");
   declare(options, settings);
   const auto others = options.parse(with_two_dashes(invocation.arguments));
   if (!others) return refuse("load", others.error());
@@ -60,7 +59,7 @@ int generate_load(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (!others->empty()) return refuse("load", fmt::format("wants options only, found \"{}\"", others->front()));
+  if (!others->empty()) return refuse("load", fmt::format("unexpected argument \"{}\"", others->front()));
   for (const char* const required : {"--clients", "--server"})
     if (!options.given(required)) return refuse("load", fmt::format("{} is required", required));
   const Interrupt interrupt;

@@ -7,11 +7,11 @@
 namespace simulator::commands {
 
 void add_mutant_option(Options& options, std::string& name) {
-  options.custom("--mutant", "K", "with this known bug (only in the preset `mutants`)",
-                 [&name](const std::string& text) {
-                   name = text;
-                   return mutants::switch_on(text) ? "" : fmt::format("names no known bug of this build: \"{}\"", text);
-                 });
+  options.custom(
+      "--mutant", "K", "inject this known bug (needs the `mutants` build preset)", [&name](const std::string& text) {
+        name = text;
+        return mutants::switch_on(text) ? "" : fmt::format("expects a known bug in this build, found \"{}\"", text);
+      });
 }
 
 }  // namespace simulator::commands

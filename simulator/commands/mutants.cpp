@@ -37,7 +37,7 @@ std::expected<std::vector<const mutants::KnownBug*>, std::string> chosen(std::st
     const std::string name = names.substr(0, names.find(','));
     names.erase(0, name.size() + 1);
     out.push_back(mutants::find_known_bug(name));
-    if (out.back() == nullptr) return std::unexpected(fmt::format("no mutant \"{}\"", name));
+    if (out.back() == nullptr) return std::unexpected(fmt::format("unknown mutant \"{}\"", name));
   }
   return out;
 }
@@ -54,14 +54,15 @@ struct BenchSettings {
 };
 
 void declare(Options& options, BenchSettings& settings) {
-  options.text("--only", settings.only, "K01,K05", "these mutants, not all");
+  options.text("--only", settings.only, "K01,K05", "test only these mutants");
   options.duration("--budget", settings.budget, "T", "processor time for each mutant and base seed (60s)");
   options.number("--base-seeds", settings.base_seeds, "N", "search from N base seeds (5)", 1, 1000);
-  options.number("--jobs", settings.jobs, "N", "N base seeds at a time (1)", 1, 64);
-  options.duration("--shrink-time", settings.shrink_time, "T", "cut the first failure of each down, for T (0: do not)");
-  options.number("--lost-allowed", settings.lost_allowed, "N", "exit with 0 though N mutants were not found (0)");
-  options.flag("--no-control", settings.no_control, "leave the search without any mutant out");
-  options.flag("--list", settings.list, "print the table of mutants and do nothing");
+  options.number("--jobs", settings.jobs, "N", "number of base seeds to search in parallel (1)", 1, 64);
+  options.duration("--shrink-time", settings.shrink_time, "T",
+                   "time limit for minimising each mutant's first failure; 0 disables it");
+  options.number("--lost-allowed", settings.lost_allowed, "N", "exit with 0 even if up to N mutants are not found (0)");
+  options.flag("--no-control", settings.no_control, "skip the control search, which runs without a mutant");
+  options.flag("--list", settings.list, "list the mutants and exit");
 }
 
 int bench(const BenchSettings& settings, const std::vector<Scenario>& scenarios,
@@ -100,7 +101,7 @@ int bench(const BenchSettings& settings, const std::vector<Scenario>& scenarios,
   fmt::print("{} of {} found from every base seed, {} from some, {} missed{}\n", found, which.size(), lucky, missed,
              settings.no_control ? ""
              : clean             ? "; the control is clean"
-                                 : "; THE CONTROL FALLS: the kills are void");
+                                 : "; THE CONTROL FAILED: these results are not valid");
   return clean && which.size() - found <= settings.lost_allowed ? exit_held : exit_fell;
 }
 
@@ -109,9 +110,9 @@ int bench(const BenchSettings& settings, const std::vector<Scenario>& scenarios,
 int mutants(const Invocation& invocation) {
   BenchSettings settings;
   Options options("mutants [SCENARIO...] [options]",
-                  "Switches known bugs on, one after the other, and tells which are found, by which invariant and how "
-                  "soon.\nWithout a scenario: scenarios/mutants*.yaml. Bugs of gossip are looked for in histories of "
-                  "`nomad-sim gossip` as well,\nwhich take turns with them.");
+                  "Inject known bugs one at a time, and report which are found, by which invariant and how "
+                  "quickly.\nThe default scenarios are scenarios/mutants*.yaml. For gossip bugs, the search alternates "
+                  "between\nthe scenarios and the histories of `nomad-sim gossip`.");
   declare(options, settings);
   auto files = options.parse(invocation.arguments);
   if (!files) return refuse("mutants", files.error());
@@ -125,11 +126,13 @@ int mutants(const Invocation& invocation) {
     return exit_held;
   }
   if (!mutants::has_known_bugs)
-    return refuse("mutants", "this build has none: cmake --preset mutants && ninja -C build/mutants nomad-sim");
+    return refuse(
+        "mutants",
+        "this build has no mutants; build them with: cmake --preset mutants && ninja -C build/mutants nomad-sim");
   const auto which = chosen(settings.only);
   if (!which) return refuse("mutants", which.error());
   if (files->empty()) *files = hunting_scenarios("scenarios");
-  if (files->empty()) return refuse("mutants", "no scenario is named, and there is no scenarios/mutants*.yaml here");
+  if (files->empty()) return refuse("mutants", "no scenario given, and no files match scenarios/mutants*.yaml");
   std::vector<Scenario> scenarios;
   for (const std::string& file : *files) {
     auto scenario = load_scenario(file);

@@ -46,19 +46,19 @@ int judge(const std::string& path, const search::ReplayFile& file, const RunResu
   const bool same_end = file.held ? result.verdict != Verdict::fell : same_fall;
   if (same_end && result.trace_hash == file.trace_hash) return verdict;
   if (same_build) {
-    fmt::print(told, "{}: NOT DETERMINISTIC: saved as {} with trace {:016x} by this very build\n", path,
+    fmt::print(told, "{}: NOT DETERMINISTIC: saved as {} with trace {:016x} by the same build\n", path,
                file.held ? "held" : file.violation.invariant, *file.trace_hash);
     return exit_not_deterministic;
   }
   if (same_end || file.held) {
-    fmt::print(told, "  saved by build {}, run by {}: another course, {} end\n", file.build, search::build_id(),
-               same_end ? "the same" : "another");
+    fmt::print(told, "  saved by build {}, run by {}: a different trace with {} result\n", file.build,
+               search::build_id(), same_end ? "the same" : "a different");
     return verdict;
   }
-  return refuse_file(fmt::format(
-      "{}: found a run in which {} fell in build {}; in this build ({}) the same choices lead elsewhere: the bug is "
-      "mended, or what is drawn has changed and the seeds must be searched anew",
-      path, file.violation.invariant, file.build, search::build_id()));
+  return refuse_file(
+      fmt::format("{}: {} failed in build {}, but the failure does not reproduce in this build ({}); either the bug is "
+                  "fixed, or the random choices have changed and you need to search the seeds again",
+                  path, file.violation.invariant, file.build, search::build_id()));
 }
 
 int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
@@ -103,30 +103,30 @@ int worse_exit(int one, int other) {
 int replay(const Invocation& invocation) {
   ReplaySettings settings;
   Options options("replay FILE... [options]",
-                  "Runs a replay file, which a failing run left, to the same end; or feeds recordings of\n"
-                  "`nomad agent -record FILE` to the same agents, which must do the same, and checks Raft's\n"
-                  "invariants over all servers' recordings together.");
+                  "Reproduce a failed run from its replay file, or replay recordings from `nomad agent -record "
+                  "FILE`.\nFor recordings, check that each agent behaves as recorded and that Raft's invariants "
+                  "hold\nacross all recorded servers.");
   core::Duration until{};
   options.duration("--until", until, "T", "stop at this virtual time (replay files)");
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
-                        "every event and effect as JSON lines, to FILE or to the screen (replay files)");
-  options.text("--html", settings.page, "FILE", "write the run as a page to look at (replay files)");
-  options.flag("--quiet", settings.quiet, "the verdict only, not the story");
+                        "write every event and effect as JSON lines to FILE or standard output (replay files)");
+  options.text("--html", settings.page, "FILE", "write an HTML report of the run (replay files)");
+  options.flag("--quiet", settings.quiet, "print only the verdict");
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("replay", files.error());
   if (options.help_asked()) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (files->empty()) return refuse("replay", "no file is named");
+  if (files->empty()) return refuse("replay", "no file given");
   if (options.given("--until")) settings.until = until;
   std::vector<std::string> kept;
   std::vector<std::string> recordings;  // are compared with each other
   for (const std::string& file : *files) (is_replay_file(file) ? kept : recordings).push_back(file);
   for (const char* option : {"--until", "--trace", "--html"})
     if (options.given(option) && !recordings.empty())
-      return refuse("replay", fmt::format("{} is for replay files, and {} is a recording or nothing known", option,
-                                          recordings[0]));
+      return refuse("replay",
+                    fmt::format("{} applies only to replay files, and {} is not a replay file", option, recordings[0]));
   if (const std::string wrong = cannot_be_written({.html = settings.page}, ""); !wrong.empty())
     return refuse("replay", wrong);
   int worst = exit_held;

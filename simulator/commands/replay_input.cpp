@@ -27,7 +27,7 @@ std::string names_what_nobody_draws(const search::ReplayFile& file) {
   for (const auto& [name, values] : file.played.choices) {
     const std::string_view purpose = std::string_view(name).substr(0, name.find('/'));
     if (std::find(search::purposes.begin(), search::purposes.end(), purpose) == search::purposes.end())
-      return fmt::format("{}: found the stream {}, wanted one that runs draw from: {}", place_of(file, name), name,
+      return fmt::format("{}: unknown random stream {}; expected one of: {}", place_of(file, name), name,
                          one_of({search::purposes.begin(), search::purposes.end()}));
   }
   return "";
@@ -38,13 +38,13 @@ std::string names_what_is_not_there(const search::ReplayFile& file, const Scenar
   const std::size_t entries = scenario.timeline.size() + scenario.nemeses.size() + (scenario.workload ? 1 : 0);
   for (const Operation& operation : file.played.only.value_or(Operations{}))
     if (operation.entry >= entries)
-      return fmt::format("line {}: found the operation {}, wanted one of the {} entries of its scenario, from 0",
+      return fmt::format("line {}: operation {} is out of range; the scenario has {} entries, numbered from 0",
                          file.lines.operations, text_of(operation), entries);
   const std::size_t servers = scenario.cluster.most_servers();
   const std::size_t clients = scenario.cluster.most_clients();
   if (file.played.limit.servers.value_or(1) < 1 || file.played.limit.servers.value_or(1) > servers ||
       file.played.limit.clients.value_or(0) > clients)
-    return fmt::format("line {}: found nodes {} {}, wanted 1 to {} servers and up to {} clients, as its scenario has",
+    return fmt::format("line {}: invalid node counts {} {}; the scenario allows 1 to {} servers and up to {} clients",
                        file.lines.nodes, *file.played.limit.servers, *file.played.limit.clients, servers, clients);
   return names_what_nobody_draws(file);
 }
@@ -63,11 +63,10 @@ std::expected<ReplayInput, std::string> read_replay_input(const std::string& pat
   const bool is_file = std::filesystem::is_regular_file(path, ignored);
   std::ifstream in;
   if (is_file) in.open(path, std::ios::binary | std::ios::ate);
-  if (!is_file || !in || in.tellg() < 0)
-    return std::unexpected(fmt::format("{}: found no readable file, wanted a replay file", path));
+  if (!is_file || !in || in.tellg() < 0) return std::unexpected(fmt::format("{}: cannot read the replay file", path));
   if (static_cast<std::uint64_t>(in.tellg()) > search::max_replay_bytes)
     return std::unexpected(
-        fmt::format("{}: found more than {} MiB, wanted a replay file", path, search::max_replay_bytes >> 20));
+        fmt::format("{}: a replay file must not be larger than {} MiB", path, search::max_replay_bytes >> 20));
   in.seekg(0);
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   auto file = search::parse_replay_file(text);
@@ -75,16 +74,16 @@ std::expected<ReplayInput, std::string> read_replay_input(const std::string& pat
   Files files(file->files);
   auto scenario = load_scenario(file->scenario, files);
   if (!scenario)
-    return std::unexpected(fmt::format("{}: its scenario is refused by this build{}: {}", path,
-                                       file->build.empty() ? "" : ", it was saved by " + file->build,
+    return std::unexpected(fmt::format("{}: this build cannot load the scenario in the replay file{}: {}", path,
+                                       file->build.empty() ? "" : ", which was saved by " + file->build,
                                        scenario.error()));
   ReplayInput out{std::move(*file), std::move(*scenario)};
   if (const std::string wrong = names_what_is_not_there(out); !wrong.empty())
     return std::unexpected(fmt::format("{}: {}", path, wrong));
   if (!out.file.mutant.empty() && !mutants::switch_on(out.file.mutant))
     return std::unexpected(
-        fmt::format("{}: found a run with the known bug {}, wanted the build that has it: cmake --preset mutants", path,
-                    out.file.mutant));
+        fmt::format("{}: the run needs the known bug {}, which this build lacks; build with: cmake --preset mutants",
+                    path, out.file.mutant));
   return out;
 }
 
@@ -92,10 +91,10 @@ void warn_of_unasked(const std::string& path, const search::ReplayFile& file, co
   constexpr std::size_t most = 5;
   std::fflush(stdout);
   for (std::size_t i = 0; i < std::min(most, result.unasked.size()); ++i)
-    fmt::print(stderr, "{}: {}: warning: this run did not come to the stream {}\n", path,
-               place_of(file, result.unasked[i]), result.unasked[i]);
+    fmt::print(stderr, "{}: {}: warning: this run did not use the stream {}\n", path, place_of(file, result.unasked[i]),
+               result.unasked[i]);
   if (result.unasked.size() > most)
-    fmt::print(stderr, "{}: warning: nor to {} more\n", path, result.unasked.size() - most);
+    fmt::print(stderr, "{}: warning: {} more streams were not used\n", path, result.unasked.size() - most);
 }
 
 int refuse_file(const std::string& error) {

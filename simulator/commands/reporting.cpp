@@ -61,7 +61,7 @@ void add_report_options(Options& options, ReportSettings& settings) {
   options.text("--junit", settings.junit, "FILE", "write the outcome as JUnit XML");
   options.text("--json", settings.json, "FILE", "write the outcome as JSON");
   options.text("--html", settings.html, "FILE",
-               "write a run as a page to look at: the first that fell, or else the first");
+               "write an HTML report of the first failed run, or of the first run if none fails");
   settings.github = variable("GITHUB_ACTIONS") == "true";
   settings.github_page = variable("GITHUB_STEP_SUMMARY");
 }

@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 
 // "8", or "8+12": see text_of(Lineage).
 std::string parse_lineage(std::string text, io_sim::Lineage& into) {
-  const std::string wanted = fmt::format("wants a number, found \"{}\"", text);
+  const std::string wanted = fmt::format("expects a number, found \"{}\"", text);
   into.clear();
   for (text += '+'; !text.empty();) {
     const std::string word = text.substr(0, text.find('+'));
@@ -70,7 +70,7 @@ void print_not_reached(const Scenario& scenario, const RunResult& result, std::F
     const std::size_t place = coverage::find_point(requirement.point).value();
     if (result.coverage_until.count_at(place) > 0) continue;
     const report::NeverReached missing{.point = requirement.point, .only_late = result.coverage.count_at(place) > 0};
-    fmt::print(told, "  required of a campaign, and not reached in this run: {}\n", missing.text());
+    fmt::print(told, "  required in a campaign, but not reached in this run: {}\n", missing.text());
   }
 }
 
@@ -125,25 +125,27 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
 void declare(Options& options, RunSettings& settings) {
   constexpr std::uint64_t max_seeds = 100'000'000;
   constexpr std::uint64_t max_jobs = 1024;
-  options.custom("--seed", "N", "the seed to begin with (1)",
+  options.custom("--seed", "N", "the first seed (1)",
                  [&](const std::string& text) { return parse_lineage(text, settings.seed); });
-  options.number("--seeds", settings.seeds, "N", "a campaign: N runs of each scenario", 1, max_seeds);
-  options.number("--jobs", settings.jobs, "N", "on N threads (1)", 1, max_jobs);
-  options.duration("--time", settings.time, "T",
-                   "a campaign of at most T of real time; without --seeds it uses all of it", core::Duration{1});
-  options.flag("--keep-going", settings.keep_going, "past the first failure; failures of one cause are told once");
+  options.number("--seeds", settings.seeds, "N", "run a campaign of N seeds per scenario", 1, max_seeds);
+  options.number("--jobs", settings.jobs, "N", "number of threads (1)", 1, max_jobs);
+  options.duration("--time", settings.time, "T", "real-time limit for a campaign; without --seeds, run until the limit",
+                   core::Duration{1});
+  options.flag("--keep-going", settings.keep_going,
+               "continue after a failure; failures with the same cause are reported once");
   options.flag("--stop-at-first", settings.stop_at_first, "end a campaign at the first failure (the default)");
-  options.flag("--unguided", settings.unguided, "seeds N, N+1, ... only: no runs derived from rare ones");
+  options.flag("--unguided", settings.unguided, "run only seeds N, N+1, ..., without coverage-guided runs");
   options.flag("--points", settings.points, "list every coverage point of a campaign, and how often it was reached");
-  options.flag("--check-determinism", settings.check_determinism, "run each seed twice and compare all that happened");
-  options.duration("--shrink-time", settings.shrink_time, "T", "how long a failure is cut down (20s; 0: not at all)");
-  options.text("--save", settings.folder, "DIR", "where replay files go (.)");
-  options.optional_text("--trace", settings.trace_file, "FILE", screen,
-                        "every event and effect as JSON lines, to FILE or to the screen (one seed, one scenario)");
-  options.flag("--quiet", settings.quiet, "the verdict only, not the story");
+  options.flag("--check-determinism", settings.check_determinism, "run each seed twice and compare the traces");
+  options.duration("--shrink-time", settings.shrink_time, "T",
+                   "time limit for minimising a failure; 0 disables it (20s)");
+  options.text("--save", settings.folder, "DIR", "directory for replay files (.)");
+  options.optional_text(
+      "--trace", settings.trace_file, "FILE", screen,
+      "write every event and effect as JSON lines to FILE or standard output (one seed, one scenario)");
+  options.flag("--quiet", settings.quiet, "print only the verdict");
   options.number("--shard-seeds", settings.shard_seeds, "N",
-                 "seeds in a shard; each shard is guided by its own runs only (250 with --on, or else all)", 1,
-                 max_seeds);
+                 "seeds per shard; coverage guidance is per shard (250 with --on, otherwise all)", 1, max_seeds);
   add_report_options(options, settings.reports);
   add_mutant_option(options, settings.mutant);
 }
@@ -152,12 +154,11 @@ void declare(Options& options, RunSettings& settings) {
 
 int run(const Invocation& invocation) {
   RunSettings settings{.program = invocation.program};
-  Options options(
-      "[run] SCENARIO|FOLDER... [options]",
-      "Runs a scenario from a seed and tells its story; or runs a campaign of many seeds and scenarios and\n"
-      "tells what failed. What fails is cut down and saved as a replay file.\n"
-      "With --on, the campaign runs as batch jobs on a Nomad cluster. NOMAD_TOKEN, NOMAD_REGION, NOMAD_NAMESPACE and\n"
-      "the TLS variables apply as they do to `nomad`.");
+  Options options("[run] SCENARIO|FOLDER... [options]",
+                  "Run a scenario from a seed and print what happened, or run a campaign of many seeds and "
+                  "scenarios\nand report the failures. Each failure is minimised and saved as a replay file.\nWith "
+                  "--on, the campaign runs as batch jobs on a Nomad cluster. NOMAD_TOKEN, NOMAD_REGION, "
+                  "NOMAD_NAMESPACE and\nthe TLS variables apply as they do to `nomad`.");
   declare(options, settings);
   shards::ClusterSettings cluster;
   add_cluster_options(options, cluster);
@@ -167,18 +168,19 @@ int run(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (named->empty()) return refuse("run", "no scenario is named");
+  if (named->empty()) return refuse("run", "no scenario given");
   const auto files = scenario_files(*named);
   if (!files) return refuse("run", files.error());
   if (const std::string wrong = check_cluster_options(options); !wrong.empty()) return refuse("run", wrong);
   if (options.given("--on")) settings.cluster = cluster;
   if (settings.cluster && settings.shard_seeds == 0) settings.shard_seeds = shards::default_shard_seeds;
   const bool campaign = settings.seeds > 0 || settings.time > core::Duration{} || files->size() > 1;
-  if (!settings.trace_file.empty() && campaign) return refuse("run", "--trace is for one seed of one scenario");
+  if (!settings.trace_file.empty() && campaign)
+    return refuse("run", "--trace requires a single seed and a single scenario");
   if (const std::string wrong = cannot_be_written(settings.reports, options.given("--save") ? settings.folder : "");
       !wrong.empty())
     return refuse("run", wrong);
-  if (settings.seed.size() > 1 && campaign) return refuse("run", "a campaign begins with a plain seed");
+  if (settings.seed.size() > 1 && campaign) return refuse("run", "--seed must be a single number in a campaign");
   std::vector<Scenario> scenarios;
   std::vector<report::ScenarioOutcome> wrong;
   for (const std::string& file : *files) {

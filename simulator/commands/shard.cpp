@@ -1,4 +1,4 @@
-// nomad-sim shard: what a worker runs for `nomad-sim run --on`.
+// nomad-sim shard: the worker side of `nomad-sim run --on`.
 #include <fmt/format.h>
 
 #include "simulator/commands/commands.hpp"
@@ -9,15 +9,15 @@ namespace simulator::commands {
 
 int shard(const Invocation& invocation) {
   Options options("shard FILE",
-                  "Runs one part of a campaign and prints its result for `nomad-sim run --on`, which writes FILE and\n"
-                  "starts this command in a batch job. The exit code is 0 even if runs fail.");
+                  "Run one part of a campaign and print its result for `nomad-sim run --on`, which writes FILE "
+                  "and\nstarts this command in a batch job. The exit code is 0 even if runs fail.");
   const auto named = options.parse(invocation.arguments);
   if (!named) return refuse("shard", named.error());
   if (options.help_asked()) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (named->size() != 1) return refuse("shard", "wants one file");
+  if (named->size() != 1) return refuse("shard", "expects one file");
   const auto done = shards::work(named->front(), stdout);
   if (done) return exit_held;
   fmt::print(stderr, "nomad-sim shard: {}\n", done.error());

@@ -14,17 +14,16 @@ int shrink(const Invocation& invocation) {
   core::Duration time{60'000'000'000};
   std::string out;
   Options options("shrink FILE [options]",
-                  "Cuts the run of a replay file down: fewer operations, nodes and choices, as long as the same "
-                  "invariant falls.");
+                  "Minimise a replay file: remove operations, nodes and choices as long as the same invariant fails.");
   options.duration("--time", time, "T", "stop after this long (60s)", core::Duration{1});
-  options.text("--out", out, "FILE", "write the smaller run to FILE, not to where it came from");
+  options.text("--out", out, "FILE", "write the result to FILE instead of overwriting the input");
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("shrink", files.error());
   if (options.help_asked()) {
     fmt::print("{}", options.help());
     return exit_held;
   }
-  if (files->size() != 1) return refuse("shrink", "wants one replay file");
+  if (files->size() != 1) return refuse("shrink", "expects one replay file");
   const auto input = read_replay_input(files->at(0));
   if (!input) return refuse_file(input.error());
   const auto kept = search::keep_smaller(input->file, input->scenario, out.empty() ? files->at(0) : out, time);

@@ -65,7 +65,7 @@ void Channel::close() {
 
 std::pair<Channel, Channel> Channel::pair() {
   int ends[2] = {-1, -1};
-  core::check(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0, "a process may open a pair of sockets");
+  core::check(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0, "socketpair() must succeed");
   return {Channel(ends[0]), Channel(ends[1])};
 }
 

@@ -91,7 +91,7 @@ json::value members(const core::gossip::Gossip& gossip) {
   json::object out;
   for (const core::gossip::Member& member : gossip.members())
     out[member.name()] =
-        fmt::format("{}, incarnation {}, by an intent of time {}", core::gossip::to_string(member.status),
+        fmt::format("{}, incarnation {}, intent at Lamport time {}", core::gossip::to_string(member.status),
                     member.incarnation.value, member.status_ltime.value);
   return out;
 }
@@ -185,7 +185,7 @@ json::value node_state(Cluster& cluster, NodeId node, LogShown shown) {
   }
   json::object tasks;
   for (const auto& [key, task] : world.host(node).tasks())
-    tasks[key.alloc_id + "/" + key.task] = task.ended ? fmt::format("ended with {}", task.ended->exit_code) : "runs";
+    tasks[key.alloc_id + "/" + key.task] = task.ended ? fmt::format("exited with {}", task.ended->exit_code) : "runs";
   if (!tasks.empty()) out["tasks"] = std::move(tasks);
   return out;
 }

@@ -48,12 +48,12 @@ std::string first_fallen(const std::string& text) {
 
 Session::Outcome unknown(std::string_view what, const std::string& found, const std::vector<std::string_view>& known) {
   const std::string near = nearest(found, known);
-  return wrong(fmt::format("there is no {} \"{}\"{}", what, found,
-                           near.empty() ? "" : fmt::format(" (did you mean {}?)", near)));
+  return wrong(
+      fmt::format("unknown {} \"{}\"{}", what, found, near.empty() ? "" : fmt::format(" (did you mean {}?)", near)));
 }
 
 Session::Outcome no_node(const std::string& name) {
-  return wrong(fmt::format("there is no node \"{}\"; nodes lists them", name));
+  return wrong(fmt::format("unknown node \"{}\"; type `nodes` for a list", name));
 }
 
 // Nothing, or why such a breakpoint would never hold.
@@ -71,9 +71,9 @@ std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
     if (what.empty() || std::ranges::find(invariants, what) != invariants.end()) return std::nullopt;
     return unknown("invariant", what, invariants);
   }
-  if (what.empty()) return wrong("wants what to stop at; help shows how");
+  if (what.empty()) return wrong("missing breakpoint condition; type `help` for the syntax");
   if (breakpoint.kind == Kind::change && std::ranges::find(fields, what) == fields.end())
-    return wrong(fmt::format("found \"{}\", wanted role, term, vote, leader, commit or last", what));
+    return wrong(fmt::format("unknown field \"{}\"; expected role, term, vote, leader, commit or last", what));
   if (breakpoint.kind != Kind::coverage) return std::nullopt;
   const search::Points points = search::points_of({});
   std::vector<std::string_view> known;
@@ -85,20 +85,18 @@ std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
 }  // namespace
 
 std::string Session::help() {
-  return "  step [N], s        N events on (1)          back [N], b      N events back (1)\n"
-         "  goto EVENT|TIME    #1234, 1234 or 12.5s     run, r           to a breakpoint, a violation or the end\n"
-         "  nodes              a line a node            messages [N] [NODE]   the last N events (20)\n"
-         "  print NODE [json]  all of a node            print NODE TABLE [ID]   nodes, jobs, evals, allocs, "
-         "deployments\n"
-         "  diff NODE A [B]    what changed from A to B (here), each an event or a time\n"
-         "  why [EVENT]        which event brought it about, back to the beginning of the chain\n"
-         "  coverage           the points that were reached so far\n"
-         "  break invariant [NAME] | coverage POINT | message TEXT [NODE] | change FIELD [NODE]\n"
-         "                     FIELD: role, term, vote, leader, commit, last      breaks, delete [N]\n"
-         "  fork [N] [SEED]    N other futures from here (20), and how many of them fall\n"
-         "  branch SEED        go on from here with other choices\n"
-         "  save FILE          this future, from the beginning to its end, as a replay file\n"
-         "  help, quit\n";
+  return "  step [N], s            step forward N events (1)\n  back [N], b            step back N events (1)\n  goto "
+         "EVENT|TIME        go to an event or time: #1234, 1234 or 12.5s\n  run, r                 run to a "
+         "breakpoint, a violation or the end\n  nodes                  list the nodes\n  messages [N] [NODE]    show "
+         "the last N events (20)\n  print NODE [json]      show a node's state\n  print NODE TABLE [ID]  show a table: "
+         "nodes, jobs, evals, allocs or deployments\n  diff NODE A [B]        compare a node's state at two events or "
+         "times (B defaults to now)\n  why [EVENT]            show the chain of events that caused an event\n  "
+         "coverage               list the coverage points reached so far\n  break invariant [NAME] | coverage POINT | "
+         "message TEXT [NODE] | change FIELD [NODE]\n                         set a breakpoint; FIELD is role, term, "
+         "vote, leader, commit or last\n  breaks, delete [N]     list or delete breakpoints\n  fork [N] [SEED]        "
+         "run N branches from here (20) and count the failures\n  branch SEED            continue from here with a "
+         "different seed\n  save FILE              save the current branch, from start to end, as a replay file\n  "
+         "help, quit\n";
 }
 
 Session::Session(const std::function<void(Channel)>& begin) {
@@ -106,7 +104,7 @@ Session::Session(const std::function<void(Channel)>& begin) {
   auto [mine, theirs] = Channel::pair();
   std::fflush(stdout);
   const pid_t child = ::fork();
-  core::check(child >= 0, "a process may have children");
+  core::check(child >= 0, "fork() must succeed");
   if (child == 0) {
     mine.close();
     begin(std::move(theirs));
@@ -124,7 +122,7 @@ std::string Session::where() const {
 Frame Session::ask(const Channel& to, const std::string& request) {
   Frame lost;
   lost.over = true;
-  lost.text = "the run's process is gone";
+  lost.text = "the simulation process has exited";
   if (!to.send({Frame::Kind::request, false, false, 0, 0, request})) return lost;
   for (;;) {
     Channel passed;
@@ -189,16 +187,16 @@ Session::Outcome Session::go_to_time(std::int64_t ns) {
 }
 
 Session::Outcome Session::go_to(const Words& words) {
-  if (words.size() != 2) return wrong("wants an event or a time: goto 1234, goto 12.5s");
+  if (words.size() != 2) return wrong("expected an event or a time, such as: goto 1234, goto 12.5s");
   const std::string& word = words[1];
   if (const auto event = number(word.starts_with('#') ? word.substr(1) : word)) return go_to_event(*event);
   if (const auto time = core::describe::parse_duration(word); time && time->count() >= 0)
     return go_to_time(time->count());
-  return wrong(fmt::format("found \"{}\", wanted an event or a time: goto 1234, goto 12.5s", word));
+  return wrong(fmt::format("invalid event or time \"{}\"; examples: goto 1234, goto 12.5s", word));
 }
 
 Session::Outcome Session::print(const Words& words) {
-  if (words.size() < 2) return wrong("wants a node: print server-1");
+  if (words.size() < 2) return wrong("expected a node, such as: print server-1");
   const bool in_json = words.back() == "json";
   const std::size_t count = words.size() - (in_json ? 1 : 0);
   const std::string request = count > 2 ? fmt::format("table {} {} {}", words[1], words[2], count > 3 ? words[3] : "")
@@ -211,13 +209,15 @@ Session::Outcome Session::print(const Words& words) {
     return {fmt::format("{} has no {}{}\n", words[1], words[2],
                         count > 3 ? fmt::format(" whose id begins with \"{}\"", words[3]) : "")};
   if (error || value.is_null())
-    return wrong(fmt::format("{} has no table \"{}\"; there are nodes, jobs, evals, allocs and deployments of servers",
-                             words[1], count > 2 ? words[2] : ""));
+    return wrong(
+        fmt::format("{} has no table \"{}\"; servers have the tables nodes, jobs, evals, allocs and deployments",
+                    words[1], count > 2 ? words[2] : ""));
   return {in_json ? boost::json::serialize(value) + "\n" : text_of(value)};
 }
 
 Session::Outcome Session::diff(const Words& words) {
-  if (words.size() < 3) return wrong("wants a node and one or two instants: diff server-1 1200 1300");
+  if (words.size() < 3)
+    return wrong("expected a node and one or two events or times, such as: diff server-1 1200 1300");
   const std::uint64_t here = at_.event;
   boost::json::value states[2];
   std::string places[2];
@@ -231,14 +231,15 @@ Session::Outcome Session::diff(const Words& words) {
   }
   go_to_event(here);
   const std::string found = difference(states[0], states[1]);
-  return {fmt::format("{} from {} to {}:\n{}", words[1], places[0], places[1], found.empty() ? "the same\n" : found)};
+  return {fmt::format("{} from {} to {}:\n{}", words[1], places[0], places[1], found.empty() ? "no changes\n" : found)};
 }
 
 Session::Outcome Session::set_breakpoint(const Words& words) {
   using Kind = Breakpoint::Kind;
   static constexpr std::string_view kinds[] = {"invariant", "coverage", "message", "change"};
   const auto* const kind = std::ranges::find(kinds, words.size() > 1 ? words[1] : "");
-  if (kind == std::end(kinds)) return wrong("wants invariant, coverage, message or change; help shows how");
+  if (kind == std::end(kinds))
+    return wrong("expected invariant, coverage, message or change; type `help` for the syntax");
   Breakpoint one;
   one.kind = static_cast<Kind>(kind - kinds);
   Words rest(words.begin() + 2, words.end());
@@ -294,7 +295,8 @@ Session::Outcome Session::fork(const Words& words) {
   const auto count = words.size() > 1 ? number(words[1]) : 20;
   const auto seed = words.size() > 2 ? number(words[2]) : 1;
   if (!count || !seed || *count == 0 || *count > most_futures)
-    return wrong(fmt::format("wants how many futures, at most {}, and a seed: fork 20 1", most_futures));
+    return wrong(
+        fmt::format("expected a number of branches (at most {}) and a seed, such as: fork 20 1", most_futures));
   if (at_.over) return wrong("the run is over: go back first");
   std::map<std::string, std::vector<std::uint64_t>> fallen;  // by the invariant that fell first, the seeds
   std::uint64_t held = 0;
@@ -307,7 +309,7 @@ Session::Outcome Session::fork(const Words& words) {
     else
       ++held;
   }
-  std::string out = fmt::format("of {} other futures from here {} held, {} fell\n", *count, held, *count - held);
+  std::string out = fmt::format("of {} branches from here, {} held, {} fell\n", *count, held, *count - held);
   for (const auto& [what, seeds] : fallen) {
     out += fmt::format("  {:>4}  {}  (branch {}", seeds.size(), what, seeds[0]);
     for (std::size_t i = 1; i < std::min<std::size_t>(seeds.size(), 5); ++i) out += fmt::format(", {}", seeds[i]);
@@ -318,7 +320,7 @@ Session::Outcome Session::fork(const Words& words) {
 
 Session::Outcome Session::branch(const Words& words) {
   const auto seed = words.size() > 1 ? number(words[1]) : std::nullopt;
-  if (!seed) return wrong("wants a seed: branch 7");
+  if (!seed) return wrong("expected a seed, such as: branch 7");
   if (at_.over) return wrong("the run is over: go back first");
   ask(here_, fmt::format("branch {}", *seed));
   // What was kept of the other future is no more; this instant, with the new choices before it, takes its place.
@@ -327,15 +329,16 @@ Session::Outcome Session::branch(const Words& words) {
   if (at_.event == 0) moments_.clear();
   moments_.push_back({at_.event, at_.time_ns, std::move(here_)});
   here_ = std::move(next);
-  return {fmt::format("{}: what is drawn from here on comes from seed {}\n", where(), *seed)};
+  return {fmt::format("{}: random choices now come from seed {}\n", where(), *seed)};
 }
 
 // The run goes on to its end elsewhere: one stays where one is.
 Session::Outcome Session::save(const Words& words) {
-  if (words.size() != 2) return wrong("wants a file: save other.replay");
+  if (words.size() != 2) return wrong("expected a file name, such as: save other.replay");
   const std::string& path = words[1];
   std::error_code ignored;
-  if (std::filesystem::exists(path, ignored)) return wrong(fmt::format("found a file at {}, wanted a new one", path));
+  if (std::filesystem::exists(path, ignored))
+    return wrong(fmt::format("{} already exists; choose another file name", path));
   const Channel future = wake(here_);
   Frame end = at_.over ? at_ : ask(future, encode(Run{}));
   if (!end.over) end = ask(future, encode(Run{}));  // it stopped once where an invariant fell
@@ -350,12 +353,12 @@ Session::Outcome Session::save(const Words& words) {
     std::filesystem::remove(path, ignored);
     return wrong(fmt::format("cannot write {}: {}", path, std::strerror(error)));
   }
-  return {fmt::format("{}: {}\n", path, end.fell ? first_fallen(end.text) + " falls" : "it holds")};
+  return {fmt::format("{}: {}\n", path, end.fell ? first_fallen(end.text) + " fails" : "every invariant holds")};
 }
 
 Session::Outcome Session::messages(const Words& words) {
   const auto count = words.size() > 1 ? number(words[1]) : 20;
-  if (!count) return wrong(fmt::format("found \"{}\", wanted how many", words[1]));
+  if (!count) return wrong(fmt::format("invalid count \"{}\"", words[1]));
   if (words.size() > 2) {
     const Words nodes = node_names();
     if (std::ranges::find(nodes, words[2]) == nodes.end())
@@ -373,7 +376,7 @@ Session::Outcome Session::carry_out(const std::string& line) {
   if (verb == "quit" || verb == "q" || verb == "exit") return {"", false, true};
   if (verb == "help" || verb == "h" || verb == "?") return {help()};
   if (verb == "step" || verb == "s" || verb == "back" || verb == "b") {
-    if (!count) return wrong(fmt::format("found \"{}\", wanted how many events", words[1]));
+    if (!count) return wrong(fmt::format("invalid number of events \"{}\"", words[1]));
     if (verb[0] == 's') return go_to_event(at_.event + *count);
     return go_to_event(at_.event - std::min(*count, at_.event));
   }
@@ -394,7 +397,7 @@ Session::Outcome Session::carry_out(const std::string& line) {
   if (verb == "messages" || verb == "m") return messages(words);
   if (verb == "why") {
     const std::string event = words.size() > 1 ? words[1].substr(words[1].starts_with('#') ? 1 : 0) : "";
-    if (words.size() > 1 && !number(event)) return wrong(fmt::format("found \"{}\", wanted an event", words[1]));
+    if (words.size() > 1 && !number(event)) return wrong(fmt::format("invalid event number \"{}\"", words[1]));
     const std::string chain = ask(here_, "why " + event).text;
     return chain.empty() ? wrong("no such event has happened yet") : Outcome{chain};
   }
@@ -402,7 +405,7 @@ Session::Outcome Session::carry_out(const std::string& line) {
     const std::string text = ask(here_, verb).text;
     return {text.empty() ? "none yet\n" : text};
   }
-  return wrong(fmt::format("there is no command \"{}\"; help lists them", verb));
+  return wrong(fmt::format("unknown command \"{}\"; type `help` for a list", verb));
 }
 
 }  // namespace simulator::debug

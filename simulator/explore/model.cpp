@@ -275,7 +275,7 @@ std::string Model::text(const State& state, Choice choice) const {
   const std::string at = name(choice.which);
   switch (choice.kind) {
     case ChoiceKind::disk_done:
-      return at + "'s disk has written";
+      return at + "'s disk completes a write";
     case ChoiceKind::arrive:
       return fmt::format("{} receives from {}: {}", at, name(state.under_way.front().from),
                          of(state.under_way.front()));
@@ -290,22 +290,22 @@ std::string Model::text(const State& state, Choice choice) const {
     case ChoiceKind::start:
       return at + " starts";
     case ChoiceKind::lose:
-      return fmt::format("what {} sent to {} is lost: {}", name(state.under_way.front().from), at,
+      return fmt::format("a message from {} to {} is lost: {}", name(state.under_way.front().from), at,
                          of(state.under_way.front()));
     case ChoiceKind::duplicate:
-      return fmt::format("{} receives from {}, and will once more: {}", at, name(state.under_way.front().from),
-                         of(state.under_way.front()));
+      return fmt::format("{} receives a message from {} that will be delivered again: {}", at,
+                         name(state.under_way.front().from), of(state.under_way.front()));
     case ChoiceKind::delay:
-      return fmt::format("what {} sent to {} is held up: {}", name(state.under_way.front().from), at,
+      return fmt::format("a message from {} to {} is delayed: {}", name(state.under_way.front().from), at,
                          of(state.under_way.front()));
     case ChoiceKind::arrive_late: {
       const Parcel& late = state.late[choice.which];
-      return fmt::format("{} receives late from {}: {}", name(late.to), name(late.from), of(late));
+      return fmt::format("{} receives a delayed message from {}: {}", name(late.to), name(late.from), of(late));
     }
     case ChoiceKind::slow_disk:
       return at + "'s disk becomes slow";
     case ChoiceKind::disk_catches_up:
-      return at + "'s disk goes on";
+      return at + "'s disk catches up";
   }
   return "";
 }

@@ -38,7 +38,7 @@ void Director::act(const Doing& doing, const ClockChange& change) {
       const double drift = draw(rng_, *change.drift);
       cluster_.world().clock(node).set_drift(cluster_.world().now(), drift);
       cluster_.world().clock_changed(node);
-      tell(fmt::format("the clocks of {} gain {:+.3f} %", cluster_.name(node), drift * 100));
+      tell(fmt::format("the clocks of {} drift by {:+.3f} %", cluster_.name(node), drift * 100));
     }
   }
   if (who.empty()) return;
@@ -50,7 +50,7 @@ void Director::act(const Doing& doing, const ClockChange& change) {
       }
       if (offset) set_offset(node, usual_[node].offset);
     }
-    tell(fmt::format("the clocks of {} are as before", names(who)));
+    tell(fmt::format("the clocks of {} are back to normal", names(who)));
   });
 }
 

@@ -1,7 +1,7 @@
-// What operators type, and COMMAND: a healthy cluster carries each command out. One that fails is excused where faults
-// came in its way: the server that was asked, a leader and a majority were not together all the time from five seconds
-// before it was typed until it ended, the leader's disk or the link to it was bad, or allocations found no place while
-// a fault was felt anywhere.
+// Runs operator commands and checks COMMAND: every command succeeds on a healthy cluster. A failure is excused if:
+// - the target server, a leader and a majority were not connected from five seconds before the command until its end,
+// - the leader's disk or the link to the leader was faulty, or
+// - allocations could not be placed while a fault was in effect anywhere.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 namespace simulator {
 namespace {
 
-constexpr int exit_not_placed = 2;  // of `job run` and its like
+constexpr int exit_not_placed = 2;  // exit code of `job run` and similar commands
 
 }  // namespace
 
@@ -22,8 +22,8 @@ void Director::act(const Doing&, const OperatorCommand& command) {
   some.kind = Selector::Kind::random_servers;
   some.in = cluster_.regions().front();
   const std::vector<NodeId> who = those_up(command.on.empty() ? Selectors{some} : command.on);
-  if (who.empty()) return tell(fmt::format("nobody is there to ask: nomad {}", command.words));
-  tell(fmt::format("the operator types, at {}: nomad {}", cluster_.name(who.front()), command.words));
+  if (who.empty()) return tell(fmt::format("no agent is available for the command: nomad {}", command.words));
+  tell(fmt::format("the operator runs a command on {}: nomad {}", cluster_.name(who.front()), command.words));
   Typed typed{who.front(), cluster_.world().now(), {}};
   for (std::size_t region = 0; region < cluster_.regions().size(); ++region) {
     typed.leaders.push_back(cluster_.established_leader(region));
@@ -53,14 +53,13 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
         fmt::format("{}: {}, and it did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
   const auto exit = static_cast<std::uint64_t>(ended.exit);
   if (command.exit) {
-    // What was to fail for a fault may succeed when all faults have ended.
+    // A command that was expected to fail because of a fault may succeed once all faults have ended.
     if (over_ && command.exit->low > 0) return;
     if (exit < command.exit->low || exit > command.exit->high)
-      expectations_.fall(
-          fmt::format("{}: {}; expected is {}", scenario_.line_of(command.place), text, command.exit->low));
+      expectations_.fall(fmt::format("{}: {}; expected {}", scenario_.line_of(command.place), text, command.exit->low));
   } else if (exit != 0 && !command.may_fail && !failed_command_ && !faults_excuse(typed, ended.exit)) {
-    failed_command_ = fmt::format("{}: {}, typed at {}, with no fault in its way", scenario_.line_of(command.place),
-                                  text, cluster_.name(typed.at));
+    failed_command_ = fmt::format("{}: {}, started at {}; no fault explains the failure",
+                                  scenario_.line_of(command.place), text, cluster_.name(typed.at));
   }
 }
 
@@ -71,7 +70,7 @@ bool Director::hindered(NodeId asked, NodeId leader) const {
                               !checkers::is_sound(world.network().link(leader, asked), CommandLine::patience)));
 }
 
-// Of every region: commands are passed on, and some ask all.
+// Considers every region, because commands are forwarded and some query all regions.
 bool Director::faults_excuse(const Typed& typed, int exit) const {
   if (typed.hindered || (exit == exit_not_placed && faults_.felt(typed.when))) return true;
   const TrueTime since = std::max(typed.when, TrueTime{} + command_calm) - command_calm;
@@ -79,7 +78,7 @@ bool Director::faults_excuse(const Typed& typed, int exit) const {
   for (std::size_t region = 0; region < typed.leaders.size(); ++region) {
     const NodeId leader = typed.leaders[region].value();
     checkers::ServerSet members = 0;
-    int there = 0;  // at this very moment, which nobody may have looked at yet
+    int there = 0;  // counted now, because the last sample may be stale
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (cluster_.region_of(node) != region || cluster_.has_left(node)) continue;
       members |= checkers::ServerSet{1} << node;
@@ -100,7 +99,7 @@ bool Director::meet_now(NodeId a, NodeId b) const {
   return runs(a) && runs(b) && world.network().reaches(a, b) && world.network().reaches(b, a);
 }
 
-// As long as a user waits for one answer: some commands go on for ever.
+// Waits only as long as a user would for one response, because some commands never exit.
 bool Director::awaits_command() const {
   if (answers_due_ > 0) return true;
   return std::any_of(typed_.begin(), typed_.end(),

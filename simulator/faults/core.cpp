@@ -44,7 +44,7 @@ void Director::heal_core(const std::vector<NodeId>& core) {
   mend_all();
   for (const NodeId node : beyond) befall(node, core);
   cluster_.set_core(core);
-  tell(fmt::format("a core heals: {}", names(core)));
+  tell(fmt::format("faults end for a core of the cluster: {}", names(core)));
   heal_nodes(core);
 }
 
@@ -57,30 +57,30 @@ void Director::befall(NodeId node, const std::vector<NodeId>& core) {
   switch (static_cast<Fate>(rng_.below(cluster_.is_server(node) ? fates : fates_of_clients))) {
     case gone:
       if (world.is_up(node)) world.kill(node);
-      return tell(fmt::format("{} is gone for ever", name));
+      return tell(fmt::format("{} stays down permanently", name));
     case still:
       if (world.is_up(node) && !world.is_paused(node)) world.pause(node);
-      return tell(fmt::format("{} stands still for ever", name));
+      return tell(fmt::format("{} is paused permanently", name));
     case cut_off:
       network.cut_between({node}, core);
       network.cut_between(core, {node});
-      return tell(fmt::format("{} is cut off for ever", name));
+      return tell(fmt::format("{} is cut off permanently", name));
     case apart: {
       std::vector<NodeId> servers = core;
       std::erase_if(servers, [&](NodeId other) { return !cluster_.is_server(other); });
       network.cut_between({node}, servers);
       network.cut_between(servers, {node});
-      return tell(fmt::format("{} is cut off from the core's servers for ever", name));
+      return tell(fmt::format("{} is cut off from the core's servers permanently", name));
     }
     case deaf:
       network.cut_between(core, {node});
-      return tell(fmt::format("{} hears nothing from now on", name));
+      return tell(fmt::format("{} receives nothing from the core from now on", name));
     case mute:
       network.cut_between({node}, core);
-      return tell(fmt::format("{} is not heard from now on", name));
+      return tell(fmt::format("{} cannot send to the core from now on", name));
     case slow:
       world.set_lag(node, core_lag);
-      return tell(fmt::format("{} is slow for ever", name));
+      return tell(fmt::format("{} is slowed down permanently", name));
     case none:
     case fates:
       return tell(fmt::format("{} stays as it is", name));

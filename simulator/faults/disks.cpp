@@ -52,7 +52,7 @@ void Director::act(const Doing&, const DiskCorrupt& corrupt) {
     const std::uint64_t wanted = draw(rng_, corrupt.sectors);
     std::uint64_t turned = 0;
     for (std::uint64_t i = 0; i < wanted; ++i) turned += cluster_.world().rot_disk(node) ? 1 : 0;
-    if (turned > 0) tell(fmt::format("{} turned on the disk of {}", counted(turned, "bit"), cluster_.name(node)));
+    if (turned > 0) tell(fmt::format("{} flipped on the disk of {}", counted(turned, "bit"), cluster_.name(node)));
   }
 }
 

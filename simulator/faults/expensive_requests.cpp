@@ -1,5 +1,5 @@
-// Requests that cost a server some million steps. The simulator really computes them, so they are made of what costs
-// many steps and little real time. The scenario's `hosts.step` says how long they take.
+// Requests that cost a server millions of steps. The simulator executes them, so they are designed to take many steps
+// but little real time. The scenario's `hosts.step` sets their simulated duration.
 #include <chrono>
 #include <memory>
 #include <string>
@@ -52,7 +52,7 @@ void Director::send_expensive(NodeId server, std::optional<core::Duration> answe
       "{} at {}", is_list ? "a list with a nested filter" : "a job file with chained locals", cluster_.name(server));
   tell("a user sends an expensive request: " + what);
 
-  // The answer or the end of the time settles it, whichever comes first.
+  // The request is settled by the response or the deadline, whichever comes first.
   const auto is_due = std::make_shared<bool>(answered_within.has_value());
   const auto settle = [this, is_due, what](const std::string& failure) {
     if (!std::exchange(*is_due, false)) return;

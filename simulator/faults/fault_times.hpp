@@ -1,5 +1,5 @@
-// When something was wrong in a run because its scenario had it so: the timeline's faults and those of the nemeses, not
-// the small change of a network that loses a packet now and then.
+// Tracks when faults from the timeline or the nemeses are active. Background noise, such as occasional packet loss,
+// does not count.
 #pragma once
 
 #include "io-sim/clock.hpp"
@@ -10,7 +10,7 @@ class FaultTimes {
  public:
   using TrueTime = io_sim::TrueTime;
 
-  /// One begins. It lasts until end(), or all_end().
+  /// Records the start of a fault, which lasts until end() or all_end().
   void begin() { ++lasting_; }
   void end(TrueTime at) {
     if (lasting_ > 0) --lasting_;
@@ -20,15 +20,16 @@ class FaultTimes {
     if (lasting_ > 0) ended_ = at;
     lasting_ = 0;
   }
-  /// Whether one lasts, or what it did to the cluster may still show.
+  /// Whether a fault is active or its effects may still be visible.
   bool felt(TrueTime at) const { return lasting_ > 0 || (ended_ != TrueTime::never() && at <= ended_ + aftermath); }
 
-  /// A leader that was cut off hears only then that another was elected.
+  /// How long effects may last after a fault. For example, a partitioned leader learns of its successor only after the
+  /// heal.
   static constexpr core::Duration aftermath{10'000'000'000};
 
  private:
   int lasting_ = 0;
-  TrueTime ended_ = TrueTime::never();  // the last that did
+  TrueTime ended_ = TrueTime::never();  // when the last fault ended
 };
 
 }  // namespace simulator

@@ -1,4 +1,4 @@
-// Hosts and what they call: reboots, container engines, the kernel's memory, outside services.
+// Faults of hosts and their dependencies: reboots, container engines, out-of-memory kills and external services.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -21,7 +21,7 @@ std::string symptoms_of(const io_sim::Trouble& trouble) {
     if (share > 0) out.push_back(fmt::format("{:.0f}% {}", share * 100, what));
   };
   add(trouble.fails, "fail");
-  add(trouble.loses_answer, "lose their answer");
+  add(trouble.loses_answer, "lose their response");
   add(trouble.hangs, "hang");
   if (trouble.most_delay > core::Duration{})
     out.push_back(fmt::format("they take up to {} ms longer", trouble.most_delay.count() / 1'000'000));
@@ -49,7 +49,7 @@ void Director::heal_host(NodeId node) {
 void Director::act(const Doing& doing, const Reboot& reboot) {
   const std::vector<NodeId> who = those_up(reboot.who);
   if (who.empty()) return;
-  tell(fmt::format("{} {} down, to reboot", names(who), who.size() == 1 ? "shuts" : "shut"));
+  tell(fmt::format("{} {} down for a reboot", names(who), who.size() == 1 ? "shuts" : "shut"));
   for (const NodeId node : who) cluster_.world().shut_down(node);
   if (!doing.lasts) return start(who, "again");
   undo(doing, [this, who] { start(who, "again"); });
@@ -112,16 +112,16 @@ void Director::act(const Doing& /*doing*/, const OutOfMemory& shortage) {
 
 void Director::act(const Doing& doing, const ServiceTrouble& wanted) {
   const std::optional<io_sim::Service> service = io_sim::Service::find(wanted.service);
-  if (!service) return;  // refused when the scenario was read
+  if (!service) return;  // already rejected when the scenario was loaded
   io_sim::Trouble trouble = trouble_of(*service, wanted, rng_);
   trouble.callers = choose(wanted.on, {}, true);
   if (trouble.callers.empty() && !wanted.on.empty()) return;
   const std::string calls =
-      fmt::format("calls{} to {}", wanted.on.empty() ? "" : " of " + names(trouble.callers), service->row().title);
-  tell(fmt::format("{} go badly: {}", calls, symptoms_of(trouble)));
+      fmt::format("calls{} to {}", wanted.on.empty() ? "" : " from " + names(trouble.callers), service->row().title);
+  tell(fmt::format("{} are disrupted: {}", calls, symptoms_of(trouble)));
   const io_sim::TroubleId id = cluster_.world().troubles().begin(std::move(trouble));
   undo(doing, [this, id, calls] {
-    tell(calls + " go well again");
+    tell(calls + " are back to normal");
     cluster_.world().troubles().end(id);
   });
 }

@@ -1,5 +1,5 @@
-// Somebody who is no agent of the cluster connects to servers' RPC ports and says what only agents may: without TLS,
-// with a client's certificate, or with one of another region. Nothing of it may be heard (TRUST).
+// An intruder connects to a server's RPC port and sends agent messages without TLS, with a client certificate, or with
+// another region's certificate. The server must reject all of them (TRUST).
 #include <fmt/format.h>
 
 #include "core/wire/rpc/framing.hpp"
@@ -11,7 +11,7 @@ namespace {
 
 namespace rpc = core::wire::rpc;
 
-// A leader of a term that no server has reached, which whoever hears it follows.
+// Builds a message from a fake leader with a very high term. Any server that accepts it becomes its follower.
 rpc::RaftCarried false_leader(const std::string& from, const std::string& to) {
   core::raft::AppendEntries append;
   append.term = {checkers::intruders_term};
@@ -54,8 +54,8 @@ void Director::act(const Doing&, const Intrude& intrude) {
     std::vector<std::string> names;
     if (way == raft_as_client) names = {fmt::format("client.{}.nomad", region)};
     if (way == job_as_stranger) names = {"client.elsewhere.nomad"};
-    tell(fmt::format("somebody connects to {} {} and sends {}", cluster_.name(node),
-                     names.empty() ? "without TLS" : "as " + names.front(), raft ? "a message of Raft" : "a job"));
+    tell(fmt::format("an intruder connects to {} {} and sends {}", cluster_.name(node),
+                     names.empty() ? "without TLS" : "as " + names.front(), raft ? "a Raft message" : "a job"));
     cluster_.world().intrude(node, names,
                              rpc::protocol_byte + rpc::encode_frame({{}, false, hello}) + rpc::encode_frame(what));
   }

@@ -64,8 +64,8 @@ void Director::act(const Doing&, const RunJob& run) {
 }
 
 void Director::refuse(const RunJob& run, const std::string& why) {
-  scenario_error_ = fmt::format("{}:{}: found \"{}\", a job that the agent refuses ({}), wanted a valid one",
-                                scenario_.line_of(run.place), run.place.column, run.file, why);
+  scenario_error_ = fmt::format("{}:{}: the agent rejected the job \"{}\": {}", scenario_.line_of(run.place),
+                                run.place.column, run.file, why);
 }
 
 void Director::register_job(const RunJob& run, const std::string& body) {

@@ -44,7 +44,7 @@ void Director::act(const Doing&, const Start& action) { start(choose(action.who,
 void Director::act(const Doing& doing, const Restart& restart) {
   const std::vector<NodeId> who = those_up(restart.who);
   if (who.empty()) return;
-  tell(fmt::format("{} {} killed, to start again", names(who), who.size() == 1 ? "is" : "are"));
+  tell(fmt::format("{} {} killed for a restart", names(who), who.size() == 1 ? "is" : "are"));
   for (const NodeId node : who) cluster_.world().kill(node);
   if (!doing.lasts) return start(who, "again");
   undo(doing, [this, who] { start(who, "again"); });
@@ -69,10 +69,10 @@ void Director::act(const Doing& doing, const Reformat& reformat) {
 void Director::act(const Doing& doing, const RemoveData& removal) {
   const std::vector<NodeId> who = those_that_may_forget(removal.who);
   if (who.empty()) return;
-  tell(fmt::format("{} {} killed, and the data folder removed", names(who), who.size() == 1 ? "is" : "are"));
+  tell(fmt::format("{} {} killed, and the data directory is deleted", names(who), who.size() == 1 ? "is" : "are"));
   for (const NodeId node : who) cluster_.world().remove_data(node);
-  if (!doing.lasts) return start(who, "with no data folder");
-  undo(doing, [this, who] { start(who, "with no data folder"); });
+  if (!doing.lasts) return start(who, "with no data directory");
+  undo(doing, [this, who] { start(who, "with no data directory"); });
 }
 
 void Director::act(const Doing& doing, const Backup& backup) {
@@ -82,7 +82,7 @@ void Director::act(const Doing& doing, const Backup& backup) {
     copy->copy(cluster_.world().disk(node));
     undo(doing, [this, node, copy] {
       if (!cluster_.world().damage().may_damage(node)) return;
-      tell(fmt::format("{} is switched off, and the older copy of its disk is put back", cluster_.name(node)));
+      tell(fmt::format("{} is powered off, and its disk is restored from the older copy", cluster_.name(node)));
       cluster_.world().reformat(node);
       cluster_.world().disk(node).copy(*copy);
     });
@@ -96,11 +96,11 @@ void Director::act(const Doing& doing, const ConsulAway& away) {
     return consul == nullptr || !consul->is_up();
   });
   if (who.empty()) return;
-  tell(fmt::format("the Consul of {} ends", names(who)));
+  tell(fmt::format("Consul on {} stops", names(who)));
   for (const NodeId node : who) cluster_.world().consul(node)->stop();
   const bool forgets = rng_.chance(every_other);
   undo(doing, [this, who, forgets] {
-    tell(fmt::format("the Consul of {} is back{}", names(who), forgets ? ", and knows nothing" : ""));
+    tell(fmt::format("Consul on {} is back{}", names(who), forgets ? ", with its state lost" : ""));
     for (const NodeId node : who) cluster_.world().consul(node)->start(forgets);
   });
 }
@@ -110,11 +110,11 @@ void Director::act(const Doing&, const ConsulKey& change) {
   const std::uint64_t number = ++world.consul_key_changes;
   if (change.deleted) {
     world.consul_keys.erase(change.key);
-    return tell(fmt::format("Consul's key {} is deleted", change.key));
+    return tell(fmt::format("Consul key {} is deleted", change.key));
   }
   const std::string value = change.value.empty() ? fmt::format("v{}", number) : change.value;
   world.consul_keys[change.key] = value;
-  tell(fmt::format("Consul's key {} is set to {}", change.key, value));
+  tell(fmt::format("Consul key {} is set to {}", change.key, value));
 }
 
 void Director::act(const Doing& doing, const VaultTrouble& trouble) {
@@ -136,7 +136,7 @@ void Director::act(const Doing&, const Clone& clone) {
   tell(fmt::format("{} starts again with a copy of the disk of {}", cluster_.name(onto.front()),
                    cluster_.name(from.front())));
   cluster_.world().clone(from.front(), onto.front());
-  start({onto.front()}, "with another's disk");
+  start({onto.front()}, "with a copied disk");
 }
 
 void Director::act(const Doing&, const Replace& replace) {
@@ -148,7 +148,7 @@ void Director::act(const Doing&, const Replace& replace) {
     if (!cluster_.is_server(node) || spares.empty()) continue;
     const NodeId spare = spares.front();
     spares.erase(spares.begin());
-    tell(fmt::format("{} is gone for good, and {} is to take its place", cluster_.name(node), cluster_.name(spare)));
+    tell(fmt::format("{} fails permanently and will be replaced by {}", cluster_.name(node), cluster_.name(spare)));
     cluster_.note_left(node);
     cluster_.world().lose_power(node);
     start({spare}, "for the first time");
@@ -158,10 +158,10 @@ void Director::act(const Doing&, const Replace& replace) {
 void Director::act(const Doing& doing, const Pause& pause) {
   const std::vector<NodeId> who = those_up(pause.who);
   if (who.empty()) return;
-  tell(fmt::format("{} {} still", names(who), who.size() == 1 ? "stands" : "stand"));
+  tell(fmt::format("{} {} paused", names(who), who.size() == 1 ? "is" : "are"));
   for (const NodeId node : who) cluster_.world().pause(node);
   undo(doing, [this, who] {
-    tell(fmt::format("{} {} on", names(who), who.size() == 1 ? "goes" : "go"));
+    tell(fmt::format("{} {}", names(who), who.size() == 1 ? "resumes" : "resume"));
     for (const NodeId node : who) cluster_.world().resume(node);
   });
 }
@@ -169,7 +169,7 @@ void Director::act(const Doing& doing, const Pause& pause) {
 void Director::act(const Doing&, const Resume& resume) {
   for (const NodeId node : choose(resume.who, {}, true)) {
     if (!cluster_.world().is_paused(node)) continue;
-    tell(fmt::format("{} goes on", cluster_.name(node)));
+    tell(fmt::format("{} resumes", cluster_.name(node)));
     cluster_.world().resume(node);
   }
 }
@@ -196,8 +196,8 @@ void Director::act(const Doing&, const Upgrade& upgrade) {
       cluster_.set_settings(node, upgrade.config);
       if (upgrade.level) cluster_.set_level(node, static_cast<std::uint32_t>(*upgrade.level));
       if (!cluster_.world().is_up(node)) return;
-      const std::string release = !upgrade.level        ? "other settings"
-                                  : *upgrade.level == 0 ? "today's release"
+      const std::string release = !upgrade.level        ? "new settings"
+                                  : *upgrade.level == 0 ? "the current release"
                                                         : fmt::format("a release of level {}", *upgrade.level);
       tell(fmt::format("{} is restarted with {}", cluster_.name(node), release));
       cluster_.world().kill(node);

@@ -27,11 +27,11 @@ void Director::act(const Doing& doing, const Partition& partition) {
   if (partition.sides.form != Form::sides) {
     text = fmt::format("{} can talk to {} only", names(sides.front()),
                        partition.sides.form == Form::ring     ? "their neighbours"
-                       : partition.sides.form == Form::bridge ? "their half and one in the middle"
-                       : partition.sides.form == Form::star   ? "one of them, the same for all"
+                       : partition.sides.form == Form::bridge ? "their own half and the bridge node"
+                       : partition.sides.form == Form::star   ? "one central node"
                                                               : "some");
   } else {
-    text = partition.sides.one_way ? "nothing gets through from" : "a partition parts";
+    text = partition.sides.one_way ? "nothing gets through from" : "a partition separates";
     for (std::size_t i = 0; i < sides.size(); ++i)
       text += fmt::format("{} {}",
                           i == 0                    ? ""
@@ -59,7 +59,7 @@ void Director::act(const Doing& doing, const Loss& loss) {
   tell(fmt::format("the network loses {:.1f} % of the packets", share * 100));
   undo(doing, [this] {
     cluster_.world().network().everywhere().loss = usual_loss_;
-    tell("the network loses no more than before");
+    tell("packet loss is back to normal");
   });
 }
 
@@ -107,7 +107,7 @@ void Director::act(const Doing& doing, const Flaky& flaky) {
   tell(fmt::format("links between {} are flaky", names(all)));
   undo(doing, [this, ways] {
     for (const Pair& way : ways) mend(way);
-    tell("the links are as before");
+    tell("the links are back to normal");
   });
 }
 

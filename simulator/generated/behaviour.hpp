@@ -1,5 +1,5 @@
-// How the tasks of a generated job behave. It stands in the task's environment, so that each version of a job has its
-// own, and a revert brings the old one back.
+// Describes how the tasks of a generated job behave. The behaviour is stored in the task's environment, so it is
+// specific to a job version and a revert restores it.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 
 namespace simulator::generated {
 
-// The names in the environment. Times are whole seconds.
+// Environment variable names. Durations are in whole seconds.
 inline constexpr const char* ends_after_name = "ENDS_AFTER";
 inline constexpr const char* exit_code_name = "EXIT_CODE";
 inline constexpr const char* stops_in_name = "STOPS_IN";
@@ -19,9 +19,9 @@ inline constexpr const char* fails_to_start_value = "start";
 inline constexpr const char* never_healthy_value = "checks";
 
 struct Behaviour {
-  std::optional<core::Duration> ends_after;  // nothing: it runs until it is stopped
+  std::optional<core::Duration> ends_after;  // if nullopt, the task runs until it is stopped
   int exit_code = 0;
-  core::Duration stops_in{};  // after a signal
+  core::Duration stops_in{};  // time from a signal until the task exits
   bool fails_to_start = false;
   bool never_healthy = false;  // its service's checks fail
 };

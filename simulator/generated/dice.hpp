@@ -1,5 +1,5 @@
-// Where a generated step gets its chance. 0 is always the simplest answer: no, the first, the least. So a failing case
-// gets simpler when its numbers are made 0.
+// The source of randomness for a generated step. A draw of 0 always gives the simplest result (false, the first item,
+// the minimum), so zeroing the draws simplifies a failing case.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@ namespace simulator::generated {
 
 class Dice {
  public:
-  /// `below(n)` is in [0, n), and outlives the dice.
+  /// `below(n)` must return a value in [0, n). `below` must outlive this object.
   explicit Dice(core::base::FunctionRef<std::uint64_t(std::uint64_t)> below) : below_(below) {}
 
   std::size_t below(std::size_t bound) { return bound <= 1 ? 0 : below_(bound); }
@@ -30,7 +30,7 @@ class Dice {
   const auto& pick(const Values& values) {
     return values[below(std::size(values))];
   }
-  /// The rows have a `weight`; one of them at least is `allowed`.
+  /// Picks a row by its `weight`. At least one row must be `allowed`.
   template <class Rows, class Allowed>
   const auto& by_weight(const Rows& rows, const Allowed& allowed) {
     std::size_t total = 0;

@@ -13,7 +13,7 @@ namespace {
 
 namespace json = boost::json;
 
-// Lists of braces are evaluated from left to right, so the order of the draws in them is the same in every build.
+// Braced initializer lists are evaluated left to right, so the draws in them have the same order in every build.
 
 constexpr std::int64_t seconds(std::int64_t count) { return count * 1'000'000'000; }
 
@@ -46,7 +46,7 @@ json::object task_of(const Drawing& drawing, const char* name, std::int64_t memo
           {"Env", std::move(env)}};
 }
 
-// The build's number decides, so that clusters with and without the provider draw the same jobs otherwise.
+// Uses the task's build number instead of a draw, so the jobs are otherwise the same with and without the provider.
 void add_secret(const Drawing& drawing, json::object& task) {
   json::object& env = task.at("Env").as_object();
   const bool has_provider = drawing.nodes.front()->attributes.contains("plugins.secrets.sim.version");
@@ -56,7 +56,7 @@ void add_secret(const Drawing& drawing, json::object& task) {
   task["Secrets"] = json::array{json::object{{"Name", "db"}, {"Provider", "sim"}, {"Path", "db"}}};
 }
 
-// Files that would differ if they were made a second time. Like secrets, they take no draw.
+// Adds templates whose output differs on every render. Like secrets, they consume no random numbers.
 void add_templates(const Drawing& drawing, json::object& task) {
   const auto& attributes = drawing.nodes.front()->attributes;
   const bool has_vault = attributes.contains("vault.version");

@@ -1,4 +1,4 @@
-// The blocks and settings of the job language that are drawn: a row each.
+// The table of job specification blocks and settings that the generator uses.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace simulator::generated {
 
-/// What a block is drawn for.
+/// The context in which a block is generated.
 struct Drawing {
   Dice& dice;
   const Mix& mix;
@@ -22,15 +22,15 @@ struct Drawing {
 struct Block {
   enum class Of { job, group } of = Of::group;
   const char* key = "";
-  std::string_view types;   // the job types that have it, each followed by a space; empty: all
-  std::size_t percent = 0;  // of new jobs that have it
-  std::size_t weight = 0;   // among the changes
+  std::string_view types;   // job types that allow the block, each followed by a space; empty for all
+  std::size_t percent = 0;  // share of new jobs that get the block
+  std::size_t weight = 0;   // relative chance that a job change picks this block
   boost::json::value (*draw)(const Drawing&) = nullptr;
 
   bool is_for(std::string_view type) const;
 };
 
-/// The first row is that of a group's tasks.
+/// The first row generates a group's tasks.
 std::span<const Block> job_blocks();
 
 }  // namespace simulator::generated

@@ -15,7 +15,7 @@ namespace {
 namespace json = boost::json;
 
 struct JobKind {
-  std::string_view name;  // of job_types
+  std::string_view name;  // one of job_types
   const char* type;
   std::size_t weight;
 };
@@ -25,7 +25,8 @@ constexpr std::array job_kinds{
     JobKind{"parameterized", "batch", 5}, JobKind{"parameterized", "sysbatch", 2},
 };
 
-// The sidecar has a driver of the group's, which the nodes are known to have. For containers the servers choose it.
+// The sidecar uses one of the group's drivers, which the nodes are known to have. For containers, the servers choose
+// the driver.
 void join_mesh(json::object& group) {
   const json::string& driver = group.at("Tasks").at(0).at("Driver").as_string();
   json::object task{{"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
@@ -41,7 +42,7 @@ void join_mesh(json::object& group) {
   service["Connect"] = std::move(connect);
 }
 
-// Settings that go together.
+// Adjusts settings that depend on each other.
 void make_consistent(json::object& job) {
   const json::value* promotes_itself = nullptr;
   for (json::value& value : job.at("TaskGroups").as_array()) {
@@ -54,7 +55,7 @@ void make_consistent(json::object& job) {
           {"Name", job.at("ID")}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}}};
       if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
     }
-    // The groups of a job agree on auto_promote.
+    // All groups of a job must have the same auto_promote.
     json::value* const update = group.if_contains("Update");
     if (update == nullptr || !update->as_object().contains("Canary")) continue;
     static const json::value no = false;
@@ -78,7 +79,7 @@ json::object draw_group(const Drawing& drawing, const char* name) {
   return group;
 }
 
-// One setting of a task and nothing else, so that no other difference decides how the job is updated.
+// Changes exactly one task setting, so that this setting alone determines how the job is updated.
 std::string change_setting(Dice& dice, json::object& task) {
   const std::int64_t number = 1 + static_cast<std::int64_t>(dice.below(5));
   const std::string word = std::to_string(number);

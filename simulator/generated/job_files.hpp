@@ -1,5 +1,5 @@
-// Draws jobs, as the JSON that the API takes, and changes to them. All times are short, so that a run of a few minutes
-// sees every deadline pass.
+// Generates jobs in the API's JSON format, and changes to them. All durations are short, so every deadline can expire
+// in a run of a few minutes.
 #pragma once
 
 #include <string>
@@ -15,9 +15,10 @@ namespace simulator::generated {
 
 using Nodes = std::vector<core::state::Ref<core::model::Node>>;
 
-/// `nodes` is not empty: constraints name what they have, and memory is a share of the first one's.
+/// `nodes` must not be empty. Constraints use the nodes' properties, and memory is a fraction of the first node's
+/// memory.
 boost::json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std::string& id);
-/// Changes one thing, or two, and says what.
+/// Makes one or two changes to the job and returns a description of them.
 std::string change_job(Dice& dice, const Mix& mix, const Nodes& nodes, boost::json::object& job);
 
 }  // namespace simulator::generated

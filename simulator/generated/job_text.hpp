@@ -1,5 +1,5 @@
-// A generated job in one line of a story: "a{Count=3 Update{MaxParallel=1 MinHealthyTime=3s}}". What is the same in all
-// of them is left out.
+// Formats a generated job on one line: "a{Count=3 Update{MaxParallel=1 MinHealthyTime=3s}}". Fields that are the same
+// in all generated jobs are omitted.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What a generated workload is made of. The names are those of the scenario key `workload`.
+// The settings of a generated workload. The field names match the scenario key `workload`.
 #pragma once
 
 #include <array>
@@ -9,7 +9,7 @@
 
 namespace simulator::generated {
 
-/// Generated jobs are called this and a number, from 1 on.
+/// Generated jobs are named with this prefix and a number starting at 1.
 inline constexpr std::string_view job_prefix = "gen-";
 
 inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
@@ -22,9 +22,9 @@ inline constexpr std::array<std::string_view, 26> step_kinds{
 
 struct Mix {
   std::size_t jobs = 2;
-  std::vector<std::string> types;    // empty: all
-  std::vector<std::string> drivers;  // empty: raw_exec
-  std::vector<std::string> without;  // kinds of steps
+  std::vector<std::string> types;    // job types; empty means all
+  std::vector<std::string> drivers;  // empty means raw_exec
+  std::vector<std::string> without;  // kinds of steps to exclude
 };
 
 }  // namespace simulator::generated

@@ -22,7 +22,7 @@ json::object comparison(std::string_view left, std::string_view operand, std::st
   return {{"LTarget", left}, {"Operand", operand}, {"RTarget", right}};
 }
 
-// A property that some node has and that does not change, and its value there.
+// Picks a constant property of a random node and returns its name and value.
 std::pair<std::string, std::string> draw_property(const Drawing& drawing) {
   const core::model::Node& node = *drawing.dice.pick(drawing.nodes);
   const std::size_t kind = drawing.dice.below(7);
@@ -42,7 +42,7 @@ json::object draw_version_comparison(Dice& dice) {
                                  "<= 2.0.0-beta.10", "<= 1.10.0", "> 1.2.3", "< 2.0.0-rc.1", ">= 2.0.0-beta.x"}));
 }
 
-// Of a label, which a node may lack or lose.
+// Generates a comparison with a label, which a node may lack or lose.
 json::object draw_label_comparison(Dice& dice) {
   const std::size_t kind = dice.below(8);
   if (kind == 0) return comparison("${meta.features}", dice.one_of({"is_set", "is_not_set"}), "");
@@ -123,7 +123,7 @@ json::value draw_networks(const Drawing& drawing) {
     dynamic.push_back(std::move(port));
   }
   json::object network;
-  // A group in a bridge joins the service mesh (job_files.cpp).
+  // A group in bridge mode joins the service mesh (job_files.cpp).
   if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") && dice.chance(85))
     network["Mode"] = "bridge";
   if (!fixed.empty()) network["ReservedPorts"] = std::move(fixed);

@@ -1,5 +1,5 @@
-// Draws the blocks of a job that decide where it runs: constraints, affinities, spreads, ports, volumes and resources.
-// Most of them ask for what some node has, so that most jobs are placed.
+// Generates the job blocks that affect placement: constraints, affinities, spreads, ports, volumes and resources. Most
+// of them match at least one node, so most jobs can be placed.
 #pragma once
 
 #include <span>
@@ -11,7 +11,7 @@
 
 namespace simulator::generated {
 
-/// A key of nodes' metadata that jobs ask about and operators change.
+/// A node metadata key that jobs refer to and operators change.
 struct Label {
   std::string_view key;
   std::span<const char* const> values;
@@ -21,13 +21,14 @@ std::span<const Label> node_labels();
 boost::json::value draw_constraints(const Drawing& drawing);
 boost::json::value draw_affinities(const Drawing& drawing);
 boost::json::value draw_spreads(const Drawing& drawing);
-/// With the port "http", at least.
+/// The result always includes the port "http".
 boost::json::value draw_networks(const Drawing& drawing);
 boost::json::value draw_disk(const Drawing& drawing);
 boost::json::value draw_volumes(const Drawing& drawing);
 boost::json::value draw_datacenters(const Drawing& drawing);
 boost::json::value draw_node_pool(const Drawing& drawing);
-/// At times gives the task, which has its resources, a constraint, an affinity, much processor time or cores.
+/// Sometimes adds a constraint, an affinity, a large CPU request or cores to the task. The task must already have
+/// resources.
 void draw_task_placement(const Drawing& drawing, boost::json::object& task);
 
 }  // namespace simulator::generated

@@ -26,11 +26,11 @@ struct Scene {
   const Mix& mix;
   const core::state::State& state;
   Desk& desk;
-  const Nodes& nodes;   // by name
-  std::string id;       // of the job that the step is about
-  Ref<model::Job> job;  // null: the cluster does not have it
+  const Nodes& nodes;   // sorted by name
+  std::string id;       // ID of the step's job
+  Ref<model::Job> job;  // null if the job is not registered
 };
-/// Nothing: there is nothing to do it to.
+/// nullopt if the step has no possible target.
 using Drawn = std::optional<Step>;
 
 Step put(std::string text, std::string target, const json::object& body = {}) {
@@ -46,7 +46,7 @@ bool is_same_kind(const json::object& file, const model::Job& job) {
 
 Drawn change(Scene& scene) {
   const auto file = scene.desk.files.find(scene.id);
-  // Of two new jobs with one ID the cluster may have taken the other, and then refuses this one.
+  // If two new jobs had the same ID, the cluster may have registered the other one and would reject this file.
   const bool is_new = file == scene.desk.files.end() ||
                       (scene.job == nullptr ? !scene.dice.chance(40) : !is_same_kind(file->second, *scene.job));
   Mix mix = scene.mix;
@@ -153,7 +153,7 @@ Drawn fail(Scene& scene) {
 
 // --- allocations ---
 
-// Of the job or its launches.
+// Picks a running allocation of the job or its child jobs.
 Ref<model::Allocation> running_alloc(Scene& scene) {
   std::vector<Ref<model::Allocation>> running;
   scene.state.allocs("", [&](const Ref<model::Allocation>& alloc) {
@@ -195,7 +195,7 @@ Drawn drain(Scene& scene) {
   const bool spares_system = scene.dice.chance(20);
   const std::string limit = deadline > 0   ? fmt::format("within {}s", deadline)
                             : deadline < 0 ? "at once"
-                                           : "in any time";
+                                           : "without a deadline";
   const json::object spec{{"Deadline", deadline * 1'000'000'000}, {"IgnoreSystemJobs", spares_system}};
   return put(fmt::format("drain {} {}{}", node.name, limit, spares_system ? ", without system jobs" : ""),
              "/v1/node/" + node.id + "/drain", {{"DrainSpec", spec}});
@@ -224,7 +224,7 @@ Drawn send_away(Scene& scene, NodeEvent::Kind kind, const char* what) {
   scene.desk.away.insert(node->name);
   return Step{fmt::format("{} {}", node->name, what), NodeEvent{kind, node->name}};
 }
-// By turns, and not by a draw, which would change all later steps of the seeds that are on record.
+// Alternates instead of drawing, because an extra draw would change all later steps of the recorded seeds.
 Drawn power_loss(Scene& scene) {
   if (scene.desk.power_offs++ % 2 == 1) return send_away(scene, NodeEvent::Kind::shut_down, "shuts down");
   return send_away(scene, NodeEvent::Kind::power_loss, "loses power");
@@ -294,7 +294,7 @@ struct StepKind {
   std::size_t weight;
   Drawn (*draw)(Scene&);
 };
-// Those that are seldom possible weigh more.
+// Steps that are rarely possible have a higher weight.
 constexpr std::array kinds_of_steps{
     StepKind{"change", 26, change},
     StepKind{"scale", 6, scale},

@@ -1,7 +1,8 @@
-// Draws what operators do, and what happens to nodes, one step at a time. A step is drawn for the cluster as it is, so
-// that most steps do something: only a deployment that runs is promoted, only a node that is away returns.
+// Generates operator actions and node events, one step at a time. Each step is based on the current cluster state, so
+// most steps have an effect. For example, only running deployments are promoted, and only absent nodes return.
 //
-// The steps are data. The whole simulator (workload/generated.hpp) and the servers alone (quick/) carry them out.
+// Steps are plain data. They are executed by the full simulator (workload/generated.hpp) or the server-only model
+// (quick/).
 #pragma once
 
 #include <cstddef>
@@ -26,17 +27,17 @@ struct Request {
   std::string target;
   std::string body{};
 };
-/// All are sent at once.
+/// Requests that are sent concurrently.
 using Requests = std::vector<Request>;
 
 struct NodeEvent {
   enum class Kind {
     power_loss,
-    cut,        // from the network; its tasks go on
-    leave,      // its agent is told to end gracefully
-    back,       // from any of these
-    replace,    // it is back as a new node, with an empty disk
-    shut_down,  // in good order, with its tasks
+    cut,        // the node is partitioned, and its tasks keep running
+    leave,      // the agent leaves gracefully
+    back,       // the node recovers from any of the other events
+    replace,    // the machine returns as a new node with an empty disk
+    shut_down,  // the machine shuts down cleanly and stops its tasks
   };
   Kind kind = Kind::power_loss;
   std::string name;
@@ -56,19 +57,19 @@ struct Relabel {
 struct NewLeader {};
 
 struct Step {
-  std::string text;  // for the story
+  std::string text;  // description shown in the output
   std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader> action;
 };
 
-/// What the operators have at hand.
+/// State that the simulated operators keep between steps.
 struct Desk {
-  std::map<std::string, boost::json::object> files;  // by job
-  std::set<std::string> away;                        // names of nodes
+  std::map<std::string, boost::json::object> files;  // job files, keyed by job ID
+  std::set<std::string> away;                        // names of nodes that are down or partitioned
   std::uint64_t locks_taken = 0;
   std::uint64_t power_offs = 0;
 };
 
-/// A step without an action where the cluster has no node yet.
+/// Returns a step without an action if the cluster has no nodes yet.
 Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk& desk);
 
 }  // namespace simulator::generated

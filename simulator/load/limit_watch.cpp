@@ -5,7 +5,7 @@
 namespace simulator::load {
 namespace {
 
-// Shorter than a server's handshake timeout, and long enough to see all connections of an ending server close.
+// Shorter than a server's handshake timeout, but long enough to see a stopping server close all its connections.
 constexpr core::Duration limit_window = std::chrono::seconds(2);
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Notices a server that takes no more connections from this address. It gives no reason: it closes each further one at
-// once, and goes on serving the others. A server that ends closes those, too.
+// Detects that a server has reached its connection limit for this address. Such a server closes each new connection
+// immediately, without a reason, but keeps serving the existing ones. A server that shuts down closes those too.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +13,19 @@ namespace simulator::load {
 
 class LimitWatch {
  public:
-  /// The first bytes have come on a connection.
+  /// Call when the first bytes arrive on a connection.
   void answered(const core::Address& server) { ++servers_[server].answered; }
-  /// This side has closed such a connection.
+  /// Call when the client closes a connection that had received data.
   void given_up(const core::Address& server) { --servers_[server].answered; }
   /// The server has closed a connection that was opened at `opened`.
   void closed(core::WallTime now, const core::Address& server, core::WallTime opened, bool was_answered);
-  /// What the operator has to change; empty while no server is at its limit.
+  /// Returns advice for the operator, or an empty string if no server is at its limit.
   std::string verdict(core::WallTime now) const;
 
  private:
   struct Server {
-    std::uint64_t answered = 0;  // connections that are open
-    core::WallTime turned_away;  // the first time since it last closed an answered connection
+    std::uint64_t answered = 0;  // open connections that have received data
+    core::WallTime turned_away;  // first rejection since the server last closed an answered connection
     core::WallTime last_loss{0};
   };
   std::map<core::Address, Server> servers_;

@@ -18,15 +18,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A client keeps its connection to a server after it has turned to another one, which few do.
+// A client that switches servers keeps its old connection open. Only a few clients do this.
 constexpr std::uint64_t clients_a_spare_file = 4;
 constexpr std::uint64_t files_of_the_process = 32;
 constexpr int steps_between_polls = 1024;
 constexpr core::Duration longest_poll = 100ms;
-constexpr core::Duration first_registration_within = 15s;  // a client's call has failed by then, and says why
+constexpr core::Duration first_registration_within = 15s;  // by then a failed call has logged its error
 constexpr const char* run_time_variable = "LOAD_RUN_FOR";
 
-/// From 198.18.0.0/15, which is reserved for benchmarks (RFC 2544).
+/// Returns an address in 198.18.0.0/15, which is reserved for benchmarks (RFC 2544).
 std::string ip_of_client(std::uint64_t number) {
   return fmt::format("198.{}.{}.{}", 18 + (number >> 16), (number >> 8) & 0xff, number & 0xff);
 }
@@ -56,7 +56,7 @@ std::expected<agent::config::AgentConfig, std::string> client_config(const LoadS
     for (const core::Address& address : *addresses) config.client.servers.push_back(address.text());
   }
   if (const auto problems = agent::config::validate(config); !problems.ok())
-    return std::unexpected("a client would not start: " + problems.errors.front());
+    return std::unexpected("invalid client configuration: " + problems.errors.front());
   return config;
 }
 
@@ -89,7 +89,7 @@ class Load final : io_sim::Watcher {
   core::Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
   io_sim::TrueTime now() const { return io_sim::TrueTime{} + elapsed(); }
 
-  // Each client has tried each server, so waiting for their next round would tell nothing new.
+  // Whether every client has been rejected by every server, so there is no point in waiting for a retry.
   bool all_were_turned_away() const {
     std::uint64_t logged = 0;
     for (const auto& [text, count] : around_.tally.problems) logged += count;
@@ -102,7 +102,7 @@ class Load final : io_sim::Watcher {
     machinery.cpu_mhz = settings_.cpu_mhz;
     machinery.memory_mb = settings_.memory_mb;
     const auto node = static_cast<io_sim::NodeId>(world.node_count());
-    // The world's own seeds are the same in each run, and a second run must not take the node IDs of the first.
+    // Ignore the world's seed: it is the same in every run, and a second run must not reuse the first run's node IDs.
     world.add_node(fmt::format("{}-{}", settings_.name, number), ip_of_client(number), machinery,
                    [this, node](std::uint64_t /*seed*/) {
                      return std::make_unique<NetworkedClient>(around_, node, config_of(node),
@@ -121,11 +121,11 @@ class Load final : io_sim::Watcher {
     addresses.advertise_http = around_.world.address(node, io_sim::World::http_port);
     addresses.advertise_rpc = around_.world.address(node, io_sim::World::rpc_port);
     core::agent::Config out = agent::config::core_config(config_, addresses, "/var/lib/nomad/alloc");
-    out.client->state_dir.clear();  // it is never restarted, so nobody would read what it stores
+    out.client->state_dir.clear();  // the client never restarts, so it needs no stored state
     return out;
   }
 
-  /// False: there is more to do up to the present, and the sockets come first.
+  /// Returns false if it stopped before reaching the current time, so that the sockets can be polled.
   bool advance_world() {
     io_sim::World& world = around_.world;
     const io_sim::TrueTime until = now();
@@ -171,7 +171,7 @@ std::expected<bool, std::string> run(const LoadSettings& settings, const std::at
   const std::uint64_t needed = settings.clients + settings.clients / clients_a_spare_file + files_of_the_process;
   if (const std::uint64_t limit = raise_file_limit(); limit < needed)
     return std::unexpected(fmt::format(
-        "{} clients need {} open files, and the hard limit is {}: raise it (ulimit -Hn), or run fewer clients",
+        "{} clients need {} open files, but the hard limit is {}: raise it (ulimit -Hn), or run fewer clients",
         settings.clients, needed, limit));
   return Load(settings, std::move(*config)).run(stop);
 }

@@ -1,4 +1,5 @@
-// Simulated clients against real servers: production's agents on simulated hosts, in real time, over real sockets.
+// Runs simulated clients against real servers. The clients are production agents on simulated hosts, running in real
+// time over real sockets.
 #pragma once
 
 #include <atomic>
@@ -13,7 +14,7 @@ namespace simulator::load {
 
 struct LoadSettings {
   std::uint64_t clients = 0;
-  std::vector<std::string> servers;  // "host[:port]" of their RPC ports
+  std::vector<std::string> servers;  // RPC addresses as "host[:port]"
   core::Duration time = std::chrono::minutes(1);
   std::uint64_t starts_per_second = 500;
   std::string region = "global";
@@ -26,8 +27,8 @@ struct LoadSettings {
   bool json = false;
 };
 
-/// Runs until the time is over or `stop` is set, and prints progress and a summary on standard output. True when all
-/// clients have registered. The error is a sentence that says what the operator has to change.
+/// Runs until the time limit or until `stop` is set, and prints progress and a summary to standard output. Returns true
+/// if all clients registered. An error describes what the operator must change.
 std::expected<bool, std::string> run(const LoadSettings& settings, const std::atomic<bool>& stop);
 
 }  // namespace simulator::load

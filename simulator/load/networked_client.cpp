@@ -59,7 +59,7 @@ void NetworkedClient::note_sent(Connection& connection, std::string_view bytes) 
     if (std::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
     if (std::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
     if (!std::holds_alternative<rpc::NodeHeartbeat>(call.body)) continue;
-    if (connection.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;  // the client has given that one up
+    if (connection.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;  // the previous heartbeat was abandoned
     connection.heartbeat = call.call;
     connection.heartbeat_sent = wall_clock();
   }

@@ -1,5 +1,5 @@
-// Production's agent in a simulated world, with its streams taken out of that world and carried by real sockets. All
-// its other effects stay simulated. It reads the frames that pass, to time heartbeats.
+// A production agent in a simulated world whose streams use real sockets. All other effects stay simulated. RPC frames
+// are inspected to measure heartbeat latency.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@
 
 namespace simulator::load {
 
-/// What all clients of a load share. The world comes last: it holds the clients, which use the rest.
+/// State shared by all clients of a load test. The world is declared last because it owns the clients, which use the
+/// other members.
 struct Surroundings {
   Sockets sockets;
   Tally tally;
@@ -43,13 +44,13 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
     bool is_answered = false;
     core::wire::rpc::FrameReader sent{true};
     core::wire::rpc::FrameReader received{false};
-    // The calls that are open, and when the heartbeat left.
+    // The calls in flight, and when the heartbeat was sent.
     CallId registration{}, heartbeat{}, watch{};
     core::WallTime heartbeat_sent{};
   };
   using Connections = std::map<Sockets::Socket, Connection>;
 
-  /// False: the effect is the simulated world's.
+  /// Returns false if the simulated world should handle the effect.
   bool carry_out(const core::world::Effect& effect);
   void open(const core::world::OpenStream& open);
   void note_sent(Connection& connection, std::string_view bytes);
@@ -67,7 +68,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
   io_sim::NodeId node_;
   core::agent::Agent agent_;
   Connections connections_;
-  std::vector<core::world::Event> arrived_;  // the agent gets them when the world next wakes this machine
+  std::vector<core::world::Event> arrived_;  // delivered when the world next wakes this machine
   std::uint32_t watches_ = 0;                // connections with an open watch
   bool is_registered_ = false;
 };

@@ -64,8 +64,8 @@ core::WallTime arrival_of(msghdr& message) {
 
 std::expected<std::vector<core::Address>, std::string> resolve(const std::string& text, std::uint16_t default_port) {
   const auto malformed = [&] {
-    return std::unexpected(fmt::format("wants HOST or HOST:PORT of a server's RPC port ({} by default), found \"{}\"",
-                                       default_port, text));
+    return std::unexpected(fmt::format(
+        "expects a server's RPC address as HOST or HOST:PORT (default port {}), found \"{}\"", default_port, text));
   };
   if (const auto address = core::Address::parse(text, default_port)) {
     if (address->port == 0) return malformed();
@@ -84,7 +84,7 @@ std::expected<std::vector<core::Address>, std::string> resolve(const std::string
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0)
-    return std::unexpected(fmt::format("\"{}\" cannot be looked up: {}", host, gai_strerror(error)));
+    return std::unexpected(fmt::format("\"{}\" cannot be resolved: {}", host, gai_strerror(error)));
   std::vector<core::Address> out;
   for (const addrinfo* one = found; one != nullptr; one = one->ai_next)
     if (const auto address = core::Address::from_bytes(ip_of(*one), port)) out.push_back(*address);
@@ -102,7 +102,7 @@ std::uint64_t raise_file_limit() {
 core::WallTime wall_clock() { return {core::Duration(std::chrono::system_clock::now().time_since_epoch()).count()}; }
 
 Sockets::Sockets() : epoll_(epoll_create1(EPOLL_CLOEXEC)), buffer_(read_bytes) {
-  core::check(epoll_ >= 0, "the system gives an epoll instance");
+  core::check(epoll_ >= 0, "creating an epoll instance must succeed");
 }
 
 Sockets::~Sockets() {
@@ -134,7 +134,7 @@ void Sockets::watch(Socket socket, int operation, bool for_writing) const {
   epoll_event wanted{};
   wanted.events = for_writing ? EPOLLIN | EPOLLOUT : EPOLLIN;
   wanted.data.fd = socket;
-  core::check(epoll_ctl(epoll_, operation, socket, &wanted) == 0, "the system watches a socket");
+  core::check(epoll_ctl(epoll_, operation, socket, &wanted) == 0, "epoll_ctl() must succeed");
 }
 
 void Sockets::send(Socket socket, std::string_view bytes) {

@@ -1,4 +1,4 @@
-// Outgoing TCP connections without blocking, on one thread.
+// Non-blocking outgoing TCP connections on a single thread.
 #pragma once
 
 #include <cstdint>
@@ -12,23 +12,23 @@
 
 namespace simulator::load {
 
-/// The addresses of "host[:port]". The error is a sentence.
+/// Resolves "host[:port]" to addresses, or returns an error message.
 std::expected<std::vector<core::Address>, std::string> resolve(const std::string& text, std::uint16_t default_port);
-/// Raises the process's limit of open files as far as it may, and returns it.
+/// Raises the open file limit to the hard limit and returns it.
 std::uint64_t raise_file_limit();
-/// The machine's wall clock, by which the kernel stamps what arrives.
+/// Reads the real wall clock, which the kernel also uses for receive timestamps.
 core::WallTime wall_clock();
 
 class Sockets {
  public:
   using Socket = int;
-  /// Hears what happens to a socket, from within poll() only. It must not call back.
+  /// Receives a socket's events. Its methods are called only from poll() and must not call back into this class.
   class Owner {
    public:
     virtual void connected(Socket socket) = 0;
-    /// `arrived`: when the kernel got the last of these bytes, however long this process took to read them.
+    /// `arrived` is when the kernel received the last of these bytes, regardless of when this process read them.
     virtual void received(Socket socket, std::string_view bytes, core::WallTime arrived) = 0;
-    /// The socket is closed already.
+    /// Called after the socket has been closed.
     virtual void closed(Socket socket, std::string reason) = 0;
 
    protected:
@@ -40,18 +40,18 @@ class Sockets {
   Sockets& operator=(const Sockets&) = delete;
   ~Sockets();
 
-  /// The error is the system's text.
+  /// Returns the system's error message on failure.
   std::expected<Socket, std::string> open(const core::Address& to, Owner& owner);
-  /// What the kernel does not take now is sent later. A failure shows in poll().
+  /// Bytes that the kernel does not accept now are sent later. Failures are reported by poll().
   void send(Socket socket, std::string_view bytes);
-  /// Its owner hears no more of it.
+  /// Closes the socket. Its owner gets no further callbacks.
   void close(Socket socket);
-  /// Waits at most so long for something to happen, and tells the owners.
+  /// Waits up to `wait` for events and delivers them to the owners.
   void poll(core::Duration wait);
 
  private:
   struct Connection {
-    Owner* owner = nullptr;  // null: not open
+    Owner* owner = nullptr;  // null if the socket is not open
     bool is_connected = false;
     std::string unsent;
   };
@@ -63,7 +63,7 @@ class Sockets {
   void watch(Socket socket, int operation, bool for_writing) const;
 
   int epoll_;
-  std::vector<Connection> connections_;  // by socket
+  std::vector<Connection> connections_;  // indexed by socket
   std::vector<char> buffer_;
 };
 

@@ -11,7 +11,7 @@
 namespace simulator::load {
 namespace {
 
-constexpr std::size_t max_problems = 64;  // different ones
+constexpr std::size_t max_problems = 64;  // distinct messages
 constexpr std::size_t problems_shown = 5;
 
 double seconds_of(core::Duration time) { return std::chrono::duration<double>(time).count(); }
@@ -19,7 +19,7 @@ double seconds_of(const timeval& time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
 }
 
-/// By nearest rank, in milliseconds; 0 without samples.
+/// Returns the nearest-rank percentile in milliseconds, or 0 if there are no samples.
 double percentile(std::span<const core::Duration> samples, std::size_t percent) {
   if (samples.empty()) return 0;
   std::vector<core::Duration> sorted(samples.begin(), samples.end());

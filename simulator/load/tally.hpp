@@ -1,4 +1,4 @@
-// What the clients of a load have seen, and its text.
+// Collects and formats the statistics of a load test.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@ namespace simulator::load {
 struct Tally {
   std::uint64_t clients = 0;
   std::uint64_t registered = 0;
-  std::uint64_t watching = 0;  // clients that wait at a server for allocations
+  std::uint64_t watching = 0;  // clients with a blocking query open for their allocations
   std::uint64_t tasks_started = 0;
   std::uint64_t tasks_ended = 0;
-  std::vector<core::Duration> heartbeats;  // from the call to its answer
+  std::vector<core::Duration> heartbeats;  // round-trip times
   std::uint64_t heartbeats_failed = 0;
   std::uint64_t connections_lost = 0;
-  core::Duration longest_lag{};                   // of the simulated hosts behind real time
+  core::Duration longest_lag{};                   // how far the simulated hosts lagged behind real time
   std::map<std::string, std::uint64_t> problems;  // the clients' warnings and errors
 
   void note(const core::world::Logged& line);
@@ -28,9 +28,9 @@ struct Tally {
   std::string commonest_problem() const;
 };
 
-/// One line, of the heartbeats from number `first_heartbeat` on.
+/// Formats a progress line. Latencies cover the heartbeats from index `first_heartbeat` onward.
 std::string progress_line(const Tally& tally, core::Duration elapsed, std::size_t first_heartbeat, bool as_json);
-/// With this process's own CPU time and memory.
+/// Formats the final summary, including this process's CPU time and memory use.
 std::string summary(const Tally& tally, core::Duration elapsed, bool as_json);
 
 }  // namespace simulator::load

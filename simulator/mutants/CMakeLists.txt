@@ -1,5 +1,5 @@
-# The known bugs: their tables in every build; with NOMAD_MUTANTS also copies of the sources that they change, which the
-# libraries are then made of.
+# Generates the tables of known bugs in every build. With NOMAD_MUTANTS, also generates patched copies of the sources
+# and builds the libraries from them.
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 file(GLOB patches CONFIGURE_DEPENDS *.patch)
 set(made ${CMAKE_CURRENT_BINARY_DIR})
@@ -16,7 +16,7 @@ if(NOMAD_MUTANTS)
     list(APPEND changed ${lines})
   endforeach()
   list(REMOVE_DUPLICATES changed)
-  # A patch may change another file than it did.
+  # Reconfigure when a patch changes, because it may now touch different files.
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patches})
   foreach(file IN LISTS changed)
     list(APPEND copies ${made}/sources/${file})
@@ -35,7 +35,7 @@ target_sources(simulator_mutants PRIVATE hunts.cpp known_bugs.cpp ${tables}
 target_include_directories(simulator_mutants PRIVATE ${made})
 add_dependencies(simulator_mutants simulator_mutants_sources)
 
-# Puts the copy of FILE in its place, in whatever library it belongs to.
+# Replaces FILE with its patched copy in the library that contains it.
 function(nomad_replace_by_copy file)
   cmake_path(GET file PARENT_PATH folder)
   while(NOT EXISTS ${PROJECT_SOURCE_DIR}/${folder}/CMakeLists.txt)

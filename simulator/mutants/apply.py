@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Reads the known bugs (*.patch here), and puts them into copies of the sources that they change.
+"""Applies the known bugs (*.patch in this directory) to copies of the sources.
 
-    apply.py OUT                      writes their tables, OUT/table.inc and OUT/hunts.inc
-    apply.py OUT --sources ROOT       and the copies, OUT/sources/...
+    apply.py OUT                      writes the tables OUT/table.inc and OUT/hunts.inc
+    apply.py OUT --sources ROOT       also writes the patched copies, OUT/sources/...
 
-Each patch is made against the sources as they are; several may change one file, but not the same line. One that no
-longer fits is an error with its name. Files that would stay the same are not written again.
+Each patch is made against the unmodified sources. Several may change the same file, but not the same line. A patch that
+no longer applies is reported as an error. Unchanged output files are not rewritten.
 """
 import argparse
 import dataclasses
@@ -17,7 +17,7 @@ import sys
 FIELDS = {"Breaks": "breaks", "Seen in": "seen_in", "Found by": "found_by"}
 HUNK = re.compile(r"@@ -(\d+)(?:,\d+)? \+\d+(?:,\d+)? @@")
 SWITCH = re.compile(r'\bmutant\("(\w+)"\)')
-# What "Hunted in:" may name besides a scenario, and the enumerator of each in hunts.hpp.
+# Maps the suite names that "Hunted in:" accepts, other than scenarios, to their enumerators in hunts.hpp.
 SUITES = {"gossip histories": "gossip_histories", "job histories": "job_histories", "short bench": "short_bench",
           "RuleBench": "rule_bench", "ClusterBench": "cluster_bench", "ExploreBench": "explore_bench"}
 SCENARIO = re.compile(r"([a-z0-9-]+)(?: seeds (\d+)\.\.(\d+))?")
@@ -25,12 +25,12 @@ DEFAULT_SEEDS = (1, 200)
 
 
 class Unfit(Exception):
-    """A patch that cannot be used, and why."""
+    """Raised when a patch is invalid or does not apply."""
 
 
 @dataclasses.dataclass(frozen=True, order=True)
 class Edit:
-    """The lines [begin, end) of a file, and what a known bug makes of them."""
+    """The lines [begin, end) of a file, and a known bug's replacement for them."""
     begin: int
     end: int
     bug: str
@@ -61,11 +61,11 @@ def parse_hunt(file: str, text: str) -> Hunt:
 
 @dataclasses.dataclass
 class Hunk:
-    line: int  # where it begins, counted from 0
+    line: int  # first line, zero-based
     body: list[str] = dataclasses.field(default_factory=list)
 
     def with_less_around(self, less: int) -> "Hunk":
-        around = [0, 0]  # lines that stay as they are, at the beginning and at the end
+        around = [0, 0]  # number of leading and trailing context lines
         for side, lines in enumerate((self.body, self.body[::-1])):
             while around[side] < len(lines) and lines[around[side]][0] == " ":
                 around[side] += 1
@@ -79,7 +79,7 @@ class Hunk:
     def edits(self, begin: int, bug: str) -> list[Edit]:
         out: list[Edit] = []
         at = begin
-        changed: int | None = None  # where the lines begin that are under way
+        changed: int | None = None  # first line of the current edit
         added: list[str] = []
         for line in [*self.body, " "]:
             if line[0] == " " and changed is not None:
@@ -108,20 +108,20 @@ class Patch:
             elif into and line[:1] in (" ", "+", "-") and not line.startswith("--- a/"):
                 into[-1].body.append(line)
             elif into and line == "":
-                into[-1].body.append(" ")  # editors take the space away
+                into[-1].body.append(" ")  # editors strip the trailing space
             elif into is None and ": " in line:
                 name, _, text = line.partition(": ")
                 self.fields[name] = text
         if missing := [name for name in (*FIELDS, "Hunted in") if not self.fields.get(name)]:
-            raise Unfit(f"{path.name} does not say \"{missing[0]}: ...\"")
+            raise Unfit(f"{path.name} has no line \"{missing[0]}: ...\"")
         self.hunts = [parse_hunt(path.name, one.strip()) for one in self.fields["Hunted in"].split(",")]
         if asked := set(SWITCH.findall(path.read_text(encoding="utf-8"))) ^ {self.id}:
-            raise Unfit(f"{path.name}: its lines ask for mutant(\"{self.id}\") and no other, not for {min(asked)}")
+            raise Unfit(f"{path.name}: the patch may only use mutant(\"{self.id}\"), not {min(asked)}")
 
     def edits(self, file: str, lines: list[str]) -> list[Edit]:
         out: list[Edit] = []
         for hunk in self.hunks.get(file, []):
-            for less in range(3):  # lines of its surroundings that may have changed, on either side
+            for less in range(3):  # ignore up to two context lines on each side
                 smaller = hunk.with_less_around(less)
                 places = smaller.places(lines)
                 if places and (less == 0 or len(places) == 1):
@@ -180,7 +180,7 @@ def main() -> None:
             source = given.sources / file
             if not source.exists():
                 names = " and ".join(patch.id + ".patch" for patch in patches if file in patch.hunks)
-                raise Unfit(f"{names}: there is no {file} any more")
+                raise Unfit(f"{names}: {file} no longer exists")
             write(given.out / "sources" / file, with_bugs(file, source.read_text(encoding="utf-8"), patches))
     except Unfit as error:
         sys.exit(f"known bugs: {error}")

@@ -1,5 +1,5 @@
-// The known bugs that are put in on purpose, to prove that the checkers bite: what the patches here say of themselves,
-// and their switch.
+// The known bugs that are injected to prove that the checkers detect them: the metadata from their patches, and
+// functions to enable them.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +9,10 @@
 namespace simulator::mutants {
 
 struct KnownBug {
-  std::string_view id;        // K..: of reference/known-bugs.md under its number; M..: our own
-  std::string_view breaks;    // what it does wrong
+  std::string_view id;        // K..: a bug known from other systems; M..: our own
+  std::string_view breaks;    // description of the bug
   std::string_view seen_in;   // programs that had it, or papers that warn of it
-  std::string_view found_by;  // the invariants that count as finding it, by spaces
+  std::string_view found_by;  // space-separated invariants that are expected to detect it
 
   bool is_found_by(std::string_view invariant) const;
 };
@@ -20,13 +20,13 @@ struct KnownBug {
 std::span<const KnownBug> known_bugs();
 const KnownBug* find_known_bug(std::string_view id);
 
-/// Whether this build has them at all.
+/// Whether this build includes the known bugs.
 extern const bool has_known_bugs;
 
-/// False: there is none of this id, or the build has none. To be called while nothing runs.
+/// Enables a bug. Returns false if this build has no bug with that ID. Do not call during a run.
 bool switch_on(std::string_view id);
 void switch_off();
-/// How often the code came by the one that is on, or was on last.
+/// How often execution reached the bug that was enabled most recently.
 std::uint64_t times_reached();
 
 }  // namespace simulator::mutants

@@ -1,8 +1,8 @@
 // The switches of mechanical mutants. Only the copies of the sources that scripts/mutate writes use them.
 //
-//   NOMAD_MUTANT=ID      turns one mutant on, in the whole process
-//   NOMAD_MUTANT=count   turns none on, and prints "mutant ID REACHED DIFFERED" to stderr at the end, for each that was
-//                        reached. The counts are exact while one thread at a time plays runs.
+//   NOMAD_MUTANT=ID      enables one mutant for the whole process
+//   NOMAD_MUTANT=count   enables none, and at exit prints "mutant ID REACHED DIFFERED" to stderr for each mutant that
+//                        was reached. The counts are exact only if runs use one thread at a time.
 #pragma once
 
 #include <cinttypes>
@@ -13,7 +13,7 @@
 
 namespace mutation {
 
-/// One mutant. Each function takes what the original code computes, and returns what the program goes on with.
+/// One mutant. Each function takes the value that the original code computed and returns the value to use.
 class Site {
  public:
   explicit Site(std::uint64_t id) noexcept : id_(id) {
@@ -50,7 +50,7 @@ class Site {
   bool counts_ = false;
   bool is_on_ = false;
   std::uint64_t reached_ = 0;
-  std::uint64_t differed_ = 0;  // how often the mutant would have gone another way
+  std::uint64_t differed_ = 0;  // how often the mutant would have changed the result
 };
 
 template <std::uint64_t Id>

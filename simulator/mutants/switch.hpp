@@ -1,5 +1,5 @@
-// The switch that the known bugs (*.patch here) stand behind: one of them at a time is on, in the whole process. Only
-// their copies of the sources include this, in a build with NOMAD_MUTANTS.
+// The switch that guards the known bugs (*.patch in this directory). At most one bug is enabled, for the whole process.
+// Only the patched sources of a NOMAD_MUTANTS build include this header.
 #pragma once
 
 #include <atomic>
@@ -7,7 +7,7 @@
 
 namespace simulator::mutants {
 
-/// An id of three letters, "K04", as a number.
+/// A three-character ID such as "K04", packed into a number.
 class Id {
  public:
   consteval Id(const char* text) : number_(number_of(text)) {}
@@ -22,8 +22,8 @@ class Id {
   std::uint32_t number_;
 };
 
-inline std::uint32_t active = 0;  // the number of its id; 0: none
-/// How often the code came by the active one: a bug that nobody came by cannot be found.
+inline std::uint32_t active = 0;  // packed ID of the enabled bug, or 0
+/// How often execution reached the enabled bug. A bug that is never reached cannot be found.
 inline std::atomic<std::uint64_t> reached{0};
 
 }  // namespace simulator::mutants

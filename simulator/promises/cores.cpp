@@ -1,5 +1,5 @@
-// CORES: a task with `cores` runs on these alone, and no other task runs there. Without any reserved core on its node,
-// a task may run on all.
+// CORES: a task with `cores` runs only on its reserved cores, and no other task runs on them. If a node has no reserved
+// cores, its tasks may use all cores.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -56,7 +56,7 @@ class Cores final : public Promise {
   void owed(const Moment& moment, Debts& debts) const override {
     const auto processes = moment.hosts.processes();
     if (!processes) return;
-    std::map<std::uint32_t, CoreSet> taken;  // by host: of tasks that run
+    std::map<std::uint32_t, CoreSet> taken;  // cores reserved by running tasks, per host
     for (const Process& process : *processes)
       if (const Alloc alloc = moment.state.alloc(process.alloc_id))
         taken[process.host].merge(own_cores(*alloc, process.task));
@@ -79,9 +79,9 @@ class Cores final : public Promise {
     if (!own.empty()) return allowed == own ? nullptr : "does not run on the cores that it has reserved";
     if (std::ranges::any_of(allowed, [&](std::uint16_t core) { return taken.contains(core); }))
       return taken.size() + node.reserved_resources.cpu.reserved_cpu_cores.size() < count
-                 ? "may run on a core that another has reserved"
+                 ? "may run on a core that another task has reserved"
                  : nullptr;
-    return allowed.size() < count && !has_reserved_cores(state, node) ? "is kept off cores that nobody has reserved"
+    return allowed.size() < count && !has_reserved_cores(state, node) ? "cannot use cores that are not reserved"
                                                                       : nullptr;
   }
 };

@@ -1,7 +1,7 @@
-// DEPLOYMENT: it succeeds when, and only when, its allocations are healthy. It fails only for an unhealthy allocation,
-// a missed progress deadline or an operator, and then goes back to the last stable version if `auto_revert` says so.
-// Canaries are promoted only when they are healthy, by an operator or by `auto_promote`. Every deployment ends, or
-// waits for an operator.
+// DEPLOYMENT: a deployment succeeds if and only if its allocations are healthy. It fails only because of an unhealthy
+// allocation, a missed progress deadline or an operator request, and then reverts to the last stable version if
+// `auto_revert` is set. Canaries are promoted only when healthy, by an operator or by `auto_promote`. Every deployment
+// either finishes or waits for an operator.
 #include <algorithm>
 #include <map>
 
@@ -61,9 +61,9 @@ class Deployments final : public Promise {
     const auto earlier = job == nullptr ? nullptr : past_.deployment_of(change.before, *job);
     if (earlier == nullptr || !has_version(deployment, *job)) return std::nullopt;
     if (earlier->status == Status::failed) return "begins again after it has failed";
-    if (earlier->active()) return "begins while another one of that version runs";
+    if (earlier->active()) return "starts while another deployment of that version is running";
     if (earlier->status == Status::successful && deployment.requires_promotion())
-      return "asks for a promotion after it has succeeded";
+      return "requires promotion after it has succeeded";
     return std::nullopt;
   }
 
@@ -72,7 +72,7 @@ class Deployments final : public Promise {
     for (const auto& [name, group] : after.task_groups) {
       if (!awaits_promotion(before, name) || !group.promoted) continue;
       if (!group.auto_promote && !past_.was_asked("/v1/deployment/promote/" + after.id))
-        return "is promoted, and nobody asked for that";
+        return "is promoted without a request";
       if (healthy_canaries(change.before, before, name) < group.desired_canaries)
         return fmt::format("is promoted before the canaries of group {} are healthy", name);
     }
@@ -86,9 +86,10 @@ class Deployments final : public Promise {
     if (after.status == Status::successful && !was(may_succeed)) return "succeeds before its allocations are healthy";
     const bool was_healthy =
         std::ranges::any_of(after.task_groups, [](const auto& group) { return group.second.healthy_allocs > 0; });
-    if (after.status == Status::successful && !was_healthy) return "succeeds, and nothing of it has been healthy";
+    if (after.status == Status::successful && !was_healthy)
+      return "succeeds although none of its allocations was healthy";
     if (after.status == Status::cancelled && !was(is_superseded) && (was_healthy || !was(has_lost_its_nodes)))
-      return "is cancelled, and its job has not changed";
+      return "is cancelled although its job has not changed";
     if (after.status != Status::failed) return std::nullopt;
     const auto has_cause = [&](const State& state, const model::Deployment& then) {
       return may_fail(change.now, state, then);
@@ -159,11 +160,11 @@ class Deployments final : public Promise {
     if (is_all_complete && is_whole_job(moment.state, deployment))
       return "does not succeed, though all its allocations are healthy";
     if (!waits && is_over(moment.now, std::max(progress_at, moment.calm_since), longest))
-      return "goes on after its progress deadline";
+      return "is still running after its progress deadline";
     return std::nullopt;
   }
 
-  std::map<std::string, WallTime> progress_at_;  // by deployment
+  std::map<std::string, WallTime> progress_at_;  // keyed by deployment ID
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
-// DISCONNECT: what runs on a silent node is `unknown` or `lost`, and is not lost before `lost_after`. It is not
-// replaced with `replace = false`, nor before `stop_on_client_after`. When the node returns, `reconcile` says which
-// copy stays.
+// DISCONNECT: allocations on an unresponsive node are `unknown` or `lost`, and are not lost before `lost_after`. They
+// are not replaced if `replace = false`, or before `stop_on_client_after`. When the node reconnects, `reconcile`
+// determines which copy is kept.
 #include <algorithm>
 #include <map>
 
@@ -32,9 +32,10 @@ class Disconnects final : public Promise {
       moment.state.allocs_of_node(node->id, [&](const Alloc& alloc) {
         longest = std::max(longest, lost_after(spec_of(*alloc)).value_or(Duration{}));
         if (is_ready && alloc->client_status == model::ClientStatus::unknown)
-          debts.push_back(fmt::format("{} is unknown, and {} is back", title_of(*alloc), node->name));
+          debts.push_back(fmt::format("{} is still unknown although {} has reconnected", title_of(*alloc), node->name));
         if (!is_ready && is_live(*alloc))
-          debts.push_back(fmt::format("{} is said to be live, and {} is silent", title_of(*alloc), node->name));
+          debts.push_back(
+              fmt::format("{} is reported as live although {} is unresponsive", title_of(*alloc), node->name));
         return true;
       });
       // A version that is registered meanwhile may wait longer, so the longest wait ever seen counts.
@@ -43,12 +44,12 @@ class Disconnects final : public Promise {
       const auto since = past_.silent_since(node->id);
       if (node->status == model::NodeStatus::disconnected && since &&
           is_over(moment.now, *since, wait + terms_.silence))
-        debts.push_back(fmt::format("{} is still disconnected after every lost_after", node->name));
+        debts.push_back(fmt::format("{} is still disconnected after every lost_after has expired", node->name));
     }
   }
 
  private:
-  // The allocation as it is in that state, if it is of the job's current version, wanted, and not told to move.
+  // Returns the allocation in `state` if it has the job's current version, should be running and is not migrating.
   static Alloc undisturbed(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
     if (alloc == nullptr || is_migrating(*alloc) || is_canary(*alloc)) return nullptr;
@@ -74,9 +75,9 @@ class Disconnects final : public Promise {
           limit && since && node->status == model::NodeStatus::disconnected && !may_be_over(change.now, *since, *limit);
       if (!replaces_disconnected(group) && is_waited_for && previous->client_status != model::ClientStatus::pending &&
           !previous->server_terminal())
-        wrong = "replaces an allocation of a silent node, and its group says replace = false";
+        wrong = "replaces an allocation on an unresponsive node although its group sets replace = false";
       else if (wait && since && !may_be_over(change.now, *since, *wait - terms_.silence))
-        wrong = "replaces an allocation of a silent node before stop_on_client_after is over";
+        wrong = "replaces an allocation on an unresponsive node before stop_on_client_after has elapsed";
       else
         return true;
       return false;
@@ -98,7 +99,7 @@ class Disconnects final : public Promise {
                node->status == model::NodeStatus::down;
       };
       const bool is_early = since && !may_be_over(change.now, *since, *wait);
-      return is_early && !change.was_right(may_be_lost) ? Wrong("is lost before lost_after is over") : Wrong();
+      return is_early && !change.was_right(may_be_lost) ? Wrong("is lost before lost_after has elapsed") : Wrong();
     }
     if (!group.disconnect || after.desired_status != model::DesiredStatus::stop) return std::nullopt;
     const std::string& choice = group.disconnect->reconcile;
@@ -112,10 +113,11 @@ class Disconnects final : public Promise {
              !is_settled(state, *own) || !is_settled(state, *rival) ||
              own->client_status != model::ClientStatus::running;
     };
-    return change.was_right(may_go) ? Wrong() : Wrong("is stopped, and its group says " + choice);
+    return change.was_right(may_go) ? Wrong()
+                                    : Wrong("is stopped although its group's reconcile strategy is " + choice);
   }
 
-  mutable std::map<std::string, Duration> longest_waits_;  // by node
+  mutable std::map<std::string, Duration> longest_waits_;  // keyed by node ID
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
-// DRAIN: before its deadline a drain moves services `migrate.max_parallel` at a time, lets batch work finish, and stops
-// system jobs last. It ends when the node is empty, and empties it at the deadline. A node's eligibility is what
-// operators asked for.
+// DRAIN: before its deadline, a drain migrates `migrate.max_parallel` service allocations at a time, lets batch jobs
+// finish and stops system jobs last. It completes when the node is empty, and stops all remaining allocations at the
+// deadline. A node's eligibility matches what operators requested.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -25,7 +25,7 @@ class Drains final : public Promise {
         if (!wrong) wrong = found;
         return !found;
       };
-      if (!change.was_right(may_move)) return fmt::format("{} is told to move {}", title_of(alloc), *wrong);
+      if (!change.was_right(may_move)) return fmt::format("{} is marked for migration {}", title_of(alloc), *wrong);
     }
     for (const auto& [before, after] : change.nodes)
       if (before != nullptr && after != nullptr)
@@ -38,7 +38,7 @@ class Drains final : public Promise {
       if (node->drain_strategy) owe_drain(moment, *node, debts);
       if (node->scheduling_eligibility == model::Eligibility::ineligible && !was_asked_about(*node) &&
           node->status == model::NodeStatus::ready && moment.hosts.works(*node))
-        debts.push_back(fmt::format("{} is ineligible, and no operator asked for that", node->name));
+        debts.push_back(fmt::format("{} is ineligible without an operator request", node->name));
     }
   }
 
@@ -52,7 +52,7 @@ class Drains final : public Promise {
            (drain.deadline > Duration{} && may_be_over(now, drain.started_at, drain.deadline));
   }
 
-  // What the drain has to wait for.
+  // Returns the allocations that the drain must wait for.
   static Allocs remaining(const State& state, const model::Node& node, bool with_system_jobs) {
     Allocs out;
     state.allocs_of_node(node.id, [&](const Alloc& alloc) {
@@ -64,11 +64,11 @@ class Drains final : public Promise {
 
   Wrong judge_move(const Change& change, const State& state, const model::Allocation& alloc) const {
     const auto node = state.node(alloc.node_id);
-    if (node == nullptr || !node->drain_strategy) return "from a node that is not drained";
+    if (node == nullptr || !node->drain_strategy) return "from a node that is not draining";
     const bool is_system = alloc.job->type == "system";
     if (is_system && node->drain_strategy->ignore_system_jobs) return "by a drain that ignores system jobs";
     if (may_be_late(change.now, *node->drain_strategy)) return std::nullopt;
-    if (is_batch(*alloc.job)) return "before the deadline, and it is batch work";
+    if (is_batch(*alloc.job)) return "before the deadline, although it belongs to a batch job";
     if (is_system) {
       const Allocs others = remaining(state, *node, false);
       const bool is_last = std::ranges::all_of(others, [](const Alloc& other) { return other->server_terminal(); });
@@ -76,7 +76,7 @@ class Drains final : public Promise {
     }
     const Group group = group_in(state, alloc);
     if (!group.is_wanted()) return std::nullopt;
-    // To move what is not healthy takes nothing away.
+    // Migrating an allocation that is not healthy does not reduce availability.
     const auto judged = [](const Alloc& one) { return !one->terminal() && !is_migrating(*one) && health_of(*one); };
     const Alloc then = state.alloc(alloc.id);
     if (then == nullptr) return "before it was placed";
@@ -93,7 +93,7 @@ class Drains final : public Promise {
 
   Wrong judge_node(const Change& change, const model::Node& before, const model::Node& after) const {
     if (after.drain_strategy && after.scheduling_eligibility == model::Eligibility::eligible)
-      return "is drained and eligible";
+      return "is draining but still eligible";
     const bool is_complete = after.last_drain && after.last_drain->status == model::DrainStatus::complete;
     if (!before.drain_strategy || after.drain_strategy || !is_complete) return std::nullopt;
     const auto was_empty = [&](const State& state) {
@@ -102,13 +102,13 @@ class Drains final : public Promise {
       return node->status != model::NodeStatus::ready ||
              remaining(state, *node, !node->drain_strategy->ignore_system_jobs).empty();
     };
-    return change.was_right(was_empty) ? Wrong() : Wrong("is reported as drained, and still has allocations");
+    return change.was_right(was_empty) ? Wrong() : Wrong("is reported as drained but still has allocations");
   }
 
   void owe_drain(const Moment& moment, const model::Node& node, Debts& debts) const {
     const model::DrainStrategy& drain = *node.drain_strategy;
     const Allocs left = remaining(moment.state, node, !drain.ignore_system_jobs);
-    if (left.empty()) return debts.push_back(fmt::format("{} is empty, and its drain does not end", node.name));
+    if (left.empty()) return debts.push_back(fmt::format("{} is empty, but its drain does not complete", node.name));
     const bool is_late =
         drain.deadline < Duration{} || (drain.force_deadline.is_set() && is_over(moment.now, drain.force_deadline, {}));
     const bool only_system_jobs = remaining(moment.state, node, false).empty();
@@ -117,7 +117,7 @@ class Drains final : public Promise {
       if (is_late || only_system_jobs)
         debts.push_back(fmt::format("the drain of {} does not stop {}", node.name, title_of(*alloc)));
       else if (alloc->job->type == "service" && !is_migrating(*alloc) && is_all_healthy(moment.state, *alloc))
-        debts.push_back(fmt::format("the drain of {} does not move {}", node.name, title_of(*alloc)));
+        debts.push_back(fmt::format("the drain of {} does not migrate {}", node.name, title_of(*alloc)));
     }
   }
 

@@ -40,7 +40,7 @@ std::set<std::string> items_of(const std::string& list) {
   return out;
 }
 
-// Both sides are there.
+// Compares two values that are both set.
 std::optional<bool> compare(const std::string& left, const std::string& operand, const std::string& right) {
   if (operand == "=" || operand == "==" || operand == "is") return left == right;
   if (operand.starts_with('<') || operand.starts_with('>')) {
@@ -58,7 +58,7 @@ std::optional<bool> compare(const std::string& left, const std::string& operand,
                                        : std::ranges::all_of(items_of(right), is_there);
 }
 
-// Nothing: it is not a volume of the client's configuration.
+// Returns nullopt unless the request is for a host volume from the client configuration.
 std::optional<bool> has_volume(const model::Node& node, const model::VolumeRequest& request) {
   if (request.type != "host" || request.per_alloc || request.sticky) return std::nullopt;
   const auto volume = node.host_volumes.find(request.source);

@@ -1,5 +1,5 @@
-// GARBAGE: collection removes only what has ended, and not before its threshold unless an operator asks. It does remove
-// stopped jobs, finished batch jobs and nodes that are down.
+// GARBAGE: garbage collection removes only terminal objects, and not before their threshold unless an operator forces
+// it. It eventually removes stopped jobs, finished batch jobs and down nodes.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -21,26 +21,27 @@ class Garbage final : public Promise {
         const Alloc then = state.alloc(id);
         return then != nullptr && (then->client_terminal() || (then->terminal() && !is_on_ready_node(state, *then)));
       };
-      if (!change.was_right(has_ended)) return fmt::format("{} is collected before it has ended", title_of(*before));
+      if (!change.was_right(has_ended))
+        return fmt::format("{} is garbage collected before it has ended", title_of(*before));
       if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
-        return fmt::format("{} is collected before its threshold", title_of(*before));
+        return fmt::format("{} is garbage collected before its threshold", title_of(*before));
     }
     for (const auto& [before, after] : change.jobs) {
       if (after != nullptr || past_.was_asked("/v1/job/" + before->id + "?purge=true")) continue;
       if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
-        return fmt::format("job {} is collected, and has not ended", before->id);
+        return fmt::format("job {} is garbage collected before it has ended", before->id);
       if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
-        return fmt::format("job {} is collected before its threshold", before->id);
+        return fmt::format("job {} is garbage collected before its threshold", before->id);
     }
     for (const auto& [before, after] : change.deployments)
       if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
-        return fmt::format("a deployment of job {} is collected while it runs", before->job_id);
+        return fmt::format("a deployment of job {} is garbage collected while it is running", before->job_id);
     for (const auto& [before, after] : change.nodes) {
       if (after != nullptr || past_.was_asked("/v1/node/" + before->id + "/purge")) continue;
       if (before->status != model::NodeStatus::down)
-        return fmt::format("{} is collected, and is not down", before->name);
+        return fmt::format("{} is garbage collected but is not down", before->name);
       if (is_early(change.now, down_since(*before), terms_.node_threshold))
-        return fmt::format("{} is collected before its threshold", before->name);
+        return fmt::format("{} is garbage collected before its threshold", before->name);
     }
     return std::nullopt;
   }
@@ -49,18 +50,20 @@ class Garbage final : public Promise {
     for (const Ref<model::Node>& node : moment.nodes) {
       if (node->status != model::NodeStatus::down || !is_late(moment.now, down_since(*node), terms_.node_threshold))
         continue;
-      // What waits for room elsewhere, or is not to be replaced, keeps its node.
+      // A node is kept while one of its allocations is waiting for capacity elsewhere or must not be replaced.
       bool is_needed = false;
       moment.state.allocs_of_node(node->id, [&](const Alloc& alloc) {
         is_needed = (!alloc->terminal() && !is_per_node(*alloc->job)) ||
                     !is_late(moment.now, WallTime{alloc->modify_time}, terms_.node_threshold);
         return !is_needed;
       });
-      if (!is_needed) debts.push_back(fmt::format("{} has been down for long, and is not collected", node->name));
+      if (!is_needed)
+        debts.push_back(fmt::format("{} has been down past its threshold but is not garbage collected", node->name));
     }
     for (const Group& group : moment.groups)
       if (group.spec != nullptr && group.spec == &group.job->task_groups.front() && is_forgotten(moment, *group.job))
-        debts.push_back(fmt::format("job {} has been dead for long, and is not collected", group.job->id));
+        debts.push_back(
+            fmt::format("job {} has been dead past its threshold but is not garbage collected", group.job->id));
   }
 
  private:

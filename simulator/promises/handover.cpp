@@ -1,5 +1,5 @@
-// HANDOVER: an allocation that is told to stop holds its memory until its tasks have ended, and its successor starts
-// only then. Neither holds for an allocation whose node was silent: the servers cannot wait for that.
+// HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only then.
+// Neither applies if its node was unresponsive, because the servers cannot wait for such a node.
 
 #include <fmt/format.h>
 
@@ -34,7 +34,7 @@ class Handover final : public Promise {
   }
 
  private:
-  // Null if it is gone, or was ever unknown or lost.
+  // Returns null if the allocation no longer exists or was ever unknown or lost.
   static Alloc heard(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
     return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;

@@ -1,5 +1,5 @@
-// VERDICT: an allocation of a deployment is healthy only when its main tasks have run for `min_healthy_time`. It is
-// unhealthy only when a task has ended or `healthy_deadline` is over, and by then it has one verdict or the other.
+// VERDICT: an allocation in a deployment becomes healthy only after its main tasks have run for `min_healthy_time`. It
+// becomes unhealthy only if a task has ended or `healthy_deadline` has passed. Its health is set by that deadline.
 #include <algorithm>
 #include <map>
 
@@ -16,7 +16,7 @@ class HealthVerdicts final : public Promise {
 
   Wrong starting(const Moment& moment, const Process& process) override {
     plays_processes_ = true;
-    ended(moment, process, false);  // a machine that goes down tells of no end
+    ended(moment, process, false);  // a machine that goes down reports no task exits
     runs_[{process.alloc_id, process.task}].since = moment.now;
     return std::nullopt;
   }
@@ -32,7 +32,7 @@ class HealthVerdicts final : public Promise {
       if (after == nullptr || after->deployment_id.empty() || !spec_of(*after).update) continue;
       if (before == nullptr || before->deployment_id != after->deployment_id) joined_at_[after->id] = change.now;
       if (before == nullptr || health_of(*before) || !health_of(*after) || !plays_processes_) continue;
-      // The verdict of an allocation that was updated in place may be that for the version before.
+      // After an in-place update, the health status may refer to the previous version.
       if (after->alloc_modify_index != after->create_index) continue;
       if (past_.was_asked("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
       if (const Wrong wrong = judge(change.now, *after)) return fmt::format("{} is {}", title_of(*after), *wrong);
@@ -48,12 +48,13 @@ class HealthVerdicts final : public Promise {
         const model::TaskGroup& spec = spec_of(*alloc);
         if (alloc->deployment_id.empty() || !rolls(*alloc->job, spec) || spec.update->health_check == "manual")
           continue;
-        // An agent that starts again waits for the whole deadline again.
+        // An agent restart resets the deadline.
         const WallTime since = std::max(joined->second, moment.calm_since);
         if (alloc->client_status == model::ClientStatus::running &&
             moment.hosts.works(*moment.state.node(alloc->node_id)) &&
             is_over(moment.now, since, spec.update->healthy_deadline))
-          debts.push_back(fmt::format("{} has no verdict after its healthy_deadline", title_of(*alloc)));
+          debts.push_back(
+              fmt::format("{} is neither healthy nor unhealthy after its healthy_deadline", title_of(*alloc)));
       }
   }
 
@@ -71,22 +72,22 @@ class HealthVerdicts final : public Promise {
       });
       const bool may_be = has_ended || alloc.client_terminal() ||
                           may_be_over(now, WallTime{alloc.create_time}, group.update->healthy_deadline);
-      return may_be ? Wrong() : Wrong("unhealthy before its healthy_deadline, and no task has ended");
+      return may_be ? Wrong() : Wrong("unhealthy before its healthy_deadline although no task has ended");
     }
     for (const model::Task& task : group.tasks) {
       const Run& run = runs_[{alloc.id, task.name}];
       const Duration longest = std::max(run.longest, run.since ? now - *run.since : Duration{});
-      // A client hears of a task's end a moment later, and an agent that was down much later.
+      // A client sees a task's exit after a short delay, or much later if the agent was down.
       const bool has_ended = !run.since && run.longest > Duration{};
       if (!task.lifecycle && !has_ended && longest + terms_.clock_error < group.update->min_healthy_time)
-        return fmt::format("healthy, and task {} has not run for min_healthy_time", task.name);
+        return fmt::format("healthy although task {} has not run for min_healthy_time", task.name);
     }
     return std::nullopt;
   }
 
   bool plays_processes_ = false;
-  std::map<std::pair<std::string, std::string>, Run> runs_;  // by allocation and task
-  std::map<std::string, WallTime> joined_at_;                // by allocation: when it joined its deployment
+  std::map<std::pair<std::string, std::string>, Run> runs_;  // keyed by allocation ID and task name
+  std::map<std::string, WallTime> joined_at_;                // when each allocation joined its deployment
 };
 
 }  // namespace

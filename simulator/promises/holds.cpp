@@ -1,5 +1,5 @@
-// HELD: a job that is held launches nothing, and nothing of it is placed. An import holds jobs, so this is also asked
-// of a state that was restored.
+// HELD: a held job launches no child jobs and gets no new allocations. An import holds jobs, so this rule is also
+// checked after a restore.
 #include <fmt/format.h>
 
 #include "simulator/promises/list.hpp"

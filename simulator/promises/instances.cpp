@@ -1,6 +1,6 @@
-// INSTANCES, of service and batch jobs: a group never has more live allocations than its count and its canaries. It
-// comes to have as many as its count, each with an index of its own. What is lost, disconnected or told to move is
-// replaced, whatever a deployment is doing.
+// INSTANCES: a group of a service or batch job never has more live allocations than its count plus its canaries. It
+// eventually reaches its count, with a unique index for each allocation. Lost, disconnected and migrating allocations
+// are replaced regardless of any deployment.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -36,7 +36,8 @@ class Instances final : public Promise {
       for (const Alloc& alloc : group.allocs) {
         if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
         ++settled;
-        if (!names.insert(alloc->name).second) debts.push_back(fmt::format("{} is there twice", alloc->name));
+        if (!names.insert(alloc->name).second)
+          debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
         if (alloc->index() >= group.count() && has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
           debts.push_back(fmt::format("{} has an index beyond its count", title_of(*alloc)));
       }
@@ -49,7 +50,7 @@ class Instances final : public Promise {
   }
 
  private:
-  // With what the change adds to `state`, and without what it stops.
+  // Counts the allocations in `state`, plus those that the change places, minus those that it stops.
   static bool is_within_count(const Change& change, const State& state, const model::Allocation& placed) {
     const Group group = group_in(state, placed);
     if (group.spec == nullptr) return false;
@@ -68,12 +69,12 @@ class Instances final : public Promise {
       const Alloc previous = change.before.alloc(after->previous_allocation);
       adds = adds || previous == nullptr || !is_live(*previous) || is_live(*change.after.alloc(previous->id));
     }
-    // A node may refuse the part of a plan that stops what a promotion has made surplus.
+    // The part of a plan that stops surplus allocations after a promotion may be rejected for a node.
     if (!adds && !change.is_undisturbed_since(change.oldest_index)) return true;
     return live <= (!is_canary(placed) ? group.count() : group.spec->update ? group.spec->update->canary : 0);
   }
 
-  // What a group with `replace = false` or `stop_on_client_after` leaves alone when its node is silent.
+  // Whether `replace = false` or `stop_on_client_after` prevents replacing this allocation on an unresponsive node.
   bool is_left_alone(const Moment& moment, const Group& group, const model::Allocation& alloc) const {
     const auto since = past_.silent_since(alloc.node_id);
     return std::ranges::any_of(std::array{group.spec, &spec_of(alloc)}, [&](const model::TaskGroup* spec) {
@@ -84,7 +85,7 @@ class Instances final : public Promise {
     });
   }
 
-  // What is disconnected is replaced as if it had failed.
+  // A disconnected allocation is replaced as if it had failed.
   bool has_first_attempt(const Moment& moment, const model::Allocation& alloc) const {
     const auto since = past_.silent_since(alloc.node_id);
     const model::TaskGroup& spec = spec_of(alloc);
@@ -102,13 +103,13 @@ class Instances final : public Promise {
       if (is_silent ? is_left_alone(moment, group, *alloc) : !is_migrating(*alloc)) continue;
       if (node != nullptr && node->status == model::NodeStatus::disconnected && !has_first_attempt(moment, *alloc))
         continue;
-      const char* const why = is_silent ? "is on a silent node" : "is to move";
-      owe_placement(moment, group, alloc->job.get(), fmt::format("{} {} and is not replaced", title_of(*alloc), why),
+      const char* const why = is_silent ? "is on an unresponsive node" : "is marked for migration";
+      owe_placement(moment, group, alloc->job.get(), fmt::format("{} {} but is not replaced", title_of(*alloc), why),
                     debts);
     }
   }
 
-  // Names that have an allocation, or need none because theirs has ended.
+  // Counts the allocation names that are in use, or that need no allocation because the last one has ended.
   std::int64_t places_taken(const Moment& moment, const Group& group) const {
     std::set<std::string_view> names;
     const bool ends = is_batch(*group.job);

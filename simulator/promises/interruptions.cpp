@@ -1,5 +1,5 @@
-// INTERRUPTED: an end that a shutdown of the machine or of the container engine has caused is not the task's result.
-// The task is neither complete nor failed by it.
+// INTERRUPTED: a task that exits because the machine or the container engine shuts down counts as neither complete nor
+// failed.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -29,7 +29,7 @@ class Interruptions final : public Promise {
       if (after == nullptr) continue;
       for (const auto& [name, state] : after->task_states)
         if (interrupted_.contains({after->id, name}) && has_died_of_its_exit(state))
-          return fmt::format("task {} of {} was interrupted by a shutdown, and counts as {}", name, title_of(*after),
+          return fmt::format("task {} of {} was interrupted by a shutdown but counts as {}", name, title_of(*after),
                              state.failed ? "failed" : "complete");
     }
     return std::nullopt;
@@ -40,12 +40,13 @@ class Interruptions final : public Promise {
     if (state.state != model::TaskRunState::dead) return false;
     auto last = state.events.rbegin();
     if (last != state.events.rend() && last->type == "Not Restarting") ++last;
-    // Exit code -1: the client does not claim to know how it ended.
+    // Exit code -1 means that the client does not know how the task ended.
     return last != state.events.rend() && last->type == "Terminated" && last->exit_code != -1 &&
            std::ranges::count(state.events, "Restart Signaled", &model::TaskEvent::type) == 0;
   }
 
-  std::set<std::pair<std::string, std::string>> interrupted_;  // allocation and task: in its last run
+  // (allocation, task) pairs whose last run was interrupted
+  std::set<std::pair<std::string, std::string>> interrupted_;
 };
 
 }  // namespace

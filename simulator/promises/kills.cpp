@@ -1,5 +1,5 @@
-// KILL: a client ends a task only when its allocation is stopped or another of its tasks has ended, and gives it
-// `kill_timeout` to end. An allocation that is stopped ends.
+// KILL: a client stops a task only if its allocation is stopped or another of its tasks has ended, and allows it
+// `kill_timeout` to exit. A stopped allocation eventually becomes terminal.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -27,13 +27,13 @@ class Kills final : public Promise {
     const auto [asked, is_first] =
         asked_.try_emplace({process.alloc_id, process.task}, Asked{moment.now, process.agent_life});
     if (!alloc->terminal() && spec_of(*alloc).tasks.size() == 1 && signal != sigkill)
-      return fmt::format("task {} of {} is told to end, and the allocation is not stopped", task->name,
+      return fmt::format("task {} of {} gets its kill signal although the allocation is not stopped", task->name,
                          title_of(*alloc));
     constexpr Duration max_kill_timeout = 30s;
     const Duration timeout = std::min<Duration>(task->kill_timeout.value_or(5s), max_kill_timeout);
     if (signal == sigkill && !is_first && asked->second.agent_life == process.agent_life &&
         !may_be_over(moment.now, asked->second.at, timeout))
-      return fmt::format("task {} of {} is killed before its kill_timeout is over", task->name, title_of(*alloc));
+      return fmt::format("task {} of {} is killed before its kill_timeout has elapsed", task->name, title_of(*alloc));
     return std::nullopt;
   }
 
@@ -52,7 +52,7 @@ class Kills final : public Promise {
         const bool is_given_up = node == nullptr || node->status == model::NodeStatus::down;
         if ((can_tell && is_over(moment.now, WallTime{alloc->modify_time}, time_to_stop(spec_of(*alloc)))) ||
             is_given_up)
-          debts.push_back(fmt::format("{} is stopped, and is not reported as ended or lost", title_of(*alloc)));
+          debts.push_back(fmt::format("{} is stopped but is not reported as ended or lost", title_of(*alloc)));
       }
   }
 
@@ -75,7 +75,7 @@ class Kills final : public Promise {
     Duration total = group.shutdown_delay.value_or(Duration{});
     for (const model::Task& task : group.tasks) {
       total += task.shutdown_delay + task.kill_timeout.value_or(5s);
-      // A poststop task that fails is restarted as its policy says, with mode "delay" without end.
+      // A failing poststop task is restarted according to its restart policy, indefinitely in mode "delay".
       if (task.lifecycle && task.lifecycle->hook == "poststop" && task.restart_policy)
         total += task.restart_policy->mode == "delay" ? 1000h
                                                       : 2 * task.restart_policy->attempts * task.restart_policy->delay;
@@ -83,8 +83,8 @@ class Kills final : public Promise {
     return total;
   }
 
-  std::map<std::pair<std::string, std::string>, Asked> asked_;  // by allocation and task: its first signal
-  std::set<std::string> updated_;                               // in place: their clients may go by either version
+  std::map<std::pair<std::string, std::string>, Asked> asked_;  // first signal per allocation and task
+  std::set<std::string> updated_;  // allocations updated in place; the client may use either version
 };
 
 }  // namespace

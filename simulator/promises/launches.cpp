@@ -1,5 +1,5 @@
-// LAUNCHES: a periodic job is launched once for each of its times while it is not stopped, and with `prohibit_overlap`
-// only when its last launch has ended. A dispatch makes one job for each idempotency token.
+// LAUNCHES: a periodic job that is not stopped launches once per scheduled time. With `prohibit_overlap`, it launches
+// only after the previous launch has ended. A dispatch creates one job per idempotency token.
 #include <cstdlib>
 #include <map>
 #include <set>
@@ -52,7 +52,7 @@ class Launches final : public Promise {
     return summary != nullptr && summary->held;
   }
 
-  // Known only for "*/N * * * * * *", which is every N seconds.
+  // Supports only "*/N * * * * * *", which means every N seconds.
   static std::optional<Duration> period_of(const model::PeriodicConfig& periodic) {
     const std::string& spec = periodic.specs.empty() ? periodic.spec : periodic.specs.front();
     if (!spec.starts_with("*/") || !spec.ends_with(" * * * * * *")) return std::nullopt;
@@ -84,7 +84,7 @@ class Launches final : public Promise {
       if (parent == nullptr || parent->stop || !parent->is_periodic())
         wrong = "by a job that is stopped";
       else if (parent->periodic->prohibit_overlap && has_open_child(state, *parent))
-        wrong = "while another launch runs, against prohibit_overlap";
+        wrong = "while another launch is running, despite prohibit_overlap";
       else
         return true;
       return false;
@@ -97,14 +97,14 @@ class Launches final : public Promise {
     Wrong wrong;
     change.before.jobs(child.namespace_, child.parent_id + "/", [&](const Ref<model::Job>& other) {
       if (!token.empty() && other->parent_id == child.parent_id && other->dispatch_idempotency_token == token)
-        wrong = fmt::format("for the idempotency token of {}", other->id);
+        wrong = fmt::format("with the same idempotency token as {}", other->id);
       return !wrong;
     });
     return wrong;
   }
 
   std::set<std::string> launched_;
-  std::map<std::string, WallTime> busy_at_;  // by parent: when it or one of its launches last changed
+  std::map<std::string, WallTime> busy_at_;  // when each parent job or one of its children last changed
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
-// LIFECYCLE: every task of an allocation starts in its turn, and the allocation ends with its main tasks or its leader.
-// A stop waits for `shutdown_delay`, and takes the leader first and sidecars last. `complete` is reported only when all
-// tasks, the poststop ones too, have ended. That no task starts too early is the rule ORDER, of every run.
+// LIFECYCLE: every task of an allocation eventually starts, and the allocation ends when its main tasks or its leader
+// end. A stop waits for `shutdown_delay`, then stops the leader first and sidecars last. `complete` is reported only
+// after all tasks, including poststop tasks, have ended. ORDER checks in every run that no task starts too early.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -34,7 +34,7 @@ class Lifecycle final : public Promise {
     const Duration delay = group.shutdown_delay.value_or(Duration{});
     const bool is_delayed = is_first && group.tasks.size() == 1 && !alloc->desired_transition.no_shutdown_delay;
     if (is_delayed && !may_be_over(moment.now, *seen->second.stopped_at, delay))
-      return fmt::format("{} is signalled before its shutdown_delay is over", title_of(*alloc));
+      return fmt::format("{} is signalled before its shutdown_delay has elapsed", title_of(*alloc));
     const model::Task& task = *group.find_task(process.task);
     const auto processes = moment.hosts.processes();
     for (const Process& other : *processes)
@@ -67,7 +67,8 @@ class Lifecycle final : public Promise {
       if (node == nullptr || !moment.hosts.works(*node) || alloc->server_terminal()) continue;
       const model::Task& task = *spec_of(*alloc).find_task(process.task);
       if (!has_hook(task, "poststop") && is_over_for(*alloc, task))
-        debts.push_back(fmt::format("task {} of {} runs on, and the allocation is over", task.name, title_of(*alloc)));
+        debts.push_back(fmt::format("task {} of {} is still running although the allocation has ended", task.name,
+                                    title_of(*alloc)));
       if (const auto seen = seen_.find(alloc->id); !task.lifecycle && seen != seen_.end() && !alloc->terminal())
         for (const model::Task& other : spec_of(*alloc).tasks)
           if (has_hook(other, "poststart") && is_only_main(*alloc) && !seen->second.started.contains(other.name))
@@ -80,7 +81,7 @@ class Lifecycle final : public Promise {
     std::uint64_t agent_life = 0;
     std::set<std::string> started{};
     std::set<std::string> signalled{};
-    std::optional<WallTime> stopped_at{};  // by the servers, while it ran
+    std::optional<WallTime> stopped_at{};  // when the servers stopped the running allocation
   };
 
   static bool has_hook(const model::Task& task, std::string_view hook) {
@@ -94,13 +95,13 @@ class Lifecycle final : public Promise {
     return std::ranges::count_if(tasks, is_main) == 1 && std::ranges::none_of(tasks, needs_more);
   }
 
-  // In a stop.
+  // Returns the task's position in the stop order.
   static int turn_of(const model::Task& task) {
     if (has_hook(task, "poststop")) return 3;
     return task.leader ? 0 : task.lifecycle && task.lifecycle->sidecar ? 2 : 1;
   }
 
-  // Nothing but the servers' stop has ended its tasks.
+  // Whether the allocation's tasks ended only because the servers stopped it.
   bool is_plain(const model::Allocation& alloc) const {
     const model::TaskGroup& group = spec_of(alloc);
     return !updated_.contains(alloc.id) && !past_.has_left(alloc.node_id) && alloc.alloc_states.empty() &&
@@ -109,7 +110,8 @@ class Lifecycle final : public Promise {
            !past_.was_asked("/v1/client/allocation/" + alloc.id + "/signal");
   }
 
-  // By the states that its client reports: a task has failed, the leader is dead, or only sidecars are left.
+  // Whether the reported task states require `task` to stop: a task has failed, the leader is dead, or only sidecars
+  // are left.
   static bool is_over_for(const model::Allocation& alloc, const model::Task& task) {
     bool is_other_left = false;
     for (const model::Task& other : spec_of(alloc).tasks) {
@@ -127,16 +129,16 @@ class Lifecycle final : public Promise {
     for (const model::Task& task : spec_of(alloc).tasks) {
       const auto state = alloc.task_states.find(task.name);
       if (state == alloc.task_states.end() || state->second.state != model::TaskRunState::dead)
-        return fmt::format("and its task {} is not dead", task.name);
-      if (state->second.failed) return fmt::format("and its task {} has failed", task.name);
+        return fmt::format("but its task {} is not dead", task.name);
+      if (state->second.failed) return fmt::format("but its task {} has failed", task.name);
       if (has_hook(task, "poststop") && has_begun && is_plain(alloc) && !seen.started.contains(task.name))
-        return fmt::format("and its poststop task {} has not run", task.name);
+        return fmt::format("but its poststop task {} has not run", task.name);
     }
     return std::nullopt;
   }
 
-  std::map<std::string, Seen> seen_;  // by allocation, from its first process on
-  std::set<std::string> updated_;     // in place: their clients may go by either version
+  std::map<std::string, Seen> seen_;  // keyed by allocation ID; added when its first process starts
+  std::set<std::string> updated_;     // allocations updated in place; the client may use either version
 };
 
 }  // namespace

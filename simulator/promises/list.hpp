@@ -1,4 +1,4 @@
-// The checkers, one file each. promises.cpp gives them their names.
+// Declares the checkers. Each is defined in its own file and named in promises.cpp.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// LOCK: a variable's lock stays with its holder until that releases it, or until its TTL and its delay have passed
-// since the last renewal. Then it is free.
+// LOCK: a variable lock is held until its holder releases it, or until its TTL and lock delay have passed since the
+// last renewal. It is then free.
 #include <algorithm>
 #include <map>
 
@@ -26,12 +26,12 @@ class Locks final : public Promise {
       }
       const WallTime since = held_since_.extract(before->path).mapped();
       const std::string path = "/v1/var/" + before->path;
-      // A request may be under way for a while before it is carried out.
+      // A request may be in flight for a while before it is applied.
       const auto released = past_.last_asked(path + "?lock-release");
       if (after == nullptr || (released && !is_over(since, *released, terms_.decision_age))) continue;
       const WallTime renewed = std::max(since, past_.last_granted(path + "?lock-renew").value_or(since));
       if (!may_be_over(change.now, renewed, before->lock.ttl + before->lock.lock_delay))
-        return fmt::format("the lock of {} is free before its TTL and its delay are over", before->path);
+        return fmt::format("the lock on {} is released before its TTL and lock delay have elapsed", before->path);
     }
     return std::nullopt;
   }
@@ -41,16 +41,16 @@ class Locks final : public Promise {
       const auto held = held_since_.find(variable->path);
       if (variable->lock.id.empty() || held == held_since_.end()) return true;
       const auto renewed = past_.last_asked("/v1/var/" + variable->path);
-      // A new leader gives the holder its whole TTL again.
+      // A new leader resets the TTL.
       const WallTime since = std::max({held->second, renewed.value_or(held->second), moment.calm_since});
       if (is_over(moment.now, since, variable->lock.ttl + variable->lock.lock_delay))
-        debts.push_back(fmt::format("the lock of {} is not renewed, and does not become free", variable->path));
+        debts.push_back(fmt::format("the lock on {} was not renewed but does not expire", variable->path));
       return true;
     });
   }
 
  private:
-  std::map<std::string, WallTime> held_since_;  // by path
+  std::map<std::string, WallTime> held_since_;  // keyed by variable path
 };
 
 }  // namespace

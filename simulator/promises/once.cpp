@@ -1,5 +1,5 @@
-// ONCE: batch and sysbatch work that has ended is not run again for the same version of its job, whatever is collected,
-// drained or added. Only `reschedule` and operators repeat what has failed.
+// ONCE: a finished batch or sysbatch allocation is not run again for the same job version, even after garbage
+// collection, drains or new nodes. Only `reschedule` and operators rerun failed allocations.
 
 #include <fmt/format.h>
 
@@ -21,7 +21,8 @@ class Once final : public Promise {
       const Ending& ending = found->second;
       if (change.was_right([&](const State& state) { return state.index() < ending.index; })) continue;
       if (const char* const how = forbids(ending, *after))
-        return fmt::format("{} is placed on {}, and that work has {} before", title_of(*after), after->node_name, how);
+        return fmt::format("{} is placed on {} although the same instance has already {}", title_of(*after),
+                           after->node_name, how);
     }
     for (const auto& [before, after] : change.allocs)
       if (before == nullptr && is_drained_again(change, *after))
@@ -30,7 +31,7 @@ class Once final : public Promise {
   }
 
  private:
-  // Null: it may be placed.
+  // Returns why the allocation must not be placed, or null if it may be.
   const char* forbids(const Ending& ending, const model::Allocation& alloc) const {
     if (ending.how == Ending::How::completed) return "completed";
     if (ending.how == Ending::How::drained) return "been drained";

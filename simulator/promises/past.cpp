@@ -12,7 +12,7 @@ std::optional<WallTime> time_in(const std::map<std::string, WallTime>& times, co
   return found == times.end() ? std::nullopt : std::optional(found->second);
 }
 
-// A system job's canary takes the place of what ran on its node.
+// A system job's canary replaces the allocation on its node.
 bool runs_beside(const model::Allocation& alloc) { return is_canary(alloc) && !is_per_node(*alloc.job); }
 
 }  // namespace
@@ -51,7 +51,7 @@ void Past::take(const Change& change) {
 
 namespace {
 
-// Its leader has exited by itself. For a service or system job that counts as a failure.
+// Whether the leader task exited on its own. For a service or system job, this counts as a failure.
 bool lost_its_leader(const model::Allocation& alloc) {
   return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
     const auto state = alloc.task_states.find(task.name);
@@ -64,7 +64,7 @@ bool lost_its_leader(const model::Allocation& alloc) {
 
 void Past::take_ending(const State& state, const Alloc& before, const model::Allocation& after) {
   using How = Ending::How;
-  // An update in place that meets an allocation which has just ended: the work is done for the new version, too.
+  // If an in-place update hits an allocation that has just ended, the ending also counts for the new version.
   if (before->client_terminal() && !has_version(*before, *after.job))
     if (auto ending = endings_[{before->job->create_index, after.task_group}].extract(place_of(after))) {
       ending.mapped().version = after.job->version;
@@ -72,7 +72,7 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
     }
   const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
   disturbances_ += is_evicted ? 1 : 0;
-  // It failed while the plan that preempts or moves it was under way.
+  // The allocation failed while the plan that preempts or migrates it was in flight.
   const bool is_moved = !before->server_terminal() && after.desired_description == "alloc is being migrated";
   if ((is_evicted || is_moved) && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
     endings_[{after.job->create_index, after.task_group}].erase(place_of(after));

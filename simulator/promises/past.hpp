@@ -1,4 +1,5 @@
-// What the checkers remember beyond the rows: what operators asked for, and what garbage collection may remove.
+// History that the checkers need beyond the state store: operator requests, and data that garbage collection may
+// remove.
 #pragma once
 
 #include <cstdint>
@@ -14,27 +15,28 @@ namespace simulator::promises {
 
 struct Change;
 
-/// How the last allocation of a name (for system and sysbatch jobs: of a node) ended while it was still wanted.
+/// How the last allocation with a given name ended while its job still needed it. System and sysbatch jobs use the node
+/// instead of the name.
 struct Ending {
   enum class How {
     completed,
     failed,
     drained,      // a batch allocation that a drain stopped
-    interrupted,  // its client or an operator stopped it; whether it runs again is left open
+    interrupted,  // stopped by its client or an operator; it may or may not run again
   };
   How how = How::completed;
   std::uint64_t version = 0;
-  std::uint64_t index = 0;  // of the state that first showed it
+  std::uint64_t index = 0;  // index of the first state that showed the ending
 };
 using Endings = std::map<std::string, Ending>;
 
 class Past {
  public:
-  /// A request that may change something was sent. It may be carried out at any later time, or never.
+  /// Records a write request. It may be applied at any later time, or never.
   void asked(WallTime now, std::string_view target);
   /// The request that was sent at `sent` was answered with 200.
   void granted(WallTime sent, std::string_view target);
-  /// The node's agent was told to leave.
+  /// Records that the node's agent was asked to leave.
   void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }
   void take(const Change& change);
 
@@ -42,16 +44,16 @@ class Past {
   std::optional<WallTime> last_asked(const std::string& target) const;
   bool was_asked(const std::string& target) const { return asked_.contains(target); }
   bool has_left(const std::string& node_id) const { return asked_.contains(leave_of(node_id)); }
-  /// When the last of those that were answered with 200 was sent.
+  /// When the last successful (200) request for this target was sent.
   std::optional<WallTime> last_granted(const std::string& target) const;
-  /// Counts requests and changes of nodes: while it stays the same, the cluster is left to itself.
+  /// Counts requests and node changes. While the count is constant, the cluster has no external input.
   std::uint64_t disturbances() const { return disturbances_; }
 
-  /// The newest deployment of this version of the job, as far as `state` has or had it. Null: there was none.
+  /// Returns the newest deployment of this job version that `state` has or once had, or null if there was none.
   Ref<model::Deployment> deployment_of(const State& state, const model::Job& job) const;
-  /// That deployment is paused, has failed, or waits for the promotion of the group's canaries.
+  /// Whether the group's newest deployment is paused, has failed or is waiting for canary promotion.
   bool is_held(const State& state, const Group& group) const;
-  /// By place_of(). An entry is removed when another allocation takes the place.
+  /// The result is keyed by place_of(). An entry is removed when its allocation is replaced.
   const Endings& endings(const model::Job& job, const std::string& group) const;
   static const std::string& place_of(const model::Allocation& alloc);
   /// When the node last stopped being ready, by the leader's clock and rounded down to a second.
@@ -69,7 +71,7 @@ class Past {
     std::uint64_t index = 0;
   };
   std::vector<Collected> collected_;
-  std::map<std::pair<std::uint64_t, std::string>, Endings> endings_;  // by the job's create index, and group
+  std::map<std::pair<std::uint64_t, std::string>, Endings> endings_;  // keyed by job create index and group
   std::map<std::string, WallTime> silent_since_;
 };
 

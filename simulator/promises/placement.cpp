@@ -1,5 +1,5 @@
-// PLACE: an allocation is placed only for a job that wants it, on a ready and eligible node that meets its constraints
-// and has room for it.
+// PLACE: an allocation is placed only if its job needs it, and only on a ready, eligible node that meets its
+// constraints and has enough capacity.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -27,18 +27,18 @@ class Placement final : public Promise {
   static Wrong judge(const Change& change, const model::Allocation& alloc) {
     const model::TaskGroup& group = spec_of(alloc);
     if (!change.was_right([&](const State& state) { return group_in(state, alloc).is_wanted(); }))
-      return "and its job does not want it";
+      return "but its job does not need it";
     const auto node_was = [&](const auto& is_fit) {
       return change.was_right([&](const State& state) {
         const auto node = state.node(alloc.node_id);
         return node != nullptr && is_fit(*node);
       });
     };
-    if (!node_was([](const model::Node& node) { return node.ready(); })) return "which takes no work";
+    if (!node_was([](const model::Node& node) { return node.ready(); })) return "which is not ready or not eligible";
     if (!node_was([&](const model::Node& node) { return may_run_on(*alloc.job, group, node) != false; }))
       return "which does not meet its constraints";
     if (wants_distinct(*alloc.job, group) && !is_per_node(*alloc.job) && is_not_distinct(change.after, alloc))
-      return "against distinct_hosts or distinct_property";
+      return "which violates distinct_hosts or distinct_property";
     return overcommitment(change.after, alloc);
   }
 
@@ -46,7 +46,7 @@ class Placement final : public Promise {
     Allocs others = group_in(state, alloc).allocs;
     std::erase_if(others, [&](const Alloc& other) { return other->id == alloc.id || !is_live(*other); });
     const auto node = state.node(alloc.node_id);
-    // Versions that differ may have other constraints, and be placed by the same plan.
+    // One plan may place different job versions, which may have different constraints.
     std::erase_if(others, [&](const Alloc& other) {
       return other->create_index == alloc.create_index && !has_version(*other, *alloc.job);
     });

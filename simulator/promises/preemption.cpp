@@ -1,5 +1,6 @@
-// PREEMPT: an allocation is evicted only for one whose priority is higher by 10 or more, whose type of job may preempt,
-// and which has no room on the node otherwise. None is evicted that is not needed, or in place of a less important one.
+// PREEMPT: an allocation is evicted only for an allocation whose priority is at least 10 higher, whose job type has
+// preemption enabled, and that would not otherwise fit on the node. No allocation is evicted unnecessarily, or instead
+// of one with a lower priority.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@ class Preemption final : public Promise {
       if (after->desired_status != model::DesiredStatus::evict) continue;
       const Alloc winner = change.after.alloc(after->preempted_by_allocation);
       if (winner == nullptr || winner->node_id != after->node_id)
-        return fmt::format("{} is evicted, and nothing takes its room", title_of(*after));
+        return fmt::format("{} is evicted, but no allocation uses the freed resources", title_of(*after));
       if (const Wrong wrong = judge(change, *after, *winner))
         return fmt::format("{} is evicted for {}, {}", title_of(*after), title_of(*winner), *wrong);
     }
@@ -35,9 +36,9 @@ class Preemption final : public Promise {
       return then != nullptr && then->job->priority + least_priority_difference <= job.priority;
     };
     if (!change.was_right(is_less_important))
-      return fmt::format("and their priorities are {} and {}", victim.job->priority, job.priority);
+      return fmt::format("although their priorities are {} and {}", victim.job->priority, job.priority);
     if (!change.was_right([&](const State& state) { return may_preempt(state, job); }))
-      return fmt::format("and preemption is off for {} jobs", job.type);
+      return fmt::format("although preemption is disabled for {} jobs", job.type);
     const auto was_needed = [&](const State& state) {
       const auto node = state.node(victim.node_id);
       return node != nullptr && !has_room(state, job, spec_of(winner), *node);
@@ -45,7 +46,7 @@ class Preemption final : public Promise {
     const auto placed_there = std::ranges::count_if(change.allocs, [&](const Edit<model::Allocation>& edit) {
       return edit.before == nullptr && edit.after->node_id == victim.node_id;
     });
-    if (placed_there == 1 && !change.was_right(was_needed)) return "which has room without that";
+    if (placed_there == 1 && !change.was_right(was_needed)) return "which fits without preemption";
     const auto is_placed = [](const Edit<model::Allocation>& edit) { return edit.before == nullptr; };
     const bool is_alone = std::ranges::count_if(change.allocs, is_placed) == 1;
     return is_alone && change.is_undisturbed_since(change.oldest_index) ? judge_victim(change.before, victim, winner)
@@ -61,12 +62,12 @@ class Preemption final : public Promise {
         without_the_others.removed.push_back(other);
     const auto own = state.node(victim.node_id);
     if (own != nullptr && has_room(without_the_others, job, spec_of(winner), *own))
-      return "which does not need its room";
+      return "which does not need the freed resources";
     Wrong wrong;
     state.nodes("", [&](const Ref<model::Node>& node) {
       if ((node == own || !is_per_node(job)) &&
           has_room_by_eviction(state, job, spec_of(winner), *node, victim.job->priority))
-        wrong = fmt::format("though less important allocations could make room on {}", node->name);
+        wrong = fmt::format("although lower-priority allocations could be evicted on {}", node->name);
       return !wrong;
     });
     return wrong;

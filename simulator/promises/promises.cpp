@@ -17,7 +17,7 @@ namespace state = core::state;
 struct Listed {
   std::string_view invariant;
   MakePromise* make;
-  bool outlasts_restores = false;  // it remembers nothing of the state that a restore has replaced
+  bool outlasts_restores = false;  // the checker keeps no history, so it stays valid after a restore
 };
 
 constexpr std::array listed{
@@ -127,7 +127,7 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
   earlier_.push_back({std::exchange(state_, std::move(state)), now});
 }
 
-// A plan knows its evaluation, and the job's plan before it.
+// A plan's state includes its evaluation and the job's previous plan.
 std::uint64_t Promises::oldest_index_for(const state::Command& command) {
   const auto* const plan = std::get_if<state::ApplyPlanResult>(&command);
   const auto eval = plan == nullptr ? nullptr : state_.eval(plan->eval_id);

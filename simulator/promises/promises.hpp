@@ -1,10 +1,10 @@
 // All promises of the job reference, checked over one region.
 //
-// Its owner tells it of each committed command, of operators' requests and of processes, and calls look() every few
-// seconds. It applies the commands to a state of its own, so that the checkers see the rows before and after each.
+// The owner reports each committed command, operator request and process event, and calls look() every few seconds.
+// Commands are applied to a private copy of the state, so the checkers see the rows before and after each command.
 //
-// Progress is judged only while the cluster is calm: a debt that stays for Terms::patience of unbroken calm is a
-// violation.
+// Liveness is checked only while the cluster is calm (no faults, one leader). Work that stays pending for
+// Terms::patience of continuous calm is a violation.
 #pragma once
 
 #include <cstdint>
@@ -30,27 +30,27 @@ std::vector<std::string_view> invariants();
 
 class Promises {
  public:
-  /// `hosts` outlives it.
+  /// `hosts` must outlive this object.
   Promises(const Terms& terms, const Hosts& hosts);
   Promises(const Promises&) = delete;
   Promises& operator=(const Promises&) = delete;
   ~Promises();
 
-  /// Each command once, in the order of the log.
+  /// Call once per command, in log order.
   void committed(WallTime now, std::uint64_t log_index, const core::state::Command& command);
-  /// The same for an owner that has applied it: `state` is the state after it.
+  /// Like committed(), for an owner that has already applied the command. `state` is the resulting state.
   void applied(WallTime now, const core::state::Command& command, const core::state::Applied& result, State state);
-  /// For what operators do.
+  /// Use this to record operator requests.
   Past& past() { return past_; }
   void starting(WallTime now, const Process& process);
   void signalled(WallTime now, const Process& process, std::int32_t signal);
   void ended(WallTime now, const Process& process, bool well);
-  /// `is_calm`: no fault has been felt, and one server has led, since the last look.
+  /// `is_calm` means that there was no fault and no leader change since the last call.
   void look(WallTime now, bool is_calm);
 
   /// The first promise that was broken.
   const std::optional<Broken>& broken() const { return broken_; }
-  /// What was owed at the last look.
+  /// Returns the work that was pending at the last call to look().
   std::vector<Broken> debts() const;
   const State& state() const { return state_; }
 
@@ -66,15 +66,15 @@ class Promises {
   std::vector<std::unique_ptr<Promise>> promises_;
   State state_;
   std::deque<EarlierState> earlier_;
-  std::map<std::string, std::uint64_t> last_plans_;  // by job: the index of its last plan
-  bool is_restored_ = false;                         // a saved state took the place of the history: nothing is judged
+  std::map<std::string, std::uint64_t> last_plans_;  // index of each job's last plan
+  bool is_restored_ = false;                         // a snapshot restore invalidated the history
 
-  std::uint64_t listed_at_ = 0;  // the index of the state that these two are of
+  std::uint64_t listed_at_ = 0;  // index of the state that the cached groups and nodes come from
   std::vector<Group> groups_;
   std::vector<Ref<model::Node>> nodes_;
 
   WallTime calm_since_{0};
-  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;  // by promise and sentence
+  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;  // keyed by promise and description
   std::optional<Broken> broken_;
 };
 

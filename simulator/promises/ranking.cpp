@@ -1,5 +1,5 @@
-// RANK: an allocation gets the best of the nodes that were scored. A node's score is the mean of its parts, which
-// follow the job's affinities and lean away from a node where the predecessor failed.
+// RANK: an allocation is placed on the highest-scoring node. A node's score is the mean of its components, which
+// reflect the job's affinities and penalise a node where the previous allocation failed.
 #include <algorithm>
 #include <cmath>
 #include <vector>
@@ -37,7 +37,7 @@ class Ranking final : public Promise {
   static Wrong judge_choice(const model::Allocation& alloc) {
     const auto& scores = alloc.metrics->score_meta_data;
     const auto own = std::ranges::find(scores, alloc.node_id, &model::NodeScore::node_id);
-    // Nodes with a score of 0 or less may be passed over.
+    // Nodes with a score of 0 or less may be skipped.
     const auto is_better = [&](const model::NodeScore& one) { return one.norm_score > std::max(0.0, own->norm_score); };
     if (own == scores.end() || std::ranges::none_of(scores, is_better)) return std::nullopt;
     return "though another node has a higher score";
@@ -55,7 +55,7 @@ class Ranking final : public Promise {
     return out;
   }
 
-  // The weights that match, as a share of all.
+  // The expected score is the sum of the matching weights as a fraction of the total weight.
   static bool follows(const std::vector<model::Affinity>& affinities, const model::Node& node, double score) {
     double matched = 0;
     double all = 0;
@@ -77,7 +77,7 @@ class Ranking final : public Promise {
       return then != nullptr && follows(affinities, *then, part_of(score, "node-affinity"));
     };
     if (!change.was_right(is_followed))
-      return fmt::format("and the affinity score of {} does not follow its affinities", node->name);
+      return fmt::format("but the affinity score of {} does not match the job's affinities", node->name);
     double sum = 0;
     double parts = 0;
     for (const auto& [name, part] : score.scores) {
@@ -85,7 +85,7 @@ class Ranking final : public Promise {
       parts += part != 0 || name == "binpack" || (name == "node-affinity" && !affinities.empty()) ? 1 : 0;
     }
     if (!is_near(score.norm_score * parts, sum))
-      return fmt::format("and the score of {} is not the mean of its parts", node->name);
+      return fmt::format("but the score of {} is not the mean of its components", node->name);
     return judge_penalty(change, alloc, *node, part_of(score, "node-reschedule-penalty") < 0);
   }
 
@@ -93,7 +93,7 @@ class Ranking final : public Promise {
                              bool has_penalty) {
     const Alloc previous = change.before.alloc(alloc.previous_allocation);
     if (alloc.previous_allocation.empty() && has_penalty)
-      return fmt::format("and {} has a penalty, though nothing failed there", node.name);
+      return fmt::format("but {} has a reschedule penalty although nothing failed there", node.name);
     const model::TaskGroup& group = spec_of(alloc);
     const bool is_sticky = group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate);
     const bool is_rescheduled = alloc.reschedule_tracker && !alloc.reschedule_tracker->events.empty() &&
@@ -105,7 +105,7 @@ class Ranking final : public Promise {
         previous->reschedule_tracker &&
         std::ranges::count(previous->reschedule_tracker->events, node.id, &model::RescheduleEvent::prev_node_id) > 0;
     if (!failed_there && !failed_earlier) return std::nullopt;
-    return fmt::format("and {}, where a predecessor failed, has no penalty", node.name);
+    return fmt::format("but {}, where a previous allocation failed, has no reschedule penalty", node.name);
   }
 };
 

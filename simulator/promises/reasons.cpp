@@ -1,5 +1,5 @@
-// REASON: an evaluation gives a placement up only when no node has room, also not by preemption. What it says about the
-// nodes adds up: each that it looked at was filtered, exhausted or scored, for a reason that it names.
+// REASON: a placement fails only if no node has capacity, even with preemption. The placement metrics are consistent:
+// each evaluated node was filtered, exhausted or scored, and each rejection has a reason.
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -22,7 +22,7 @@ class Reasons final : public Promise {
     for (const auto& [before, after] : change.allocs)
       if (before == nullptr && after->metrics != nullptr)
         if (const Wrong wrong = judge_sums(*after->metrics))
-          return fmt::format("{} is placed, and {}", title_of(*after), *wrong);
+          return fmt::format("{} is placed, but {}", title_of(*after), *wrong);
     for (const auto& [before, after] : change.evals) {
       if (before == nullptr || after == nullptr || before->status != model::EvalStatus::pending) continue;
       const auto job = change.before.job(after->namespace_, after->job_id);
@@ -31,7 +31,7 @@ class Reasons final : public Promise {
         continue;
       for (const auto& [name, metric] : after->failed_tg_allocs)
         if (const Wrong wrong = judge_failure(change.before, group_in(change.before, *job, name), *after, metric))
-          return fmt::format("an evaluation cannot place group {} of job {}, and {}", name, job->id, *wrong);
+          return fmt::format("an evaluation cannot place group {} of job {}, but {}", name, job->id, *wrong);
     }
     return std::nullopt;
   }
@@ -47,22 +47,22 @@ class Reasons final : public Promise {
     constexpr std::int32_t most_shown = 5;
     if (sum_of(metric.constraint_filtered) != metric.nodes_filtered ||
         sum_of(metric.dimension_exhausted) != metric.nodes_exhausted)
-      return "it does not give one reason for each node that it turned down";
+      return "its metrics do not give exactly one reason per rejected node";
     const std::int32_t scored = metric.nodes_evaluated - metric.nodes_filtered - metric.nodes_exhausted;
     if (std::ssize(metric.score_meta_data) != std::min(scored, most_shown))
       return "its numbers of evaluated, filtered, exhausted and scored nodes do not add up";
     if (!std::ranges::is_sorted(metric.score_meta_data, std::greater{}, &model::NodeScore::norm_score))
-      return "its best scores do not come first";
+      return "its scores are not sorted in descending order";
     return std::nullopt;
   }
 
-  /// What the nodes say about a group.
+  /// Counts of the nodes that can and cannot run a group.
   struct Census {
     std::int32_t in_pool = 0;
-    std::map<std::string, std::int32_t> available;  // by datacenter
-    std::map<std::string, std::int32_t> classes;    // of the available nodes
+    std::map<std::string, std::int32_t> available;  // ready nodes per datacenter
+    std::map<std::string, std::int32_t> classes;    // available nodes per class
     std::int32_t unfit = 0;
-    std::int32_t open = 0;  // whether they are fit
+    std::int32_t open = 0;  // nodes whose feasibility is unknown
     std::string with_room;
   };
 
@@ -86,7 +86,7 @@ class Reasons final : public Promise {
       if (has_room_by_eviction(state, job, *group.spec, *node, evicts_below)) out.with_room = node->name;
       return true;
     });
-    // Nobody is evicted for room that is about to be free.
+    // Nothing is evicted for resources that are about to be freed.
     if (is_any_stopping && evicts_below > 0) out.with_room.clear();
     return out;
   }
@@ -97,7 +97,7 @@ class Reasons final : public Promise {
     const auto queued = eval.queued_allocations.find(group.spec == nullptr ? "" : group.spec->name);
     if (queued == eval.queued_allocations.end() || queued->second != metric.coalesced_failures + 1)
       return "it does not count the failures as queued";
-    // An older version may be what it tried to place.
+    // The evaluation may have tried to place an older version.
     if (!std::ranges::all_of(group.allocs, [&](const Alloc& alloc) { return has_version(*alloc, *group.job); }) ||
         group.job->version > 0)
       return std::nullopt;
@@ -107,8 +107,7 @@ class Reasons final : public Promise {
         metric.nodes_evaluated != sum_of(census.available))
       return "it miscounts the nodes of its pool and datacenters";
     if (metric.nodes_filtered < census.unfit || metric.nodes_filtered > census.unfit + census.open)
-      return fmt::format("it says that {} nodes were filtered, where {} do not fit", metric.nodes_filtered,
-                         census.unfit);
+      return fmt::format("it reports {} filtered nodes when {} are infeasible", metric.nodes_filtered, census.unfit);
     auto classes = metric.class_filtered;
     for (const auto& [name, count] : metric.class_exhausted) classes[name] += count;
     return classes == census.classes ? Wrong() : Wrong("it miscounts the classes of the nodes");

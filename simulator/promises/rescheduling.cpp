@@ -1,5 +1,5 @@
-// RESCHEDULE: a failed allocation of a service or batch job is replaced as its `reschedule` block says: not more often,
-// not sooner, and not later. The delays grow by the block's function.
+// RESCHEDULE: a failed allocation of a service or batch job is replaced exactly as often and as soon as its
+// `reschedule` block specifies. The delays follow its `delay_function`.
 #include <algorithm>
 #include <map>
 
@@ -41,7 +41,7 @@ class Rescheduling final : public Promise {
       if (!group.is_wanted() || is_per_node(*group.job)) continue;
       for (const Alloc& alloc : group.allocs)
         if (is_due(moment, group, *alloc))
-          owe_placement(moment, group, alloc->job.get(), title_of(*alloc) + " has failed and is not rescheduled",
+          owe_placement(moment, group, alloc->job.get(), title_of(*alloc) + " has failed but is not rescheduled",
                         debts);
     }
   }
@@ -52,11 +52,11 @@ class Rescheduling final : public Promise {
     Duration delay;
   };
   struct Chain {
-    std::uint64_t version = 0;  // another one may have another policy
+    std::uint64_t version = 0;  // the policy may differ between job versions
     std::vector<Attempt> attempts;
   };
 
-  // Its other tasks may have ended later.
+  // Returns the time of the first task failure. Other tasks may have ended later.
   static WallTime failure_of(const model::Allocation& alloc) {
     WallTime first = end_of(alloc);
     for (const auto& [name, task] : alloc.task_states)
@@ -65,7 +65,7 @@ class Rescheduling final : public Promise {
   }
 
   Wrong judge(WallTime now, const model::Allocation& failed, const model::Allocation& successor) {
-    if (!may_be_rescheduled(spec_of(failed))) return "against a policy that allows no attempt";
+    if (!may_be_rescheduled(spec_of(failed))) return "although its policy allows no attempts";
     const model::ReschedulePolicy& policy = *spec_of(failed).reschedule_policy;
     Chain chain = chains_[failed.id];
     if (chain.version != failed.job->version) chain = {failed.job->version, {}};
@@ -73,22 +73,22 @@ class Rescheduling final : public Promise {
       return !may_be_over(WallTime{failed.modify_time}, attempt.at, policy.interval);
     });
     if (!policy.unlimited && recent >= policy.attempts)
-      return fmt::format("after {} attempts within the interval, and {} are allowed", recent, policy.attempts);
+      return fmt::format("after {} attempts within the interval, but only {} are allowed", recent, policy.attempts);
     if (!successor.reschedule_tracker || successor.reschedule_tracker->events.empty())
       return "without a record of the attempt";
     const Duration delay = successor.reschedule_tracker->events.back().delay;
-    constexpr Duration early = 1s;  // an evaluation takes what is due within this time
+    constexpr Duration early = 1s;  // an evaluation also reschedules allocations due within this window
     if (delay < policy.delay || !may_be_over(now, failure_of(failed), delay - early))
-      return fmt::format("before its delay of {} is over", duration_text(std::max(delay, policy.delay)));
+      return fmt::format("before its delay of {} has elapsed", duration_text(std::max(delay, policy.delay)));
     if (const auto wanted = next_delay(policy, chain, failed); wanted && *wanted != delay)
-      return fmt::format("with a delay of {}, where its {} delay is {}", duration_text(delay), policy.delay_function,
-                         duration_text(*wanted));
+      return fmt::format("with a delay of {}, but its {} delay should be {}", duration_text(delay),
+                         policy.delay_function, duration_text(*wanted));
     chain.attempts.push_back({WallTime{successor.create_time}, delay});
     chains_[successor.id] = std::move(chain);
     return std::nullopt;
   }
 
-  // Nothing where the series may have started again, or has attempts that the chain does not know.
+  // Returns nullopt if the delay sequence may have been reset, or includes attempts that are not in `chain`.
   std::optional<Duration> next_delay(const model::ReschedulePolicy& policy, const Chain& chain,
                                      const model::Allocation& failed) const {
     const std::size_t recorded = failed.reschedule_tracker ? failed.reschedule_tracker->events.size() : 0;
@@ -124,7 +124,7 @@ class Rescheduling final : public Promise {
     return recent < policy.attempts && longest < policy.interval;
   }
 
-  // A job that is started again begins without its failures.
+  // Stopping and starting a job clears its failure history.
   static bool was_stopped_since(const State& state, const model::Job& job, const model::Allocation& alloc) {
     bool found = alloc.job->create_index != job.create_index;
     state.job_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {
@@ -142,7 +142,7 @@ class Rescheduling final : public Promise {
     return others >= (is_canary(failed) && group.spec->update ? group.spec->update->canary : group.count());
   }
 
-  std::map<std::string, Chain> chains_;  // by the allocation that the last attempt placed
+  std::map<std::string, Chain> chains_;  // keyed by the allocation that the last attempt placed
 };
 
 }  // namespace

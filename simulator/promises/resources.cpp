@@ -1,5 +1,5 @@
-// RESOURCES: an allocation gets what its job file asks for: processor time, cores, memory, disk and ports. Its cores
-// and ports are its own, and none that the node keeps for itself.
+// RESOURCES: an allocation gets the CPU, cores, memory, disk and ports that its job requests. Its cores and ports are
+// not shared with other allocations or reserved by the node.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ class Resources final : public Promise {
       for (const model::Task& task : spec_of(*after).tasks)
         if (!wrong && task.resources) wrong = judge_task(change, *after, task, *node, others);
       if (after->allocated_resources.shared.disk_mb != needs_of(spec_of(*after), *node).disk_mb)
-        wrong = "another size of disk than it asks for";
+        wrong = "a different disk size than requested";
       if (wrong) return fmt::format("{} on {} gets {}", title_of(*after), node->name, *wrong);
     }
     return std::nullopt;
@@ -34,7 +34,7 @@ class Resources final : public Promise {
   static Wrong judge_task(const Change& change, const model::Allocation& alloc, const model::Task& task,
                           const model::Node& node, const Allocs& others) {
     const auto found = alloc.allocated_resources.tasks.find(task.name);
-    if (found == alloc.allocated_resources.tasks.end()) return "nothing for task " + task.name;
+    if (found == alloc.allocated_resources.tasks.end()) return "no resources for task " + task.name;
     const model::AllocatedTaskResources& got = found->second;
     const model::Resources& asked = *task.resources;
     const auto has_right_limit = [&](const State& state) {
@@ -44,11 +44,11 @@ class Resources final : public Promise {
              got.memory.memory_max_mb == (oversubscribes ? asked.memory_max_mb : 0);
     };
     if (got.memory.memory_mb != asked.memory_mb || !change.was_right(has_right_limit))
-      return "other memory than it asks for";
+      return "a different amount of memory than requested";
     const model::NodeCpu& cpu = node.node_resources.cpu;
     const std::int64_t mhz = asked.cores > 0 ? asked.cores * (cpu.cpu_shares / cpu.total_cpu_cores) : asked.cpu;
     if (got.cpu.cpu_shares != mhz || std::ssize(got.cpu.reserved_cores) != asked.cores)
-      return "other processor time or cores than it asks for";
+      return "different CPU or cores than requested";
     for (const std::uint16_t core : got.cpu.reserved_cores) {
       const auto is_of_task = [&](const auto& one) { return std::ranges::count(one.second.cpu.reserved_cores, core); };
       if (std::ranges::count(cores_of(node), core) == 0 ||
@@ -67,7 +67,7 @@ class Resources final : public Promise {
       for (const model::Port& asked : *list) {
         const auto got = std::ranges::find(ports, asked.label, &model::AllocatedPort::label);
         if (got == ports.end() || !is_as_asked(*got, asked, node))
-          return fmt::format("another port {} than it asks for", asked.label);
+          return fmt::format("a port {} that does not match the request", asked.label);
         const auto is_same = [&](const auto& one) { return one.value == got->value && one.host_ip == got->host_ip; };
         const auto holds = [&](const Alloc& other) { return holds_port(*other, got->host_ip, got->value); };
         if (is_reserved(node, got->host_ip, got->value) ||

@@ -1,6 +1,6 @@
-// RESTART: a task that has ended starts again as its `restart` block says: after the delay, at most `attempts` times in
-// the interval, and not when its work is done. It fails only when the block allows no more. A live allocation has a
-// process.
+// RESTART: a task that exits is restarted according to its `restart` block: after the delay, at most `attempts` times
+// per interval, and not after it has completed. It fails only when no attempts are left. A live allocation has a
+// running process.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -31,7 +31,7 @@ class Restarts final : public Promise {
     const auto ended = std::exchange(runs.ended_at, std::nullopt);
     if (!runs.is_plain || !ended || !restarts_only_by_policy(*alloc, *task)) return std::nullopt;
     const Wrong wrong = judge(moment.now, *alloc, *task, runs, *ended);
-    return wrong ? Wrong(fmt::format("task {} of {} starts again {}", task->name, title_of(*alloc), *wrong)) : wrong;
+    return wrong ? Wrong(fmt::format("task {} of {} restarts {}", task->name, title_of(*alloc), *wrong)) : wrong;
   }
 
   void ended(const Moment& moment, const Process& process, bool well) override {
@@ -39,7 +39,7 @@ class Restarts final : public Promise {
     if (runs == runs_.end()) return;
     runs->second.ended_at = active_at_[process.alloc_id] = moment.now;
     runs->second.ended_well = well;
-    if (process.interrupted) runs->second.is_plain = false;  // INTERRUPTED judges that
+    if (process.interrupted) runs->second.is_plain = false;  // checked by INTERRUPTED
   }
 
   Wrong changed(const Change& change) override {
@@ -48,7 +48,7 @@ class Restarts final : public Promise {
       for (const auto& [name, state] : after->task_states)
         if (const auto runs = runs_.find({after->id, name}); runs != runs_.end() && gave_up(state))
           if (runs->second.is_plain && runs->second.version == after->job->version && has_attempts(*after, name, state))
-            return fmt::format("task {} of {} is not restarted, and its policy allows it", name, title_of(*after));
+            return fmt::format("task {} of {} is not restarted although its policy allows it", name, title_of(*after));
     }
     return std::nullopt;
   }
@@ -61,7 +61,7 @@ class Restarts final : public Promise {
         if (is_settled(moment.state, *alloc) && moment.hosts.works(*moment.state.node(alloc->node_id)) &&
             std::ranges::find(*processes, alloc->id, &Process::alloc_id) == processes->end() &&
             !may_wait(moment, *alloc))
-          debts.push_back(fmt::format("{} is live, and none of its tasks runs", title_of(*alloc)));
+          debts.push_back(fmt::format("{} is live, but none of its tasks is running", title_of(*alloc)));
   }
 
  private:
@@ -88,11 +88,11 @@ class Restarts final : public Promise {
               WallTime ended) const {
     const model::RestartPolicy policy = policy_of(alloc, task);
     const bool is_to_end = task.lifecycle ? !task.lifecycle->sidecar : is_batch(*alloc.job);
-    if (is_to_end && runs.ended_well) return "after it has done its work";
-    if (policy.attempts == 0 && policy.mode == "fail") return "against a policy that allows no attempt";
+    if (is_to_end && runs.ended_well) return "after it has completed";
+    if (policy.attempts == 0 && policy.mode == "fail") return "although its policy allows no attempts";
     if (may_be_over(now, runs.first_start, policy.interval)) return std::nullopt;
     if (runs.restarts > policy.attempts) return fmt::format("after {} attempts within the interval", policy.attempts);
-    return may_be_over(now, ended, policy.delay) ? Wrong() : Wrong("before its delay is over");
+    return may_be_over(now, ended, policy.delay) ? Wrong() : Wrong("before its delay has elapsed");
   }
 
   static bool gave_up(const model::TaskState& state) {
@@ -120,7 +120,7 @@ class Restarts final : public Promise {
     for (Alloc previous = moment.state.alloc(alloc.previous_allocation); previous != nullptr;
          previous = moment.state.alloc(previous->previous_allocation))
       if (previous->server_terminal() && !previous->client_terminal()) return true;
-    const auto awaits_driver = [](const auto& task) {  // it pulls an image, and has said so
+    const auto awaits_driver = [](const auto& task) {  // the driver has reported an image pull
       return !task.second.events.empty() && task.second.events.back().type == "Driver";
     };
     if (std::ranges::any_of(alloc.task_states, awaits_driver)) return true;
@@ -128,7 +128,7 @@ class Restarts final : public Promise {
     const model::TaskGroup& group = spec_of(alloc);
     return !group.volumes.empty() || std::ranges::any_of(group.tasks, [&](const model::Task& task) {
       if (!task.templates.empty() || !task.artifacts.empty() || task.vault) return true;
-      // A wait that has begun goes on after an update in place.
+      // A restart delay that has already started continues after an in-place update.
       const auto runs = runs_.find({alloc.id, task.name});
       if (runs != runs_.end() && runs->second.ended_at && runs->second.version != alloc.job->version) return true;
       const model::RestartPolicy policy = policy_of(alloc, task);
@@ -137,8 +137,8 @@ class Restarts final : public Promise {
     });
   }
 
-  std::map<std::pair<std::string, std::string>, Runs> runs_;  // by allocation and task
-  std::map<std::string, WallTime> active_at_;                 // by allocation: when a task last started or ended
+  std::map<std::pair<std::string, std::string>, Runs> runs_;  // keyed by allocation ID and task name
+  std::map<std::string, WallTime> active_at_;                 // last task start or exit of each allocation
 };
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace simulator::promises {
 namespace {
 
-// It has the job's version and runs; if a deployment placed it, it is healthy.
+// Whether the allocation is running the job's version and, if a deployment placed it, is healthy.
 bool is_in_order(const State& state, const Group& group, const model::Allocation& alloc) {
   return is_settled(state, alloc) && has_version(alloc, *group.job) &&
          alloc.client_status == model::ClientStatus::running &&
@@ -86,10 +86,10 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
   if (is_superseded(state, deployment)) return false;
   const auto job = state.job(deployment.namespace_, deployment.job_id);
   return std::ranges::all_of(deployment.task_groups, [&](const auto& entry) {
-    // The canaries of a system job that are all that is left to update need no promotion.
+    // A system job's canaries need no promotion if nothing else is left to update.
     if (awaits_promotion(deployment, entry.first) && !is_per_node(*job)) return false;
     const Group group = group_in(state, *job, entry.first);
-    std::set<std::string_view> proven;  // places where an allocation of the deployment has been healthy
+    std::set<std::string_view> proven;  // names or nodes that have had a healthy allocation of this deployment
     for (const Alloc& alloc : group.allocs)
       if (alloc->deployment_id == deployment.id && health_of(*alloc) == true) proven.insert(Past::place_of(*alloc));
     const auto is_behind = [&](const Alloc& alloc) {
@@ -102,7 +102,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
       return !has_version(*alloc, *job) || (alloc->deployment_id == deployment.id && health_of(*alloc) != true);
     };
     const auto is_good = [&](const Alloc& alloc) { return is_settled(state, *alloc) && !is_behind(alloc); };
-    // What is surplus is stopped by the plan that ends the deployment.
+    // The plan that completes the deployment also stops surplus allocations.
     if (!is_per_node(*job) && std::ranges::count_if(group.allocs, is_good) >= group.count()) return true;
     return std::ranges::none_of(group.allocs, is_behind);
   });

@@ -1,4 +1,4 @@
-// How far a deployment is, counted from its allocations and not from its own figures.
+// Computes a deployment's progress from its allocations, independently of its own counters.
 #pragma once
 
 #include <cstdint>
@@ -8,18 +8,18 @@
 
 namespace simulator::promises {
 
-/// Its job is purged, stopped, or has another version.
+/// Whether the deployment's job was purged, stopped or changed to another version.
 bool is_superseded(const State& state, const model::Deployment& deployment);
 Allocs allocs_in(const State& state, const model::Deployment& deployment, const std::string& group);
 std::int64_t healthy_canaries(const State& state, const model::Deployment& deployment, const std::string& group);
 
-/// Nothing of the group is left to wait for: its canaries are healthy, or without canaries all that it wants.
+/// Whether the group's canaries are healthy or, if it has none, all its desired allocations are.
 bool is_complete(const State& state, const model::Deployment& deployment, const std::string& group);
-/// No group outside the deployment lacks an allocation.
+/// Whether every group that is not part of the deployment has all its allocations.
 bool is_whole_job(const State& state, const model::Deployment& deployment);
-/// No canary waits for its promotion, and no allocation that could have is without the version or its health.
+/// Whether no canary awaits promotion, and every allocation that can be updated is up to date and healthy.
 bool may_succeed(const State& state, const model::Deployment& deployment);
-/// Of a system job: no node is left that it could wait for.
+/// Whether a system job's deployment has no nodes left to wait for.
 bool has_lost_its_nodes(const State& state, const model::Deployment& deployment);
 
 }  // namespace simulator::promises

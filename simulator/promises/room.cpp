@@ -12,7 +12,7 @@
 namespace simulator::promises {
 namespace {
 
-// The most of one resource that the tasks need at one time.
+// Returns the tasks' peak need of one resource.
 template <class Need>
 std::int64_t peak_of(const model::TaskGroup& group, const Need& need) {
   std::map<std::string_view, std::int64_t> phases;
@@ -193,8 +193,8 @@ bool may_preempt(const State& state, const model::Job& job) {
 
 void owe_placement(const Moment& moment, const Group& group, const model::Job* older, const std::string& what,
                    Debts& debts) {
-  if (!group.is_blocked) return debts.push_back(what + ", and no evaluation waits for room");
-  // One whose plans lost against others is tried again within a minute.
+  if (!group.is_blocked) return debts.push_back(what + ", and the job has no blocked evaluation");
+  // An evaluation whose plans were rejected because of conflicts is retried within a minute.
   bool has_lost = false;
   moment.state.evals_of_job(group.job->namespace_, group.job->id, [&](const Ref<model::Evaluation>& eval) {
     has_lost = eval->status == model::EvalStatus::blocked &&

@@ -61,7 +61,7 @@ bool runs_the_same(const model::Task& old, const model::Task& task) {
          core::describe::equal(old.templates, task.templates);
 }
 
-// What a task finds in NOMAD_META_*.
+// Returns the metadata that a task sees in NOMAD_META_*.
 std::map<std::string, std::string> meta_of(const model::Job& job, const model::TaskGroup& group,
                                            const model::Task& task) {
   std::map<std::string, std::string> out = job.meta;
@@ -113,7 +113,7 @@ bool is_batch(const model::Job& job) { return job.type == "batch" || job.type ==
 
 const model::TaskGroup& spec_of(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job == nullptr ? nullptr : alloc.job->find_group(alloc.task_group);
-  core::check(group != nullptr, "an allocation carries a job that has its group");
+  core::check(group != nullptr, "an allocation's job must contain its task group");
   return *group;
 }
 

@@ -1,4 +1,4 @@
-// How the checkers read jobs, allocations and nodes. These rules are written from the job reference, and share no code
+// Predicates on jobs, allocations and nodes for the checkers. They are derived from the job reference and share no code
 // with the scheduler.
 #pragma once
 
@@ -23,64 +23,64 @@ using Allocs = std::vector<Alloc>;
 
 /// One task group of a job, with its allocations.
 struct Group {
-  Ref<model::Job> job;                     // null: it is purged
-  const model::TaskGroup* spec = nullptr;  // null: the job has no such group any more
+  Ref<model::Job> job;                     // null if the job was purged
+  const model::TaskGroup* spec = nullptr;  // null if the job no longer has this group
   Allocs allocs;
-  bool is_blocked = false;  // an evaluation of the job waits for room
+  bool is_blocked = false;  // the job has a blocked evaluation
 
-  /// The job wants allocations of it: it is neither stopped nor a template for launches.
+  /// Whether the group should have allocations: its job is not stopped, periodic or parameterized.
   bool is_wanted() const;
   std::int64_t count() const { return spec->count.value_or(1); }
-  /// "group a of job web".
+  /// Returns a label such as "group a of job web".
   std::string title() const;
 };
-/// Of all jobs, and those that only allocations still name.
+/// Returns the groups of all jobs, including removed groups that still have allocations.
 std::vector<Group> groups_in(const State& state);
-/// As its job is in that state.
+/// Returns the allocation's group, using the job version in `state`.
 Group group_in(const State& state, const model::Allocation& alloc);
 Group group_in(const State& state, const model::Job& job, const std::string& name);
 
-/// One allocation on each node: system and sysbatch.
+/// Whether the job runs one allocation per node (system and sysbatch).
 bool is_per_node(const model::Job& job);
-/// Its work ends: batch and sysbatch.
+/// Whether the job runs to completion (batch and sysbatch).
 bool is_batch(const model::Job& job);
 
 /// The group as it was when the allocation was placed or last updated.
 const model::TaskGroup& spec_of(const model::Allocation& alloc);
-/// It is to run, has not ended, and its client is not known to be silent.
+/// Whether the allocation should be running, is not terminal and is not disconnected.
 bool is_live(const model::Allocation& alloc);
 bool is_canary(const model::Allocation& alloc);
-/// It is a canary, and not promoted. A promotion leaves the mark on one that was not healthy at that moment.
+/// Whether the allocation is an unpromoted canary. A canary that was not healthy at promotion keeps its canary flag.
 bool is_on_trial(const State& state, const model::Allocation& alloc);
 bool is_migrating(const model::Allocation& alloc);
 std::optional<bool> health_of(const model::Allocation& alloc);
 bool has_version(const model::Allocation& alloc, const model::Job& job);
 bool has_version(const model::Deployment& deployment, const model::Job& job);
-/// Its node is ready, eligible or not.
+/// Whether the allocation's node is ready, regardless of eligibility.
 bool is_on_ready_node(const State& state, const model::Allocation& alloc);
 bool is_on_draining_node(const State& state, const model::Allocation& alloc);
 /// Some main task ended without being killed.
 bool ended_by_itself(const model::Allocation& alloc);
-/// It is live on a ready node, and nobody has asked for it to move.
+/// Whether the allocation is live on a ready node and is not marked for migration.
 bool is_settled(const State& state, const model::Allocation& alloc);
-/// When its last task ended, and at the latest when the row was last written.
+/// Returns when the allocation's last task ended, but no later than its modify time.
 WallTime end_of(const model::Allocation& alloc);
-/// "web.a[0] (5f9bfa94)".
+/// Returns a label such as "web.a[0] (5f9bfa94)".
 std::string title_of(const model::Allocation& alloc);
 
-/// The group has an `update` block that makes deployments.
+/// Whether the group has an `update` block that creates deployments.
 bool rolls(const model::Job& job, const model::TaskGroup& group);
-/// The deployment has canaries of the group, and they are not promoted.
+/// Whether the deployment has unpromoted canaries in the group.
 bool awaits_promotion(const model::Deployment& deployment, const std::string& group);
-/// Nothing where the group does not set them.
+/// These return nullopt if the group does not set the value.
 std::optional<Duration> lost_after(const model::TaskGroup& group);
 std::optional<Duration> stop_on_client_after(const model::TaskGroup& group);
 bool replaces_disconnected(const model::TaskGroup& group);
 bool may_be_rescheduled(const model::TaskGroup& group);
 
-/// What a new version of a job means for the running tasks of a group.
+/// How a new job version affects a group's running tasks.
 enum class Update {
-  in_place,     // only settings differ that the job reference says restart nothing
+  in_place,     // only settings that need no restart differ, according to the job reference
   destructive,  // a task's driver, configuration, environment, resources or files differ, or the group's ports or disks
   either,       // something else differs
 };

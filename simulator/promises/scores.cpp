@@ -1,6 +1,6 @@
-// SCORES: a placement compares as many nodes as the job reference says, and their scores tell the truth about how full
-// they are, how many of the group they have, and how the group is spread. A sticky disk keeps its node where there is
-// room. Only plans are judged that nothing came in the way of, because only their state is known exactly.
+// SCORES: a placement compares as many nodes as the job reference specifies, and their bin packing, anti-affinity and
+// spread scores are correct. An allocation with a sticky disk stays on its node if it fits. Only plans without
+// concurrent changes are checked, because only their input state is known exactly.
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -16,7 +16,7 @@
 namespace simulator::promises {
 namespace {
 
-constexpr std::size_t most_placements_judged = 5;  // every order of them may be tried
+constexpr std::size_t most_placements_judged = 5;  // the check may try every permutation
 constexpr std::size_t scores_shown = 5;
 constexpr double score_rounding = 1e-9;
 
@@ -25,7 +25,7 @@ double score_part(const model::NodeScore& score, const char* name) {
   return found == score.scores.end() ? 0 : found->second;
 }
 
-/// One placement, in the cluster as the placements before it have left it.
+/// One placement, evaluated against the cluster after the preceding placements.
 class Choice {
  public:
   Choice(const Outlook& outlook, const model::Allocation& alloc)
@@ -38,7 +38,7 @@ class Choice {
   Wrong judge() const {
     for (const model::NodeScore& score : alloc_.metrics->score_meta_data) {
       const auto node = outlook_.state.node(score.node_id);
-      if (node == nullptr) return "a node was scored that does not exist";
+      if (node == nullptr) return "a nonexistent node was scored";
       for (const auto& [name, right] :
            {std::pair{"binpack", fullness(*node)}, std::pair{"job-anti-affinity", crowding(*node)},
             std::pair{"allocation-spread", spreading(*node)}})
@@ -97,7 +97,8 @@ class Choice {
     return least == most ? -1 : (most - least) / least;
   }
 
-  // The part of its share that the value still lacks after this placement. Values that are not named have one together.
+  // Returns the fraction of its spread target that the value still lacks after this placement. Unlisted values share
+  // one target.
   std::optional<double> lack(const model::Spread& spread, const std::map<std::string, double>& used,
                              const std::optional<std::string>& value, double weights) const {
     if (!value) return -1;
@@ -127,12 +128,12 @@ class Choice {
       return true;
     });
     if (is_sticky && previous != nullptr && previous->node_id == alloc_.node_id) return std::nullopt;
-    // One that only waits for an earlier allocation of its name is not that one's replacement.
+    // An allocation that only waits for an earlier one with the same name is not its replacement.
     if (can_keep_disk && !previous->server_terminal()) return "its sticky disk is on another node, which has room";
     const std::size_t wanted = std::min({with_room, nodes_to_compare(), scores_shown});
     const std::size_t scored = alloc_.metrics->score_meta_data.size();
     if (scored >= wanted) return std::nullopt;
-    return fmt::format("{} nodes were scored, and {} have room", scored, with_room);
+    return fmt::format("only {} nodes were scored although {} have capacity", scored, with_room);
   }
 
   std::size_t nodes_to_compare() const {
@@ -150,7 +151,7 @@ class Choice {
   const Outlook& outlook_;
   const model::Allocation& alloc_;
   const model::TaskGroup& group_;
-  Allocs peers_;  // of the group, not ended and not told to stop
+  Allocs peers_;  // the group's non-terminal allocations
   std::vector<model::Spread> spreads_;
 };
 
@@ -166,7 +167,8 @@ class Scores final : public Promise {
       if (before != nullptr) {
         if (after != nullptr && !before->terminal() && after->server_terminal() && !is_replaced(change, *after))
           outlook.removed.push_back(before);
-        // One that moves is stopped before all placements or just before its own, which the rows do not tell.
+        // A migrating allocation is stopped either before all placements or just before its replacement. The rows do
+        // not show which.
         moves = moves || (after != nullptr && is_migrating(*after));
         if (after != nullptr && is_migrating(*after) && !is_replaced(change, *after)) return std::nullopt;
         // An update in place may move an allocation in or out of a spread.
@@ -189,7 +191,7 @@ class Scores final : public Promise {
     });
   }
 
-  // The rows do not say in which order the allocations were placed. Each frees the room of the one that it replaces.
+  // The rows do not record the placement order. Each placement frees the resources of the allocation that it replaces.
   // NOLINTNEXTLINE(misc-no-recursion): as deep as most_placements_judged
   static Wrong judge_in_some_order(const Change& change, const Outlook& outlook, const Allocs& waiting) {
     Wrong first;
@@ -200,7 +202,7 @@ class Scores final : public Promise {
       if (previous != nullptr && !previous->terminal() && change.after.alloc(previous->id)->server_terminal())
         next.removed.push_back(previous);
       if (const Wrong wrong = Choice(next, *alloc).judge()) {
-        first = fmt::format("{} is placed on {}, and {}", title_of(*alloc), alloc->node_name, *wrong);
+        first = fmt::format("{} is placed on {}, but {}", title_of(*alloc), alloc->node_name, *wrong);
         continue;
       }
       next.added.push_back(alloc);

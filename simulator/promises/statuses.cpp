@@ -1,6 +1,6 @@
-// STATUS: a job is dead when it has nothing left to do, and only then. Its summary counts what runs. No evaluation
-// stays pending after its time, a job has at most one that is blocked, and it is not evaluated again and again for
-// nothing.
+// STATUS: a job is dead if and only if it has nothing left to do, and its summary matches its allocations. No
+// evaluation stays pending after it is due. A job has at most one blocked evaluation, and is not evaluated repeatedly
+// without a change.
 #include <algorithm>
 #include <map>
 
@@ -24,12 +24,13 @@ class Statuses final : public Promise {
     for (const auto& [before, after] : change.evals) {
       if (after == nullptr) continue;
       if (after->create_time == 0 || after->modify_time == 0)
-        return fmt::format("evaluation {} of job {} lacks its times", after->id, after->job_id);
+        return fmt::format("evaluation {} of job {} has no create time or modify time", after->id, after->job_id);
       if (before == nullptr && !after->wait_until.is_set() && ++evaluated_in_vain_[after->job_id] > most_in_vain)
-        return fmt::format("job {} is evaluated again and again, though nothing changes", after->job_id);
+        return fmt::format("job {} is evaluated repeatedly although nothing changes", after->job_id);
       if (before != nullptr && !before->terminal() && after->status == model::EvalStatus::complete &&
           leaves_follow_up(change.after, *after))
-        return fmt::format("job {} is stopped, and an evaluation still waits to replace an allocation", after->job_id);
+        return fmt::format("job {} is stopped, but an evaluation is still waiting to replace an allocation",
+                           after->job_id);
     }
     return std::nullopt;
   }
@@ -70,11 +71,12 @@ class Statuses final : public Promise {
         return alloc->client_status == wanted && alloc->job->create_index == group.job->create_index;
       };
       if (const auto real = std::ranges::count_if(group.allocs, has_status); real != number)
-        debts.push_back(fmt::format("the summary of {} has {} {}, and there are {}", group.title(), number,
+        debts.push_back(fmt::format("the summary of {} reports {} {}, but there are {}", group.title(), number,
                                     core::describe::text_of(status), real));
     }
     if (told.queued > 0 && !group.is_blocked)
-      debts.push_back(fmt::format("the summary of {} has some queued, and no evaluation waits", group.title()));
+      debts.push_back(
+          fmt::format("the summary of {} reports queued allocations, but no evaluation is waiting", group.title()));
   }
 
   static void owe_status(const State& state, const Group& group, Debts& debts) {
@@ -92,11 +94,12 @@ class Statuses final : public Promise {
     const bool is_dead = job.status == model::JobStatus::dead;
     const bool ends = job.stop || (is_batch(job) && !job.is_periodic() && !job.is_parameterized());
     if (is_live && !job.stop && job.status != model::JobStatus::running)
-      debts.push_back(fmt::format("job {} has live allocations and is not running", job.id));
+      debts.push_back(fmt::format("job {} has live allocations, but its status is not running", job.id));
     if (ends && !may_go_on && !is_dead)
-      debts.push_back(fmt::format("job {} has nothing left to do and is not dead", job.id));
-    if (job.stop && group.is_blocked) debts.push_back(fmt::format("job {} is stopped and waits for room", job.id));
-    // It would keep a periodic job with prohibit_overlap from ever being launched again.
+      debts.push_back(fmt::format("job {} has nothing left to do but is not dead", job.id));
+    if (job.stop && group.is_blocked)
+      debts.push_back(fmt::format("job {} is stopped but has a blocked evaluation", job.id));
+    // A sysbatch job that never ends would block all later launches of a parent with prohibit_overlap.
     if (job.type == "sysbatch" && !job.stop) owe_end_of_sysbatch(state, job, debts);
   }
 
@@ -122,7 +125,7 @@ class Statuses final : public Promise {
   }
 
   std::uint64_t disturbances_ = 0;
-  std::map<std::string, int> evaluated_in_vain_;  // by job: new evaluations since anything else changed
+  std::map<std::string, int> evaluated_in_vain_;  // evaluations per job since the last other change
 };
 
 }  // namespace

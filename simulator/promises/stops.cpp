@@ -1,6 +1,6 @@
-// STOP: the servers stop a running allocation only for a reason that the job reference gives, and stop all that nobody
-// wants. A change that restarts nothing replaces nothing, and one that must restart tasks is not made in place. What is
-// stopped stays stopped.
+// STOP: the servers stop a running allocation only for a reason listed in the job reference, and stop every allocation
+// that is no longer needed. In-place updates replace nothing, and destructive updates are not applied in place. A
+// stopped allocation stays stopped.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -20,9 +20,9 @@ class Stops final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before == nullptr || after == nullptr) continue;
       if (before->server_terminal() && !after->server_terminal())
-        return fmt::format("{} was stopped, and is to run again", title_of(*after));
+        return fmt::format("{} was stopped, but its desired status is run again", title_of(*after));
       if (before->client_terminal() && before->client_status != model::ClientStatus::lost && !after->client_terminal())
-        return fmt::format("{} had ended, and is now {}", title_of(*after),
+        return fmt::format("{} had ended but is now {}", title_of(*after),
                            core::describe::text_of(after->client_status));
       if (!has_version(*before, *after->job) && !before->terminal() &&
           update_between(*before->job, *after->job, after->task_group) == Update::destructive)
@@ -41,7 +41,7 @@ class Stops final : public Promise {
       for (const Alloc& alloc : group.allocs) {
         if (alloc->terminal()) continue;
         if (!group.is_wanted())
-          debts.push_back(fmt::format("{} is not stopped, though its job does not want it", title_of(*alloc)));
+          debts.push_back(fmt::format("{} is not stopped although its job no longer needs it", title_of(*alloc)));
         else if (group.job->type == "service" && is_abandoned_canary(moment.state, group, *alloc))
           debts.push_back(fmt::format("canary {} is not stopped, though its deployment is over", title_of(*alloc)));
       }

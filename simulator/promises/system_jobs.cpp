@@ -1,6 +1,6 @@
-// SYSTEM: a group of a system or sysbatch job has at most one live allocation on a node, and gets one on every node
-// that can run it. It leaves a node that no longer meets its constraints. What cannot become healthy is not placed in a
-// loop.
+// SYSTEM: a group of a system or sysbatch job has at most one live allocation per node, and gets one on every node that
+// can run it. It leaves a node that no longer meets its constraints. An allocation that cannot become healthy is not
+// replaced in a loop.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -26,11 +26,11 @@ class SystemJobs final : public Promise {
         return other->id != placed.id && other->node_id == placed.node_id && !other->terminal();
       };
       if (std::ranges::any_of(group_in(change.after, placed).allocs, is_beside))
-        return fmt::format("{} is the second of its group on {}", title_of(placed), placed.node_name);
+        return fmt::format("{} is the second allocation of its group on {}", title_of(placed), placed.node_name);
       const Alloc previous = change.before.alloc(placed.previous_allocation);
       const bool has_run = previous != nullptr && health_of(*previous) == true;
       if (!has_run && is_looping(change.now, placed))
-        return fmt::format("{} is placed on {} again and again", placed.name, placed.node_name);
+        return fmt::format("{} is placed on {} repeatedly", placed.name, placed.node_name);
     }
     return std::nullopt;
   }
@@ -38,7 +38,7 @@ class SystemJobs final : public Promise {
   void owed(const Moment& moment, Debts& debts) const override {
     for (const Group& group : moment.groups) {
       if (!group.is_wanted() || !is_per_node(*group.job)) continue;
-      // A sysbatch job that has ended is not woken by a new node.
+      // A new node does not restart a finished sysbatch job.
       const bool is_open = group.count() > 0 && group.job->status != model::JobStatus::dead &&
                            !past_.is_held(moment.state, group) && !is_batch(*group.job);
       const bool is_new = is_batch(*group.job) && group.count() > 0 && group.allocs.empty() &&
@@ -53,7 +53,7 @@ class SystemJobs final : public Promise {
         } else if (node->ready() && !past_.is_held(moment.state, group) &&
                    (group.count() == 0 ||
                     (!may_finish(group, **there) && may_run_on(*group.job, *group.spec, *node) == false))) {
-          debts.push_back(fmt::format("{} stays on {}, where it is not wanted", title_of(**there), node->name));
+          debts.push_back(fmt::format("{} stays on {}, where it should not run", title_of(**there), node->name));
         }
       }
     }
@@ -86,7 +86,7 @@ class SystemJobs final : public Promise {
     return tries.times.size() > most;
   }
 
-  std::map<std::pair<std::string, std::string>, Tries> tries_;  // by name and node
+  std::map<std::pair<std::string, std::string>, Tries> tries_;  // keyed by allocation name and node
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// EVENTS: what the API says about a task is true. Its events come in an order that makes sense, its state and its
-// number of restarts follow from them, and they tell of the processes that really ran, with their exit codes.
+// EVENTS: the API reports tasks accurately. A task's events are in a valid order, agree with its state and restart
+// count, and match the processes that actually ran, including their exit codes.
 #include <algorithm>
 #include <map>
 #include <string_view>
@@ -29,7 +29,7 @@ class TaskEvents final : public Promise {
   }
 
   Wrong changed(const Change& change) override {
-    if (lives_.empty()) return std::nullopt;  // the clients may be a model
+    if (lives_.empty()) return std::nullopt;  // model clients have no processes
     for (const auto& [before, after] : change.allocs) {
       if (after == nullptr) continue;
       for (const auto& [name, state] : after->task_states) {
@@ -54,8 +54,9 @@ class TaskEvents final : public Promise {
           const auto state = alloc->task_states.find(task.name);
           const auto lives = lives_.find({alloc->id, task.name});
           if (runs != (state != alloc->task_states.end() && state->second.state == model::TaskRunState::running))
-            debts.push_back(fmt::format("task {} of {} is {}said to run, after {} starts", task.name, title_of(*alloc),
-                                        runs ? "not " : "wrongly ", lives == lives_.end() ? 0 : lives->second.starts));
+            debts.push_back(fmt::format("task {} of {} is {}reported as running, after {} starts", task.name,
+                                        title_of(*alloc), runs ? "not " : "wrongly ",
+                                        lives == lives_.end() ? 0 : lives->second.starts));
         }
       }
   }
@@ -64,7 +65,7 @@ class TaskEvents final : public Promise {
   using Key = std::pair<std::string, std::string>;  // allocation and task
   struct Lives {
     std::uint64_t agent_life = 0;
-    bool is_watched = true;  // by one life of the agent
+    bool is_watched = true;  // the agent has not restarted in the meantime
     std::int64_t starts = 0;
     std::vector<Process> ends{};
   };
@@ -85,36 +86,40 @@ class TaskEvents final : public Promise {
     bool is_being_killed = false;
     for (const model::TaskEvent& event : state.events) {
       if (event.time == 0 || event.display_message.empty()) return "has an event without a time or a message";
-      if (event.type == "Started" && (runs || !may_start)) return "has Started twice, and was not restarted between";
-      if (event.type == "Killed" && (runs || !is_being_killed)) return "is Killed before Killing or Terminated";
-      if (event.type == "Restarting" && runs) return "is Restarting before it has Terminated";
+      if (event.type == "Started" && (runs || !may_start))
+        return "has two Started events without a restart between them";
+      if (event.type == "Killed" && (runs || !is_being_killed))
+        return "has a Killed event before Killing or Terminated";
+      if (event.type == "Restarting" && runs) return "has a Restarting event before Terminated";
       if (event.type == "Started") runs = std::exchange(may_start, false);
       if (event.type == "Terminated" || event.type == "Failed Restoring Task") runs = false;
       if (event.type == "Restarting" || event.type == "Failed Restoring Task") may_start = true;
       is_being_killed = is_being_killed || event.type == "Killing";
     }
-    if (runs != (state.state == model::TaskRunState::running)) return "has a state that its events do not lead to";
+    if (runs != (state.state == model::TaskRunState::running)) return "has a state that does not match its events";
     return std::nullopt;
   }
 
   static Wrong judge_state(const model::TaskState& state) {
     if ((state.state == model::TaskRunState::dead) != state.finished_at.is_set())
-      return "is dead without the time of its end, or has that time and is not dead";
-    if ((state.restarts > 0) != state.last_restart.is_set()) return "has restarts without their time";
-    if (count_of(state, "Started") > 0 && !state.started_at.is_set()) return "has started without a time";
+      return "is dead without a finish time, or has a finish time but is not dead";
+    if ((state.restarts > 0) != state.last_restart.is_set())
+      return "has a restart count that does not match its last restart time";
+    if (count_of(state, "Started") > 0 && !state.started_at.is_set()) return "has started but has no start time";
     if (!is_whole(state)) return std::nullopt;
-    if (std::cmp_not_equal(state.restarts, count_of(state, "Restarting"))) return "has other restarts than its events";
+    if (std::cmp_not_equal(state.restarts, count_of(state, "Restarting")))
+      return "has a restart count that does not match its events";
     if (state.failed && std::ranges::none_of(state.events, &model::TaskEvent::fails_task))
-      return "has failed, and no event says why";
+      return "has failed, but no event gives the cause";
     return std::nullopt;
   }
 
   Wrong judge_processes(const model::TaskState& state, const Key& key) const {
     const auto found = lives_.find(key);
     const Lives lives = found == lives_.end() ? Lives{} : found->second;
-    if (count_of(state, "Started") > lives.starts) return "has started more often than any process";
+    if (count_of(state, "Started") > lives.starts) return "has more Started events than process starts";
     for (const model::TaskEvent& event : state.events) {
-      // An event with a message tells of a process whose end nobody saw, or that the kernel killed.
+      // An event with a message means that the exit was not observed or the kernel killed the process.
       if (event.type != "Terminated" || !event.message.empty() || !lives.is_watched) continue;
       const auto is_that = [&](const Process& end) {
         return end.exit_code == event.exit_code && end.signal == event.signal;
@@ -122,8 +127,8 @@ class TaskEvents final : public Promise {
       const auto detail = event.details.find("exit_code");
       if (std::ranges::none_of(lives.ends, is_that) || detail == event.details.end() ||
           detail->second != std::to_string(event.exit_code))
-        return fmt::format("has Terminated with exit code {} and signal {}, as no process did", event.exit_code,
-                           event.signal);
+        return fmt::format("has a Terminated event with exit code {} and signal {}, which matches no process",
+                           event.exit_code, event.signal);
     }
     return std::nullopt;
   }

@@ -1,6 +1,6 @@
-// UPDATE: a new version replaces at most `max_parallel` allocations at a time, none before its canaries are promoted
-// and none while its deployment is paused or has failed. Until the promotion, repairs use the old version. An update
-// that nothing holds reaches every allocation.
+// UPDATE: a new version replaces at most `max_parallel` allocations at a time, none before its canaries are promoted,
+// and none while its deployment is paused or failed. Until promotion, replacements for failures use the old version. An
+// update that is not blocked reaches every allocation.
 #include <algorithm>
 #include <map>
 
@@ -17,12 +17,13 @@ class Updates final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
-    std::map<std::string, Allocs> successors;  // by group; a plan is of one job
+    std::map<std::string, Allocs> successors;  // keyed by group, since a plan covers one job
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr) continue;
       if (Wrong wrong = judge_version(change, *after)) return wrong;
       if (is_first_without_deployment(change, *after))
-        return fmt::format("{} is the first of a job with an update block, and has no deployment", title_of(*after));
+        return fmt::format("{} is an initial allocation of a job with an update block but has no deployment",
+                           title_of(*after));
       const Alloc previous = change.after.alloc(after->previous_allocation);
       if (previous != nullptr && !has_version(*previous, *after->job) && rolls(*after->job, spec_of(*after)))
         successors[after->task_group].push_back(after);
@@ -67,7 +68,7 @@ class Updates final : public Promise {
 
   bool waits_for_health(const Moment& moment, const Group& group) const {
     const auto deployment = past_.deployment_of(moment.state, *group.job);
-    // Nodes that have missed a system job's deployment wait for each other without one.
+    // Nodes that missed a system job's deployment are updated in turn, without a deployment.
     if (!is_per_node(*group.job) && (deployment == nullptr || !deployment->active())) return false;
     if (!rolls(*group.job, *group.spec)) return false;
     return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
@@ -98,10 +99,10 @@ class Updates final : public Promise {
 
   Wrong judge_pace(const State& state, const Allocs& successors) const {
     const model::Allocation& first = *successors.front();
-    Allocs updates;  // the others are repairs
+    Allocs updates;  // excludes replacements for failures
     for (const Alloc& successor : successors) {
       const Alloc previous = state.alloc(successor->previous_allocation);
-      if (previous == nullptr) return "that was not there";
+      if (previous == nullptr) return "that did not exist";
       if (is_settled(state, *previous) && !is_canary(*previous)) updates.push_back(successor);
     }
     if (updates.empty()) return std::nullopt;
@@ -124,8 +125,8 @@ class Updates final : public Promise {
              is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
     });
     if (std::ssize(updates) + under_way <= strategy.max_parallel) return std::nullopt;
-    return fmt::format("as one of {}, while {} are not healthy yet; max_parallel is {}", updates.size(), under_way,
-                       strategy.max_parallel);
+    return fmt::format("as one of {} updates while {} are not healthy yet; max_parallel is {}", updates.size(),
+                       under_way, strategy.max_parallel);
   }
 };
 

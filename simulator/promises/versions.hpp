@@ -6,7 +6,7 @@
 
 namespace simulator::promises {
 
-/// `ranges` is like ">= 1.2, < 2". Nothing: these rules cannot tell.
+/// `ranges` is a list such as ">= 1.2, < 2". Returns nullopt if the result is unknown.
 std::optional<bool> is_in_ranges(const std::string& version, const std::string& ranges, bool is_semver);
 
 }  // namespace simulator::promises

@@ -37,9 +37,9 @@ std::expected<GossipHistory, std::string> parse_head(std::string_view line) {
   std::string_view left = line;
   if (!skip(left, "seed ") || !read_number(left, history.seed) || !skip(left, ", ") || !read_number(left, members) ||
       left != " members")
-    return std::unexpected(fmt::format("wants \"seed N, N members\", found \"{}\"", line.substr(0, 80)));
+    return std::unexpected(fmt::format("expected \"seed N, N members\", found \"{}\"", line.substr(0, 80)));
   if (members < 1 || members > most_members)
-    return std::unexpected(fmt::format("wants 1 to {} members, found {}", most_members, members));
+    return std::unexpected(fmt::format("expected 1 to {} members, found {}", most_members, members));
   history.members = members;
   return history;
 }
@@ -173,7 +173,7 @@ std::expected<GossipHistory, std::string> GossipHistory::parse(std::string_view 
     if (!operation) return wrong(operation.error());
     history->operations.push_back(*operation);
   }
-  if (!history) return std::unexpected(std::string("line 1: wants \"seed N, N members\", found nothing"));
+  if (!history) return std::unexpected(std::string("line 1: expected \"seed N, N members\", but the file is empty"));
   return *history;
 }
 
@@ -207,7 +207,7 @@ std::string story(const GossipHistory& history, std::size_t most) {
   pool.settle();
   std::string out;
   const std::size_t from = pool.told.size() - std::min(most, pool.told.size());
-  if (from > 0) out += fmt::format("  ({} lines before)\n", from);
+  if (from > 0) out += fmt::format("  ({} earlier lines omitted)\n", from);
   for (std::size_t line = from; line < pool.told.size(); ++line) out += "  " + pool.told[line] + "\n";
   return out;
 }

@@ -41,7 +41,7 @@ void GossipInvariants::observe(const std::string& observer, core::Instant now, c
     // One that began anew may come at any incarnation: memberlist soon forgets the dead, and with them the old one. And
     // one that was forced out while it was up, beyond a partition perhaps, may be heard of again.
     if (gone_.contains(joined->member.name()) && joined->member.incarnation <= known->second)
-      fell("LEFT", fmt::format("{} takes {} for alive at incarnation {}, at which it had left for good", observer,
+      fell("LEFT", fmt::format("{} sees {} as alive at incarnation {}, at which it had already left", observer,
                                joined->member.name(), joined->member.incarnation.value));
     left_.erase(known);
   } else if (const auto* reaped = std::get_if<MemberReaped>(&effect)) {
@@ -51,8 +51,8 @@ void GossipInvariants::observe(const std::string& observer, core::Instant now, c
     const bool calm =
         !lossy_ && quiet(disturbed_, member, now) && quiet(stalled_, member, now) && quiet(disturbed_, observer, now);
     if (calm)
-      fell("NOFALSE", fmt::format("{} declares {} failed, which is up and could be reached for {} s", observer, member,
-                                  grace_.count() / 1'000'000'000));
+      fell("NOFALSE", fmt::format("{} marks {} as failed, although it has been up and reachable for {} s", observer,
+                                  member, grace_.count() / 1'000'000'000));
   }
 }
 

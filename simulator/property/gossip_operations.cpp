@@ -177,7 +177,8 @@ std::expected<GossipOperation, std::string> parse_operation(std::string_view lin
   Words words(line, members);
   const auto operation = read(words);
   if (operation && words.ended()) return *operation;
-  return std::unexpected(fmt::format("\"{}\" is nothing that can happen to {} members", line.substr(0, 80), members));
+  return std::unexpected(
+      fmt::format("\"{}\" is not a valid operation for a pool of {} members", line.substr(0, 80), members));
 }
 
 std::string text(const GossipOperation& operation, std::size_t members) {

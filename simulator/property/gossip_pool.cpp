@@ -71,7 +71,7 @@ void GossipPool::tell(std::size_t i, const Event& event) {
   members_.at(i)->handle(now, event, effects);
   carry(i, effects);
   if (const std::size_t intents = members_.at(i)->intents_told(); intents > most_intents)
-    invariants_.fell("RATE", name(i) + " has " + std::to_string(intents) + " intents to tell at once");
+    invariants_.fell("RATE", name(i) + " has " + std::to_string(intents) + " intents queued for broadcast");
 }
 
 void GossipPool::join(std::size_t i, std::size_t to) { tell(i, JoinRequested{RequestId{++order_}, {address(to)}}); }
@@ -231,7 +231,7 @@ void GossipPool::act(const ForceLeaveMember& leave) {
   tell(by, ForceLeaveRequested{member, false});
   const core::gossip::Member* seen = members_.at(by)->members().find(member);
   if (seen != nullptr && seen->status == MemberStatus::failed)
-    invariants_.fell("LEFT", name(by) + " still holds " + member + " for failed, which it was told to force out");
+    invariants_.fell("LEFT", name(by) + " still sees " + member + " as failed after a force-leave");
 }
 
 void GossipPool::disturb_all() {
@@ -314,7 +314,8 @@ std::string GossipPool::settle() {
   for (std::size_t i = 0; i < members_ever_; ++i)
     if (const auto other = another_up(i); other && members_.contains(i) && !knows_all(i)) join(i, *other);
   for (int second = 0; second < 600 && !all_see_the_truth() && !invariants_.broken(); ++second) run_for(1s);
-  if (!all_see_the_truth()) invariants_.fell("VIEW", "ten minutes after all faults the members differ:\n" + views());
+  if (!all_see_the_truth())
+    invariants_.fell("VIEW", "the members still disagree ten minutes after the faults ended:\n" + views());
   if (!invariants_.broken()) check_silence();
   if (!invariants_.broken()) check_departures();
   return violation();
@@ -328,9 +329,9 @@ void GossipPool::check_silence() {
   // A ping and an ack a second, and room for a push/pull's news.
   const std::size_t most = members_.size() * (60 * 2 + 30);
   if (datagrams - before > most)
-    invariants_.fell("RATE", std::to_string(members_.size()) + " members without any news send " +
+    invariants_.fell("RATE", std::to_string(members_.size()) + " idle members send " +
                                  std::to_string(datagrams - before) + " datagrams a minute");
-  if (!all_see_the_truth()) invariants_.fell("VIEW", "the members agreed, and differ again:\n" + views());
+  if (!all_see_the_truth()) invariants_.fell("VIEW", "the members converged but now disagree again:\n" + views());
 }
 
 void GossipPool::check_departures() {
@@ -339,7 +340,7 @@ void GossipPool::check_departures() {
       const core::gossip::Member* found = member->members().find(name(left));
       if (found == nullptr || found->status == MemberStatus::left) continue;
       return invariants_.fell(
-          "LEFT", name(left) + " left in good order, and is held for " + to_string(found->status) + " by " + name(i));
+          "LEFT", name(left) + " left gracefully but is seen as " + to_string(found->status) + " by " + name(i));
     }
 }
 

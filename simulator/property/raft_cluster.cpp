@@ -60,7 +60,8 @@ RaftCluster::RaftCluster(const RaftOptions& options, std::vector<RaftDisk> disks
   const auto names = ids(options.servers);
   options_.voters = 0;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    core::check(!disks[i].snapshot, "the checkers would have to know what its snapshot stands for");
+    core::check(!disks[i].snapshot,
+                "an initial disk must not have a snapshot, because the checkers do not know its entries");
     nodes_[i].id = names[i];
     nodes_[i].disk = std::move(disks[i]);
   }
@@ -405,7 +406,9 @@ std::string RaftCluster::heal_and_settle() {
     run_for(1s);
   }
   if (!healed(last))
-    invariants_.fell("HEAL", fmt::format("not all have committed {} a minute after all faults", last.value) + report());
+    invariants_.fell(
+        "HEAL",
+        fmt::format("not all servers have committed index {} a minute after the faults ended", last.value) + report());
   return violation();
 }
 

@@ -49,7 +49,7 @@ void RaftInvariants::check_monotonic(std::size_t server, const Raft& raft) {
   if (raft.term() < seen.term)
     fell("MONO", fmt::format("{} goes back from term {} to {}", servers_[server], seen.term.value, raft.term().value));
   if (raft.commit_index() < seen.commit)
-    fell("MONO", fmt::format("{} takes its commit index back from {} to {}", servers_[server], seen.commit.value,
+    fell("MONO", fmt::format("the commit index of {} decreases from {} to {}", servers_[server], seen.commit.value,
                              raft.commit_index().value));
   if (raft.term() == seen.term && seen.vote && raft.vote() != seen.vote)
     fell("MONO", fmt::format("{} votes for {} and {} in term {}", servers_[server], *seen.vote,
@@ -106,7 +106,8 @@ void RaftInvariants::check_entries(const Persist& persist, const Raft& raft) {
     }
     const std::string_view bytes = known->payload ? std::string_view(*known->payload) : std::string_view();
     if (known->before != before || (known->payload != entry.payload && bytes != entry.bytes()))
-      fell("LOGMATCH", fmt::format("two entries of term {} at {}", entry.term.value, entry.index.value));
+      fell("LOGMATCH",
+           fmt::format("two different entries have term {} and index {}", entry.term.value, entry.index.value));
   }
 }
 
@@ -119,14 +120,14 @@ void RaftInvariants::check_commit(std::size_t server, const Raft& raft, const co
   applied = range.last;
   for (const Entry& entry : raft.log().slice(range.first, range.last)) {
     if (committed_.size() < entry.index.value) {
-      core::check(committed_.size() + 1 == entry.index.value, "what comes before it was committed before");
+      core::check(committed_.size() + 1 == entry.index.value, "entries are committed in order");
       committed_.push_back({entry, raft.term()});
       remembered_ = true;
       continue;
     }
     Committed& known = committed_[entry.index.value - 1];
     if (!(known.entry == entry))
-      fell("SMSAFE", fmt::format("{} commits at {} an entry of term {}, where one of term {} was committed",
+      fell("SMSAFE", fmt::format("{} commits index {} with term {}, but it was already committed with term {}",
                                  servers_[server], entry.index.value, entry.term.value, known.entry.term.value));
     if (raft.term() >= known.in_term) continue;
     known.in_term = raft.term();
@@ -146,14 +147,15 @@ void RaftInvariants::check_commit(std::size_t server, const Raft& raft, const co
 void RaftInvariants::check_snapshot(std::size_t server, const SnapshotMeta& meta) {
   if (meta.index == Index{} || meta.index.value > committed_.size() ||
       committed_[meta.index.value - 1].entry.term != meta.term)
-    return fell("SMSAFE", fmt::format("{} has a snapshot of {} of term {}, which nobody committed", servers_[server],
-                                      meta.index.value, meta.term.value));
+    return fell("SMSAFE", fmt::format("{} has a snapshot at index {} of term {}, which was never committed",
+                                      servers_[server], meta.index.value, meta.term.value));
   for (std::size_t at = meta.index.value; at > 0; --at) {
     const Entry& entry = committed_[at - 1].entry;
     if (entry.kind != EntryKind::configuration) continue;
     if (meta.configuration_index.value != at || meta.configuration != *decode_configuration(entry.bytes()))
-      fell("QUORUM", fmt::format("the snapshot of {} at {} has the configuration of {}, that of {} was in force",
-                                 servers_[server], meta.index.value, meta.configuration_index.value, at));
+      fell("QUORUM",
+           fmt::format("the snapshot of {} at index {} has the configuration from index {}, expected index {}",
+                       servers_[server], meta.index.value, meta.configuration_index.value, at));
     return;
   }
 }
@@ -161,8 +163,8 @@ void RaftInvariants::check_snapshot(std::size_t server, const SnapshotMeta& meta
 void RaftInvariants::check_installed(std::size_t server, const SnapshotMeta& meta) {
   Index& applied = seen_[server].applied;
   if (meta.index <= applied)
-    fell("MONO", fmt::format("{} installs a snapshot of {}, and has applied {}", servers_[server], meta.index.value,
-                             applied.value));
+    fell("MONO", fmt::format("{} installs a snapshot at index {} but has already applied index {}", servers_[server],
+                             meta.index.value, applied.value));
   check_snapshot(server, meta);
   applied = meta.index;
 }
@@ -180,16 +182,16 @@ void RaftInvariants::check_received(std::size_t server, const Snapshot& snapshot
 
 void RaftInvariants::check_disk(std::size_t server, const RaftDisk& disk) {
   if (disk.snapshot_index() < disk.base.index)
-    fell("DURABLE", fmt::format("{} gives up entries up to {}, of which it has no snapshot", servers_[server],
-                                disk.base.index.value));
+    fell("DURABLE", fmt::format("{} discards entries up to index {} without a snapshot that covers them",
+                                servers_[server], disk.base.index.value));
 }
 
 void RaftInvariants::check_read(std::size_t server, const ReadReady& read) {
   const auto asked = reads_.find(read.id);
-  if (asked == reads_.end()) return fell("LIN", servers_[server] + " answers a read that nobody waits for");
+  if (asked == reads_.end()) return fell("LIN", servers_[server] + " answers a read that is not pending");
   if (read.index < asked->second)
-    fell("LIN", fmt::format("{} answers a read at {}, and {} was committed before", servers_[server], read.index.value,
-                            asked->second.value));
+    fell("LIN", fmt::format("{} answers a read at index {}, but index {} was committed before the read",
+                            servers_[server], read.index.value, asked->second.value));
   reads_.erase(asked);
 }
 

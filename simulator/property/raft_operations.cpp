@@ -18,11 +18,11 @@ struct RaftText {
   }
   std::string operator()(const LosePower& lose) const { return name(lose.server) + " loses power"; }
   std::string operator()(const Restart& restart) const { return name(restart.server) + " starts"; }
-  std::string operator()(const Cut& cut) const { return name(cut.to) + " no longer hears " + name(cut.from); }
+  std::string operator()(const Cut& cut) const { return name(cut.to) + " no longer receives from " + name(cut.from); }
   std::string operator()(const Isolate& isolate) const { return name(isolate.server) + " is cut off"; }
   std::string operator()(const HealNetwork&) const { return "the network heals"; }
   std::string operator()(const Transfer& transfer) const {
-    return name(transfer.server) + " is asked to hand leadership over";
+    return name(transfer.server) + " is asked to transfer leadership";
   }
   std::string operator()(const ChangeMember& change) const {
     static constexpr const char* what[] = {"add {} as a voter", "add {} as a nonvoter", "demote {}", "remove {}"};

@@ -1,4 +1,4 @@
-# Generated workloads on the servers' logic alone.
+# Runs generated workloads against the server logic only.
 add_library(simulator_quick STATIC)
 target_sources(simulator_quick
   PRIVATE changes_text.cpp history.cpp lone_leader.cpp model_alloc.cpp model_client.cpp model_node.cpp play.cpp

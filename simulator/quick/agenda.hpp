@@ -1,4 +1,4 @@
-// Virtual time, and what is to happen in it. Things of the same instant happen in the order in which they were added.
+// A virtual clock and its queue of scheduled actions. Actions due at the same instant run in insertion order.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,7 @@ class Agenda {
   void after(core::Duration delay, std::function<void()> what) { due_.emplace(now_ + delay, std::move(what)); }
 
   core::Instant next() const { return due_.empty() ? core::Instant::never() : due_.begin()->first; }
-  /// Not beyond next().
+  /// Advances the clock. `time` must not be later than next().
   void pass_until(core::Instant time) { now_ = std::max(now_, time); }
   void do_next() {
     const auto first = due_.extract(due_.begin());

@@ -13,14 +13,14 @@ using core::describe::text_of;
 std::string line_of(const core::model::Allocation& alloc) {
   const auto health = promises::health_of(alloc);
   const std::string after =
-      alloc.previous_allocation.empty() ? "" : ", after " + alloc.previous_allocation.substr(0, 8);
+      alloc.previous_allocation.empty() ? "" : ", replaces " + alloc.previous_allocation.substr(0, 8);
   return fmt::format("{} on {}, version {}: {}, {}{}{}{}{}{}", promises::title_of(alloc), alloc.node_name,
                      alloc.job->version, text_of(alloc.desired_status), text_of(alloc.client_status),
                      promises::is_canary(alloc) ? ", canary" : "",
                      !health   ? ""
                      : *health ? ", healthy"
                                : ", unhealthy",
-                     promises::is_migrating(alloc) ? ", to move" : "", after,
+                     promises::is_migrating(alloc) ? ", migrating" : "", after,
                      alloc.desired_description.empty() ? "" : " (" + alloc.desired_description + ")");
 }
 

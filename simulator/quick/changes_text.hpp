@@ -1,4 +1,4 @@
-// What one command did to jobs, deployments, allocations, evaluations and nodes, a line each.
+// Formats a command's changes to jobs, deployments, allocations, evaluations and nodes, one per line.
 #pragma once
 
 #include <string>

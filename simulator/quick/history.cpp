@@ -8,7 +8,7 @@
 namespace simulator::quick {
 namespace {
 
-constexpr std::size_t numbers_a_step = 240;  // more than a job of two groups with every block draws
+constexpr std::size_t numbers_a_step = 240;  // enough for a job with two groups and every block
 
 Numbers draw_numbers(core::Rng& rng, std::size_t count) {
   Numbers out(count);
@@ -16,7 +16,7 @@ Numbers draw_numbers(core::Rng& rng, std::size_t count) {
   return out;
 }
 
-// To 0, all that can be.
+// Sets as many numbers to 0 as possible while the history still fails.
 template <class Fails>
 void simplify(Numbers& numbers, const Fails& fails) {
   const Numbers before = numbers;

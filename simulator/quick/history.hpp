@@ -1,7 +1,7 @@
-// Generated workloads on the servers' logic alone (README.md).
+// Runs generated workloads against the server logic only (see README.md).
 //
-// A history is lists of numbers: one for the cluster, one for each step. Any lists are a valid history, and a number
-// that is missing counts as 0, the simplest. So RapidCheck and cut_down() can make a failing one smaller.
+// A history consists of lists of numbers: one for the cluster and one per step. Any lists form a valid history, and a
+// missing number counts as 0, the simplest choice. This lets RapidCheck and cut_down() shrink a failing history.
 #pragma once
 
 #include <cstdint>
@@ -22,22 +22,22 @@ struct History {
   friend bool operator==(const History&, const History&) = default;
 };
 
-/// With 1 to `most_steps` steps.
+/// Generates a history of 1 to `most_steps` steps.
 History draw_history(std::uint64_t seed, std::size_t most_steps);
 
 struct Played {
   std::optional<promises::Broken> broken;
-  std::string story;       // if it was asked for
-  std::uint64_t hash = 0;  // of the last state
+  std::string story;       // empty unless requested
+  std::uint64_t hash = 0;  // hash of the final state
   std::uint64_t commands = 0;
   std::uint64_t requests = 0;
-  std::uint64_t refused = 0;  // of the requests
-  std::uint64_t placed = 0;   // allocations
+  std::uint64_t refused = 0;  // rejected requests
+  std::uint64_t placed = 0;   // allocations placed
 };
 enum class Telling { nothing, steps, everything };
 Played play(const History& history, const generated::Mix& mix, Telling telling = Telling::nothing);
 
-/// A smaller history that breaks the same promise. `history` breaks one.
+/// Returns a smaller history that breaks the same promise. `history` must break a promise.
 History cut_down(History history, const generated::Mix& mix);
 
 }  // namespace simulator::quick

@@ -1,4 +1,4 @@
-// What the routes of the API see of a server that always leads.
+// The server view for API routes, for a server that is always the leader.
 #pragma once
 
 #include "core/api/api.hpp"

@@ -20,7 +20,7 @@ namespace rpc = core::wire::rpc;
 namespace server = core::server;
 namespace state = core::state;
 
-// Those of server::Leadership that need neither Raft, keys nor other regions, in its order.
+// The duties of server::Leadership that need no Raft, keys or other regions, in the same order.
 struct LoneLeader::Duties {
   explicit Duties(server::Leader& leader) : all(leader, leader, leader, leader, leader, leader, leader, leader) {}
   template <class Act>
@@ -135,7 +135,7 @@ void LoneLeader::propose(core::Now, state::Command command, server::Proposal pro
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is that of Leader
 void LoneLeader::ask_region(std::string, rpc::ApiForward, RegionAnswer, server::Effects&) {
-  core::check(false, "none of these duties asks another region");
+  core::check(false, "these duties never call another region");
 }
 
 void LoneLeader::append(Entry entry) {

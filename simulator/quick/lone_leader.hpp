@@ -1,6 +1,6 @@
-// A region's leader without Raft, network or disk: the real routes of the API, the real duties that orchestrate, the
-// real scheduler and state. The log is a queue. Commits and computations take a drawn time, so that decisions rest on
-// old states, as they do in a cluster.
+// A region's leader without Raft, network or disk. It uses the real API routes, leader duties, scheduler and state
+// store, with a queue as its log. Commits and computations take a random time, so decisions use stale state as in a
+// real cluster.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +29,11 @@ class LoneLeader final : private core::server::Leader {
   ~LoneLeader();
 
   const core::state::State& state() const override { return state_; }
-  /// An operator's request. One that is under way when the leader changes gets no answer.
+  /// Sends an operator request. A request that is in flight during a leader change gets no response.
   void request(core::api::Request request, std::function<void(const core::api::Answer&)> answered);
   /// A client's call, which is always answered.
   void call(const Body& body, std::function<void(const Body&)> answered);
-  /// The duties end, some of the open proposals are committed and the others lost, and new duties begin.
+  /// Simulates a leader change: stops the duties, commits some pending proposals, drops the rest and starts new duties.
   void change_leader();
 
   core::Instant deadline() const;
@@ -44,7 +44,7 @@ class LoneLeader final : private core::server::Leader {
   struct Entry {
     core::state::Command command;
     core::server::Proposal proposal;
-    std::function<void(const core::state::Applied&)> applied;  // of an operator's write
+    std::function<void(const core::state::Applied&)> applied;  // callback for an operator's write
   };
 
   const core::server::Config& config() const override { return config_; }
@@ -60,7 +60,7 @@ class LoneLeader final : private core::server::Leader {
   core::world::ComputeToken next_computation() override { return core::world::ComputeToken{++last_token_}; }
   void count(const char* /*metric*/, std::uint64_t /*more*/) override {}
 
-  /// Lets the duties act, and carries their effects out.
+  /// Runs the duties and executes their effects.
   void turn(core::base::FunctionRef<void(core::Now, core::server::Effects&)> act);
   void begin();
   void append(Entry entry);

@@ -1,5 +1,5 @@
-// One allocation on a model client: when it starts, becomes healthy and ends, as its job's tasks say of themselves
-// (generated/behaviour.hpp). It has no processes; the whole simulator plays those.
+// One allocation on a model client. It starts, becomes healthy and ends as its tasks' behaviour specifies
+// (generated/behaviour.hpp). It has no processes; only the full simulator models those.
 #pragma once
 
 #include <optional>
@@ -16,11 +16,11 @@ class ModelAlloc {
 
   explicit ModelAlloc(Alloc alloc);
 
-  /// A newer row from the servers.
+  /// Applies a newer version of the allocation from the servers.
   void update(core::Now now, Alloc alloc);
-  /// Also after a loss of power.
+  /// Starts the allocation, or restarts it after a power loss.
   void start(core::Now now);
-  /// It ends after its shutdown delay and the time that its task takes.
+  /// Stops the allocation. It ends after its shutdown delay plus its task's stop time.
   void stop(core::Now now);
   void crash(core::Now now);
   void wake(core::Now now);
@@ -30,9 +30,9 @@ class ModelAlloc {
   const core::model::TaskGroup& group() const;
   bool is_waiting() const { return report_.client_status == core::model::ClientStatus::pending; }
   bool has_ended() const { return report_.client_terminal(); }
-  /// What the client says of it.
+  /// The status that the client reports to the servers.
   const core::model::Allocation& report() const { return report_; }
-  /// The servers' row does not say that yet.
+  /// Whether report() has changes that the servers do not have yet.
   bool has_news() const;
 
  private:

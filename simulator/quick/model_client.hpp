@@ -1,5 +1,5 @@
-// A client as the servers see it: it registers, sends heartbeats, and reports what becomes of its allocations. It reads
-// those from the leader's state, a moment after they have changed.
+// A model of a client that registers, sends heartbeats and reports allocation status. It reads its allocations from the
+// leader's state shortly after they change.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,20 @@ namespace simulator::quick {
 
 class ModelClient {
  public:
-  /// It starts at once. `node` has no IDs yet.
+  /// Starts the client immediately. `node` has no IDs yet.
   ModelClient(Agenda& agenda, LoneLeader& leader, core::model::Node node, core::Rng rng);
 
-  /// Some allocation has changed; `is_own` if it is of this node.
+  /// Call when any allocation changes. `is_own` is true if the allocation is on this node.
   void allocs_changed(bool is_own);
   void lose_power();
   void cut_off();
   void leave();
-  /// From any of those three.
+  /// Recovers from any of the three events above.
   void come_back();
-  /// It comes back with an empty disk.
+  /// Restarts the client with an empty disk.
   void become_new_node();
   void crash_task(const std::string& alloc_id);
-  /// Sets or removes a key of its metadata, if it works.
+  /// Sets or removes a node metadata key, if the client is up and connected.
   void relabel(const std::string& key, const std::optional<std::string>& value);
 
   const core::model::Node& node() const { return *node_; }
@@ -37,7 +37,7 @@ class ModelClient {
  private:
   using Body = LoneLeader::Body;
 
-  /// `what` is dropped if the agent has ended or was cut off meanwhile.
+  /// `what` is dropped if the agent stops or is partitioned in the meantime.
   template <class What>
   void after(core::Duration delay, What what);
   template <class Answered>
@@ -57,8 +57,8 @@ class ModelClient {
   bool is_up_ = true;
   bool is_cut_off_ = false;
   bool is_leaving_ = false;
-  std::uint64_t life_ = 1;        // of the agent
-  std::uint64_t connection_ = 0;  // another number whenever it ends or is cut off
+  std::uint64_t life_ = 1;        // incremented for each agent restart
+  std::uint64_t connection_ = 0;  // changes whenever the agent stops or is partitioned
   bool is_heard_ = false;         // a heartbeat of this connection was answered
   core::Instant last_heard_;
   std::uint64_t stamp_ = 0;

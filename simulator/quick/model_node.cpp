@@ -54,12 +54,12 @@ std::string vary(core::model::Node& node, core::Rng& rng) {
   auto& resources = node.node_resources;
   if (has(30, "class big")) node.node_class = "big";
   if (has(10, "pool other")) node.node_pool = "other";
-  if (has(30, "keeps core 0, 100 MB of memory and 1000 MB of disk"))
+  if (has(30, "reserves core 0, 100 MB of memory and 1000 MB of disk"))
     node.reserved_resources = {.cpu = {1000, {0}}, .memory = {100}, .disk = {1000}, .networks = {}};
-  if (has(30, "keeps ports 8081 and 20000-20001"))
+  if (has(30, "reserves ports 8081 and 20000-20001"))
     node.reserved_resources.networks.reserved_host_ports = "8081, 20000-20001";
   if (has(50, "dynamic ports up to 20004")) resources.max_dynamic_port = 20'004;
-  if (has(50, "network private, which keeps port 20002")) {
+  if (has(50, "network private, which reserves port 20002")) {
     const std::string address = "192.168" + resources.networks.front().ip.substr(4);
     resources.node_networks.push_back({"host", "eth1", "", 1000, {{"ipv4", "private", address, "20002", ""}}});
   }

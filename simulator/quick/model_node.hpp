@@ -1,4 +1,4 @@
-// What the model's clients register as.
+// Builds the nodes that model clients register.
 #pragma once
 
 #include <cstddef>
@@ -9,11 +9,12 @@
 
 namespace simulator::quick {
 
-/// The nodes differ only by name, address, datacenter and rack. It has no IDs yet.
+/// Returns a node without IDs. These nodes differ only in name, address, datacenter and rack.
 core::model::Node plain_node(std::size_t number);
-/// Gives it labels, a class, a pool, reserved resources, few ports, a second network or a volume, and says which.
+/// Randomly adds labels, a class, a pool, reserved resources, a small port range, a second network or a volume. Returns
+/// a description of the changes.
 std::string vary(core::model::Node& node, core::Rng& rng);
-/// The same for nodes that no constraint tells apart, except by `unique` attributes.
+/// Returns the computed class. Nodes share a class if constraints can distinguish them only by `unique` attributes.
 std::string class_of(const core::model::Node& node);
 
 }  // namespace simulator::quick

@@ -1,4 +1,4 @@
-// Plays one history: builds its cluster, takes its steps, and watches the promises until every short deadline has
+// Runs one history: builds its cluster, executes its steps, and checks the promises until every short deadline has
 // passed.
 #include <algorithm>
 #include <deque>
@@ -20,10 +20,10 @@ using namespace std::chrono_literals;
 using generated::Dice;
 
 constexpr core::Duration look_interval = 4s;
-constexpr core::Duration aftermath = 80s;  // watched after the last step
+constexpr core::Duration aftermath = 80s;  // how long checking continues after the last step
 constexpr std::uint64_t most_events = 2'000'000;
 
-// The numbers in turn, and then zeros.
+// Yields the numbers in order, then zeros.
 class Reader {
  public:
   explicit Reader(const Numbers& numbers) : numbers_(numbers) {}
@@ -128,7 +128,7 @@ class Play final : private promises::Hosts {
     while (!promises_.broken()) {
       const core::Instant wake_at = leader_.deadline();
       if (std::min(wake_at, agenda_.next()) > end) return agenda_.pass_until(end);
-      core::check(++events_ < most_events, "the servers come to rest between the steps");
+      core::check(++events_ < most_events, "the servers must become idle between steps");
       if (agenda_.next() <= wake_at) {
         agenda_.do_next();
       } else {

@@ -72,7 +72,7 @@ Checks::Checks(std::vector<std::string> names)
 
 core::agent::ReplayWatcher& Checks::next_life(const std::string& name) {
   const auto found = std::find(names_.begin(), names_.end(), name);
-  core::check(found != names_.end(), "a life is of one of the servers that were named");
+  core::check(found != names_.end(), "a recording must belong to a known server");
   const auto server = static_cast<std::size_t>(found - names_.begin());
   latest_[server] = {};
   watcher_ = std::make_unique<Watcher>(*this, server, ++lives_[server]);
@@ -112,7 +112,7 @@ void Checks::saw(std::size_t server, core::Now now, const core::wire::Observed& 
     seen_.leaders += first ? 1 : 0;
     if (known->second != name)
       fell("ELECT", now,
-           fmt::format("{} was seen to lead in term {}, in which {} had led", name, observed.term, known->second));
+           fmt::format("{} was leader in term {}, which {} had already led", name, observed.term, known->second));
   }
   if (observed.commit_term != 0) committed(server, now, observed.commit_index, observed.commit_term);
   applied(server, now, observed.applied, observed.state_hash);
@@ -161,7 +161,7 @@ void Checks::committed(std::size_t server, core::Now now, std::uint64_t index, s
   const auto known = term_of_commit_.emplace(index, term).first;
   if (known->second != term)
     fell("SMSAFE", now,
-         fmt::format("{} was seen with index {} committed in term {}, where another had term {}", names_[server], index,
+         fmt::format("{} had index {} committed in term {}, but another server had term {}", names_[server], index,
                      term, known->second));
 }
 
@@ -169,7 +169,7 @@ void Checks::applied(std::size_t server, core::Now now, std::uint64_t index, std
   const auto known = hash_of_state_.emplace(index, state_hash).first;
   if (known->second != state_hash)
     fell("STATEHASH", now,
-         fmt::format("{} was seen with state {:016x} at index {}, where another had {:016x}", names_[server],
+         fmt::format("{} had state hash {:016x} at index {}, but another server had {:016x}", names_[server],
                      state_hash, index, known->second));
 }
 

@@ -47,11 +47,10 @@ std::expected<Life, std::string> read_life(const std::string& path) {
     if (is_file) in.open(file, std::ios::binary);
     if (!is_file || !in)
       return std::unexpected(
-          fmt::format("{}: found no readable file, wanted a recording of nomad agent -record", file));
+          fmt::format("{}: cannot read the file; expected a recording from nomad agent -record", file));
     bytes += fs::file_size(file, error);
     if (bytes > most_bytes)
-      return std::unexpected(
-          fmt::format("{}: found more than {} bytes, which is more than this reads", path, most_bytes));
+      return std::unexpected(fmt::format("{}: the recording exceeds the limit of {} bytes", path, most_bytes));
     out.segments.emplace_back(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());
   }
   const auto first = core::agent::SegmentReader::open(out.segments.front());

@@ -23,8 +23,8 @@ constexpr int exit_differs = 3;
 int tell(const Life& life, const core::agent::Replayed& replayed) {
   const std::string& path = life.path;
   if (!replayed.run_again) {
-    fmt::print("{}: {}: the beginning is gone (first event {}): {} observations up to event {}", path, life.agent,
-               life.header.first_event, replayed.observations, replayed.events);
+    fmt::print("{}: {}: the start of the recording is missing (first event {}): {} observations up to event {}", path,
+               life.agent, life.header.first_event, replayed.observations, replayed.events);
     if (replayed.state_hash != 0)
       fmt::print(", {} entries applied, state {:016x}", replayed.entries, replayed.state_hash);
     fmt::print("\n");
@@ -43,7 +43,7 @@ int tell(const Life& life, const core::agent::Replayed& replayed) {
     return exit_no_recording;
   }
   if (replayed.cut_short > 0)
-    fmt::print("{}: the last {} bytes are no whole block: what a killed agent leaves, or a file that was cut\n", path,
+    fmt::print("{}: the last {} bytes are an incomplete block; the agent was killed or the file was truncated\n", path,
                replayed.cut_short);
   if (replayed.other_release) return exit_same;
   if (replayed.run_again || replayed.state_hash != 0) {
@@ -52,7 +52,7 @@ int tell(const Life& life, const core::agent::Replayed& replayed) {
   }
   if (replayed.observations > 0) return exit_same;
   std::fflush(stdout);
-  fmt::print(stderr, "{}: found nothing to check: no state to follow, and no observation of a server\n", path);
+  fmt::print(stderr, "{}: nothing to check: the recording has no state and no server observations\n", path);
   return exit_no_recording;
 }
 
@@ -90,7 +90,8 @@ int replay(const std::vector<std::string>& files) {
     const Life& one = lives[i - 1];
     const Life& next = lives[i];
     if (one.agent != next.agent || one.header.began_unix_ns != next.header.began_unix_ns) continue;
-    fmt::print(stderr, "{}: found the same life of {} as in {}, wanted each once\n", next.path, next.agent, one.path);
+    fmt::print(stderr, "{}: records the same run of {} as {}; pass each recording only once\n", next.path, next.agent,
+               one.path);
     return exit_no_recording;
   }
   std::set<std::string> names;
@@ -100,8 +101,7 @@ int replay(const std::vector<std::string>& files) {
   for (const Life& life : lives) worst = std::max(worst, replay(life, checks));
   if (const auto strangers = checks.strangers()) {
     std::fflush(stdout);
-    fmt::print(stderr,
-               "found recordings of different clusters: no server was a peer of both {} and {}; wanted those of one\n",
+    fmt::print(stderr, "the recordings are from different clusters: no server was a peer of both {} and {}\n",
                strangers->first, strangers->second);
     return std::max(worst, exit_no_recording);
   }

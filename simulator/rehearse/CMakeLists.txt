@@ -1,4 +1,4 @@
-# nomad-sim rehearse: a story on a simulated copy of a real cluster.
+# nomad-sim rehearse: simulates changes and failures on a copy of a real cluster.
 add_library(simulator_rehearse STATIC)
 target_sources(simulator_rehearse
   PRIVATE answer.cpp command.cpp expected.cpp from_api.cpp from_archive.cpp observer.cpp outcome.cpp plot.cpp rehearsal.cpp
@@ -6,5 +6,5 @@ target_sources(simulator_rehearse
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES answer.hpp capture.hpp expected.hpp observer.hpp outcome.hpp
     plot.hpp rehearsal.hpp replica.hpp request.hpp selection.hpp stand_ins.hpp survey.hpp task_script.hpp task_times.hpp)
 target_link_libraries(simulator_rehearse PUBLIC simulator agent_cli PRIVATE core_client core_jobspec core_server fmt::fmt)
-# The table of commands names this one. CMake repeats static libraries that need each other.
+# The command table refers to this library. CMake handles circular dependencies between static libraries.
 target_link_libraries(simulator PRIVATE simulator_rehearse)

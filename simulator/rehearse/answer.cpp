@@ -38,7 +38,7 @@ std::string groups_text(const Outcome& outcome, bool verbose) {
   std::vector<Row> rows{{"Group", "Count", "Before", "Lost", "Lowest", "After", "Below count", "No room"}};
   for (const GroupOutcome& group : groups) {
     const std::string below = group.ends_below_count ? "to the end" : span_text(group.below_count_for);
-    const std::string waits = group.unplaced == 0 ? " for a while" : "";
+    const std::string waits = group.unplaced == 0 ? " temporarily" : "";
     rows.push_back({group.name(), group.type == "service" ? std::to_string(group.count) : group.type,
                     std::to_string(group.before), std::to_string(group.lost), std::to_string(group.lowest),
                     std::to_string(group.after),
@@ -106,7 +106,7 @@ std::string survey_text(const std::vector<SurveyedLoss>& losses, bool verbose) {
   std::string out =
       table_text(std::move(rows), verbose) + fmt::format("\nWeak spots: {} of {} losses.", weak, losses.size());
   if (weak < losses.size())
-    out += fmt::format(" In the others no service is below its count for over {}.", span_text(longest));
+    out += fmt::format(" In the other cases, no service is below its count for more than {}.", span_text(longest));
   return out + "\n";
 }
 

@@ -1,4 +1,4 @@
-// What a rehearsal prints.
+// The result of a rehearsal and its output formats.
 #pragma once
 
 #include <string>
@@ -17,13 +17,13 @@ struct Answer {
   core::Duration length{};
   std::uint64_t seeds = 1;
   std::vector<std::string> expectations;
-  Outcome outcome;                   // of a survey: only failed expectations, assumptions and doubts
-  std::vector<SurveyedLoss> survey;  // the worst first
+  Outcome outcome;                   // for a survey, holds only failed expectations, assumptions and doubts
+  std::vector<SurveyedLoss> survey;  // sorted worst first
 };
 
-/// 0: all expectations held; 1: one failed; 4: none failed, but there are doubts.
+/// Returns 0 if all expectations held, 1 if any failed, and 4 if none failed but there are doubts.
 int exit_code_of(const Answer& answer);
-/// Without `verbose`, long tables are cut.
+/// Long tables are truncated unless `verbose` is set.
 std::string text_of(const Answer& answer, bool verbose);
 std::string json_of(const Answer& answer);
 

@@ -1,5 +1,4 @@
-// What a rehearsal knows of a real region. It is read from the HTTP API or from a snapshot archive, and changes
-// neither.
+// The captured state of a real region. It is read from the HTTP API or a snapshot archive, without modifying either.
 #pragma once
 
 #include <expected>
@@ -19,16 +18,16 @@ namespace model = core::model;
 using core::Duration;
 using JobRef = std::shared_ptr<const model::Job>;
 
-/// What the answer says about its own limits.
+/// Caveats that are printed with the result.
 struct Notes {
-  std::vector<std::string> assumptions;  // taken in place of something unknown
-  std::vector<std::string> doubts;       // the answer may be too good, so the verdict is "unproven" at best
+  std::vector<std::string> assumptions;  // what was assumed where data was missing
+  std::vector<std::string> doubts;  // reasons why the result may be optimistic; the verdict is then "unproven" at best
 };
 
 struct CapturedServer {
   std::string name;
   std::string machine;     // the name of a client on the same machine, if there is one
-  std::string datacenter;  // empty: unknown
+  std::string datacenter;  // empty if unknown
   bool alive = true;
   bool leads = false;
 };
@@ -37,20 +36,20 @@ struct Capture {
   std::string region = "global";
   core::WallTime taken;
   std::vector<CapturedServer> servers;  // the voters
-  boost::json::object server_settings;  // of the `server` block in its JSON form, as far as they are known
+  boost::json::object server_settings;  // the known settings of the `server` block, as JSON
   std::vector<model::Node> nodes;
   std::vector<JobRef> jobs;               // the current version of each job that is not dead
-  std::vector<JobRef> versions;           // all versions of those
-  std::vector<model::Allocation> allocs;  // of dead jobs too: they tell how long tasks take
+  std::vector<JobRef> versions;           // all versions of `jobs`
+  std::vector<model::Allocation> allocs;  // includes dead jobs, whose allocations provide task timings
   std::vector<model::Deployment> deployments;
   std::vector<model::Evaluation> open_evals;  // pending or blocked
-  std::vector<core::state::Record> settings;  // the scheduler's, node pools, namespaces, host volumes and their claims
+  std::vector<core::state::Record> settings;  // scheduler config, node pools, namespaces, host volumes and claims
   Notes notes;
 };
 
-/// Reads all namespaces, with GET requests only. The error is a sentence.
+/// Reads all namespaces, using only GET requests. Returns an error message on failure.
 std::expected<Capture, std::string> capture_from_api(agent::cli::Api& api, core::WallTime now);
-/// Of a file that `operator snapshot save` wrote. Tokens, variables and keys in it are passed over.
+/// Reads a file written by `operator snapshot save`. Tokens, variables and keys are ignored.
 std::expected<Capture, std::string> capture_from_archive(const core::server::PackedBytes& bytes);
 
 }  // namespace simulator::rehearse

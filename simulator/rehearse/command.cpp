@@ -1,4 +1,4 @@
-// nomad-sim rehearse: captures the cluster, builds the plot, plays it and prints the answer.
+// nomad-sim rehearse: captures the cluster, builds the plot, runs it and prints the result.
 #include <algorithm>
 #include <fstream>
 
@@ -31,13 +31,13 @@ std::expected<Capture, std::string> capture_of(Call& call, const std::string& fr
   const auto bytes = agent::cli::open_packed_file(call.io(), from);
   if (!bytes)
     return std::unexpected(fmt::format("cannot read {}: {}{}", from, bytes.error(),
-                                       from.contains(':') ? ". An address begins with http:// or https://" : ""));
+                                       from.contains(':') ? ". An address must start with http:// or https://" : ""));
   auto capture = capture_from_archive(*bytes);
-  if (!capture) return std::unexpected(fmt::format("{} is no usable snapshot archive: {}", from, capture.error()));
+  if (!capture) return std::unexpected(fmt::format("{} is not a valid snapshot archive: {}", from, capture.error()));
   return capture;
 }
 
-// The IDs of the new nodes.
+// Adds the requested nodes and returns their IDs.
 std::expected<std::vector<std::string>, std::string> add_nodes(Capture& capture, const Request& request) {
   std::vector<Member> members;
   for (const model::Node& node : capture.nodes)
@@ -49,7 +49,8 @@ std::expected<std::vector<std::string>, std::string> add_nodes(Capture& capture,
     const auto like = select(members, addition.like, of_servers);
     if (!like) return std::unexpected("-like: " + like.error());
     if (like->size() != 1)
-      return std::unexpected(fmt::format("-like: \"{}\" is {} nodes, wanted one", addition.like, like->size()));
+      return std::unexpected(
+          fmt::format("-like: \"{}\" matches {} nodes, but must match exactly one", addition.like, like->size()));
     for (std::uint64_t i = 0; i < addition.count; ++i) {
       capture.nodes.push_back(node_like(*members[*like->begin()].node, out.size() + 1));
       out.push_back(capture.nodes.back().id);
@@ -58,7 +59,7 @@ std::expected<std::vector<std::string>, std::string> add_nodes(Capture& capture,
   return out;
 }
 
-// As `nomad job run` would read it and the servers would complete it.
+// Parses a job file as `nomad job run` does, and applies the server-side defaults.
 std::expected<JobRef, std::string> job_in_file(Call& call, const Request& request, const std::string& file,
                                                const std::string& region) {
   auto json = agent::cli::read_job(call, file, request.job_flags);
@@ -70,7 +71,7 @@ std::expected<JobRef, std::string> job_in_file(Call& call, const Request& reques
   if (job->region.empty() || job->region == "global") job->region = region;
   if (job->region != region)
     return std::unexpected(
-        fmt::format("{}: the job is for region {}, and the cluster is {}", file, job->region, region));
+        fmt::format("{}: the job is for region {}, but the cluster's region is {}", file, job->region, region));
   if (agent::cli::text(*json, "Namespace").empty()) job->namespace_ = call.asked_namespace();
   core::jobspec::canonicalize(*job);
   core::jobspec::add_proxies(*job);
@@ -78,7 +79,7 @@ std::expected<JobRef, std::string> job_in_file(Call& call, const Request& reques
   return std::make_shared<const model::Job>(std::move(*job));
 }
 
-// Empty, or what is wrong.
+// Returns an error message, or an empty string on success.
 std::string add_faults(Plot& plot, const Request& request, const std::vector<Member>& members, Notes& notes) {
   for (const std::string& words : request.partitions) {
     const auto sides = select_sides(members, words, notes);
@@ -114,7 +115,7 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Cap
   auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
   if (!plot) return plot;
   if (request.length && *request.length < plot->scenario.until)
-    return std::unexpected(fmt::format("-for: {} is longer than that", request.scenario_file));
+    return std::unexpected(fmt::format("-for is shorter than the scenario in {}", request.scenario_file));
   plot->scenario.until = request.length.value_or(std::max(plot->scenario.until + time_to_recover, usual_length));
   plot->expectations = request.expectations;
   for (const Request::Run& run : request.runs) {
@@ -127,7 +128,7 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Cap
   return plot;
 }
 
-// These two fill the answer in. They return an error, or nothing.
+// The next two functions fill in `answer`. They return an error message, or an empty string on success.
 
 std::string play_seeds(const Request& request, const Replica& replica, const Plot& plot, Answer& answer) {
   std::string page;
@@ -162,10 +163,10 @@ std::string play_survey(const Request& request, const Replica& replica, const Pl
 std::expected<Answer, std::string> answer_to(Call& call, const Request& request) {
   auto capture = capture_of(call, request.from);
   if (!capture) return std::unexpected(capture.error());
-  if (capture->servers.empty()) return std::unexpected("the cluster names no servers");
+  if (capture->servers.empty()) return std::unexpected("the cluster reports no servers");
   if (std::ranges::count(capture->nodes, model::NodeStatus::ready, &model::Node::status) == 0)
-    return std::unexpected("the cluster has no node that is ready");
-  // An archive does not tell who leads.
+    return std::unexpected("the cluster has no ready nodes");
+  // An archive does not record the leader.
   if (std::ranges::none_of(capture->servers, &CapturedServer::leads)) capture->servers.front().leads = true;
   auto added = add_nodes(*capture, request);
   if (!added) return std::unexpected(added.error());
@@ -201,8 +202,8 @@ int simulator::commands::rehearse_story(const Invocation& invocation) {
   const auto is_help = [](std::string_view word) { return word == "--help" || word == "-help" || word == "-h"; };
   if (std::ranges::any_of(invocation.arguments, is_help)) {
     fmt::print(
-        "Usage: nomad-sim rehearse [options] [SCENARIO]\n\n{}\nIt also takes the flags and variables by which "
-        "nomad reaches an agent, such as -token and NOMAD_CACERT.\n\nOptions\n{}",
+        "Usage: nomad-sim rehearse [options] [SCENARIO]\n\n{}\nIt also accepts nomad's connection flags and "
+        "environment variables, such as -token and NOMAD_CACERT.\n\nOptions\n{}",
         cli::rehearse_help, call.flags.usage());
     return exit_held;
   }

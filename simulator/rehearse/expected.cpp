@@ -15,10 +15,10 @@ bool is_named(const GroupOutcome& group, const std::string& name) {
   return group.name() == name || group.name() == name + "." + group.group;
 }
 
-// Empty: it holds for this group.
+// Returns why the group fails the expectation, or an empty string if it holds.
 std::string fault_of(const Expected& expected, const GroupOutcome& group) {
   using enum Expected::Kind;
-  if (expected.kind == room && group.no_room > 0) return "finds no room";
+  if (expected.kind == room && group.no_room > 0) return "cannot be placed";
   if (expected.kind == counts && group.runs_below_count > 0)
     return fmt::format("falls to {} of {}", group.lowest, group.count);
   if (expected.kind == at_least && is_named(group, expected.name) && group.lowest < expected.least)
@@ -62,17 +62,19 @@ std::expected<Expected, std::string> parse_expected(const std::string& text) {
     const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), out.least);
     if (error == std::errc{} && end == number.data() + number.size() && out.least >= 0) return out;
   }
-  return std::unexpected(fmt::format(
-      "found \"{}\", wanted leader, room, counts, recovered, \"recovered within 2m\", deployed or \"JOB >= N\"", text));
+  return std::unexpected(
+      fmt::format("unknown expectation \"{}\"; use leader, room, counts, recovered, \"recovered within 2m\", deployed "
+                  "or \"JOB >= N\"",
+                  text));
 }
 
 void judge(const std::vector<Expected>& expectations, Outcome& outcome) {
   for (const Expected& expected : expectations) {
     const auto is_meant = [&](const GroupOutcome& group) { return is_named(group, expected.name); };
     if (expected.kind == Expected::Kind::at_least && std::ranges::none_of(outcome.groups, is_meant))
-      outcome.error = fmt::format("-expect: no job or group that runs is called \"{}\"", expected.name);
+      outcome.error = fmt::format("-expect: no running job or group is named \"{}\"", expected.name);
     if (expected.kind == Expected::Kind::deployed && outcome.rollouts.empty())
-      outcome.error = "-expect deployed: the story runs no job";
+      outcome.error = "-expect deployed: the rehearsal submits no job; add one with -run";
     if (const auto faults = faults_of(expected, outcome); !faults.empty())
       outcome.failed.push_back({expected.text, list_text(faults)});
   }

@@ -1,4 +1,4 @@
-// The expectations that -expect states.
+// Parses and checks the expectations given with -expect.
 #pragma once
 
 #include <expected>
@@ -12,16 +12,16 @@ namespace simulator::rehearse {
 struct Expected {
   enum class Kind { leader, room, counts, recovered, deployed, at_least };
   Kind kind = Kind::leader;
-  std::string text;                      // as it was typed
-  std::optional<core::Duration> within;  // of `recovered`
-  std::string name;                      // of `at_least`: a job, or a group as GroupOutcome::name() has it
+  std::string text;                      // the original flag value
+  std::optional<core::Duration> within;  // time limit for `recovered`
+  std::string name;                      // for `at_least`: a job ID or a GroupOutcome::name()
   std::int32_t least = 0;
 };
 
 std::expected<Expected, std::string> parse_expected(const std::string& text);
 
-/// Adds those that did not hold to `outcome.failed`. It must still have all groups. An expectation that names no group
-/// or no rollout is an error of the outcome.
+/// Adds the failed expectations to `outcome.failed`. `outcome` must still contain all groups. Sets `outcome.error` if
+/// an expectation matches no group or rollout.
 void judge(const std::vector<Expected>& expectations, Outcome& outcome);
 
 }  // namespace simulator::rehearse

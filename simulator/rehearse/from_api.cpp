@@ -1,4 +1,4 @@
-// A capture from the HTTP API. It uses only routes and fields that HashiCorp's Nomad has, too.
+// Captures a region through the HTTP API, using only routes and fields that HashiCorp's Nomad also has.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -19,7 +19,7 @@ using cli::Json;
 constexpr std::uint16_t status_forbidden = 403;
 constexpr std::uint16_t status_not_found = 404;
 
-// After the first error it asks nothing more, and all that it reads is empty.
+// After the first error, the reader sends no more requests and returns empty values.
 class ApiReader {
  public:
   explicit ApiReader(cli::Api& api) : api_(api) {}
@@ -41,7 +41,7 @@ class ApiReader {
  private:
   enum class If { needed, still_there, allowed };
 
-  // Null if it may be missing, and is.
+  // Returns null if the resource is optional and unavailable.
   Json get(const std::string& path, const cli::Query& query, std::string_view right, If wanted = If::needed) {
     if (!error_.empty()) return nullptr;
     auto answer = api_.get(path, query);
@@ -49,7 +49,7 @@ class ApiReader {
     const std::uint16_t status = answer.error().status;
     if (wanted == If::still_there && status == status_not_found) return nullptr;
     if (wanted == If::allowed && (status == status_forbidden || status == status_not_found)) return nullptr;
-    error_ = status == status_forbidden ? fmt::format("the token may not read {}: it needs {}", path, right)
+    error_ = status == status_forbidden ? fmt::format("permission denied for {}: the token needs {}", path, right)
                                         : fmt::format("cannot read {}: {}", path, answer.error().text);
     return nullptr;
   }
@@ -90,7 +90,8 @@ class ApiReader {
 
   void read_alloc(Json& value) {
     if (!cli::at(value, "Job").is_object()) {
-      if (error_.empty()) error_ = fmt::format("allocation {} came without its job", cli::text(value, "ID"));
+      if (error_.empty())
+        error_ = fmt::format("the response for allocation {} does not include its job", cli::text(value, "ID"));
       return;
     }
     JobRef job = job_of(cli::at(value, "Job"));
@@ -101,8 +102,8 @@ class ApiReader {
   }
 
   void read_servers() {
-    const Json peers = get("/v1/status/peers", {}, "no rights");
-    const std::string leader = cli::text(get("/v1/status/leader", {}, "no rights"));
+    const Json peers = get("/v1/status/peers", {}, "no capabilities");
+    const std::string leader = cli::text(get("/v1/status/leader", {}, "no capabilities"));
     const Json members = get("/v1/agent/members", {}, "node:read");
     for (const Json& peer : cli::items(peers)) {
       CapturedServer server{.name = cli::text(peer), .leads = cli::text(peer) == leader};
@@ -122,7 +123,8 @@ class ApiReader {
         server.alive = cli::text(member, "Status") == "alive";
       }
       if (server.machine.empty())
-        out_.notes.doubts.push_back(fmt::format("The server at {} is no known member: it may be down.", server.name));
+        out_.notes.doubts.push_back(
+            fmt::format("The server at {} is not a known member and may be down.", server.name));
       out_.servers.push_back(std::move(server));
     }
   }
@@ -132,7 +134,8 @@ class ApiReader {
     const Json& server = cli::at(self, {"config", "Server"});
     if (!cli::truth(server, "Enabled") || cli::text(cli::at(self, {"config", "Region"})) != out_.region) {
       out_.notes.assumptions.emplace_back(
-          "Heartbeats have the default settings. To use the real ones, ask a server of the region with agent:read.");
+          "Heartbeats use the default settings. To use the real ones, connect to a server in the region with a token "
+          "that has agent:read.");
       return;
     }
     for (const char* const key :
@@ -165,7 +168,7 @@ class ApiReader {
     for (const char* const status : {"pending", "blocked"}) {
       const Json list = get("/v1/evaluations", {{"namespace", "*"}, {"status", status}}, "read-job");
       for (const Json& stub : cli::items(list)) {
-        boost::json::object known;  // its trigger may be one that this program does not have
+        boost::json::object known;  // copy only known fields: the trigger may be unknown to this program
         for (const char* const key : {"ID", "Namespace", "Priority", "Type", "JobID", "WaitUntil", "CreateIndex"})
           known[key] = cli::at(stub, key);
         out_.open_evals.push_back(decoded<model::Evaluation>(known, "an evaluation"));
@@ -178,7 +181,7 @@ class ApiReader {
     if (const Json& config = cli::at(scheduler, "SchedulerConfig"); config.is_object())
       out_.settings.emplace_back(core::state::SchedulerConfigRecord{row<model::SchedulerConfig>(config, "settings")});
     else
-      out_.notes.doubts.emplace_back("The token lacks operator:read, so the scheduler has its default settings.");
+      out_.notes.doubts.emplace_back("The token lacks operator:read, so the default scheduler configuration is used.");
     const Json pools = get("/v1/node/pools", {}, "node_pool:read", If::allowed);
     std::set<std::string> unread;
     for (const model::Node& node : out_.nodes) unread.insert(node.node_pool);
@@ -186,12 +189,12 @@ class ApiReader {
       unread.erase(cli::text(pool, "Name"));
       out_.settings.emplace_back(core::state::NodePoolRecord{row<model::NodePool>(pool, "a node pool")});
     }
-    unread.erase("default");  // it cannot be changed
+    unread.erase("default");  // the default pool cannot be modified
     if (!unread.empty())
       out_.notes.assumptions.push_back(
-          fmt::format("The token may not read the node pools {}, so they have no scheduler settings of their own.",
+          fmt::format("The token cannot read the node pools {}, so their scheduler settings are ignored.",
                       fmt::join(unread, ", ")));
-    const Json namespaces = get("/v1/namespaces", {}, "any right in a namespace");
+    const Json namespaces = get("/v1/namespaces", {}, "any capability in a namespace");
     for (const Json& one : cli::items(namespaces))
       out_.settings.emplace_back(core::state::NamespaceRecord{row<model::Namespace>(one, "a namespace")});
   }
@@ -218,8 +221,8 @@ class ApiReader {
       out_.notes.doubts.emplace_back("The token lacks host-volume-read for some dynamic host volumes.");
   }
 
-  // Lists leave out what the token may not read, and hidden allocations would look like free room. Only a rule for
-  // all namespaces lets a token read one that does not exist.
+  // Lists omit objects that the token cannot read, so hidden allocations would look like free capacity. Probe a
+  // nonexistent namespace: only a rule for all namespaces grants access to it.
   void check_namespaces() {
     const auto may_read = [&](const std::string& name) {
       for (const char* const list : {"/v1/deployments", "/v1/jobs"}) {
@@ -236,12 +239,13 @@ class ApiReader {
     if (!reads_all) {
       out_.notes.doubts.emplace_back(
           "The token lacks read-job or list-jobs in some namespaces. Their allocations are missing, so nodes may have "
-          "less room.");
+          "less free capacity.");
       return;
     }
     const auto token = api_.get("/v1/acl/token/self");
     if (token && cli::text(*token, "Type") == "client" && cli::text(*token, "AccessorID") != "acls-disabled")
-      out_.notes.assumptions.emplace_back("No policy of the token denies it a namespace that has allocations.");
+      out_.notes.assumptions.emplace_back(
+          "The token's policies do not deny access to any namespace that has allocations.");
   }
 
   cli::Api& api_;

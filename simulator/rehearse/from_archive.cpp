@@ -1,4 +1,4 @@
-// A capture from a snapshot archive.
+// Captures a region from a snapshot archive.
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -12,7 +12,7 @@
 namespace simulator::rehearse {
 namespace {
 
-// An archive's ID ends in the milliseconds at which it was made.
+// An archive's ID ends with its creation time in milliseconds.
 core::WallTime time_of_archive(const std::string& id) {
   constexpr std::int64_t latest = std::int64_t{1} << 43;
   std::int64_t milliseconds = 0;
@@ -45,7 +45,7 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
   }
 }
 
-// An archive has only the addresses of the servers. A client with the same IP address tells where one is.
+// An archive has only the servers' addresses. A server's location is inferred from a client with the same IP address.
 void take_servers(Capture& out, const core::raft::Configuration& configuration) {
   std::set<std::string> datacenters;
   for (const model::Node& node : out.nodes) datacenters.insert(node.datacenter);
@@ -82,7 +82,8 @@ std::expected<Capture, std::string> capture_from_archive(const core::server::Pac
   });
   take_servers(out, archive->snapshot.meta.configuration);
   out.notes.assumptions.emplace_back(
-      "An archive does not describe the servers: all are up, any may lead, and heartbeats have the default settings.");
+      "All servers are up, any may be the leader, and heartbeats use the default settings. An archive does not record "
+      "these facts.");
   return out;
 }
 

@@ -25,7 +25,7 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
       looked_(began_),
       leader_(cluster.established_leader()),
       hosts_(cluster.size()) {
-  core::check(leader_.has_value(), "a story begins with a leader");
+  core::check(leader_.has_value(), "a rehearsal must start with a leader");
   first_index_ = cluster.server(*leader_)->state().index();
   look();
   for (auto& [key, group] : groups_) {
@@ -36,7 +36,7 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
     for (const auto& [id, group] : hosts_[node].up) up_before_.emplace_back(node, id);
 }
 
-// A client stores each change of an allocation, so its disk also tells of those that the servers made.
+// A client stores every allocation change, so its disk events also reveal changes made by the servers.
 void Observer::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
   if (std::holds_alternative<core::world::TaskStarted>(event) ||
       std::holds_alternative<core::world::DiskBatchDone>(event))
@@ -60,7 +60,7 @@ void Observer::committed(const core::state::Command& command) {
   if (const auto* const status = std::get_if<core::state::UpdateNodeStatus>(&command)) {
     note(status->status == model::NodeStatus::down           ? "the servers mark {} down"
          : status->status == model::NodeStatus::disconnected ? "the servers mark {} disconnected"
-                                                             : "the servers hear from {} again",
+                                                             : "the servers receive heartbeats from {} again",
          status->node_id);
   } else if (const auto* const drain = std::get_if<core::state::DrainNode>(&command)) {
     if (drain->complete) note("the drain of {} is complete", drain->node_id);
@@ -139,7 +139,7 @@ bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
   return std::ranges::all_of(group->tasks, [&](const model::Task& task) {
     if (task.lifecycle) return true;
     const auto found = tasks.find({alloc.id, task.name});
-    // One that is about to crash serves nobody.
+    // A task that is about to crash does not count as up.
     return found != tasks.end() && !found->second.ended && !task.env.contains(failing_variable) &&
            found->second.runs_since + found->second.life.starts_in <= cluster_.world().now();
   });

@@ -1,4 +1,4 @@
-// Watches a story: which instances are up, what is placed, what finds no room, and who leads.
+// Observes a rehearsal: running instances, placements, placement failures and leadership.
 //
 // Whether a task runs is read from the hosts, so an instance on a dead machine is down before any server knows it.
 #pragma once
@@ -17,18 +17,18 @@ namespace simulator::rehearse {
 
 class Observer final : public io_sim::Watcher {
  public:
-  /// The story begins now. There must be a leader.
+  /// Starts observing at the current time. The cluster must have a leader.
   Observer(const Cluster& cluster, const Replica& replica);
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
   void task_ended(NodeId node, TrueTime, const io_sim::HostTask&) override { hosts_[node].changed = true; }
   void committed(const core::state::Command& command);
-  /// To be called at short intervals: times are as exact as these.
+  /// Call at short intervals. The interval determines the precision of the reported times.
   void look();
 
-  /// Of the last leader.
+  /// The state of the most recent leader.
   const core::state::State& state() const { return state_; }
-  /// With all groups, also those that were not affected.
+  /// The result includes unaffected groups.
   Outcome outcome() const;
 
  private:
@@ -39,9 +39,9 @@ class Observer final : public io_sim::Watcher {
   };
   struct Host {
     bool changed = true;
-    bool given_up = false;  // by the servers
+    bool given_up = false;  // the servers no longer consider the node ready
     std::uint64_t life = 0;
-    std::map<std::string, Group*> up;  // by allocation
+    std::map<std::string, Group*> up;  // keyed by allocation ID
   };
 
   Group& group_of(const GroupKey& key);
@@ -65,17 +65,17 @@ class Observer final : public io_sim::Watcher {
   std::uint64_t nodes_index_ = 0;
   std::optional<NodeId> leader_;
   Duration leaderless_for_{};
-  std::vector<Host> hosts_;  // by node
+  std::vector<Host> hosts_;  // indexed by node
   std::map<GroupKey, Group> groups_;
-  std::vector<std::pair<NodeId, std::string>> up_before_;  // allocations
-  std::map<std::string, Duration> first_up_;               // of those placed since
+  std::vector<std::pair<NodeId, std::string>> up_before_;  // allocations that were up at the start
+  std::map<std::string, Duration> first_up_;               // when each new allocation first came up
   std::vector<Line> lines_;
   struct NodeChange {
     Duration first{};
     Duration last{};
     std::vector<std::string> names;
   };
-  std::map<std::string, NodeChange> node_changes_;  // by what happened
+  std::map<std::string, NodeChange> node_changes_;  // keyed by event text
   std::set<std::string> registered_;                // nodes that registered again
 };
 

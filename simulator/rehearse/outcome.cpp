@@ -24,7 +24,7 @@ void merge_group(GroupOutcome& into, const GroupOutcome& other) {
 }  // namespace
 
 void merge(Outcome& into, Outcome other) {
-  // The story that is told is the first in which an expectation fails.
+  // Report the story of the first run in which an expectation fails.
   if (into.runs == 0 || (into.failed.empty() && !other.failed.empty())) {
     into.seed = other.seed;
     into.story = std::move(other.story);

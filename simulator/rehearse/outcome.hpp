@@ -1,4 +1,4 @@
-// What came of a story. Times count from the beginning of the story. `-json` prints these fields.
+// The outcome of a rehearsal. Times are relative to its start. `-json` prints these fields.
 #pragma once
 
 #include <cstdint>
@@ -18,22 +18,23 @@ struct Line {
 };
 BOOST_DESCRIBE_STRUCT(Line, (), (at, text))
 
-/// An instance is up while all its main tasks run, it is not told to stop, and the servers have not given up its node.
+/// An instance is up while all its main tasks are running, it is not being stopped, and its node is not marked down or
+/// disconnected.
 struct GroupOutcome {
   std::string namespace_;
   std::string job;
   std::string group;
   std::string type;
-  std::int32_t count = 0;   // that the job asks for at the end
-  std::int32_t before = 0;  // instances that are up
+  std::int32_t count = 0;   // desired count at the end
+  std::int32_t before = 0;  // instances up at the start
   std::int32_t lowest = 0;
   std::int32_t after = 0;
-  std::int32_t lost = 0;             // of those before: they are not up at the end, and did not finish their work
-  core::Duration below_count_for{};  // of a service: with fewer than its count, and fewer than it has had
+  std::int32_t lost = 0;             // initial instances that are neither up nor complete at the end
+  core::Duration below_count_for{};  // time that a service spent below both its count and its earlier peak
   bool ends_below_count = false;
-  std::int32_t no_room = 0;   // the most allocations that found no room at one time, beyond those before the story
-  std::int32_t unplaced = 0;  // of those: still at the end
-  std::string why;            // they found none
+  std::int32_t no_room = 0;   // peak number of unplaceable allocations, excluding those at the start
+  std::int32_t unplaced = 0;  // how many of those are still unplaced at the end
+  std::string why;            // reason for the placement failure
   std::uint32_t runs_below_count = 0;
   std::uint32_t runs_without_room = 0;
 
@@ -47,20 +48,20 @@ BOOST_DESCRIBE_STRUCT(GroupOutcome, (),
                       (namespace_, job, group, type, count, before, lowest, after, lost, below_count_for,
                        ends_below_count, no_room, unplaced, why, runs_below_count, runs_without_room))
 
-/// An allocation that was placed during the story.
+/// An allocation that was placed during the rehearsal.
 struct Move {
   std::string namespace_;
   std::string name;
-  std::string from;  // the node of its predecessor; empty: it has none
+  std::string from;  // node of the previous allocation; empty if there is none
   std::string to;
   std::optional<core::Duration> up_at;
 };
 BOOST_DESCRIBE_STRUCT(Move, (), (namespace_, name, from, to, up_at))
 
-/// Of a job that the story registers.
+/// The result of a job that the rehearsal submits.
 struct Rollout {
   std::string job;
-  std::string status;  // of its deployment; "registered" or "incomplete" if it has none; or "not registered"
+  std::string status;  // deployment status; without a deployment, "registered", "incomplete" or "not registered"
   std::string description;
 };
 BOOST_DESCRIBE_STRUCT(Rollout, (), (job, status, description))
@@ -72,7 +73,8 @@ struct FailedExpectation {
 };
 BOOST_DESCRIBE_STRUCT(FailedExpectation, (), (expectation, why, runs))
 
-/// Of one run, or merged of several: then it has the worst of each figure, and story and moves of the run of `seed`.
+/// The outcome of one run, or of several merged runs. A merged outcome has the worst value of each figure, and the
+/// story and moves of the run with `seed`.
 struct Outcome {
   std::uint64_t seed = 0;
   std::uint32_t runs = 1;
@@ -81,23 +83,23 @@ struct Outcome {
   std::vector<Move> moves;
   std::vector<Rollout> rollouts;
   core::Duration leaderless_for{};
-  std::uint32_t runs_without_leader = 0;  // at their end
+  std::uint32_t runs_without_leader = 0;  // runs that ended without a leader
   std::vector<FailedExpectation> failed;
   std::vector<std::string> assumptions;
   std::vector<std::string> doubts;
-  std::string error;  // of the story: nothing else counts
+  std::string error;  // if set, the other fields are not valid
 };
 BOOST_DESCRIBE_STRUCT(Outcome, (),
                       (seed, runs, story, groups, moves, rollouts, leaderless_for, runs_without_leader, failed,
                        assumptions, doubts, error))
 
-/// `into` has no runs at first.
+/// Merges `other` into `into`, which starts with zero runs.
 void merge(Outcome& into, Outcome other);
 
-/// Appends the sentences that are not there yet.
+/// Appends the strings that `into` does not contain yet.
 void add_new(std::vector<std::string>& into, const std::vector<std::string>& more);
 
-/// "0.4s", "23s", "2m05s".
+/// Formats a duration as "0.4s", "23s" or "2m05s".
 std::string span_text(core::Duration span);
 
 }  // namespace simulator::rehearse

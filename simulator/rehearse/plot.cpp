@@ -15,10 +15,10 @@ namespace {
 
 constexpr std::array<std::string_view, 9> story_keys{"name",  "about",   "timeline", "nemeses", "expect",
                                                      "tasks", "network", "sets",     "until"};
-constexpr std::size_t declarations_file = 1;  // in Place::file
+constexpr std::size_t declarations_file = 1;  // value for Place::file
 
-// The reader of scenarios checks names against the scenario itself. So it is told, in its own language, of the real
-// cluster's places, and of the nodes and jobs that the text mentions.
+// The scenario reader accepts only names that the scenario declares. This generates declarations for the real cluster's
+// locations and for the nodes and jobs that `text` mentions.
 std::string declarations(const std::string& text, const std::string& job_file, const Capture& capture,
                          const Replica& replica) {
   using boost::json::object;
@@ -70,14 +70,14 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
                                                 const Replica& replica) {
   Files files;
   const auto text = files.read(file);
-  if (!text) return std::unexpected(fmt::format("{}: found {}, wanted a scenario", file, files.why_not(file)));
+  if (!text) return std::unexpected(fmt::format("{}: found {}, expected a scenario", file, files.why_not(file)));
   auto root = yaml::parse(*text);
   if (!root) return std::unexpected(root.error().text(file));
   auto* const map = std::get_if<yaml::Map>(&root->content);
-  if (map == nullptr) return std::unexpected(fmt::format("{}: found {}, wanted a scenario", file, root->describe()));
+  if (map == nullptr) return std::unexpected(fmt::format("{}: found {}, expected a scenario", file, root->describe()));
   for (const yaml::Entry& entry : *map)
     if (std::ranges::find(story_keys, entry.first.name) == story_keys.end())
-      return std::unexpected(fmt::format("{}:{}: found the key \"{}\", wanted one that a rehearsal takes: {}", file,
+      return std::unexpected(fmt::format("{}:{}: the key \"{}\" is not supported in a rehearsal; use one of: {}", file,
                                          entry.first.place.line, entry.first.name, fmt::join(story_keys, ", ")));
   const std::string job_file = "/declared.nomad";
   files.set(job_file,
@@ -99,12 +99,13 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
   return out;
 }
 
-// Empty, or what is wrong. The reader takes "client-2" for a name, and the director would pass over it in silence.
+// Returns an error if the selector names an unknown node. The reader accepts any name like "client-2", and the director
+// would silently ignore it.
 std::string refusal_of_selector(const Selector& selector, const Scenario& scenario, const Replica& replica) {
   if (selector.kind != Selector::Kind::named || scenario.sets.contains(selector.name) ||
       std::ranges::count(replica.members, selector.name, &Member::name) > 0)
     return "";
-  return fmt::format("{}: found \"{}\", wanted a node of the cluster", scenario.line_of(selector.place), selector.name);
+  return fmt::format("{}: the cluster has no node \"{}\"", scenario.line_of(selector.place), selector.name);
 }
 
 std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
@@ -118,7 +119,8 @@ std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
     const bool runs_job =
         command != nullptr && (command->words.contains("job run") || command->words.starts_with("run "));
     if (runs_job || std::holds_alternative<RunJob>(entry.action))
-      out = scenario.line_of(entry.place) + ": a rehearsal registers a job only as in {at: 10s, run: web.nomad}";
+      out = scenario.line_of(entry.place) +
+            ": in a rehearsal, submit jobs only with entries of the form {at: 10s, run: web.nomad}";
   };
   std::ranges::for_each(scenario.timeline, check_entry);
   std::ranges::for_each(scenario.nemeses, check_entry);
@@ -146,7 +148,7 @@ std::expected<Plot, std::string> load_plot(const std::string& file, const Captur
   auto scenario = read_story(file, capture, replica);
   if (!scenario) return std::unexpected(scenario.error());
   Plot out{std::move(*scenario)};
-  // The story goes on after `until`, but no new fault begins.
+  // The rehearsal continues after `until`, but no new faults start.
   for (Entry& entry : out.scenario.timeline) entry.to = entry.to.value_or(out.scenario.until);
   for (Nemesis& nemesis : out.scenario.nemeses) nemesis.to = nemesis.to.value_or(out.scenario.until);
   for (Entry& entry : std::exchange(out.scenario.timeline, {})) {

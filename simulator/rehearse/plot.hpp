@@ -1,4 +1,4 @@
-// What is to happen in a rehearsal. Times count from the beginning of the story.
+// The planned events of a rehearsal. Times are relative to the end of the warm-up.
 #pragma once
 
 #include <expected>
@@ -13,7 +13,7 @@ namespace simulator::rehearse {
 
 struct Registration {
   Duration at{};
-  JobRef job;  // a stand-in
+  JobRef job;  // the job's stand-in (stand_ins.hpp)
 };
 
 struct Plot {
@@ -23,19 +23,19 @@ struct Plot {
   std::vector<Expected> expectations;
 };
 
-/// Those members by their names.
+/// Returns selectors that match the selected members by name.
 Selectors selectors_of(const std::vector<Member>& members, const Selection& selection);
-/// An entry of the timeline for the beginning of the story.
+/// Returns a timeline entry that runs `action` at time zero.
 Entry at_once(Action action);
 
-/// The stand-in of the job in a file, or why there is none.
+/// Reads a job file and returns the job's stand-in, or an error.
 using JobReader = std::function<std::expected<JobRef, std::string>(const std::string& file)>;
 
-/// Reads a scenario file whose nodes and jobs are those of the real cluster. The error is a line with the place.
+/// Reads a scenario file that refers to the real cluster's nodes and jobs. An error includes the source location.
 std::expected<Plot, std::string> load_plot(const std::string& file, const Capture& capture, const Replica& replica,
                                            const JobReader& read_job);
 
-/// Makes the scenario's times count from the beginning of the simulation, `warm_up` before that of the story.
+/// Shifts all times in the scenario by `warm_up`, making them relative to the start of the simulation.
 void postpone(Scenario& scenario, Duration warm_up);
 
 }  // namespace simulator::rehearse

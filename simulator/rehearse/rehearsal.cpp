@@ -30,7 +30,7 @@ Scenario scenario_of(const Replica& replica, const Plot& plot) {
   return out;
 }
 
-// The simulated servers keep their own keys and cluster ID: their clients know those.
+// The simulated servers keep their own keys and cluster ID, because their clients already use them.
 std::expected<core::state::State, std::string> state_of(const Replica& replica, const core::state::State& own) {
   using namespace core::state;
   const std::uint64_t index = std::max(replica.index, own.index());
@@ -49,7 +49,8 @@ std::expected<core::state::State, std::string> state_of(const Replica& replica, 
   return std::move(restore).finish();
 }
 
-// Until a client is heard, a new leader gives it the long failover time. The real leader has heard them all.
+// A new leader applies the long failover TTL until a client's first heartbeat. The real leader is already past that
+// stage.
 Duration longest_heartbeat(const Cluster& cluster) {
   const auto& server = cluster.plan(0).config->server;
   const Duration by_rate{
@@ -69,7 +70,7 @@ void describe_rollout(Rollout& rollout, const model::Job& job, const core::state
   rollout.description = first->status_description;
 }
 
-// Without a deployment, only the job's groups tell whether it runs.
+// Without a deployment, the job's status must be derived from its groups.
 void judge_without_deployment(Rollout& rollout, const model::Job& job, const std::vector<GroupOutcome>& groups) {
   const auto fails = [](const model::Task& task) { return task.env.contains(failing_variable); };
   for (const GroupOutcome& group : groups) {
@@ -77,9 +78,10 @@ void judge_without_deployment(Rollout& rollout, const model::Job& job, const std
     const model::TaskGroup* const wanted = job.find_group(group.group);
     if (wanted == nullptr || group.count == 0) continue;
     if (group.unplaced > 0)
-      rollout = {job.id, "incomplete", fmt::format("registered, but {} finds no room", group.name())};
+      rollout = {job.id, "incomplete", fmt::format("registered, but {} cannot be placed", group.name())};
     else if (std::ranges::any_of(wanted->tasks, fails) || (group.type == "service" && group.after < group.count))
-      rollout = {job.id, "incomplete", fmt::format("registered, but not all of {} runs", group.name())};
+      rollout = {job.id, "incomplete",
+                 fmt::format("registered, but not all instances of {} are running", group.name())};
   }
 }
 
@@ -137,7 +139,8 @@ std::string Rehearsal::start_agents() {
   const core::client::Config client;
   for (NodeId node = 0; node < cluster_.size(); ++node) {
     const Member& member = replica_.members[node];
-    if (cluster_.name(node) != member.name) return fmt::format("an agent would refuse the settings of {}", member.name);
+    if (cluster_.name(node) != member.name)
+      return fmt::format("the agent configuration for {} is invalid", member.name);
     world_.clock(node).step_wall(replica_.taken - world_.clock_reading(node).wall);
     if (member.node == nullptr) continue;
     const core::client::Store store(client);
@@ -176,7 +179,7 @@ std::string Rehearsal::restore() {
 
 std::string Rehearsal::warm_up() {
   std::string error = start_agents();
-  // A round time, for those who read the page.
+  // Start at a round time, which makes the report easier to read.
   const Duration earliest = world_.now() - TrueTime{} + longest_heartbeat(cluster_) + 15s;
   const TrueTime begins = TrueTime{} + (earliest / 30s + 1) * 30s;
   task_script_.story_begins_at(begins);
@@ -185,7 +188,7 @@ std::string Rehearsal::warm_up() {
   if (violation_) error = fmt::format("the invariant {} failed: {}", violation_->invariant, violation_->what);
   if (error.empty() && !cluster_.established_leader()) error = "there is no leader";
   if (!error.empty()) return "the simulator cannot build this cluster: " + error;
-  // Only now, so that autopilot has not removed them yet: they still count for the quorum.
+  // Stop the dead servers only now, so that autopilot has not removed them and they still count towards the quorum.
   for (NodeId node = 0; node < cluster_.servers(); ++node) {
     if (replica_.members[node].alive) continue;
     faults_.begin();
@@ -195,7 +198,7 @@ std::string Rehearsal::warm_up() {
   return "";
 }
 
-// What the director has no action for. `rollouts` gets a row for each job.
+// Schedules the steps that the director does not support. Adds one entry per job to `rollouts`.
 void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
   if (!plot_.added.empty())
     story.tell(world_.now(), fmt::format("the cluster gets {}", counted(plot_.added.size(), "new node")));
@@ -206,7 +209,7 @@ void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
     const model::Job& job = *registration.job;
     const std::size_t number = rollouts.size();
     rollouts.push_back({job.id, "not registered", ""});
-    // Also for each error after which the operator asks again.
+    // Also called for each error that the operator retries.
     const auto answered = [&rollouts, &job, number](const Operator::Answer& answer) {
       if (answer.status == 0) return;
       rollouts[number] =
@@ -244,10 +247,10 @@ void Rehearsal::add_doubts(Outcome& outcome) const {
         fmt::format("Fewer instances of {} run in the simulator than in the cluster.", list_text(fewer)));
   if (!more.empty())
     outcome.assumptions.push_back(
-        fmt::format("The instances of {} that are not running yet start before the story.", list_text(more)));
+        fmt::format("Pending instances of {} start before the rehearsal begins.", list_text(more)));
 }
 
-// What the servers have not acted on yet may still go wrong.
+// Adds a doubt for each event that the servers have not finished handling, since it may still go wrong.
 void Rehearsal::doubt_early_end(Outcome& outcome) const {
   const auto leader = cluster_.established_leader();
   if (!leader) return;
@@ -267,14 +270,14 @@ void Rehearsal::doubt_early_end(Outcome& outcome) const {
   if (world_.network().cuts() > 0 && plot_.scenario.until <= time_to_notice) unnoticed.emplace_back("the partition");
   if (!unnoticed.empty())
     outcome.doubts.push_back(
-        fmt::format("The story ends before the servers react to {}. Give a longer -for.", list_text(unnoticed)));
+        fmt::format("The rehearsal ends before the servers react to {}. Use a longer -for.", list_text(unnoticed)));
   if (!draining.empty())
     outcome.doubts.push_back(fmt::format(
-        "The story ends during the drain of {}. Give a longer -for or a shorter -deadline.", list_text(draining)));
+        "The rehearsal ends during the drain of {}. Use a longer -for or a shorter -deadline.", list_text(draining)));
   for (const Rollout& rollout : outcome.rollouts)
     if (rollout.status == "running")
       outcome.doubts.push_back(fmt::format(
-          "The story ends during the deployment of {}. Give a longer -for, or set auto_promote if it has canaries.",
+          "The rehearsal ends during the deployment of {}. Use a longer -for, or set auto_promote if it has canaries.",
           rollout.job));
 }
 
@@ -308,7 +311,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
     page_lines_.push_back(*line);
   }
   std::ranges::stable_sort(out.story, {}, &Line::at);
-  page_lines_.push_back({began, "the story begins"});
+  page_lines_.push_back({began, "the rehearsal begins"});
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
   doubt_early_end(out);
@@ -320,7 +323,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   for (const Rollout& rollout : out.rollouts) {
     if (rollout.status != "not registered") continue;
     if (out.leaderless_for == Duration{} && !rollout.description.empty())
-      out.error = fmt::format("the servers refuse the job {}: {}", rollout.job, rollout.description);
+      out.error = fmt::format("the servers rejected job {}: {}", rollout.job, rollout.description);
     out.doubts.push_back(fmt::format("The job {} was never registered.", rollout.job));
   }
   std::erase_if(out.groups, [](const GroupOutcome& group) { return !group.is_affected(); });

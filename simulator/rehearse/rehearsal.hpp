@@ -1,6 +1,6 @@
 // One simulated copy of a real region, from one seed, with all checkers on.
 //
-// First call warm_up(), then play() once. A process may fork in between, to play several stories from the same moment.
+// Call warm_up(), then call play() once. The process may fork in between to run several plots from the same state.
 #pragma once
 
 #include <optional>
@@ -20,23 +20,23 @@ namespace simulator::rehearse {
 
 class Rehearsal {
  public:
-  /// `replica` and `plot` must outlive it.
+  /// `replica` and `plot` must outlive this object.
   Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t seed, bool with_page = false);
 
-  /// Starts the agents, restores the captured state, and waits until each client has been heard since. The error is a
-  /// sentence; empty: the story can begin.
+  /// Starts the agents, restores the captured state, and waits for a heartbeat from each client. Returns an error
+  /// message, or an empty string on success.
   std::string warm_up();
-  /// Plays the plot, and `more` beside it. The outcome has only the groups that were affected.
+  /// Runs the plot plus the entries in `more`. The outcome includes only affected groups.
   Outcome play(const std::vector<Entry>& more = {});
-  /// After play(), if it was made `with_page`.
+  /// Returns the HTML report. Call after play(); requires `with_page`.
   std::string page();
 
  private:
   std::string start_agents();
   std::string restore();
-  /// Empty, or why the request failed.
+  /// Sends an API request. Returns an error message, or an empty string on success.
   std::string ask(const std::string& target, std::string body);
-  /// False when an invariant failed before.
+  /// Returns false if an invariant fails before `span` has elapsed.
   bool run_for(Duration span);
   void committed(const checkers::Commit& commit);
   void begin_own_steps(Story& story, std::vector<Rollout>& rollouts);
@@ -57,7 +57,7 @@ class Rehearsal {
   TaskScript task_script_;
   std::optional<Observer> observer_;
   std::optional<checkers::Violation> violation_;
-  // For the page.
+  // Used only for the HTML report.
   std::vector<StoryLine> page_lines_;
   Story page_story_{nullptr, &page_lines_};
   std::optional<report::ClusterEventReader> cluster_events_;

@@ -14,7 +14,7 @@ namespace {
 namespace state = core::state;
 using boost::json::object;
 
-// From this size on, the servers restore a state in parts as large as in production.
+// With segments at least this large, the servers restore a state in production-sized parts.
 constexpr std::uint64_t segment_bytes = 4 << 20;
 
 Count exactly(std::int64_t number) {
@@ -22,7 +22,7 @@ Count exactly(std::int64_t number) {
   return {value, value};
 }
 
-// The restored state describes the node exactly. This is what its client registers before, and after a restart.
+// Describes what the client registers before the restore and after a restart. The restored state has the exact node.
 NodeGroup group_of_client(const model::Node& node, const std::string& name, const std::string& rack_key) {
   const model::NodeResources& has = node.node_resources;
   const model::NodeReservedResources& keeps = node.reserved_resources;
@@ -90,7 +90,7 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
   }
 }
 
-// The simulated client starts the tasks anew. Of an allocation that has ended, rescheduling needs the times.
+// The simulated client starts the tasks from scratch. Terminal allocations keep their times, which rescheduling needs.
 model::Allocation stand_in_alloc(model::Allocation alloc) {
   alloc.job = nullptr;
   alloc.metrics = nullptr;
@@ -116,7 +116,7 @@ void count_in(model::TaskGroupSummary& summary, model::ClientStatus status) {
                           : summary.unknown);
 }
 
-using Summaries = std::map<std::string, model::JobSummary>;  // by job_key()
+using Summaries = std::map<std::string, model::JobSummary>;  // keyed by job_key()
 
 Summaries add_jobs(Replica& out, const Capture& capture) {
   Summaries summaries;
@@ -146,7 +146,7 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
   std::set<std::string> with_agent;
   for (const Member& member : out.members)
     if (member.node) with_agent.insert(member.node->id);
-  std::map<JobRef, std::uint64_t> numbers;  // looked up, never walked
+  std::map<JobRef, std::uint64_t> numbers;  // never iterated
   for (const model::Allocation& real : capture.allocs) {
     const auto summary = summaries.find(state::job_key(real.namespace_, real.job_id));
     if (summary == summaries.end()) continue;
@@ -165,7 +165,7 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
   }
 }
 
-// A blocked evaluation names classes of nodes, which stand-ins do not have. So each is evaluated again.
+// Blocked evaluations refer to computed node classes that stand-ins do not have, so each is evaluated again.
 void add_open_work(Replica& out, const Capture& capture, const Summaries& summaries) {
   for (const model::Evaluation& real : capture.open_evals) {
     if (!summaries.contains(state::job_key(real.namespace_, real.job_id))) continue;

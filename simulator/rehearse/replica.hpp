@@ -1,4 +1,4 @@
-// A captured region as the simulator builds it: the machines to start, and the rows of the state to give them.
+// The simulator's copy of a captured region: the machines to start and the state rows to restore.
 #pragma once
 
 #include <map>
@@ -14,27 +14,27 @@ namespace simulator::rehearse {
 
 /// A simulated agent. Nodes that are down or disconnected have a row, but no agent.
 struct Member {
-  std::string name;  // in the simulator: the real one, made unique
+  std::string name;  // the real name, made unique within the simulation
   std::string machine;
   std::string datacenter;
-  std::shared_ptr<const model::Node> node;  // null: a server
+  std::shared_ptr<const model::Node> node;  // null for a server
   bool alive = true;
   bool leads = false;
 };
 
 struct Replica {
-  /// `rack_key`: the key of a node's metadata that names its rack.
+  /// `rack_key` is the node metadata key that holds the rack name.
   Replica(const Capture& capture, const std::string& rack_key);
 
   ClusterPlan cluster;
-  std::vector<Member> members;            // by their number in the simulator: servers first
-  std::vector<core::state::Record> rows;  // in the order of a snapshot, without its head
-  std::uint64_t index = 1;                // no row has a higher one
+  std::vector<Member> members;            // indexed by simulator node number, servers first
+  std::vector<core::state::Record> rows;  // in snapshot order, without the header
+  std::uint64_t index = 1;                // upper bound of the rows' indexes
   core::WallTime taken;
   JobStandIns stand_ins;
   TaskTimes times;
-  std::map<GroupKey, std::int32_t> running;       // really, of services, on nodes that are ready
-  std::map<std::string, core::WallTime> started;  // of batch allocations that have not ended, by ID
+  std::map<GroupKey, std::int32_t> running;       // service allocations running on ready nodes in the real cluster
+  std::map<std::string, core::WallTime> started;  // start times of unfinished batch allocations, by ID
   std::size_t live_allocs = 0;
 };
 

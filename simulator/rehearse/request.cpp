@@ -13,17 +13,17 @@ namespace {
 constexpr std::uint64_t most_seeds = 10'000;
 constexpr std::uint64_t most_added = 10'000;
 
-// These return what is wrong with the value; empty: nothing.
+// These functions return an error message, or an empty string if the value is valid.
 
 std::string take_number(std::uint64_t& into, const std::string& text, std::uint64_t least, std::uint64_t most) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), into);
   if (error == std::errc{} && end == text.data() + text.size() && into >= least && into <= most) return "";
-  return fmt::format("found \"{}\", wanted a number from {} to {}", text, least, most);
+  return fmt::format("found \"{}\", expected a number from {} to {}", text, least, most);
 }
 
 std::string take_duration(core::Duration& into, const std::string& text) {
   into = parse_duration(text).value_or(core::Duration{});
-  return into > core::Duration{} ? "" : fmt::format("found \"{}\", wanted a duration such as 30s or 5m", text);
+  return into > core::Duration{} ? "" : fmt::format("found \"{}\", expected a duration such as 30s or 5m", text);
 }
 
 std::string take_addition(Request& out, const std::string& text) {
@@ -31,7 +31,7 @@ std::string take_addition(Request& out, const std::string& text) {
     return wrong;
   std::uint64_t total = 0;
   for (const Request::Addition& addition : out.additions) total += addition.count;
-  return total <= most_added ? "" : fmt::format("found {} new nodes in all, wanted at most {}", total, most_added);
+  return total <= most_added ? "" : fmt::format("cannot add {} nodes in total; the maximum is {}", total, most_added);
 }
 
 std::string take_story_flag(Request& out, const std::string& name, const std::string& value) {
@@ -42,11 +42,11 @@ std::string take_story_flag(Request& out, const std::string& name, const std::st
   if (name == "deadline") return take_duration(out.drain_deadline, value);
   if (name == "add") return take_addition(out, value);
   if (name == "like") {
-    if (out.additions.empty() || !out.additions.back().like.empty()) return "it must follow an -add";
+    if (out.additions.empty() || !out.additions.back().like.empty()) return "must follow an -add flag";
     out.additions.back().like = value;
   }
   if (name == "fails") {
-    if (out.runs.empty()) return "it must follow a -run";
+    if (out.runs.empty()) return "must follow a -run flag";
     out.runs.back().fails = value == "true";
   }
   if (name == "var" || name == "var-file") {
@@ -58,7 +58,7 @@ std::string take_story_flag(Request& out, const std::string& name, const std::st
 }
 
 std::string take_flag(Request& out, const std::string& name, const std::string& value) {
-  if (value.empty()) return "it needs a value";
+  if (value.empty()) return "a value is required";
   if (name == "from") out.from = value;
   if (name == "survey") out.survey = value == "true";
   if (name == "rack") out.rack_key = value.starts_with("meta.") ? value.substr(value.find('.') + 1) : value;
@@ -85,11 +85,13 @@ std::expected<Request, std::string> read_request(const agent::cli::RehearseFlags
     if (const std::string wrong = take_flag(out, name, value); !wrong.empty())
       return std::unexpected(fmt::format("-{}: {}", name, wrong));
   if (arguments.size() > 1)
-    return std::unexpected(fmt::format("found \"{}\" after the scenario file; flags come before it", arguments[1]));
+    return std::unexpected(
+        fmt::format("unexpected argument \"{}\" after the scenario file; put flags before the file", arguments[1]));
   if (!arguments.empty()) out.scenario_file = arguments.front();
   if (std::ranges::any_of(out.additions, [](const Request::Addition& one) { return one.like.empty(); }))
     return std::unexpected("-add needs -like, which names the node to copy");
-  if (out.survey && !out.page_file.empty()) return std::unexpected("-html shows one story, and -survey plays many");
+  if (out.survey && !out.page_file.empty())
+    return std::unexpected("-html cannot be used with -survey, because the report shows a single run");
   if (out.kills.empty() && out.drains.empty() && out.partitions.empty() && out.runs.empty() && out.additions.empty() &&
       !out.survey && out.scenario_file.empty())
     return std::unexpected(

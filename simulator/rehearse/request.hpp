@@ -1,4 +1,4 @@
-// What the flags of a rehearsal ask for, as far as that can be checked without the cluster.
+// The parsed flags of a rehearsal, validated as far as possible without the cluster.
 #pragma once
 
 #include <expected>
@@ -42,7 +42,7 @@ struct Request {
   std::string page_file;
 };
 
-/// `arguments` are those after the flags. The error is a sentence.
+/// `arguments` are the positional arguments after the flags. Returns an error message on failure.
 std::expected<Request, std::string> read_request(const agent::cli::RehearseFlags& flags,
                                                  const std::vector<std::string>& arguments);
 

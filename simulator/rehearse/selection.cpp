@@ -22,7 +22,7 @@ std::vector<std::string> split_at(std::string_view words, char separator) {
   return out;
 }
 
-// Empty: the member has no such value.
+// Returns an empty string if the member has no value for `key`.
 std::string value_of(const Member& member, std::string_view key) {
   if (key == "datacenter") return member.datacenter;
   if (member.node == nullptr) return "";
@@ -50,21 +50,22 @@ std::expected<Selection, std::string> select_by_value(const std::vector<Member>&
                                                       const std::string& value, Notes& notes) {
   if (key != "datacenter" && key != "class" && key != "pool" && !key.starts_with("meta.") && !key.starts_with("attr."))
     return std::unexpected(
-        fmt::format("found the key \"{}\", wanted meta.NAME, attr.NAME, datacenter, class or pool", key));
+        fmt::format("unknown key \"{}\"; expected meta.NAME, attr.NAME, datacenter, class or pool", key));
   std::set<std::string> known;
   for (const Member& member : members) known.insert(value_of(member, key));
   if (known.erase("") > 0 && key == "datacenter")
-    notes.doubts.emplace_back("The datacenter of some servers is unknown, so the story leaves them alone.");
+    notes.doubts.emplace_back("The datacenter of some servers is unknown, so they are not affected in the rehearsal.");
   if (!known.contains(value))
-    return std::unexpected(fmt::format("no node that is up has {}={}{}", key, value, hint(value, known)));
+    return std::unexpected(fmt::format("no running node has {}={}{}", key, value, hint(value, known)));
   if (key != "datacenter")
-    notes.assumptions.emplace_back("Servers have no metadata: one is only affected with a client of the same name.");
+    notes.assumptions.emplace_back(
+        "Servers have no metadata, so a server is affected only if a client with the same name is.");
   return members_that(members, [&](const Member& member) { return value_of(member, key) == value; });
 }
 
 std::expected<Selection, std::string> select_by_term(const std::vector<Member>& members, const std::string& term,
                                                      Notes& notes) {
-  if (term.empty()) return std::unexpected("found nothing, wanted a node, a datacenter or KEY=VALUE");
+  if (term.empty()) return std::unexpected("empty selector; expected a node, a datacenter or KEY=VALUE");
   if (const auto equals = term.find('='); equals != std::string::npos)
     return select_by_value(members, agent::cli::trimmed(term.substr(0, equals)),
                            agent::cli::trimmed(term.substr(equals + 1)), notes);
@@ -81,7 +82,7 @@ std::expected<Selection, std::string> select_by_term(const std::vector<Member>& 
   for (const Member& member : members)
     if (member.alive) known.insert({member.name, member.datacenter});
   return std::unexpected(
-      fmt::format("no node, server or datacenter that is up is called \"{}\"{}", term, hint(term, known)));
+      fmt::format("no running node, server or datacenter is named \"{}\"{}", term, hint(term, known)));
 }
 
 }  // namespace
@@ -93,7 +94,7 @@ std::expected<Selection, std::string> select(const std::vector<Member>& members,
     if (!some) return some;
     out.insert(some->begin(), some->end());
   }
-  // Two clients of one name are two machines.
+  // Two clients with the same name are separate machines.
   for (const std::size_t number : Selection(out)) {
     const Member& chosen = members[number];
     out.merge(members_that(members, [&](const Member& other) {
@@ -106,20 +107,21 @@ std::expected<Selection, std::string> select(const std::vector<Member>& members,
 std::expected<std::vector<Selection>, std::string> select_sides(const std::vector<Member>& members,
                                                                 std::string_view words, Notes& notes) {
   const std::vector<std::string> texts = split_at(words, '|');
-  if (texts.size() < 2) return std::unexpected("found one side, wanted two or more, as in \"dc1 | dc2\"");
+  if (texts.size() < 2) return std::unexpected("a partition needs at least two sides, as in \"dc1 | dc2\"");
   Selection rest = members_that(members, [](const Member&) { return true; });
   std::vector<Selection> out;
   for (const std::string& text : texts) {
     const auto side = text == "rest" ? rest : select(members, text, notes);
     if (!side) return std::unexpected(side.error());
-    if (side->empty()) return std::unexpected("nobody is left for \"rest\"");
+    if (side->empty()) return std::unexpected("no agents are left for \"rest\"");
     for (const std::size_t number : *side)
       if (rest.erase(number) == 0) return std::unexpected(fmt::format("{} is on two sides", members[number].name));
     out.push_back(*side);
   }
   if (!rest.empty())
-    notes.assumptions.push_back(fmt::format("Agents on no side of the partition reach all sides: {} and {} more.",
-                                            members[*rest.begin()].name, rest.size() - 1));
+    notes.assumptions.push_back(
+        fmt::format("Agents not assigned to a side of the partition can reach all sides: {} and {} more.",
+                    members[*rest.begin()].name, rest.size() - 1));
   return out;
 }
 

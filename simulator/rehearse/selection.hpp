@@ -1,4 +1,4 @@
-// Which agents the words of -kill, -drain, -like and -partition mean.
+// Resolves the values of -kill, -drain, -like and -partition to agents.
 #pragma once
 
 #include <expected>
@@ -11,15 +11,15 @@
 
 namespace simulator::rehearse {
 
-/// Numbers in Replica::members.
+/// Indexes into Replica::members.
 using Selection = std::set<std::size_t>;
 
-/// `words` are terms with commas between them. A term is a name, the beginning of a node's ID, a datacenter, "leader",
-/// or KEY=VALUE with meta.NAME, attr.NAME, datacenter, class or pool as the key. Agents on one machine go together.
-/// A term that means nobody is an error. What is unknown about servers goes into `notes`.
+/// `words` is a comma-separated list of terms. A term is a name, a node ID prefix, a datacenter, "leader", or KEY=VALUE
+/// where KEY is meta.NAME, attr.NAME, datacenter, class or pool. Agents on the same machine are selected together. A
+/// term that matches nothing is an error. Missing server information is recorded in `notes`.
 std::expected<Selection, std::string> select(const std::vector<Member>& members, std::string_view words, Notes& notes);
 
-/// "dc1 | dc2", or "meta.rack=r1 | rest".
+/// Parses the sides of a partition, such as "dc1 | dc2" or "meta.rack=r1 | rest".
 std::expected<std::vector<Selection>, std::string> select_sides(const std::vector<Member>& members,
                                                                 std::string_view words, Notes& notes);
 

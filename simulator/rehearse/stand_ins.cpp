@@ -128,7 +128,8 @@ std::string reason_of(const model::AllocMetric& failure) {
     }
     parts.push_back(fmt::format("\"{}\" excludes {}", what, nodes(count)));
   }
-  return parts.empty() ? "no node of its datacenters and pool is ready" : fmt::format("{}", fmt::join(parts, "; "));
+  return parts.empty() ? "no node is ready in the job's datacenters and node pool"
+                       : fmt::format("{}", fmt::join(parts, "; "));
 }
 
 }  // namespace simulator::rehearse

@@ -1,9 +1,9 @@
-// Jobs and nodes as the simulated cluster gets them.
+// Stand-ins: simplified copies of real jobs and nodes for the simulated cluster.
 //
-// A stand-in keeps all that the scheduler, deployments, drains and restarts look at. What a task needs only to run
-// (configuration, environment, templates, artifacts, secrets, services) is left out: it may be secret, and it depends
-// on systems that are not simulated. Every task becomes one of `raw_exec` on the host's network. Its real driver and
-// network mode become constraints, which the stand-in of a node meets exactly if the real node has them.
+// A stand-in keeps every field that affects scheduling, deployments, drains and restarts. It omits what a task needs
+// only at run time (configuration, environment, templates, artifacts, secrets, services), because that may be secret
+// and depends on systems that are not simulated. Every task becomes a `raw_exec` task on the host network. Its real
+// driver and network mode become constraints, which a stand-in node meets if and only if the real node supports them.
 #pragma once
 
 #include <map>
@@ -23,15 +23,15 @@ using GroupKey = std::tuple<std::string, std::string, std::string>;
 
 class JobStandIns {
  public:
-  /// An update between two stand-ins is destructive exactly if it is between the real jobs, or if one `fails`.
+  /// An update between two stand-ins is destructive if and only if the real update is, or one of them has `fails` set.
   JobRef of(const JobRef& real, bool fails = false);
-  /// The groups that ask for something which their stand-ins do not, with its name: "CSI volumes".
+  /// Maps each group that uses a feature which stand-ins ignore to that feature's name, such as "CSI volumes".
   const std::map<GroupKey, std::string>& incomplete() const { return incomplete_; }
 
  private:
   std::size_t revision_of(const JobRef& real, const model::TaskGroup& group);
 
-  std::map<JobRef, JobRef> made_;                      // looked up, never walked
+  std::map<JobRef, JobRef> made_;                      // never iterated
   std::map<GroupKey, std::vector<JobRef>> revisions_;  // one real job for each set of tasks that the group has had
   std::map<GroupKey, std::string> incomplete_;
 };

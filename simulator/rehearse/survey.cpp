@@ -35,7 +35,7 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
       out.push_back({"server " + member.name, member.name});
   racks.erase("");
   for (const std::string& rack : racks) out.push_back({"rack " + rack, fmt::format("meta.{}={}", rack_key, rack)});
-  // Nothing survives the loss of the only one.
+  // Skip a single datacenter, since nothing could survive its loss.
   if (datacenters.size() > 1)
     for (const std::string& name : datacenters) out.push_back({"datacenter " + name, "datacenter=" + name});
   for (SurveyedLoss& loss : out) loss.outcome.runs = 0;
@@ -55,10 +55,10 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
   ::_exit(0);
 }
 
-// In a copy of this process, so that the rehearsal stays at the beginning of its story.
+// Runs in a forked child, so the parent's rehearsal stays at its starting state.
 std::expected<Outcome, std::string> play_in_child(Rehearsal& rehearsal, const Entry& loss) {
   std::array<int, 2> ends{};
-  if (::pipe(ends.data()) != 0) return std::unexpected(fmt::format("cannot make a pipe: {}", std::strerror(errno)));
+  if (::pipe(ends.data()) != 0) return std::unexpected(fmt::format("cannot create a pipe: {}", std::strerror(errno)));
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
@@ -76,13 +76,13 @@ std::expected<Outcome, std::string> play_in_child(Rehearsal& rehearsal, const En
   if (child < 0) return std::unexpected(fmt::format("cannot start a process: {}", std::strerror(fork_error)));
   ::waitpid(child, nullptr, 0);
   const auto json = agent::cli::parse_json(text);
-  if (!json) return std::unexpected("its process ended without a result");
+  if (!json) return std::unexpected("the child process exited without a result");
   auto outcome = core::describe::from_json<Outcome>(*json);
   if (!outcome) return std::unexpected(outcome.error().text());
   return std::move(*outcome);
 }
 
-// The most important first.
+// Returns a sort key, with the most serious kind of harm first.
 std::array<std::int64_t, 6> harm_of(const Outcome& outcome) {
   std::array<std::int64_t, 6> out{outcome.runs_without_leader};
   for (const GroupOutcome& group : outcome.groups) {
@@ -109,7 +109,7 @@ std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& repl
   std::vector<SurveyedLoss> losses = losses_of(replica, rack_key);
   if (std::ranges::none_of(losses, [](const SurveyedLoss& loss) { return loss.what.starts_with("rack "); }))
     notes.assumptions.push_back(
-        fmt::format("No node has meta.{}, so no rack is tried. -rack names another key.", rack_key));
+        fmt::format("No node has meta.{}, so rack losses are not tested. Use -rack to choose another key.", rack_key));
   for (std::uint64_t run = 0; run < seeds; ++run) {
     Rehearsal rehearsal(replica, plot, first_seed + run);
     if (std::string error = rehearsal.warm_up(); !error.empty()) return std::unexpected(std::move(error));
@@ -117,7 +117,8 @@ std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& repl
       const auto who = select(replica.members, loss.kill, notes);
       if (!who) return std::unexpected(fmt::format("{}: {}", loss.what, who.error()));
       auto outcome = play_in_child(rehearsal, at_once(PowerLoss{selectors_of(replica.members, *who)}));
-      if (!outcome) return std::unexpected(fmt::format("the loss of {}: {}", loss.what, outcome.error()));
+      if (!outcome)
+        return std::unexpected(fmt::format("cannot rehearse the loss of {}: {}", loss.what, outcome.error()));
       if (!outcome->error.empty()) return std::unexpected(outcome->error);
       merge(loss.outcome, std::move(*outcome));
     }

@@ -1,4 +1,4 @@
-// -survey: the loss of each machine, rack and datacenter in turn.
+// -survey: simulates the loss of each machine, rack and datacenter in turn.
 #pragma once
 
 #include <expected>
@@ -17,13 +17,13 @@ struct SurveyedLoss {
 };
 BOOST_DESCRIBE_STRUCT(SurveyedLoss, (), (what, kill, outcome))
 
-/// Plays each loss beside the plot, once for each seed. The worst loss comes first. The process must have no other
-/// threads: it forks for each loss.
+/// Runs the plot with each loss, once per seed, and returns the losses worst first. Forks for each loss, so the process
+/// must be single-threaded.
 std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& replica, const Plot& plot,
                                                              const std::string& rack_key, std::uint64_t first_seed,
                                                              std::uint64_t seeds, Notes& notes);
 
-/// Whether something does not recover, finds no room, or has no instance up for a while; or an expectation fails.
+/// Whether an expectation fails, or any group does not recover, cannot be placed or temporarily has no instance up.
 bool is_weak_spot(const Outcome& outcome);
 
 }  // namespace simulator::rehearse

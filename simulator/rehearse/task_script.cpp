@@ -37,7 +37,7 @@ Duration TaskScript::one_of(const std::vector<Duration>& samples, Duration other
   return samples.empty() ? otherwise : samples[chance_.below(samples.size())];
 }
 
-// Nothing: it runs until it is stopped.
+// Returns nullopt if the task runs until it is stopped.
 std::optional<Duration> TaskScript::run_time(const model::Allocation& alloc, const model::Task& task,
                                              const TaskSamples& own) {
   const TrueTime now = cluster_.world().now();
@@ -84,11 +84,11 @@ io_sim::TaskLife TaskScript::life_of(NodeId node, const io_sim::Launch& launch) 
 std::vector<std::string> TaskScript::assumptions() const {
   std::vector<std::string> out;
   if (!without_starts_.empty())
-    out.push_back(fmt::format("No start is on record for {}: tasks start {}.",
+    out.push_back(fmt::format("No start times are recorded for {}, so tasks start {}.",
                               list_text({without_starts_.begin(), without_starts_.end()}),
                               replica_.times.all().starts.empty() ? "in a second" : "as fast as those of other jobs"));
   if (!without_runs_.empty())
-    out.push_back(fmt::format("No finished run is on record for {}: batch tasks run to the end of the story.",
+    out.push_back(fmt::format("No completed runs are recorded for {}, so batch tasks run until the rehearsal ends.",
                               list_text({without_runs_.begin(), without_runs_.end()})));
   return out;
 }

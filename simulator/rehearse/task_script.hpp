@@ -1,4 +1,4 @@
-// How the tasks of a rehearsal live: as those of the real cluster did, unless the story says otherwise.
+// Task behaviour in a rehearsal. Tasks use the timings observed in the real cluster unless the scenario overrides them.
 #pragma once
 
 #include <functional>
@@ -13,15 +13,15 @@ namespace simulator::rehearse {
 
 class TaskScript {
  public:
-  /// Takes the place of the world's script of tasks, and asks that one for what a scenario file says.
+  /// Replaces the world's task script, and delegates to it for behaviour set in a scenario file.
   TaskScript(Cluster& cluster, const Replica& replica);
   TaskScript(const TaskScript&) = delete;
   TaskScript& operator=(const TaskScript&) = delete;
   ~TaskScript() = default;
 
-  /// Until then tasks start at once: they are those that already run in the real cluster.
+  /// Before `at`, tasks start immediately, because they are already running in the real cluster.
   void story_begins_at(TrueTime at) { story_begins_ = at; }
-  /// About tasks that were started and have no history.
+  /// Returns the assumptions made for started tasks that have no timing history.
   std::vector<std::string> assumptions() const;
 
  private:
@@ -34,7 +34,7 @@ class TaskScript {
   io_sim::Stream chance_;
   std::function<io_sim::TaskLife(NodeId, const io_sim::Launch&)> of_scenario_;
   TrueTime story_begins_ = TrueTime::never();
-  std::set<std::string> without_starts_;  // jobs
+  std::set<std::string> without_starts_;  // jobs with no recorded start time
   std::set<std::string> without_runs_;
 };
 

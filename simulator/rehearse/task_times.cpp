@@ -6,7 +6,7 @@
 namespace simulator::rehearse {
 namespace {
 
-// From the first event of one type to the next of the other.
+// Returns the time from the earliest `first` event to the next `second` event.
 std::optional<Duration> time_between(const model::TaskState& task, std::string_view first, std::string_view second) {
   const auto from = std::ranges::find(task.events, first, &model::TaskEvent::type);
   const auto to = std::ranges::find(from, task.events.end(), second, &model::TaskEvent::type);
@@ -25,7 +25,7 @@ Duration time_to_pass_checks(const model::Allocation& alloc, const model::TaskGr
   core::WallTime started;
   for (const auto& [name, task] : alloc.task_states) started = std::max(started, task.started_at);
   const Duration healthy_after = status->timestamp - started;
-  // A later verdict is that of an update in place.
+  // A health status set after the deadline belongs to an in-place update.
   if (healthy_after > group.update->healthy_deadline) return {};
   return std::max(healthy_after - group.update->min_healthy_time, Duration{});
 }

@@ -1,4 +1,4 @@
-// How long tasks take to start, to stop and to finish, by the events of the cluster's own allocations.
+// Measures how long tasks take to start, stop and finish, from the task events of the real cluster.
 #pragma once
 
 #include <map>
@@ -12,17 +12,17 @@ namespace simulator::rehearse {
 
 struct TaskSamples {
   std::vector<Duration> starts;  // from the task's setup until it runs and its group's checks pass
-  std::vector<Duration> stops;   // from the kill signal to its end
-  std::vector<Duration> runs;    // of those that ended by themselves, with success
+  std::vector<Duration> stops;   // from the kill signal until the task exits
+  std::vector<Duration> runs;    // run times of tasks that completed successfully
 };
 
 class TaskTimes {
  public:
   explicit TaskTimes(const std::vector<model::Allocation>& allocs);
 
-  /// Of this task in any version of its job; children of a job count as the job. Null: no allocation had the task.
+  /// Returns the task's samples across all versions and children of its job, or null if no allocation had the task.
   const TaskSamples* find(const model::Allocation& alloc, const std::string& task) const;
-  /// Of all tasks together.
+  /// The combined samples of all tasks.
   const TaskSamples& all() const { return all_; }
 
  private:

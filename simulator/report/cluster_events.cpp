@@ -101,7 +101,7 @@ class ClusterEventReader::Reading {
 
   void operator()(const state::RegisterJob& command) {
     const auto job = after_.job(command.job.namespace_, command.job.id);
-    // A register is written hundreds of times, and the workload's checker tells what matters of that.
+    // Skip register jobs: they are written hundreds of times, and the workload's checker reports on them.
     if (!job || (job->id.starts_with(register_prefix) && allocations_wanted(*job) == 0)) return;
     if (job->id == heal_job) return;  // the run's own probe
     const auto was = before_.job(job->namespace_, job->id);
@@ -117,7 +117,7 @@ class ClusterEventReader::Reading {
   }
 
   void operator()(const state::DeregisterJob& command) {
-    add(Kind::stop, {command.namespace_, command.job_id}, "is to stop");
+    add(Kind::stop, {command.namespace_, command.job_id}, "is stopped");
   }
 
   void operator()(const state::RestoreSnapshot& command) {
@@ -130,7 +130,7 @@ class ClusterEventReader::Reading {
       if (eval.failed_tg_allocs.empty()) continue;
       const auto& [group, metric] = *eval.failed_tg_allocs.begin();
       const std::string why = placement_failure_text(metric);
-      // A blocked evaluation is tried whenever a node changes: only a new cause is news, not a new number of nodes.
+      // A blocked evaluation is retried on every node change. Report a new cause, but not a change in node counts.
       std::string cause = why;
       std::erase_if(cause, [](char c) { return c >= '0' && c <= '9'; });
       if (std::exchange(region_.blocked_by[job], cause) == cause) continue;
@@ -187,7 +187,7 @@ class ClusterEventReader::Reading {
           fmt::format("version {} is promoted", deployment->job_version));
   }
 
-  /// The other commands are not told.
+  /// Other commands produce no events.
   template <class Command>
   void operator()(const Command&) {}
 
@@ -262,7 +262,7 @@ class ClusterEventReader::Reading {
     if (running != wanted || wanted == 0) return;
     region_.starting.erase(name);
     region_.blocked_by.erase(name);
-    // All run after each step of a rolling update. Its deployment says when that is over.
+    // All allocations are running after each step of a rolling update, so let the deployment report completion.
     const auto deployment = after_.latest_deployment(name.first, name.second);
     const bool rolls = deployment && deployment->active() && deployment->job_version > 0;
     if (!rolls) add(Kind::all_running, name, fmt::format("{} of {} running", running, wanted));
@@ -304,7 +304,7 @@ std::string sum_text(ClusterEvent::Kind kind, std::uint64_t count, const std::st
     case Kind::updated:
       return allocations + " updated in place";
     case Kind::stopped:
-      return allocations + " told to stop";
+      return allocations + " stopped";
     case Kind::task_restarted:
       return counted(count, "task restart") + why;
     case Kind::task_failed:

@@ -1,8 +1,8 @@
-// Turns committed commands into what operators talk about: versions, placements, deployments, drains, restarts, health.
-// The story (narrator.hpp) and the page's job lanes (job_lanes.hpp) are both made of these events.
+// Turns committed commands into operator-level events: versions, placements, deployments, drains, restarts and health.
+// Both the story (narrator.hpp) and the report's job lanes (job_lanes.hpp) are built from these events.
 //
-// The reader applies each command to a state of its own and compares before and after. A server's state would not do:
-// one event may commit many commands, and a command may be refused when it is applied.
+// The reader applies each command to its own state and compares before and after. It cannot use a server's state,
+// because one event may commit many commands and a command may be rejected when applied.
 #pragma once
 
 #include <cstddef>
@@ -19,27 +19,28 @@ namespace simulator::report {
 
 struct ClusterEvent {
   enum class Kind : std::uint8_t {
-    // `text` is a sentence, without the job's name.
-    node,  // of no job
+    // For these kinds, `text` is the full message without the job name.
+    node,  // not related to a job
     version,
     stop,
     all_running,
     blocked,
     deployment_started,
-    deployment_progress,  // canaries are healthy, it is promoted, paused or resumed
+    deployment_progress,  // canaries became healthy, or the deployment was promoted, paused or resumed
     deployment_successful,
     deployment_failed,
     deployment_cancelled,
-    // These come in numbers, and add up by `count`. `text` is the reason, if there is one.
+    // These kinds are aggregated by `count`. `text` is the reason, if any.
     placed,
     replaced,  // placed as the replacement of another
-    updated,   // in place
+    updated,   // updated in place
     stopped,
     task_restarted,
     task_failed,
     healthy,
     unhealthy,
-    // `text` is the node's name. There is one of no job, and one for each job that the drain found on the node.
+    // For these kinds, `text` is the node name. A drain produces one event without a job and one for each job on the
+    // node.
     drain_started,
     drain_complete,
     drain_cancelled,
@@ -47,7 +48,7 @@ struct ClusterEvent {
   Kind kind = Kind::node;
   std::size_t region = 0;
   std::string namespace_;
-  std::string job;  // its ID; empty: of no job
+  std::string job;  // job ID; empty if the event has no job
   std::string text;
   std::uint64_t count = 1;
 
@@ -55,7 +56,7 @@ struct ClusterEvent {
   bool adds_up() const { return kind >= Kind::placed && !is_of_drain(); }
 };
 
-/// What `count` events of a kind that adds up, or of a drain, come to: "2 tasks restarted (Exit Code: 1)".
+/// Summarises `count` aggregated events, or a drain event: "2 task restarts (Exit Code: 1)".
 std::string sum_text(ClusterEvent::Kind kind, std::uint64_t count, const std::string& text);
 
 class ClusterEventReader {
@@ -64,7 +65,7 @@ class ClusterEventReader {
 
   /// Takes each committed command once, in the order of its region's log.
   std::vector<ClusterEvent> read(const checkers::Commit& commit);
-  /// After the last command that was read.
+  /// The region's state after the last command read.
   const core::state::State& state(std::size_t region) const { return regions_[region].state; }
 
  private:
@@ -72,10 +73,10 @@ class ClusterEventReader {
   using JobName = std::pair<std::string, std::string>;  // namespace and ID
   struct Region {
     core::state::State state;
-    std::size_t clients_awaited = 0;  // those of the scenario; 0 when all have registered
-    std::set<JobName> starting;       // jobs that have got allocations since all of theirs last ran
+    std::size_t clients_awaited = 0;  // number of clients in the scenario; 0 once all have registered
+    std::set<JobName> starting;       // jobs with new allocations since they were last fully running
     std::map<JobName, std::string> blocked_by;
-    std::map<std::string, std::set<JobName>> drained;  // by the node's ID
+    std::map<std::string, std::set<JobName>> drained;  // jobs on each draining node, by node ID
   };
 
   const Cluster& cluster_;

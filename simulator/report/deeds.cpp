@@ -31,12 +31,12 @@ class Telling {
   void operator()(const state::DeregisterNodes& command) { evals(command.evals); }
   void operator()(const state::UpdateNodeStatus& command) {
     if (const auto node = after_.node(command.node_id))
-      tell(node->name, fmt::format("is held to be {}", core::describe::text_of(command.status)));
+      tell(node->name, fmt::format("is marked {}", core::describe::text_of(command.status)));
     evals(command.evals);
   }
   void operator()(const state::UpdateNodeEligibility& command) {
     if (const auto node = after_.node(command.node_id))
-      tell(node->name, fmt::format("is made {}", core::describe::text_of(command.eligibility)));
+      tell(node->name, fmt::format("is marked {}", core::describe::text_of(command.eligibility)));
     evals(command.evals);
   }
   void operator()(const state::RegisterJob& command) {
@@ -47,12 +47,12 @@ class Telling {
     if (command.eval) eval(*command.eval);
   }
   void operator()(const state::DeregisterJob& command) {
-    tell(job_name(command.job_id), command.purge ? "is removed" : "is to stop");
+    tell(job_name(command.job_id), command.purge ? "is removed" : "is stopped");
     if (command.eval) eval(*command.eval);
   }
   void operator()(const state::UpdateEvals& command) { evals(command.evals); }
   void operator()(const state::DeleteEvals& command) {
-    for (const std::string& id : command.eval_ids) tell(eval_name(id), "is collected");
+    for (const std::string& id : command.eval_ids) tell(eval_name(id), "is garbage collected");
   }
   void operator()(const state::ApplyPlanResult& command) {
     if (command.placements.empty() && command.stops.empty()) return;
@@ -61,7 +61,7 @@ class Telling {
     tell(eval_name(command.eval_id), text);
     if (command.job) tell_of(job_name(command.job->id), eval_name(command.eval_id), text);
     for (const model::AllocStop& stop : command.stops)
-      if (const auto alloc = after_.alloc(stop.alloc_id)) tell(alloc->name, "is told to stop");
+      if (const auto alloc = after_.alloc(stop.alloc_id)) tell(alloc->name, "is stopped");
     for (const model::Allocation& alloc : command.placements) {
       const auto node = after_.node(alloc.node_id);
       tell(alloc.name, fmt::format("is placed on {}", node ? node->name : alloc.node_id));
@@ -93,7 +93,7 @@ class Telling {
   }
   void operator()(const state::DrainNode& command) {
     if (const auto node = after_.node(command.node_id))
-      tell(node->name, command.drain ? "is to be drained" : "is no longer drained");
+      tell(node->name, command.drain ? "starts draining" : "stops draining");
     evals(command.evals);
   }
   void operator()(const state::LaunchJob& command) {

@@ -77,7 +77,8 @@ std::string github_annotations(const Report& report) {
   std::string out;
   for (std::size_t i = 0; i < lines.size() && i < most_annotations; ++i) out += lines[i];
   if (lines.size() > most_annotations)
-    out += fmt::format("::warning title=nomad-sim::{} more are in the log\n", lines.size() - most_annotations);
+    out +=
+        fmt::format("::warning title=nomad-sim::{} more annotations are in the log\n", lines.size() - most_annotations);
   return out;
 }
 

@@ -14,7 +14,7 @@ namespace {
 namespace model = core::model;
 namespace state = core::state;
 
-// As page/jobs.js knows it.
+// Returns the mark name that page/jobs.js expects.
 const char* mark_name(ClusterEvent::Kind kind) {
   using Kind = ClusterEvent::Kind;
   switch (kind) {
@@ -52,7 +52,7 @@ const char* mark_name(ClusterEvent::Kind kind) {
   }
 }
 
-// Only a deployment waits for a verdict: without one, an allocation that runs is taken to be healthy.
+// Only deployments track health. Without one, a running allocation counts as healthy.
 bool counts_as_healthy(const model::Allocation& alloc) {
   if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
   return alloc.deployment_id.empty();
@@ -158,7 +158,7 @@ void JobLanes::sample(TrueTime at) {
 
 void JobLanes::finish(Timeline& out) {
   sample(out.end);
-  // Jobs that never wanted anything, such as the simulator's own, have no lane.
+  // Jobs that never needed an allocation, such as the simulator's own, get no lane.
   std::vector<const Lane*> shown;
   for (const Lane& lane : lanes_)
     if (!lane.counts.empty()) shown.push_back(&lane);
@@ -180,11 +180,11 @@ void JobLanes::finish(Timeline& out) {
     for (const Mark& one : lane->marks)
       job.marks.push_back({one.at, mark_name(one.kind), sum_text(one.kind, one.count, one.text)});
     if (lane->dropped_marks > 0)
-      out.left_out.push_back(fmt::format("the lane of job {} lacks {} later marks", lane->name, lane->dropped_marks));
+      out.left_out.push_back(fmt::format("the lane of job {} omits {} later marks", lane->name, lane->dropped_marks));
   }
   if (others.empty()) return;
   out.jobs.push_back({fmt::format("{} other jobs", others.size()), {}, summed(others)});
-  out.left_out.push_back(fmt::format("the {} quietest jobs share one lane, which has no marks", others.size()));
+  out.left_out.push_back(fmt::format("the {} least active jobs share one lane, which has no marks", others.size()));
 }
 
 }  // namespace simulator::report

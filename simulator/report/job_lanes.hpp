@@ -1,5 +1,5 @@
-// The page's lanes for jobs: what happened to each, and how many of its allocations were wanted, ran and were healthy.
-// The children of a periodic or parameterized job share their parent's lane.
+// The job lanes of the HTML report: each job's events and its desired, running and healthy allocation counts. Children
+// of a periodic or parameterized job share their parent's lane.
 #pragma once
 
 #include <cstddef>
@@ -17,15 +17,15 @@ class JobLanes {
  public:
   explicit JobLanes(const Cluster& cluster);
 
-  /// The events of one command, and the state after it.
+  /// Records the events of one command. `state` is the state after the command.
   void add(TrueTime at, std::size_t region, const std::vector<ClusterEvent>& events, const core::state::State& state);
-  /// Counts the allocations where some have changed. It walks them all, so call it at intervals.
+  /// Recounts allocations if any have changed. This scans all allocations, so call it only at intervals.
   void sample(TrueTime at);
   /// Fills `jobs`, and adds to `left_out`.
   void finish(Timeline& out);
 
   static constexpr std::size_t most_lanes = 24;   // the busiest jobs get one each, and the others share the last
-  static constexpr std::size_t most_marks = 500;  // of one lane; restarts, health and drains may take 4/5 of them
+  static constexpr std::size_t most_marks = 500;  // per lane; restarts, health and drains may use up to 4/5
   static constexpr core::Duration merge_within{1'000'000'000};
 
  private:
@@ -51,7 +51,8 @@ class JobLanes {
 
   const Cluster& cluster_;
   std::vector<Region> regions_;
-  std::map<std::tuple<std::size_t, std::string, std::string>, std::size_t> places_;  // by region, namespace and ID
+  // keyed by region, namespace and job ID
+  std::map<std::tuple<std::size_t, std::string, std::string>, std::size_t> places_;
   std::vector<Lane> lanes_;  // in the order of their first event
 };
 

@@ -1,4 +1,4 @@
-// How the story and the verdict name jobs, and say why the scheduler placed nothing.
+// Formats job names and placement failures for the story and the verdict.
 #pragma once
 
 #include <cstddef>

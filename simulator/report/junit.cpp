@@ -49,8 +49,7 @@ std::string testcase(const ScenarioOutcome& scenario, const SeedOutcome& seed) {
     inside = problem("error", "NOT DETERMINISTIC", seed.difference, "replay: " + seed.replay);
   else if (seed.how == SeedOutcome::How::fell)
     inside = problem("failure", first_invariant(seed), first_line(seed), details(seed));
-  const std::string others =
-      seed.runs == 1 ? "" : fmt::format(" and {} more runs that went the same way", seed.runs - 1);
+  const std::string others = seed.runs == 1 ? "" : fmt::format(" and {} more runs with the same result", seed.runs - 1);
   return testcase(scenario, fmt::format("seed {}{}", seed.seed, others), seed.wall_seconds, inside);
 }
 
@@ -80,10 +79,10 @@ std::string junit_xml(const Report& report) {
     if (scenario.held > held_kept)
       add(testcase(scenario, fmt::format("{} runs that held", scenario.held - held_kept), scenario.wall_seconds, ""));
     for (const NeverReached& missing : scenario.coverage_missing)
-      add(testcase(scenario, "coverage: " + missing.point, 0,
-                   problem("failure", "COVERAGE", "never reached: " + missing.text(),
-                           fmt::format("In {} seeds nothing reached it: what was to be tried was not tried.",
-                                       scenario.seeds()))));
+      add(testcase(
+          scenario, "coverage: " + missing.point, 0,
+          problem("failure", "COVERAGE", "never reached: " + missing.text(),
+                  fmt::format("None of the {} seeds reached this required coverage point.", scenario.seeds()))));
     for (const NeverPlaced& job : scenario.never_placed)
       add(testcase(scenario, job.what.substr(0, job.what.find(" was never placed")) + " is placed", 0,
                    problem("failure", "UNPROVEN", job.what, "replay: " + job.replay)));
@@ -94,8 +93,8 @@ std::string junit_xml(const Report& report) {
                    "      <skipped message=\"a job was never placed in these runs\"/>\n"));
     const int skipped = (scenario.cut_short ? 1 : 0) + (some_unproven ? 1 : 0);
     if (scenario.cut_short)
-      add(testcase(scenario, "the runs that were still to come", 0,
-                   "      <skipped message=\"the campaign ended before all was run\"/>\n"));
+      add(testcase(scenario, "remaining runs", 0,
+                   "      <skipped message=\"the campaign ended before all runs were done\"/>\n"));
     std::string properties;
     for (const auto& [point, count] : scenario.coverage)
       properties += fmt::format(R"(      <property name="{}" value="{}"/>)", xml_escaped(point), count) + "\n";

@@ -14,7 +14,7 @@ using EventKind = ClusterEvent::Kind;
 
 bool is_of_plan(EventKind kind) { return kind >= EventKind::placed && kind <= EventKind::stopped; }
 
-// "5 allocations placed (2 replacements), 2 allocations told to stop".
+// Returns a summary such as "5 allocations placed (2 replacements), 2 allocations stopped".
 std::string plan_text(std::map<EventKind, std::uint64_t> counts) {
   std::vector<std::string> parts;
   const std::uint64_t replaced = counts[EventKind::replaced];
@@ -60,7 +60,7 @@ void EventDigest::add(io_sim::TrueTime at, const std::string& job, const Cluster
   const bool is_about_job_itself = event.kind == EventKind::version || event.kind == EventKind::stop;
   story_.tell(at, fmt::format("job {}{} {}", job, is_about_job_itself ? "" : ":", event.text));
   if (!is_about_job_itself) return;
-  // What a new version does first is told at once.
+  // Reset the delays, so that the first events of a new version are printed immediately.
   for (auto pace = paces_.lower_bound({job, EventKind{}}); pace != paces_.end() && pace->first.first == job;)
     pace = paces_.erase(pace);
 }
@@ -114,7 +114,7 @@ void Narrator::handled(NodeId node, TrueTime at, const core::world::Event&, cons
   if (now.leads && (!was.leads || was.term != now.term || was.life != now.life))
     story_.tell(at, fmt::format("{} is elected leader of term {}", cluster_.name(node), now.term.value));
   if (was.leads && !now.leads && was.life == now.life)
-    story_.tell(at, fmt::format("{} leads no more", cluster_.name(node)));
+    story_.tell(at, fmt::format("{} is no longer the leader", cluster_.name(node)));
 }
 
 void Narrator::tell(TrueTime at, const std::vector<ClusterEvent>& events) {

@@ -1,10 +1,10 @@
-// Tells the story of what the cluster does: elections, exits, and what becomes of nodes and jobs. (Faults and
-// operators' commands are told by the director.)
+// Writes the story lines for elections, agent exits, and changes to nodes and jobs. The director writes the lines for
+// faults and operator commands.
 //
-// What comes in numbers is summed up, so that the story of a thousand allocations is about as long as that of ten.
-// After a line about a job's placements, restarts or health, further ones wait and are told as one line. The wait
-// doubles while they keep coming. A job's other lines, such as a new version, come at once, after whatever of the job
-// waits.
+// Repeated events are aggregated, so the story is about as long for a thousand allocations as for ten. After a line
+// about a job's placements, restarts or health, further such events are buffered and printed as one line. The delay
+// doubles while they keep arriving. Other job events, such as a new version, flush the job's buffer and are printed
+// immediately.
 #pragma once
 
 #include <cstdint>
@@ -19,31 +19,31 @@
 
 namespace simulator::report {
 
-/// Sums cluster events up into lines of the story.
+/// Aggregates cluster events into story lines.
 class EventDigest {
  public:
   explicit EventDigest(Story& story) : story_(story) {}
 
-  /// `job` is how the story names the event's job; empty for none. Call tell_due() after the events of one moment.
+  /// `job` is the display name of the event's job, or empty. Call tell_due() after adding all events of one instant.
   void add(io_sim::TrueTime at, const std::string& job, const ClusterEvent& event);
-  /// Tells the sums that have waited long enough.
+  /// Prints the aggregates whose delay has elapsed.
   void tell_due(io_sim::TrueTime at);
   void tell_all(io_sim::TrueTime at);
 
   static constexpr core::Duration shortest_wait{10'000'000'000};
   static constexpr core::Duration longest_wait{60'000'000'000};
-  static constexpr std::size_t most_reasons = 3;  // in one line
+  static constexpr std::size_t most_reasons = 3;  // per line
 
  private:
-  // What shares a line. All kinds of placements are one topic, whose name is Kind::placed.
+  // Events with the same topic share a line. All placement kinds use the topic Kind::placed.
   using Topic = std::pair<std::string, ClusterEvent::Kind>;
   struct Sum {
     std::map<ClusterEvent::Kind, std::uint64_t> counts;
-    std::vector<std::string> texts;  // reasons, or nodes
+    std::vector<std::string> texts;  // reasons or node names
     io_sim::TrueTime since;
   };
   struct Pace {
-    io_sim::TrueTime next;  // no line before then
+    io_sim::TrueTime next;  // earliest time for the next line
     core::Duration wait = shortest_wait;
   };
 
@@ -52,10 +52,10 @@ class EventDigest {
   Story& story_;
   std::map<Topic, Sum> waiting_;
   std::map<Topic, Pace> paces_;
-  io_sim::TrueTime due_ = io_sim::TrueTime::never();  // of the first sum that waits
+  io_sim::TrueTime due_ = io_sim::TrueTime::never();  // when the earliest buffered aggregate is due
 };
 
-/// Watches the world before the checkers do, so that an election is told before what it commits.
+/// Runs before the checkers, so that an election is printed before the entries that it commits.
 class Narrator final : public io_sim::Watcher {
  public:
   Narrator(const Cluster& cluster, Story& story)
@@ -63,7 +63,7 @@ class Narrator final : public io_sim::Watcher {
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
   void tell(TrueTime at, const std::vector<ClusterEvent>& events);
-  /// The run is over: tells what still waits.
+  /// Call at the end of the run to print all buffered events.
   void finish(TrueTime at) { digest_.tell_all(at); }
 
  private:
@@ -76,7 +76,7 @@ class Narrator final : public io_sim::Watcher {
   const Cluster& cluster_;
   Story& story_;
   EventDigest digest_;
-  std::vector<Leadership> leaderships_;  // by server
+  std::vector<Leadership> leaderships_;  // indexed by server
 };
 
 }  // namespace simulator::report

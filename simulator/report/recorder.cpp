@@ -162,7 +162,7 @@ void TimelineRecorder::look_at_servers(TrueTime at, std::optional<NodeId> handli
     if (server.node == handling || up != server.look.up || cluster_.world().life(server.node) != server.look.life)
       look_at_server(server, at, server.node == handling ? event : 0);
     const bool paused = cluster_.world().is_paused(server.node);
-    if (paused && !server.paused) server.paused = begin_band(at, server.node, Band::What::paused, "stands still");
+    if (paused && !server.paused) server.paused = begin_band(at, server.node, Band::What::paused, "paused");
     if (!paused) end_band(server.paused, at);
   }
   if (cluster_.world().network().cuts() != cuts_) look_at_network(at);
@@ -199,17 +199,17 @@ void TimelineRecorder::tell_changes(const Server& server, const Look& now, std::
   const bool new_term = now.term != was.term;
   if (now.part != was.part || (new_term && now.part != Part::What::follower)) {
     if (now.part == Part::What::leader) tell(fmt::format("is elected leader of term {}", now.term));
-    if (now.part == Part::What::candidate) tell(fmt::format("stands for election in term {}", now.term));
-    if (now.part == Part::What::pre_candidate) tell(fmt::format("asks who would vote for it in term {}", now.term + 1));
+    if (now.part == Part::What::candidate) tell(fmt::format("becomes a candidate in term {}", now.term));
+    if (now.part == Part::What::pre_candidate) tell(fmt::format("starts a pre-vote for term {}", now.term + 1));
     if (now.part == Part::What::follower)
-      tell(was.part == Part::What::leader ? fmt::format("leads no more, and follows in term {}", now.term)
-                                          : fmt::format("follows in term {}", now.term));
+      tell(was.part == Part::What::leader ? fmt::format("steps down and becomes a follower in term {}", now.term)
+                                          : fmt::format("becomes a follower in term {}", now.term));
   } else if (new_term) {
     tell(fmt::format("moves on to term {}", now.term));
   }
   if (now.vote && (now.vote != was.vote || new_term)) tell(fmt::format("votes for {}", name_of(*now.vote)));
   if (now.last > was.last) tell(fmt::format("has entries up to {}", now.last));
-  if (now.last < was.last) tell(fmt::format("cuts its log from {} back to {}", was.last, now.last));
+  if (now.last < was.last) tell(fmt::format("truncates its log from index {} to {}", was.last, now.last));
   if (now.commit != was.commit) tell(fmt::format("has committed up to {}", now.commit));
 }
 
@@ -251,10 +251,10 @@ std::string TimelineRecorder::cut_text(NodeId server) const {
   const auto add = [&](const char* what, const std::string& whom) {
     if (!whom.empty()) out += fmt::format("{}{} {}", out.empty() ? "" : "; ", what, whom);
   };
-  add("cut from", list_text(both));
+  add("cut off from", list_text(both));
   add("cannot send to", list_text(to));
-  add("cannot hear", list_text(from));
-  if (clients > 0) add(out.empty() ? "cut from" : "and from", counted(clients, "client"));
+  add("cannot receive from", list_text(from));
+  if (clients > 0) add(out.empty() ? "cut off from" : "and from", counted(clients, "client"));
   return out;
 }
 
@@ -348,7 +348,7 @@ void TimelineRecorder::explain(Timeline& out, const std::vector<checkers::Violat
   if (violations.empty() || causes_.last() == 0) return;
   const checkers::Violation& first = violations.front();
   if (first.node)
-    out.causes.push_back({fmt::format("{}, where {} fell", cluster_.name(*first.node), first.invariant),
+    out.causes.push_back({fmt::format("{}, where {} failed", cluster_.name(*first.node), first.invariant),
                           causes_.chain(causes_.last(), labels_, out.nodes)});
   for (const std::vector<Deeds::Done>& deeds : deeds_.named_in(first.what))
     out.causes.push_back(story_of(deeds, out.nodes));
@@ -357,7 +357,7 @@ void TimelineRecorder::explain(Timeline& out, const std::vector<checkers::Violat
     const std::uint64_t change = causes_.last_change_of(server);
     if (server == first.node || change == 0) return;
     out.causes.push_back(
-        {fmt::format("{}, {}", cluster_.name(server), first.node ? "as it was then" : "what it came to last"),
+        {fmt::format("{}, {}", cluster_.name(server), first.node ? "at the time of the failure" : "its last change"),
          causes_.chain(change, labels_, out.nodes)});
   };
   const auto named = [&](const Server& server) { return is_named(cluster_.name(server.node), first.what); };
@@ -371,7 +371,7 @@ void TimelineRecorder::explain(Timeline& out, const std::vector<checkers::Violat
 CauseChain TimelineRecorder::story_of(const std::vector<Deeds::Done>& deeds,
                                       const std::vector<std::string>& names) const {
   const std::string where = cluster_.regions().size() == 1 ? "" : " in " + deeds.front().region;
-  CauseChain out{fmt::format("{}{}, what happened to it", deeds.front().deed.subject, where), {}};
+  CauseChain out{fmt::format("history of {}{}", deeds.front().deed.subject, where), {}};
   const std::size_t shown = std::min(deeds.size(), latest_deeds);
   for (std::size_t i = 0; i < shown; ++i) {
     const Deeds::Done& done = i + 1 == shown ? deeds.front() : deeds[deeds.size() - 1 - i];
@@ -436,16 +436,17 @@ Timeline TimelineRecorder::finish(std::vector<StoryLine> story, const std::vecto
   out.events = causes_.last();
   for (std::size_t i = 0; i < families; ++i)
     if (out.messages_kept[i] < out.messages_seen[i])
-      out.left_out.push_back(fmt::format("{} of the {} messages of {} are shown: evenly chosen, and all of the last",
-                                         out.messages_kept[i], out.messages_seen[i], name(static_cast<Family>(i))));
+      out.left_out.push_back(
+          fmt::format("{} of {} messages of type {} are shown: an even sample plus the most recent ones",
+                      out.messages_kept[i], out.messages_seen[i], name(static_cast<Family>(i))));
   if (out.story.size() > most_story_lines) {
     out.left_out.push_back(
-        fmt::format("of the story the last {} of {} lines are shown", most_story_lines, out.story.size()));
+        fmt::format("only the last {} of {} story lines are shown", most_story_lines, out.story.size()));
     out.story.erase(out.story.begin(), out.story.end() - most_story_lines);
   }
   if (clipped_)
     out.left_out.push_back(
-        fmt::format("elections and faults are shown until there were {} and {} of them", most_parts, most_bands));
+        fmt::format("only the first {} role changes and {} faults are shown", most_parts, most_bands));
   return out;
 }
 

@@ -36,7 +36,7 @@ std::string verdict(const ScenarioOutcome& scenario, const Paint& paint) {
 }
 
 std::string seeds(const ScenarioOutcome& scenario) {
-  if (scenario.seeds() == 0 && scenario.wrong.empty()) return "the campaign ended before its turn";
+  if (scenario.seeds() == 0 && scenario.wrong.empty()) return "the campaign ended before this scenario ran";
   if (scenario.held == scenario.seeds() && scenario.coverage_missing.empty())
     return fmt::format("{} seed{}", with_commas(scenario.seeds()), scenario.seeds() == 1 ? "" : "s");
   return fmt::format("{} of {} seeds held{}", with_commas(scenario.held), with_commas(scenario.seeds()),

@@ -19,7 +19,8 @@ std::string message_line(const TaskEvent& event) {
   return out;
 }
 
-// The first bad event of the last run, because later ones follow from it: a failed check is followed by an exit code.
+// Uses the first failure event of the last run, because later events result from it. For example, a failed check leads
+// to an exit code.
 std::string cause_of_last_run(std::span<const TaskEvent> events) {
   std::string out;
   for (const TaskEvent& event : events) {

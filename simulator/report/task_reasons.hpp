@@ -1,5 +1,5 @@
-// Why a task restarted or failed, and why an allocation is unhealthy, in the words of its task events.
-// Each function returns one line, or an empty string when the events that a task keeps do not say.
+// Extracts from task events why a task restarted or failed, or why an allocation is unhealthy. Each function returns
+// one line, or an empty string if the retained events give no reason.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace simulator::report {
 
-/// Of its last restart: "Exit Code: 1".
+/// Returns the reason for the last restart, such as "Exit Code: 1".
 std::string restart_reason(const core::model::TaskState& task);
 std::string failure_reason(const core::model::TaskState& task);
 std::string unhealthy_reason(const core::model::Allocation& alloc);

@@ -23,7 +23,7 @@ std::string first_invariant(const SeedOutcome& seed) {
 }
 
 std::string first_line(const SeedOutcome& seed) {
-  if (seed.failures.empty()) return "nothing is known of it";
+  if (seed.failures.empty()) return "no details are available";
   const Failure& first = seed.failures.front();
   return fmt::format("{} (at {})", first.what, time_text(io_sim::TrueTime{} + first.at));
 }
@@ -33,7 +33,7 @@ std::string details(const SeedOutcome& seed) {
   for (const Failure& failure : seed.failures)
     out += fmt::format("{:>12}  {} fell: {}\n", time_text(io_sim::TrueTime{} + failure.at), failure.invariant,
                        failure.what);
-  if (!seed.cause.empty()) out += "\nThis came of:\n" + seed.cause;
+  if (!seed.cause.empty()) out += "\nCaused by:\n" + seed.cause;
   out += fmt::format("\nreplay: {}\n", seed.replay);
   return out;
 }

@@ -41,7 +41,7 @@ std::string find_difference(const Scenario& scenario, const RunResult& first) {
   const std::string hashes = fmt::format("trace hashes {:016x} and {:016x}", first.trace_hash, again.trace_hash);
   const std::string where = describe_difference(a, b);
   return where.empty() ? fmt::format("{}; two further runs were the same", hashes)
-                       : fmt::format("{}; two further runs part at {}", hashes, where);
+                       : fmt::format("{}; two further runs diverge at {}", hashes, where);
 }
 
 }  // namespace simulator

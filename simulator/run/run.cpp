@@ -122,7 +122,7 @@ class Run {
         result.violations.push_back({"CHECK", world_.now(), failed.what()});
       } catch (const std::exception& thrown) {
         // Core throws nothing of its own: what comes here was let through by a mistake.
-        result.violations.push_back({"CHECK", world_.now(), fmt::format("an exception: {}", thrown.what())});
+        result.violations.push_back({"CHECK", world_.now(), fmt::format("uncaught exception: {}", thrown.what())});
       }
     }
     if (narrator_) narrator_->finish(world_.now());
@@ -264,8 +264,8 @@ class Run {
     moment_ = now;
     const std::uint64_t most = most_steps_at_moment + most_steps_of_node * cluster_.size();
     if (steps_at_moment_ < most) return true;
-    result.error = fmt::format("{}: found more than {} events at {}, wanted a scenario in which time passes",
-                               scenario_.file, most, time_text(now));
+    result.error = fmt::format("{}: more than {} events occurred at {} without virtual time advancing", scenario_.file,
+                               most, time_text(now));
     return false;
   }
 
@@ -306,7 +306,7 @@ class Run {
     }
     if (!unwell.empty()) return;
     if (narrator_) narrator_->finish(world_.now());
-    story_.tell(world_.now(), "the cluster is well again");
+    story_.tell(world_.now(), "the cluster has recovered");
     judge_placements(result);
   }
 

@@ -11,7 +11,7 @@
 namespace simulator {
 namespace {
 
-// Of the patterns that match, the longest. They begin with `prefix`, which is no part of the name.
+// Returns the plan with the longest matching pattern. Patterns start with `prefix`, which is not part of the name.
 template <class Plan>
 const Plan* best_match(const std::map<std::string, Plan>& plans, const std::string& name,
                        std::string_view prefix = "") {
@@ -30,7 +30,7 @@ std::uint32_t bits_of(const std::vector<std::string>& signals) {
   return bits;
 }
 
-// `starts`: how often the task has been started before on its host.
+// `starts` is the number of earlier starts of the task on its host.
 void draw_life(io_sim::TaskLife& life, const TaskPlan& plan, io_sim::Stream& chance, std::uint32_t starts) {
   if (plan.runs) life.runs = draw(chance, *plan.runs);
   life.exit_code =
@@ -110,7 +110,7 @@ const TaskPlan* Scripts::plan_of(const Whose& task) const {
   if (plan == nullptr && !task.image.empty()) plan = best_match(scenario_.tasks, task.image, image_prefix);
   if (plan == nullptr) plan = named(task.job);
   if (plan != nullptr) return plan;
-  // Of the names that end in "*" the longest: it comes last.
+  // The longest matching name that ends in "*" wins, because it sorts last.
   for (const auto& [name, one] : scenario_.tasks)
     if (name.ends_with('*') && task.job.starts_with(std::string_view(name).substr(0, name.size() - 1))) plan = &one;
   return plan;

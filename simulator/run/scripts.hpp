@@ -1,4 +1,4 @@
-// Tells the simulated world how tasks live and what images, artifacts and sites hold, as the scenario says.
+// Configures the simulated world from the scenario: task behaviour and the contents of images, artifacts and sites.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace simulator {
 
 class Scripts {
  public:
-  /// Sets the world's scripts. It must outlive the run.
+  /// Installs the world's scripts. This object must outlive the run.
   Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& choices);
   Scripts(const Scripts&) = delete;
   Scripts& operator=(const Scripts&) = delete;
@@ -37,7 +37,7 @@ class Scripts {
 
   const Cluster& cluster_;
   const Scenario& scenario_;
-  std::vector<io_sim::Stream> chances_;  // by node
+  std::vector<io_sim::Stream> chances_;  // indexed by node
   std::map<std::pair<NodeId, core::world::TaskKey>, std::uint32_t> starts_;
 };
 

@@ -1,4 +1,4 @@
-// The part of the language's table (language.cpp) that tells of actions. The first key names each.
+// The actions of the scenario language (see language.cpp). The first key of each action is its name.
 #include "simulator/scenario/action_keys.hpp"
 
 #include "simulator/scenario/rules.hpp"
@@ -7,232 +7,232 @@ namespace simulator {
 
 void describe(Keys<RunJob>& keys) {
   keys.named("the action run")
-      .key("run", &RunJob::file, "registers the job of this file")
+      .key("run", &RunJob::file, "registers the job in this file")
       .required()
-      .key("count", &RunJob::count, "of every group, in place of the file's")
-      .key("id", &RunJob::id, "in place of the file's; a \"*\" at the end becomes a number, a new one each time")
-      .key("memory_mb", &RunJob::memory_mb, "of every task, in place of the file's")
-      .key("region", &RunJob::region, "where it runs, in place of the first server's region")
+      .key("count", &RunJob::count, "overrides the count of every group")
+      .key("id", &RunJob::id, "overrides the job ID; a trailing \"*\" is replaced by a new number each time")
+      .key("memory_mb", &RunJob::memory_mb, "overrides the memory of every task")
+      .key("region", &RunJob::region, "the job's region (default: the first server's region)")
       .check(check_run);
 }
 void describe(Keys<StopJob>& keys) {
   keys.named("the action stop")
-      .key("stop", &StopJob::id, "stops the job of this id")
+      .key("stop", &StopJob::id, "stops the job with this ID")
       .required()
-      .key("purge", &StopJob::purge, "and forgets it")
-      .key("region", &StopJob::region, "where it runs, in place of the first server's region")
+      .key("purge", &StopJob::purge, "also purges the job")
+      .key("region", &StopJob::region, "the job's region (default: the first server's region)")
       .place(&StopJob::place);
 }
 void describe(Keys<OperatorCommand>& keys) {
   keys.named("the action operator")
-      .key("operator", &OperatorCommand::words, "a command of the nomad CLI, as it is typed: \"job stop -purge web\"")
+      .key("operator", &OperatorCommand::words, "runs a nomad CLI command, such as \"job stop -purge web\"")
       .required()
-      .key("on", &OperatorCommand::on, "the server it asks; without it: some server of the first region that is up")
-      .key("exit", &OperatorCommand::exit, "what it must exit with; without it: 0, unless faults came in its way")
-      .key("may_fail", &OperatorCommand::may_fail, "whatever it exits with is right")
-      .key("says", &OperatorCommand::says, "a text that it must print, unless it fails with an excuse")
-      .key("show", &OperatorCommand::show, "what it prints goes into the story")
+      .key("on", &OperatorCommand::on,
+           "the agent to send the command to (default: any running server in the first region)")
+      .key("exit", &OperatorCommand::exit, "expected exit code (default: 0, unless a fault interferes)")
+      .key("may_fail", &OperatorCommand::may_fail, "accepts any exit code")
+      .key("says", &OperatorCommand::says, "text that the command must print, unless its failure is allowed")
+      .key("show", &OperatorCommand::show, "includes the command's output in the story")
       .check(check_operator);
 }
 void describe(Keys<Drain>& keys) {
   keys.named("the action drain")
-      .key("drain", &Drain::who, "the operator drains these clients; they are eligible again after \"for\"")
+      .key("drain", &Drain::who, "drains these clients; they become eligible again after \"for\"")
       .required()
-      .key("deadline", &Drain::deadline, "after which what still runs there is stopped all the same");
+      .key("deadline", &Drain::deadline, "drain deadline, after which the remaining allocations are stopped");
 }
 void describe(Keys<Crash>& keys) {
-  keys.named("the action crash")
-      .key("crash", &Crash::who, "kills the agents' processes; what they wrote without a sync stays")
-      .required();
+  keys.named("the action crash").key("crash", &Crash::who, "kills these agents; unsynced writes are kept").required();
 }
 void describe(Keys<PowerLoss>& keys) {
   keys.named("the action power_loss")
-      .key("power_loss", &PowerLoss::who, "the machines lose power: unsynced writes and all tasks are gone")
+      .key("power_loss", &PowerLoss::who, "cuts the power to these machines; unsynced writes and all tasks are lost")
       .required();
 }
 void describe(Keys<Start>& keys) {
-  keys.named("the action start").key("start", &Start::who, "starts those of them that are down").required();
+  keys.named("the action start").key("start", &Start::who, "starts these agents if they are down").required();
 }
 void describe(Keys<Restart>& keys) {
   keys.named("the action restart")
-      .key("restart", &Restart::who, "kills the processes and starts them again, at once or after \"for\"")
+      .key("restart", &Restart::who, "kills these agents and restarts them, immediately or after \"for\"")
       .required();
 }
 void describe(Keys<Reformat>& keys) {
   keys.named("the action reformat")
-      .key("reformat", &Reformat::who, "the machines come back with an empty disk, at once or after \"for\"")
+      .key("reformat", &Reformat::who, "restarts these machines with an empty disk, immediately or after \"for\"")
       .required();
 }
 void describe(Keys<RemoveData>& keys) {
   keys.named("the action remove_data")
       .key("remove_data", &RemoveData::who,
-           "the agents lose their data folder and start again, at once or after \"for\"; their tasks go on meanwhile")
+           "deletes the data directories of these agents and restarts them, immediately or after \"for\"; their tasks "
+           "keep running")
       .required();
 }
 void describe(Keys<Backup>& keys) {
   keys.named("the action backup")
       .key("backup", &Backup::who,
-           "their disks are copied; after \"for\" the machines are switched off and the copies put back, for \"start\" "
-           "to start")
+           "copies the disks of these machines; after \"for\", powers them off and restores the copies; use \"start\" "
+           "to start them again")
       .required();
 }
 void describe(Keys<ConsulAway>& keys) {
   keys.named("the action consul_away")
       .key("consul_away", &ConsulAway::who,
-           "the Consul beside them ends; it comes back after \"for\", every other time with nothing that it knew")
+           "stops Consul on these machines until \"for\" has elapsed; half of the time, it loses its state")
       .required();
 }
 void describe(Keys<ConsulKey>& keys) {
   keys.named("the action consul_key")
-      .key("consul_key", &ConsulKey::key, "a key of Consul's that is set or deleted")
+      .key("consul_key", &ConsulKey::key, "sets or deletes this Consul KV key")
       .required()
-      .key("value", &ConsulKey::value, "its new value; without it: one that it has not had before")
-      .key("deleted", &ConsulKey::deleted, "the key is deleted");
+      .key("value", &ConsulKey::value, "the new value (default: a value that the key has not had before)")
+      .key("deleted", &ConsulKey::deleted, "deletes the key");
 }
 void describe(Keys<VaultTrouble>& keys) {
   keys.named("the action vault")
       .key("vault", &VaultTrouble::what,
-           "\"away\": Vault does not answer; \"sealed\": it refuses all; \"slow\": it takes up to 20s")
+           "disrupts Vault: \"away\" (unreachable), \"sealed\" (rejects all requests) or \"slow\" (takes up to 20s)")
       .required()
       .check(check_vault);
 }
 void describe(Keys<Clone>& keys) {
   keys.named("the action clone")
-      .key("clone", &Clone::who, "its disk is copied, as by who makes two machines from one image")
+      .key("clone", &Clone::who,
+           "copies this machine's disk to another machine, as when both are created from one image")
       .required()
-      .key("onto", &Clone::onto, "the machine that starts again with the copy")
+      .key("onto", &Clone::onto, "the machine that restarts with the copy")
       .required();
 }
 void describe(Keys<Replace>& keys) {
   keys.named("the action replace")
-      .key("replace", &Replace::who, "the machines are gone for good, and as many spares join")
+      .key("replace", &Replace::who, "removes these machines permanently and joins the same number of spares")
       .required();
 }
 void describe(Keys<Pause>& keys) {
-  keys.named("the action pause").key("pause", &Pause::who, "the processes stand still (SIGSTOP)").required();
+  keys.named("the action pause").key("pause", &Pause::who, "pauses these agents (SIGSTOP)").required();
 }
 void describe(Keys<Resume>& keys) {
-  keys.named("the action resume").key("resume", &Resume::who, "... and go on").required();
+  keys.named("the action resume").key("resume", &Resume::who, "resumes these paused agents").required();
 }
 void describe(Keys<Slow>& keys) {
   keys.named("the action slow")
-      .key("slow", &Slow::who, "everything takes these machines longer")
+      .key("slow", &Slow::who, "slows down these machines")
       .required()
-      .key("by", &Slow::by, "by how much")
+      .key("by", &Slow::by, "delay added to every operation")
       .required();
 }
 void describe(Keys<Upgrade>& keys) {
   keys.named("the action upgrade")
-      .key("upgrade", &Upgrade::who, "stops the processes and starts them with other settings, one after the other")
+      .key("upgrade", &Upgrade::who, "restarts these agents one at a time with new settings or another release")
       .required()
       .key("config", &Upgrade::config, "the settings that change")
-      .key("level", &Upgrade::level,
-           "the release that they are from then on, by its level, as the cluster's; back, too")
-      .key("each", &Upgrade::each, "how long after one the next is taken")
+      .key("level", &Upgrade::level, "the new release level, as in cluster.level; can also be a downgrade")
+      .key("each", &Upgrade::each, "time between two agent restarts")
       .check(check_upgrade);
 }
 void describe(Keys<Leave>& keys) {
   keys.named("the action leave")
-      .key("leave", &Leave::who, "the operator interrupts them: they leave in good order")
+      .key("leave", &Leave::who, "interrupts these agents so that they leave gracefully")
       .required();
 }
 void describe(Keys<ForceLeave>& keys) {
   keys.named("the action force_leave")
-      .key("force_leave", &ForceLeave::who, "the operator tells the others that these servers have left")
+      .key("force_leave", &ForceLeave::who, "forces these servers into the left state")
       .required();
 }
 void describe(Keys<Join>& keys) {
-  keys.named("the action join").key("join", &Join::who, "spares, or servers that had left, are switched on").required();
+  keys.named("the action join").key("join", &Join::who, "starts these spares, or servers that have left").required();
 }
 void describe(Keys<Partition>& keys) {
   keys.named("the action partition")
       .key("partition", &Partition::sides,
-           "who cannot reach whom: \"a | b\", \"a -> b\", \"ring of servers\", \"bridge of servers\", \"star of "
-           "servers\", \"30% of links "
-           "of servers\"")
+           "partitions the network: \"a | b\", \"a -> b\", \"ring of servers\", \"bridge of servers\", \"star of "
+           "servers\", \"30% of links of servers\"")
       .required();
 }
 void describe(Keys<Heal>& keys) {
   keys.named("the action heal")
-      .key("heal", &Heal::what, "\"network\": all cuts and flaky links are mended")
+      .key("heal", &Heal::what, "\"network\" heals all partitions and flaky links")
       .required()
       .check(check_heal);
 }
 void describe(Keys<Loss>& keys) {
-  keys.named("the action loss").key("loss", &Loss::share, "all links lose this share of the packets").required();
+  keys.named("the action loss").key("loss", &Loss::share, "sets the packet loss rate of all links").required();
 }
 void describe(Keys<Flaky>& keys) {
   keys.named("the action flaky")
-      .key("flaky", &Flaky::sides, "the links between these sides become worse")
+      .key("flaky", &Flaky::sides, "degrades the links between these sides")
       .required()
-      .key("drop", &Flaky::loss, "the share of packets they lose")
-      .key("latency", &Flaky::latency, "how long they take")
-      .key("duplication", &Flaky::duplication, "of datagrams")
-      .key("reordering", &Flaky::reordering, "of datagrams")
-      .key("bandwidth", &Flaky::bandwidth, "what they carry")
-      .key("mtu", &Flaky::mtu, "the largest packet in bytes")
+      .key("drop", &Flaky::loss, "packet loss rate")
+      .key("latency", &Flaky::latency, "link latency")
+      .key("duplication", &Flaky::duplication, "fraction of datagrams that are duplicated")
+      .key("reordering", &Flaky::reordering, "fraction of datagrams that are reordered")
+      .key("bandwidth", &Flaky::bandwidth, "link bandwidth")
+      .key("mtu", &Flaky::mtu, "maximum packet size in bytes")
       .check(check_flaky);
 }
 void describe(Keys<ClockChange>& keys) {
   keys.named("the action clock")
-      .key("clock", &ClockChange::who, "changes their clocks")
+      .key("clock", &ClockChange::who, "changes the clocks of these machines")
       .required()
-      .key("step", &ClockChange::step, "the wall clock jumps by this")
-      .key("offset", &ClockChange::offset, "the wall clock is off by this, whatever it was before")
-      .key("drift", &ClockChange::drift, "both clocks gain this share of the time")
+      .key("step", &ClockChange::step, "moves the wall clock by this amount")
+      .key("offset", &ClockChange::offset, "sets the wall clock's offset from the true time")
+      .key("drift", &ClockChange::drift, "drift rate of the wall clock and the monotonic clock")
       .check(check_clock);
 }
 void describe(Keys<DiskFull>& keys) {
-  keys.named("the action disk_full").key("disk_full", &DiskFull::who, "nothing more can be written").required();
+  keys.named("the action disk_full")
+      .key("disk_full", &DiskFull::who, "fills the disks of these machines so that writes fail")
+      .required();
 }
 void describe(Keys<DiskSlow>& keys) {
   keys.named("the action disk_slow")
-      .key("disk_slow", &DiskSlow::who, "their disks take longer")
+      .key("disk_slow", &DiskSlow::who, "slows down the disks of these machines")
       .required()
-      .key("by", &DiskSlow::by, "by how much")
+      .key("by", &DiskSlow::by, "delay added to disk operations")
       .required();
 }
 void describe(Keys<DiskCorrupt>& keys) {
   keys.named("the action disk_corrupt")
-      .key("disk_corrupt", &DiskCorrupt::who, "bits turn in what lies on their disks")
+      .key("disk_corrupt", &DiskCorrupt::who, "flips bits on the disks of these machines")
       .required()
-      .key("sectors", &DiskCorrupt::sectors, "in how many sectors");
+      .key("sectors", &DiskCorrupt::sectors, "number of sectors to corrupt");
 }
 void describe(Keys<DiskTorn>& keys) {
   keys.named("the action disk_torn")
-      .key("disk_torn", &DiskTorn::who, "their power goes while writes are half done")
+      .key("disk_torn", &DiskTorn::who, "cuts the power to these machines in the middle of a write")
       .required();
 }
 void describe(Keys<SyncError>& keys) {
-  keys.named("the action sync_error").key("sync_error", &SyncError::who, "each sync and write fails").required();
+  keys.named("the action sync_error")
+      .key("sync_error", &SyncError::who, "makes every sync and write fail on these machines")
+      .required();
 }
 void describe(Keys<ReadError>& keys) {
   keys.named("the action read_error")
-      .key(
-          "read_error", &ReadError::who,
-          "folders cannot be read: their listing fails, a look at a file, or its contents; agents read when they start")
+      .key("read_error", &ReadError::who,
+           "makes directory reads fail on these machines (list, stat or read); agents read directories at startup")
       .required()
-      .key("share", &ReadError::share, "of the folders; without it: all")
-      .key("times", &ReadError::times, "how many reads fail, then all is well; without it: until \"for\" is over");
+      .key("share", &ReadError::share, "fraction of directories affected (default: all)")
+      .key("times", &ReadError::times, "number of reads that fail (default: all until \"for\" has elapsed)");
 }
 
 void describe(Keys<ExpensiveRequest>& keys) {
   keys.named("the action expensive")
       .key("expensive", &ExpensiveRequest::who,
-           "a user sends each of these servers a request of some million steps (see \"step\" of the hosts): a list "
-           "with a "
-           "nested filter, or a job file with chained locals")
+           "sends each of these servers a request that takes millions of steps (see hosts.step): a list with a nested "
+           "filter, or a job file with chained locals")
       .required()
       .key("answered_within", &ExpensiveRequest::answered_within,
-           "it must be answered with status 200 in this time; without it: any answer or none is accepted");
+           "requires a 200 response within this time (default: no response is required)");
 }
 
 void describe(Keys<Intrude>& keys) {
   keys.named("the action intrude")
       .key("intrude", &Intrude::who,
-           "a stranger connects to these servers and sends jobs and messages of Raft, without TLS or with a "
-           "certificate that "
-           "does not allow it; nothing of it may be heard, so it needs \"tls\" in the cluster's config")
+           "sends jobs and Raft messages to these servers without TLS or with an unauthorized certificate; all must be "
+           "rejected, so the cluster's config needs \"tls\"")
       .required();
 }
 

@@ -1,4 +1,4 @@
-// The keys of each action, for the table of the language.
+// Declares the keys of each action in the scenario language.
 #pragma once
 
 #include "simulator/scenario/actions.hpp"

@@ -22,7 +22,8 @@ std::optional<WrongWords> wrong_command(const std::vector<std::string>& words) {
     const auto* const command = agent::cli::find_command(name);
     if (command == nullptr || command->run == nullptr) continue;
     if (command->asks) return std::nullopt;
-    return WrongWords{fmt::format("\"{}\", which asks no agent", name), "a command that does", ""};
+    return WrongWords{fmt::format("\"{}\", which does not contact an agent", name), "a command that uses the HTTP API",
+                      ""};
   }
   std::vector<std::string_view> known;
   for (const auto& command : agent::cli::commands())
@@ -30,7 +31,7 @@ std::optional<WrongWords> wrong_command(const std::vector<std::string>& words) {
   const std::string start = words.empty() ? "" : words.size() == 1 ? words[0] : words[0] + " " + words[1];
   std::string hint = nearest(start, known);
   if (hint.empty() && words.size() > 2) hint = nearest(start + " " + words[2], known);
-  return WrongWords{fmt::format("\"{}\"", start), "a command of the nomad CLI", std::move(hint)};
+  return WrongWords{fmt::format("\"{}\"", start), "a nomad CLI command", std::move(hint)};
 }
 
 }  // namespace
@@ -69,12 +70,12 @@ std::expected<std::vector<std::string>, std::string> split_words(std::string_vie
         out.back() += c;
     }
   }
-  if (quote != 0) return std::unexpected("a quotation that does not end");
+  if (quote != 0) return std::unexpected("an unterminated quote");
   return out;
 }
 
 std::optional<WrongWords> wrong_words(std::string_view text, const std::filesystem::path& folder, Files& files) {
-  constexpr const char* wanted = "a command of the nomad CLI, as it is typed";
+  constexpr const char* wanted = "a valid nomad CLI command";
   auto words = split_words(text);
   if (!words) return WrongWords{words.error(), wanted, ""};
   if (!words->empty() && words->front() == "nomad") words->erase(words->begin());
@@ -83,7 +84,7 @@ std::optional<WrongWords> wrong_words(std::string_view text, const std::filesyst
     return word.starts_with("-var-file") || word.starts_with("--var-file");
   };
   if (std::any_of(words->begin(), words->end(), own_file))
-    return WrongWords{"-var-file", "-var: a replay must hold all that a run is made of", "-var"};
+    return WrongWords{"-var-file", "-var, because a replay file must contain all inputs of a run", "-var"};
   std::string told;
   agent::cli::Streams streams;
   streams.out = [](std::string_view) {};

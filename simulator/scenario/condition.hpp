@@ -72,7 +72,7 @@ std::span<const QuantityPhrase> quantity_phrases();
 std::string quantity_text(const Quantity& quantity);
 bool holds(const Comparison& comparison, std::uint64_t value);
 inline constexpr const char* condition_wanted =
-    "a condition such as \"job web running >= 3\" or \"leaders <= 1\", several joined by \"and\", or something that "
-    "happens, such as \"leader elected\"";
+    "a condition such as \"job web running >= 3\" or \"leaders <= 1\", several joined by \"and\", or an event such as "
+    "\"leader elected\"";
 
 }  // namespace simulator

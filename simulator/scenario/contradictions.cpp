@@ -97,15 +97,15 @@ class Contradictions {
     const std::string_view word = action_word(entry.action);
     if (is_down && needs_up(entry.action))
       return reading_.fail(entry.place,
-                           fmt::format("{} of {} at {}, where it is down since {} (line {})", word, name, seconds(now),
-                                       seconds(found->second.by->at->low), found->second.by->place.line),
-                           "a time at which it is up");
+                           fmt::format("{} of {} at {}, when it has been down since {} (line {})", word, name,
+                                       seconds(now), seconds(found->second.by->at->low), found->second.by->place.line),
+                           "a time when the node is up");
     if (is_one_of<Start, Join>(entry.action)) {
       if (found != down_.end() && found->second.by->at->low == now)
         return reading_.fail(entry.place,
-                             fmt::format("{} of {} at the very moment of its {} (line {})", word, name,
+                             fmt::format("{} of {} at the same time as its {} (line {})", word, name,
                                          action_word(found->second.by->action), found->second.by->place.line),
-                             "one after the other");
+                             "different times");
       down_.erase(name);
     } else if (is_one_of<Crash, PowerLoss, Leave, DiskTorn>(entry.action)) {
       down_[name] = {&entry, until_of(entry)};
@@ -124,12 +124,12 @@ class Contradictions {
     };
     for (const Entry& entry : scenario_.timeline) {
       if (std::holds_alternative<Start>(entry.action) && scenario_.cluster.spares.high == 0 && !any(takes_down))
-        reading_.fail(entry.place, "start, and nothing that takes anybody down",
+        reading_.fail(entry.place, "start without an action that stops an agent",
                       "a crash, a power loss or a leave before it");
       if (std::holds_alternative<Resume>(entry.action) && !any(is_one_of<Pause>))
-        reading_.fail(entry.place, "resume, and nothing that pauses anybody", "a pause before it");
+        reading_.fail(entry.place, "resume without a pause", "a pause before it");
       if (std::holds_alternative<Heal>(entry.action) && !any(is_one_of<Partition, Flaky, Loss>))
-        reading_.fail(entry.place, "heal, and nothing that harms the network", "a partition, flaky or loss before it");
+        reading_.fail(entry.place, "heal without a network fault", "a partition, flaky or loss before it");
     }
   }
 
@@ -143,7 +143,7 @@ class Contradictions {
       reading_.fail(place,
                     fmt::format("{} in a scenario with \"liveness\" (line {})", action_word(action),
                                 scenario_.liveness->place.line),
-                    "servers that are the same, with all they ever knew, from beginning to end");
+                    "only actions that preserve the set of servers and their data");
     };
     for (const Entry& entry : scenario_.timeline)
       if (!fits(entry.action)) return refuse(entry.place, entry.action);
@@ -159,10 +159,10 @@ class Contradictions {
         const auto* always = std::get_if<Always>(&one.what);
         const auto* never = std::get_if<Never>(&other.what);
         if (always != nullptr && never != nullptr && always->condition.text == never->condition.text)
-          reading_.fail(
-              other.place,
-              fmt::format("never \"{}\", which line {} expects always", never->condition.text, one.place.line),
-              "one of them");
+          reading_.fail(other.place,
+                        fmt::format("never \"{}\", which contradicts \"always\" on line {}", never->condition.text,
+                                    one.place.line),
+                        "only one of them");
       }
     for (const Expectation& one : scenario_.expect)
       std::visit([&](const auto& what) { check_window(one.place, what); }, one.what);
@@ -172,10 +172,9 @@ class Contradictions {
   template <class T>
   void check_window(const Place& place, const T& what) {
     if constexpr (requires { what.to; })
-      if (what.to && *what.to < what.from)
-        return reading_.fail(place, "an end before the beginning (\"from\")", "a time after it");
+      if (what.to && *what.to < what.from) return reading_.fail(place, "\"to\" before \"from\"", "a later time");
     if constexpr (requires { what.from; })
-      if (what.from > scenario_.until) reading_.fail(place, "a time after the end (\"until\")", "a time before it");
+      if (what.from > scenario_.until) reading_.fail(place, "a time after the end (\"until\")", "an earlier time");
   }
 
   const Scenario& scenario_;

@@ -110,13 +110,13 @@ class ListOf final : public Shape {
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
     if (value.list() == nullptr) return reading.fail(value.place, value.describe(), wanted());
     if (value.list()->size() > max_list)
-      return reading.fail(value.place, fmt::format("a list of more than {}", max_list), "fewer entries");
+      return reading.fail(value.place, fmt::format("a list of more than {} entries", max_list), "fewer entries");
     for (const yaml::Value& item : *value.list()) {
       shape_of<T>().read(item, &static_cast<std::vector<T>*>(into)->emplace_back(), reading);
       if (reading.failed()) return;
     }
   }
-  std::string wanted() const override { return "a list, each of it " + shape_of<T>().wanted(); }
+  std::string wanted() const override { return "a list in which each item is " + shape_of<T>().wanted(); }
   std::string kind() const override { return "list: " + shape_of<T>().kind(); }
   std::vector<const Mapping*> mappings() const override { return shape_of<T>().mappings(); }
   boost::json::object schema(Definitions& definitions) const override {

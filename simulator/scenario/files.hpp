@@ -23,7 +23,7 @@ class Files {
   /// A scenario in the same folder whose name is nearly that; empty: none.
   std::string nearest_beside(const std::string& path) const;
   /// What is found where there is no text: `missing`, or a file that is too long.
-  std::string why_not(const std::string& path, const char* missing = "no readable file") const;
+  std::string why_not(const std::string& path, const char* missing = "a missing or unreadable file") const;
   /// The text of a file that need not be on the disk.
   void set(const std::string& path, std::string text) { texts_[path] = std::move(text); }
   /// All that were read.

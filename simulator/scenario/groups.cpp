@@ -31,7 +31,7 @@ class IncludesShape final : public Shape {
     if (value.scalar() == nullptr) return shape_of<std::vector<std::string>>().read(value, &files, reading);
     shape_of<std::string>().read(value, &files.emplace_back(), reading);
   }
-  std::string wanted() const override { return "a scenario file beside this one, or a list of them"; }
+  std::string wanted() const override { return "a scenario path relative to this file, or a list of paths"; }
   std::string kind() const override { return "file, or list: file"; }
   json::object schema(Definitions& definitions) const override {
     return {{"anyOf", json::array{shape_of<std::string>().schema(definitions),
@@ -45,7 +45,7 @@ class DialsShape final : public Shape {
     if (value.map() == nullptr) return reading.fail(value.place, value.describe(), wanted());
     for (const auto& [key, values] : *value.map()) {
       if (values.list() == nullptr || values.list()->empty())
-        return reading.fail(values.place, values.describe(), "a list of values, one of which each seed draws");
+        return reading.fail(values.place, values.describe(), "a list of values for each seed to choose from");
       static_cast<Dials*>(into)->push_back({key.place, key.name, *values.list()});
     }
   }

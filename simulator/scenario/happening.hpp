@@ -66,7 +66,6 @@ std::vector<std::string_view> words_of(std::string_view text);
 /// Nothing when it is no such phrase; `hint` is then the nearest one.
 std::optional<Happening> parse_happening(std::string_view text, std::string& hint);
 std::string happening_text(const Happening& happening);
-inline constexpr const char* happening_wanted =
-    "something that happens, such as \"leader elected\" or \"job web running\"";
+inline constexpr const char* happening_wanted = "an event such as \"leader elected\" or \"job web running\"";
 
 }  // namespace simulator

@@ -17,12 +17,12 @@ void check_task_life(TaskPlan& task, const yaml::Value& value, Reading& reading)
   if (task.handles) check_signals(*task.handles, "handles");
   check_signals(task.ignores, "ignores");
   if (task.prints_every > Duration{} && task.prints.empty())
-    reading.fail(place_of(value, "prints_every"), "\"prints_every\" alone", "\"prints\" beside it");
+    reading.fail(place_of(value, "prints_every"), "\"prints_every\" without \"prints\"", "both keys");
 }
 
 void check_image(ImagePlan& image, const yaml::Value& value, Reading& reading) {
   if (image.missing && image.pulls_in)
-    reading.fail(place_of(value, "pulls_in"), "\"pulls_in\" of an image that is missing", "one of them");
+    reading.fail(place_of(value, "pulls_in"), "both \"pulls_in\" and \"missing\"", "only one of them");
 }
 
 void check_site(SitePlan& site, const yaml::Value& value, Reading& reading) {
@@ -38,63 +38,69 @@ void check_trouble(ServiceTrouble& trouble, const yaml::Value& value, Reading& r
                         "a service: " + one_of(known), nearest(trouble.service, known));
   }
   if (!trouble.is_trouble())
-    reading.fail(place_of(value, "trouble"), "a trouble that changes nothing", "takes, fails, loses_answer or hangs");
+    reading.fail(place_of(value, "trouble"), "a \"trouble\" action with no effect",
+                 "takes, fails, loses_answer or hangs");
 }
 
 template <class T>
 void call_keys(Keys<T>& keys) {
-  keys.key("takes", &CallPlan::takes, "how much longer a call takes; it is carried out at a drawn moment of that time")
-      .key("fails", &CallPlan::fails, "the share of calls that are refused, with nothing done")
-      .key("loses_answer", &CallPlan::loses_answer, "the share that are carried out, and the caller gets an error")
-      .key("hangs", &CallPlan::hangs, "the share that are carried out only when the trouble ends");
+  keys.key("takes", &CallPlan::takes, "extra latency of a call, which takes effect at a random point in that time")
+      .key("fails", &CallPlan::fails, "fraction of calls that fail without taking effect")
+      .key("loses_answer", &CallPlan::loses_answer, "fraction of calls that take effect but return an error")
+      .key("hangs", &CallPlan::hangs, "fraction of calls that hang until the fault ends");
 }
 
 }  // namespace
 
 void describe(Keys<MachinePlan>& keys) {
   keys.named("the machine")
-      .key("cpu_mhz", &MachinePlan::cpu_mhz, "of all cores together")
-      .key("cores", &MachinePlan::cores, "how many")
-      .key("memory_mb", &MachinePlan::memory_mb, "how much")
-      .key("disk_mb", &MachinePlan::disk_mb, "how much")
-      .key("attributes", &MachinePlan::attributes, "beside those that are fingerprinted: for constraints")
-      .key("files", &MachinePlan::files, "files of the host, by path: CNI networks, registry logins, seccomp profiles")
-      .key("docker", &MachinePlan::docker, "false: it has no container engine")
+      .key("cpu_mhz", &MachinePlan::cpu_mhz, "total CPU of all cores, in MHz")
+      .key("cores", &MachinePlan::cores, "number of CPU cores")
+      .key("memory_mb", &MachinePlan::memory_mb, "memory in MB")
+      .key("disk_mb", &MachinePlan::disk_mb, "disk space in MB")
+      .key("attributes", &MachinePlan::attributes,
+           "node attributes to add to the fingerprinted ones, for use in constraints")
+      .key("files", &MachinePlan::files,
+           "host files by path, such as CNI networks, registry logins and seccomp profiles")
+      .key("docker", &MachinePlan::docker, "whether a container engine is installed")
       .key("live_restore", &MachinePlan::live_restore, "containers keep running while the engine restarts")
-      .key("engine_starts_in", &MachinePlan::engine_starts_in, "how long after the agent the engine is up at each boot")
-      .key("java", &MachinePlan::java, "false: it has no Java")
-      .key("qemu", &MachinePlan::qemu, "false: it has no QEMU")
-      .key("networks", &MachinePlan::networks, "false: it has no CNI plugins, which groups need for their own networks")
-      .key("plugins_fail", &MachinePlan::plugins_fail, "the share of the plugins' calls that fail halfway");
+      .key("engine_starts_in", &MachinePlan::engine_starts_in,
+           "delay between the agent's start and the container engine's start at each boot")
+      .key("java", &MachinePlan::java, "whether Java is installed")
+      .key("qemu", &MachinePlan::qemu, "whether QEMU is installed")
+      .key("networks", &MachinePlan::networks, "whether the CNI plugins for group networks are installed")
+      .key("plugins_fail", &MachinePlan::plugins_fail, "fraction of CNI plugin calls that fail partway through");
 }
 
 void describe(Keys<TaskPlan>& keys) {
-  keys.named("the life of a task")
-      .key("runs", &TaskPlan::runs, "how long, then it ends by itself; without it: until it is stopped")
-      .key("exit_code", &TaskPlan::exit_code, "what it ends with")
-      .key("exits", &TaskPlan::exits, "what its lives end with in turn, the last for all later ones: a crash loop")
-      .key("fails", &TaskPlan::fails, "the share of its lives that end with exit code 1 instead")
-      .key("fetches_in", &TaskPlan::fetches_in, "how long each of its artifacts takes to come in beyond the usual")
-      .key("fails_to_fetch", &TaskPlan::fails_to_fetch, "the share of fetched artifacts that fail")
-      .key("writes_in", &TaskPlan::writes_in, "how long each of its templates takes to be written beyond the usual")
-      .key("starts_in", &TaskPlan::starts_in, "how long its start takes beyond the usual")
-      .key("fails_to_start", &TaskPlan::fails_to_start, "the share of starts that fail")
-      .key("stops_in", &TaskPlan::stops_in, "how long it takes to end after a signal")
+  keys.named("the behaviour of a task")
+      .key("runs", &TaskPlan::runs, "how long the task runs before it exits (default: until it is stopped)")
+      .key("exit_code", &TaskPlan::exit_code, "the task's exit code")
+      .key("exits", &TaskPlan::exits, "exit codes of successive runs, for a crash loop; the last code repeats")
+      .key("fails", &TaskPlan::fails, "fraction of runs that exit with code 1 instead")
+      .key("fetches_in", &TaskPlan::fetches_in, "extra time to download each artifact")
+      .key("fails_to_fetch", &TaskPlan::fails_to_fetch, "fraction of artifact downloads that fail")
+      .key("writes_in", &TaskPlan::writes_in, "extra time to write each template")
+      .key("starts_in", &TaskPlan::starts_in, "extra time to start the task")
+      .key("fails_to_start", &TaskPlan::fails_to_start, "fraction of starts that fail")
+      .key("stops_in", &TaskPlan::stops_in, "how long the task takes to exit after a signal")
       .key("handles", &TaskPlan::handles,
-           "signals after which it goes on; without it: SIGHUP, SIGUSR1 and SIGUSR2, but for its kill_signal")
-      .key("ignores", &TaskPlan::ignores, "further signals that do not end it: [SIGTERM]")
-      .key("ignores_signals", &TaskPlan::ignores_signals, "all of them, until it is killed")
-      .key("healthy_after", &TaskPlan::healthy_after, "how long after its start its checks begin to pass")
-      .key("never_healthy", &TaskPlan::never_healthy, "its checks never pass")
+           "signals that the task handles without exiting (default: SIGHUP, SIGUSR1 and SIGUSR2, except its "
+           "kill_signal)")
+      .key("ignores", &TaskPlan::ignores, "additional signals that the task ignores, such as [SIGTERM]")
+      .key("ignores_signals", &TaskPlan::ignores_signals, "the task ignores all signals except SIGKILL")
+      .key("healthy_after", &TaskPlan::healthy_after, "time from the task's start until its checks pass")
+      .key("never_healthy", &TaskPlan::never_healthy, "the task's checks never pass")
       .key("turns_unhealthy", &TaskPlan::turns_unhealthy,
-           "the share of its lives in which the checks of its services begin to fail")
-      .key("unhealthy_after", &TaskPlan::unhealthy_after, "how long after its start they do")
+           "fraction of runs in which the task's service checks start to fail")
+      .key("unhealthy_after", &TaskPlan::unhealthy_after, "time from the task's start until its checks fail")
       .key("memory_mb", &TaskPlan::memory_mb,
-           "what it uses; past its limit the kernel kills it, after \"runs\" or at once, unless its driver is raw_exec")
-      .key("cpu_percent", &TaskPlan::cpu_percent, "what it uses, of one core")
-      .key("prints", &TaskPlan::prints, "a line that it writes to its log at its start")
-      .key("prints_every", &TaskPlan::prints_every, "... and again at this interval")
-      .key("writes", &TaskPlan::writes, "files that it writes at its start, by their path in the allocation's folder")
+           "memory use in MB; a task over its limit is OOM-killed after \"runs\" or immediately, except with raw_exec")
+      .key("cpu_percent", &TaskPlan::cpu_percent, "CPU use as a percentage of one core")
+      .key("prints", &TaskPlan::prints, "a line that the task logs when it starts")
+      .key("prints_every", &TaskPlan::prints_every, "interval at which the task repeats the \"prints\" line")
+      .key("writes", &TaskPlan::writes,
+           "files that the task writes when it starts, by path in the allocation directory")
       .place(&TaskPlan::place)
       .check(check_task_life);
 }
@@ -109,59 +115,61 @@ void describe(Keys<OutsidePlan>& keys) {
 
 void describe(Keys<ImagePlan>& keys) {
   keys.named("the image")
-      .key("pulls_in", &ImagePlan::pulls_in, "how long a pull takes; without it: 2s")
-      .key("missing", &ImagePlan::missing, "the registry does not have it")
-      .key("present", &ImagePlan::present, "the engines have it from the start")
+      .key("pulls_in", &ImagePlan::pulls_in, "how long a pull takes (default: 2s)")
+      .key("missing", &ImagePlan::missing, "the image is not in the registry")
+      .key("present", &ImagePlan::present, "the image is already present on all hosts")
       .check(check_image);
 }
 
 void describe(Keys<ArtifactPlan>& keys) {
   keys.named("the artifact")
-      .key("files", &ArtifactPlan::files, "what it unpacks to: texts by name; without it: one file")
-      .key("error", &ArtifactPlan::error, "each download fails with this, such as a wrong checksum");
+      .key("files", &ArtifactPlan::files, "contents of the unpacked files, by name (default: one file)")
+      .key("error", &ArtifactPlan::error, "error that every download fails with, such as a checksum mismatch");
 }
 
 void describe(Keys<SitePlan>& keys) {
   keys.named("the page")
-      .key("status", &SitePlan::status, "of the answer; without it: 200")
-      .key("text", &SitePlan::text, "its body")
+      .key("status", &SitePlan::status, "HTTP status of the response (default: 200)")
+      .key("text", &SitePlan::text, "response body")
       .check(check_site);
 }
 
 void describe(Keys<Reboot>& keys) {
   keys.named("the action reboot")
-      .key(
-          "reboot", &Reboot::who,
-          "the machines shut down in good order and start again, at once or after \"for\": tasks end, no write is lost")
+      .key("reboot", &Reboot::who,
+           "shuts these machines down cleanly and restarts them, immediately or after \"for\"; tasks stop, but no "
+           "writes are lost")
       .required();
 }
 
 void describe(Keys<EngineRestart>& keys) {
   keys.named("the action engine_restart")
       .key("engine_restart", &EngineRestart::who,
-           "their container engines end and start again, at once or after \"for\"; containers end with them, unless "
-           "there is live restore")
+           "restarts the container engine on these machines, immediately or after \"for\"; containers stop unless live "
+           "restore is on")
       .required()
-      .key("live_restore", &EngineRestart::live_restore, "for this once, in place of the machine's setting");
+      .key("live_restore", &EngineRestart::live_restore, "overrides the machine's live_restore for this restart");
 }
 
 void describe(Keys<EngineHang>& keys) {
   keys.named("the action engine_hang")
-      .key("engine_hang", &EngineHang::who, "their container engines answer nothing; containers keep running")
+      .key("engine_hang", &EngineHang::who,
+           "makes the container engine on these machines stop responding; containers keep running")
       .required();
 }
 
 void describe(Keys<OutOfMemory>& keys) {
   keys.named("the action out_of_memory")
-      .key("out_of_memory", &OutOfMemory::who, "the kernel of each kills one of its tasks for want of memory")
+      .key("out_of_memory", &OutOfMemory::who, "OOM-kills one task on each of these machines")
       .required();
 }
 
 void describe(Keys<ServiceTrouble>& keys) {
   keys.named("the action trouble")
-      .key("trouble", &ServiceTrouble::service, "calls to this service go badly; the names are the keys of \"outside\"")
+      .key("trouble", &ServiceTrouble::service,
+           "disrupts calls to this service; the service names are the keys of \"outside\"")
       .required()
-      .key("on", &ServiceTrouble::on, "whose calls; without it: everybody's")
+      .key("on", &ServiceTrouble::on, "the nodes whose calls are affected (default: all)")
       .check(check_trouble);
   call_keys(keys);
 }

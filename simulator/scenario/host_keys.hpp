@@ -1,4 +1,4 @@
-// The keys of machines, tasks and outside services, and of the actions on them, for the table of the language.
+// Declares the scenario keys for machines, tasks and external services, and for the actions on them.
 #pragma once
 
 #include "simulator/scenario/describe.hpp"

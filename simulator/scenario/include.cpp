@@ -65,15 +65,15 @@ class Resolver {
 
  private:
   void take(yaml::Value& root, const yaml::Value& name) {
-    constexpr const char* wanted = "a scenario file beside this one";
+    constexpr const char* wanted = "a scenario path relative to this file";
     if (name.scalar() == nullptr || name.scalar()->empty()) return reading_.fail(name.place, name.describe(), wanted);
     const std::filesystem::path path = reading_.folder(name.place) / *name.scalar();
     if (std::find(open_.begin(), open_.end(), whole_path(path)) != open_.end())
       return reading_.fail(name.place, fmt::format("{}, which includes itself", name.describe()),
-                           "files that do not include each other in a ring");
+                           "includes without a cycle");
     if (open_.size() >= max_include_depth)
-      return reading_.fail(name.place, fmt::format("files included more than {} deep", max_include_depth),
-                           "a flatter order");
+      return reading_.fail(name.place, fmt::format("includes nested more than {} deep", max_include_depth),
+                           "less nesting");
     if (reading_.sources.size() >= max_files)
       return reading_.fail(name.place, fmt::format("more than {} files", max_files), "fewer");
     const auto text = reading_.texts->read(path.string());
@@ -85,7 +85,7 @@ class Resolver {
     auto included = yaml::parse(*text, file);
     if (!included) return static_cast<void>(reading_.problem = included.error());
     if (included->map() == nullptr)
-      return reading_.fail(included->place, included->describe(), "a mapping: a scenario, or parts of one");
+      return reading_.fail(included->place, included->describe(), "a mapping with scenario keys");
     resolve(*included, file);
     merge(root, std::move(*included));
   }

@@ -137,7 +137,7 @@ class Names {
   void check_set(const std::string& name, const Selectors& selectors) {
     if (is_word_of_selectors(name) || is_node(scenario_.cluster, name))
       return reading_.fail(selectors.front().place, fmt::format("a set called \"{}\"", name),
-                           "a name that no node has and no other word for nodes");
+                           "a name that is not a node name or a selector keyword");
     for (const Selector& selector : selectors) check_selector(selector, name);
   }
 
@@ -159,7 +159,7 @@ class Names {
       const std::int32_t expected = effective_config(true, settings).server.bootstrap_expect;
       if (expected > 0 && static_cast<std::uint64_t>(expected) > there)
         reading_.fail(place, fmt::format("bootstrap_expect {} with {} servers in its region", expected, there),
-                      "at most as many as there are, or none: it is their number then");
+                      "at most the number of servers, which is also the default");
     };
     for (const NodeGroup& group : cluster.servers)
       check(group.place, {&cluster.config, &group.config}, servers.at(cluster.region_of(&group)));
@@ -179,20 +179,20 @@ class Names {
   void check_selector(const Selector& selector, std::string_view of_set = {}) {
     if (const auto most = most_of(selector.kind); most && selector.count.low > *most)
       return reading_.fail(moved(selector.place, selector.offset),
-                           fmt::format("{} of them, and there are {}", selector.count.low, *most),
-                           "no more than there can be");
+                           fmt::format("a selection of {} nodes out of {}", selector.count.low, *most),
+                           "at most the number of available nodes");
     if (selector.kind == Selector::Kind::named && !is_node(scenario_.cluster, selector.name)) {
       const bool set = scenario_.sets.contains(selector.name);
       if (!set) return unknown_node(moved(selector.place, selector.offset), selector.name);
       if (!of_set.empty())
-        return reading_.fail(moved(selector.place, selector.offset), "a set within a set", "nodes, or who they are");
+        return reading_.fail(moved(selector.place, selector.offset), "a set within a set", "node names or selectors");
     }
     const bool clients = selector.kind == Selector::Kind::clients || selector.kind == Selector::Kind::random_clients;
     if (clients && most_of(Selector::Kind::random_clients) == std::uint64_t{0})
-      return reading_.fail(moved(selector.place, selector.offset), "clients, and there are none",
+      return reading_.fail(moved(selector.place, selector.offset), "a client selector in a cluster without clients",
                            "\"clients:\" in the cluster");
     if (selector.kind == Selector::Kind::spares && scenario_.cluster.spares.high == 0)
-      return reading_.fail(selector.place, "spares, and there are none", "\"spares:\" in the cluster");
+      return reading_.fail(selector.place, "\"spares\" in a cluster without spares", "\"spares:\" in the cluster");
     if (!selector.in.empty() && !groups_.contains(selector.in)) {
       const std::vector<std::string_view> known(groups_.begin(), groups_.end());
       reading_.fail(moved(selector.place, selector.in_offset), fmt::format("\"{}\"", selector.in),
@@ -207,8 +207,8 @@ class Names {
     check_selector(selector);
     if (selector.kind != Kind::named && selector.kind != Kind::servers && selector.kind != Kind::clients &&
         selector.kind != Kind::rest)
-      reading_.fail(moved(selector.place, selector.offset), "nodes that change from moment to moment",
-                    "named ones, servers, clients or rest, with \"in NAME\" if need be");
+      reading_.fail(moved(selector.place, selector.offset), "a selector whose nodes change during the run",
+                    "node names, servers, clients or rest, optionally with \"in NAME\"");
   }
 
   void check_action(Place entry, const Action& action, const std::optional<Happening>& after) {
@@ -221,7 +221,7 @@ class Names {
     if (std::holds_alternative<Replace>(action) && scenario_.cluster.spares.high == 0) {
       Place place;
       each_selector(action, [&](const Selector& selector) { place = selector.place; });
-      reading_.fail(place, "a replacement, and no spares", "\"spares:\" in the cluster");
+      reading_.fail(place, "\"replace\" in a cluster without spares", "\"spares:\" in the cluster");
     }
   }
 
@@ -245,12 +245,12 @@ class Names {
     check_region(entry, run.region);
     const auto job = core::jobspec::parse_job(reading_.texts->read(run.file).value_or(""), run.file);
     if (!job)
-      return reading_.fail(run.place, fmt::format("a job file that is none ({})", core::hcl::one_line(job.error())),
-                           "one that the agent takes");
+      return reading_.fail(run.place, fmt::format("an invalid job file ({})", core::hcl::one_line(job.error())),
+                           "a valid job specification");
     if (run.region.empty() && !job->region.empty() && !regions_.contains(job->region))
-      reading_.fail(run.place, fmt::format("\"{}\", a job of the region \"{}\"", run.file, job->region),
+      reading_.fail(run.place, fmt::format("\"{}\", a job for region \"{}\"", run.file, job->region),
                     "a region that has servers: " + one_of({regions_.begin(), regions_.end()}) +
-                        ", in the file or by \"region:\"");
+                        ", set in the job file or with \"region:\"");
     check_datacenters(run, *job);
   }
 
@@ -274,8 +274,7 @@ class Names {
     }
     if (!job.ends_with('*')) return check_job(place, job);
     if (slash != std::string::npos)
-      return reading_.fail(place, fmt::format("\"{}\"", name),
-                           "JOB/TASK, JOB, or \"BEGINNING*\" for all tasks of jobs");
+      return reading_.fail(place, fmt::format("\"{}\"", name), "JOB/TASK, JOB or \"PREFIX*\"");
     check_job_pattern(place, job);
   }
 
@@ -291,17 +290,17 @@ class Names {
     if (!file || file->saved || saved_.contains(file->name)) return;
     if (reading_.texts->read((std::filesystem::path(command.folder) / file->name).string())) return;
     const std::vector<std::string_view> known(saved_.begin(), saved_.end());
-    reading_.fail(
-        place, fmt::format("\"{}\", which no command saves", file->name),
-        saved_.empty() ? "a file that \"operator snapshot save\" writes" : "one that is saved: " + one_of(known),
-        nearest(file->name, known));
+    reading_.fail(place, fmt::format("\"{}\", which no command saves", file->name),
+                  saved_.empty() ? "a file that \"operator snapshot save\" writes" : "a saved file: " + one_of(known),
+                  nearest(file->name, known));
   }
 
   void check_job(Place place, const std::string& id) {
     if (any_job_ || id.empty() || jobs_.contains(id)) return;
     const std::vector<std::string_view> known(jobs_.begin(), jobs_.end());
-    reading_.fail(place, fmt::format("job \"{}\", which nothing runs", id),
-                  jobs_.empty() ? "a job that is run" : "one that is run: " + one_of(known), nearest(id, known));
+    reading_.fail(place, fmt::format("job \"{}\", which the scenario never runs", id),
+                  jobs_.empty() ? "a job from a \"run\" action" : "one of its jobs: " + one_of(known),
+                  nearest(id, known));
   }
 
   void check_point(const Requirement& requirement) {

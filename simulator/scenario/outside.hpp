@@ -1,4 +1,4 @@
-// What a scenario says of the things that agents call: how they fail, and what they have.
+// The scenario's settings for external services: their faults and their contents.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace simulator {
 
-/// How the calls to one service go.
+/// Latency and failure rates of the calls to one service.
 struct CallPlan {
   Span takes;
   Share fails;
@@ -25,7 +25,7 @@ struct CallPlan {
 };
 
 struct OutsidePlan {
-  std::array<CallPlan, io_sim::services.size()> calls;  // by row of the table of services
+  std::array<CallPlan, io_sim::services.size()> calls;  // indexed like io_sim::services
 };
 
 struct ImagePlan {

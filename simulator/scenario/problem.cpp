@@ -5,7 +5,7 @@
 namespace simulator {
 
 std::string Problem::text(std::string_view file) const {
-  std::string out = fmt::format("{}:{}:{}: found {}, wanted {}", file, place.line, place.column, found, wanted);
+  std::string out = fmt::format("{}:{}:{}: found {}, expected {}", file, place.line, place.column, found, wanted);
   if (!hint.empty()) out += fmt::format(" (did you mean {}?)", hint);
   return out;
 }

@@ -29,7 +29,7 @@ struct Problem {
   std::string wanted;  // "an action"
   std::string hint;    // "crash"; empty: nothing is near
 
-  /// "scenarios/a.yaml:3:5: found \"crsh\", wanted an action (did you mean crash?)"
+  /// "scenarios/a.yaml:3:5: found \"crsh\", expected an action (did you mean crash?)"
   std::string text(std::string_view file) const;
 };
 

@@ -18,9 +18,9 @@ std::expected<Scenario, std::string> load_scenario(const std::string& file, File
   }
   if (text && text->starts_with("nomad-sim replay file"))
     return std::unexpected(
-        fmt::format("{}:1:1: found a replay file, wanted a scenario: nomad-sim replay {}", file, file));
+        fmt::format("{}:1:1: found a replay file, expected a scenario; run it with: nomad-sim replay {}", file, file));
   if (!text)
-    return std::unexpected(fmt::format("{}:1:1: found {}, wanted a scenario of at most {} KiB", file,
+    return std::unexpected(fmt::format("{}:1:1: found {}, expected a scenario of at most {} KiB", file,
                                        files.why_not(file), yaml::max_bytes >> 10));
   auto root = yaml::parse(*text, 0);
   if (!root) return std::unexpected(root.error().text(file));
@@ -49,7 +49,7 @@ std::expected<Scenario, std::string> read_scenario(const std::string& file, std:
 std::expected<Scenario, std::string> load_scenario(const std::string& file) {
   std::error_code error;
   if (std::filesystem::is_directory(file, error))
-    return std::unexpected(file + ":1:1: found a folder, wanted a scenario file");
+    return std::unexpected(file + ":1:1: found a directory, expected a scenario file");
   Files files;
   return load_scenario(file, files);
 }

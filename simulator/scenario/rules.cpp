@@ -53,14 +53,14 @@ constexpr bool lasts =
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = std::visit([]<class T>(const T&) { return lasts<T>; }, action);
   if (span && !fits)
-    reading.fail(place_of(value, "for"), fmt::format("\"for\" beside \"{}\"", action_word(action)),
-                 "it only where there is something to undo");
+    reading.fail(place_of(value, "for"), fmt::format("\"for\" with \"{}\"", action_word(action)),
+                 "\"for\" only with an action that can be undone");
 }
 
 void check_it(const Action& action, bool there_is_one, Reading& reading) {
   each_selector(action, [&](const Selector& selector) {
     if (selector.kind == Selector::Kind::it && !there_is_one)
-      reading.fail(selector.place, "\"it\", and nothing that happened", "\"it\" only with \"after\" or \"when\"");
+      reading.fail(selector.place, "\"it\" without an event to refer to", "\"it\" only with \"after\" or \"when\"");
   });
 }
 
@@ -75,15 +75,15 @@ void check_ends(const Scenario& scenario, const yaml::Value& root, Reading& read
   if (value_of(root, "cluster") == nullptr)
     return reading.fail(root.place, "no cluster", "\"cluster:\" with servers and clients");
   if (value_of(root, "until") == nullptr)
-    return reading.fail(root.place, "no end", "\"until:\" with a duration, such as 6m");
+    return reading.fail(root.place, "no end time", "\"until:\" with a duration, such as 6m");
   check_until(scenario, root, reading);
   for (const Entry& entry : scenario.timeline) {
     const Duration begins = entry.at ? entry.at->low : entry.from.low;
-    if (begins > scenario.until) reading.fail(entry.place, "a time after the end (\"until\")", "a time before it");
+    if (begins > scenario.until) reading.fail(entry.place, "a time after the end (\"until\")", "an earlier time");
   }
   for (const Nemesis& nemesis : scenario.nemeses)
     if (nemesis.from.low > scenario.until)
-      reading.fail(nemesis.place, "a time after the end (\"until\")", "a time before it");
+      reading.fail(nemesis.place, "a time after the end (\"until\")", "an earlier time");
 }
 
 }  // namespace
@@ -106,10 +106,10 @@ const std::string& ClusterPlan::name_of(const std::string& region) const {
 
 void check_cluster(ClusterPlan& cluster, const yaml::Value& value, Reading& reading) {
   if (least(cluster.servers) < 1 || cluster.most_servers() > max_servers)
-    reading.fail(place_of(value, "servers"), "that many servers",
+    reading.fail(place_of(value, "servers"), "an invalid number of servers",
                  fmt::format("1 to {} servers, spares included", max_servers));
   if (cluster.most_clients() > max_clients)
-    reading.fail(place_of(value, "clients"), "that many clients", fmt::format("at most {} clients", max_clients));
+    reading.fail(place_of(value, "clients"), "too many clients", fmt::format("at most {} clients", max_clients));
   // A region without servers is none.
   std::map<std::string, std::uint64_t> servers;  // at least, by region
   for (const NodeGroup& group : cluster.servers) servers[cluster.region_of(&group)] += group.count.low;
@@ -117,26 +117,25 @@ void check_cluster(ClusterPlan& cluster, const yaml::Value& value, Reading& read
     if (servers[cluster.region_of(&group)] == 0)
       reading.fail(group.place,
                    fmt::format("clients of the region \"{}\", which has no servers", cluster.region_of(&group)),
-                   "a region that a group of servers is of");
+                   "a region that has servers");
   if (cluster.spares.high > 0 && servers[cluster.region] == 0)
     reading.fail(place_of(value, "spares"),
                  fmt::format("spares of the region \"{}\", which has no servers", cluster.region),
-                 "\"region:\" of the cluster to be one that a group of servers is of");
-  if (cluster.racks.low < 1) reading.fail(place_of(value, "racks"), "no rack", "1 or more");
+                 "the cluster's \"region:\" to be a region that has servers");
+  if (cluster.racks.low < 1) reading.fail(place_of(value, "racks"), "0 racks", "1 or more");
   constexpr std::uint64_t least_segment = 4096;
   constexpr std::uint64_t most_segment = 64 << 20;
   if (cluster.log_segment.bytes < least_segment || cluster.log_segment.bytes > most_segment)
-    reading.fail(place_of(value, "log_segment"), "that size", "4KiB to 64MiB");
-  if (cluster.append_entries.low < 1) reading.fail(place_of(value, "append_entries"), "no entry", "1 or more");
+    reading.fail(place_of(value, "log_segment"), "a segment size that is out of range", "4KiB to 64MiB");
+  if (cluster.append_entries.low < 1) reading.fail(place_of(value, "append_entries"), "0 entries", "1 or more");
   for (const NodeGroup& group : cluster.servers)
     if (!group.node_class.empty() || !group.pool.empty() || !group.meta.empty())
-      reading.fail(group.place, "a class, a pool or meta of servers", "them only with clients");
+      reading.fail(group.place, "class, pool or meta in a server group", "these keys only in client groups");
 }
 
 void check_clocks(ClockPlan& clocks, const yaml::Value& value, Reading& reading) {
   constexpr double most_drift = 0.5;
-  if (clocks.drift.high > most_drift)
-    reading.fail(place_of(value, "drift"), "clocks that gain or lose more than half", "a share of at most 50%");
+  if (clocks.drift.high > most_drift) reading.fail(place_of(value, "drift"), "a clock drift above 50%", "at most 50%");
 }
 
 void check_link(LinkPlan& link, const yaml::Value& value, Reading& reading) { check_mtu(link.mtu, value, reading); }
@@ -149,11 +148,11 @@ void check_network(NetworkPlan& network, const yaml::Value& value, Reading& read
 
 void check_disks(DiskPlan& disks, const yaml::Value& value, Reading& reading) {
   if (disks.capacity && disks.capacity->bytes == 0)
-    reading.fail(place_of(value, "capacity"), "disks that hold nothing", "a size of 1 or more");
+    reading.fail(place_of(value, "capacity"), "a disk capacity of 0", "a size of 1 or more");
 }
 
 void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& reading) {
-  if (workload.jobs.low < 1) reading.fail(place_of(value, "jobs"), "no job", "1 or more");
+  if (workload.jobs.low < 1) reading.fail(place_of(value, "jobs"), "0 jobs", "1 or more");
   const auto check_names = [&](std::string_view key, const std::vector<std::string>& names,
                                std::span<const std::string_view> known) {
     for (const std::string& name : names)
@@ -167,8 +166,8 @@ void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& r
 }
 
 void check_registers(RegisterPlan& registers, const yaml::Value& value, Reading& reading) {
-  if (registers.registers.low < 1) reading.fail(place_of(value, "registers"), "no register", "1 or more");
-  if (registers.clients.low < 1) reading.fail(place_of(value, "clients"), "no client of the registers", "1 or more");
+  if (registers.registers.low < 1) reading.fail(place_of(value, "registers"), "0 registers", "1 or more");
+  if (registers.clients.low < 1) reading.fail(place_of(value, "clients"), "0 register clients", "1 or more");
 }
 
 void check_run(RunJob& run, const yaml::Value& value, Reading& reading) {
@@ -177,7 +176,7 @@ void check_run(RunJob& run, const yaml::Value& value, Reading& reading) {
   if (!reading.texts->read(path.string()))
     reading.fail(place,
                  fmt::format("\"{}\", which is {}", run.file,
-                             reading.texts->why_not(path.string(), "no file beside the scenario")),
+                             reading.texts->why_not(path.string(), "not a readable file relative to the scenario")),
                  "the path of a job file");
   run.file = path.string();
   run.place = place;
@@ -193,7 +192,7 @@ void check_operator(OperatorCommand& command, const yaml::Value& value, Reading&
   command.folder = reading.folder(place).string();
   command.place = place;
   if (command.exit && command.may_fail)
-    reading.fail(place_of(value, "may_fail"), "may_fail beside exit", "one of them");
+    reading.fail(place_of(value, "may_fail"), "both may_fail and exit", "only one of them");
   const auto wrong = wrong_words(command.words, command.folder, *reading.texts);
   if (wrong) reading.fail(place, wrong->found, wrong->wanted, wrong->hint);
 }
@@ -210,21 +209,21 @@ void check_heal(Heal& heal, const yaml::Value& value, Reading& reading) {
 
 void check_flaky(Flaky& flaky, const yaml::Value& value, Reading& reading) {
   if (!flaky.loss && !flaky.duplication && !flaky.reordering && !flaky.latency && !flaky.bandwidth && !flaky.mtu)
-    reading.fail(value.place, "links that are flaky in nothing",
+    reading.fail(value.place, "a \"flaky\" action with no effect",
                  "drop, latency, duplication, reordering, bandwidth or mtu");
   check_mtu(flaky.mtu, value, reading);
 }
 
 void check_clock(ClockChange& clock, const yaml::Value& value, Reading& reading) {
   if (!clock.step && !clock.offset && !clock.drift)
-    reading.fail(value.place, "nothing to do with the clock", "step, offset or drift");
+    reading.fail(value.place, "a \"clock\" action with no effect", "step, offset or drift");
 }
 
 void check_entry(Entry& entry, const yaml::Value& value, Reading& reading) {
   const int whens = (entry.at ? 1 : 0) + (entry.every ? 1 : 0) + (entry.after ? 1 : 0);
   if (whens == 0)
     reading.fail(entry.place, "no time",
-                 "\"at: 30s\", \"at: 10s..60s\" (drawn), \"every: 5s\" or \"after: leader elected\"");
+                 "\"at: 30s\", \"at: 10s..60s\" (random), \"every: 5s\" or \"after: leader elected\"");
   if (whens > 1 || (entry.at && (entry.to || value_of(value, "from") != nullptr)))
     reading.fail(value_of(value, "at") != nullptr ? place_of(value, "at") : entry.place,
                  "both \"at\" and \"every\", \"after\", \"from\" or \"to\"",
@@ -233,11 +232,11 @@ void check_entry(Entry& entry, const yaml::Value& value, Reading& reading) {
     reading.fail(place_of(value, "every"), fmt::format("an interval of {} ns", entry.every->low.count()),
                  "1ms or more");
   if (!entry.after && value_of(value, "delay") != nullptr)
-    reading.fail(place_of(value, "delay"), "\"delay\" without \"after\"", "it only where something is waited for");
+    reading.fail(place_of(value, "delay"), "\"delay\" without \"after\"", "both keys");
   if (!entry.after && value_of(value, "skip") != nullptr)
-    reading.fail(place_of(value, "skip"), "\"skip\" without \"after\"", "it only where something is waited for");
+    reading.fail(place_of(value, "skip"), "\"skip\" without \"after\"", "both keys");
   if (entry.to && *entry.to < entry.from.low)
-    reading.fail(place_of(value, "to"), "an end before the beginning (\"from\")", "a time after it");
+    reading.fail(place_of(value, "to"), "\"to\" before \"from\"", "a later time");
   check_for(entry.action, entry.lasts, value, reading);
   check_it(entry.action, entry.after.has_value(), reading);
 }
@@ -248,23 +247,23 @@ void check_nemesis(Nemesis& nemesis, const yaml::Value& value, Reading& reading)
     reading.fail(nemesis.place, rate ? "both \"rate\" and \"when\"" : "no \"rate\"",
                  "either \"rate: 6/m\" or \"when: vote durable\"");
   if (rate && (value_of(value, "odds") != nullptr || value_of(value, "delay") != nullptr))
-    reading.fail(nemesis.place, "\"odds\" or \"delay\" beside \"rate\"", "them only beside \"when\"");
-  if (nemesis.at_once == 0) reading.fail(place_of(value, "at_once"), "a nemesis that never strikes", "1 or more");
+    reading.fail(nemesis.place, "\"odds\" or \"delay\" with \"rate\"", "these keys only with \"when\"");
+  if (nemesis.at_once == 0) reading.fail(place_of(value, "at_once"), "\"at_once: 0\"", "1 or more");
   if (nemesis.to && *nemesis.to < nemesis.from.low)
-    reading.fail(place_of(value, "to"), "an end before the beginning (\"from\")", "a time after it");
+    reading.fail(place_of(value, "to"), "\"to\" before \"from\"", "a later time");
   check_for(nemesis.action, nemesis.lasts, value, reading);
   check_it(nemesis.action, nemesis.after.has_value(), reading);
 }
 
 void check_job_at_the_end(JobAtTheEnd& job, const yaml::Value& value, Reading& reading) {
   if (!job.running && !job.complete && !job.unplaced)
-    reading.fail(value.place, "nothing to expect",
+    reading.fail(value.place, "a job expectation without a condition",
                  "\"running:\" or \"complete:\" with a number, or \"unplaced: true\"");
 }
 
 void check_until(const Scenario& scenario, const yaml::Value& value, Reading& reading) {
   if (scenario.until <= Duration{})
-    reading.fail(place_of(value, "until"), "an end at once", "a duration longer than 0s");
+    reading.fail(place_of(value, "until"), "an end time of 0s", "a duration longer than 0s");
 }
 
 void check_scenario(Scenario& scenario, const yaml::Value& value, Reading& reading) {

@@ -64,8 +64,8 @@ bool is_word_of_selectors(std::string_view word);
 std::expected<Selectors, SelectorError> parse_selectors(std::string_view text);
 std::expected<Sides, SelectorError> parse_sides(std::string_view text);
 inline constexpr const char* selectors_wanted =
-    "leader, a node's or a set's name, [N] random server(s), client(s) or follower(s), a minority of servers, servers, "
-    "clients, followers, spares, down, rest or it, each with \"in NAME\" if need be, joined by +";
+    "leader, a node or set name, [N] random server(s), client(s) or follower(s), a minority of servers, servers, "
+    "clients, followers, spares, down, rest or it, each optionally with \"in NAME\", joined by +";
 inline constexpr const char* sides_wanted =
     "sides such as \"leader + 1 random server | rest\", \"leader -> rest\" for one way, \"ring of servers\", \"bridge "
     "of servers\", \"star of servers\" or \"30% of links of servers\"";

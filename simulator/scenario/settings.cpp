@@ -144,12 +144,12 @@ class SettingsReader {
  private:
   void refuse(const yaml::Key& key, const Type& type) {
     if (is_taken(key.name))
-      return reading_.fail(key.place, "\"" + key.name + "\"", "settings that the cluster does not decide itself");
+      return reading_.fail(key.place, "\"" + key.name + "\"", "a setting that the simulator does not manage itself");
     std::vector<std::string_view> known = keys_of(type);
     if (&type == &agent_type())
       for (const std::string_view block : blocks)
         for (const std::string_view name : keys_of(field_of(type, block)->type())) known.push_back(name);
-    std::string wanted = "a setting of the agent, as its configuration file names it";
+    std::string wanted = "an agent configuration setting";
     if (&type != &agent_type()) wanted += ": " + one_of(keys_of(type));
     reading_.fail(key.place, "\"" + key.name + "\"", wanted, nearest(key.name, known));
   }
@@ -186,7 +186,7 @@ class SettingsReader {
   json::value read_scalar(const Type& type, const yaml::Value& value) {
     const std::string* const text = value.scalar();
     if (text == nullptr) {
-      wrong(value, "one value");
+      wrong(value, "a single value");
       return {};
     }
     switch (type.kind) {
@@ -268,11 +268,12 @@ AgentConfig base_config() {
 // The agent's own rules.
 void check(const json::object& said, Place place, Reading& reading) {
   const auto applied = agent::config::apply(base_config(), said);
-  if (!applied) return reading.fail(place, fmt::format("a setting ({})", applied.error()), "one that the agent takes");
+  if (!applied)
+    return reading.fail(place, fmt::format("an invalid setting ({})", applied.error()), "a valid agent setting");
   const auto problems = agent::config::validate(*applied);
   if (!problems.ok())
-    reading.fail(place, fmt::format("a setting that the agent refuses ({})", problems.errors.front()),
-                 "one that it takes");
+    reading.fail(place, fmt::format("a setting that the agent rejects ({})", problems.errors.front()),
+                 "a valid agent setting");
 }
 
 json::object schema_of(const Type& type, const std::string& path);
@@ -339,14 +340,14 @@ void read_settings(const yaml::Value& value, Settings& into, Reading& reading) {
     const std::string path = (reading.folder(value.place) / *value.scalar()).string();
     const auto text = reading.texts->read(path);
     if (!text)
-      return reading.fail(
-          value.place,
-          fmt::format("{}, which is {}", value.describe(), reading.texts->why_not(path, "no file beside the scenario")),
-          "a mapping of the agent's settings, or the name of a configuration file");
+      return reading.fail(value.place,
+                          fmt::format("{}, which is {}", value.describe(),
+                                      reading.texts->why_not(path, "not a readable file relative to the scenario")),
+                          "a mapping of the agent's settings, or the name of a configuration file");
     auto fragment = agent::config::parse_config(path, *text);
     if (!fragment)
-      return reading.fail(value.place, fmt::format("a configuration file that is wrong ({})", fragment.error().text()),
-                          "one that the agent takes");
+      return reading.fail(value.place, fmt::format("an invalid configuration file ({})", fragment.error().text()),
+                          "a valid agent configuration");
     said = std::move(*fragment);
   } else {
     return reading.fail(value.place, value.describe(), "a mapping of the agent's settings, or a configuration file");

@@ -82,8 +82,8 @@ void Mapping::refuse(const yaml::Key& key, const Mapping* kind, Reading& reading
   for (const Mapping* one : kinds_)
     if (one != kind && one->find(key.name) != nullptr) of.push_back(one->keys_.front().name);
   if (kind != nullptr && !of.empty())
-    return reading.fail(key.place, fmt::format("\"{}\" beside \"{}\"", key.name, kind->keys_.front().name),
-                        fmt::format("it only beside {}", one_of(of)));
+    return reading.fail(key.place, fmt::format("\"{}\" with \"{}\"", key.name, kind->keys_.front().name),
+                        fmt::format("this key only with {}", one_of(of)));
   const auto known = known_keys(kind);
   reading.fail(key.place, "\"" + key.name + "\"", fmt::format("a key of {}: {}", what_, one_of(known)),
                nearest(key.name, known));

@@ -50,7 +50,7 @@ void turn(Scenario& scenario, const Dial& dial, std::size_t which, Reading& read
       for (const Mapping::Key& one : mapping->keys())
         if (i > 0 || !fixed(one.name)) known.push_back(one.name);
       return reading.fail(dial.place, fmt::format("\"{}\" in \"{}\"", steps[i], dial.path),
-                          fmt::format("a key of {} that a seed may draw: {}", mapping->what(), one_of(known)),
+                          fmt::format("a key of {} that can vary with the seed: {}", mapping->what(), one_of(known)),
                           nearest(steps[i], known));
     }
     object = key->part(object);

@@ -140,11 +140,11 @@ std::expected<io_sim::Distribution, std::string> parse_distribution(std::string_
   const auto& [name, arguments] = *call;
   if (name == "file") {
     const auto samples = read(arguments[0]);
-    if (!samples) return std::unexpected("a file beside the scenario, with a duration a line");
+    if (!samples) return std::unexpected("a file relative to the scenario, with one duration per line");
     const auto decoded = core::hcl::decode_file(*samples);
-    if (!decoded) return std::unexpected("a file with a duration a line (" + decoded.error().text() + ")");
+    if (!decoded) return std::unexpected("a file with one duration per line (" + decoded.error().text() + ")");
     auto parsed = io_sim::Distribution::parse_samples(*decoded);
-    if (!parsed) return std::unexpected("a file with a duration a line (" + parsed.error() + ")");
+    if (!parsed) return std::unexpected("a file with one duration per line (" + parsed.error() + ")");
     return parsed;
   }
   const auto first = parse_duration(arguments[0]);

@@ -82,7 +82,7 @@ class Text final : public Shape {
       return reading.fail(value.place, value.describe(), wanted());
     *static_cast<std::string*>(into) = *value.scalar();
   }
-  std::string wanted() const override { return "a text"; }
+  std::string wanted() const override { return "a string"; }
   std::string kind() const override { return "text"; }
   json::object schema(Definitions&) const override { return {{"type", "string"}, {"minLength", 1}}; }
 };

@@ -27,10 +27,11 @@ class Reader {
 
   std::expected<Value, Problem> read(fy_node* node, Place parent, int depth) {
     if (++values_ > max_values) return problem(parent, "more than 20000 values", "a smaller file");
-    if (depth > max_depth) return problem(parent, "values nested more than 16 deep", "a flatter file");
+    if (depth > max_depth) return problem(parent, "values nested more than 16 deep", "less nesting");
     if (node == nullptr) return Value{parent, std::string()};
     Value out{place_of(node, parent), {}};
-    if (fy_node_is_alias(node)) return problem(out.place, "an alias", "the value itself: aliases are not used here");
+    if (fy_node_is_alias(node))
+      return problem(out.place, "an alias", "a literal value (YAML aliases are not supported)");
     switch (fy_node_get_type(node)) {
       case FYNT_SCALAR:
         out.content = text_of(node);
@@ -52,7 +53,7 @@ class Reader {
         while (fy_node_pair* pair = fy_node_mapping_iterate(node, &at)) {
           fy_node* key = fy_node_pair_key(pair);
           if (key == nullptr || fy_node_get_type(key) != FYNT_SCALAR || fy_node_is_alias(key))
-            return problem(out.place, "a key that is no word", "a word as key");
+            return problem(out.place, "a key that is not a string", "a string key");
           Key named{place_of(key, out.place), text_of(key)};
           auto value = read(fy_node_pair_value(pair), named.place, depth + 1);
           if (!value) return value;
@@ -62,7 +63,7 @@ class Reader {
         return out;
       }
     }
-    return problem(out.place, "something unreadable", "YAML");
+    return problem(out.place, "an unreadable value", "YAML");
   }
 
  private:
@@ -158,7 +159,7 @@ std::expected<Value, Problem> parse(std::string_view bytes, std::size_t file) {
     return std::unexpected(Problem{{error->line, error->column, file}, error->msg, "well-formed YAML", ""});
   }
   if (const auto second = second_document(config, text, file))
-    return std::unexpected(Problem{*second, "a second document", "one scenario a file", ""});
+    return std::unexpected(Problem{*second, "a second document", "one scenario per file", ""});
   return Reader(file).read(fy_document_root(document.get()), {1, 1, file}, 0);
 }
 

@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using Wall = std::chrono::steady_clock;
 
-const std::string too_long = "the run is too long to be kept";
+const std::string too_long = "the run is too long to save";
 constexpr int most_of_a_name = 1000;  // files NAME-N.replay
 
 // What a smaller text may take though the time is over.
@@ -124,15 +124,15 @@ std::expected<Kept, std::string> save_beside_others(const Target& target, Fallen
       continue;
     }
     if (!earlier->empty() && earlier->size() <= text.size()) {
-      if (*earlier != text)
-        summary += fmt::format("; an earlier file of this run, of {} bytes, stays", earlier->size());
+      if (*earlier != text) summary += fmt::format("; kept the existing file for this run ({} bytes)", earlier->size());
       return Kept{path, std::move(run.result), std::move(summary)};
     }
     const auto written = write_file(path, text, !earlier->empty());
     if (!written) return std::unexpected(written.error());
     if (*written) return Kept{path, std::move(run.result), std::move(summary)};
   }
-  return std::unexpected(fmt::format("found {} other files {}-N.replay", most_of_a_name, target.path));
+  return std::unexpected(
+      fmt::format("too many replay files: {} files named {}-N.replay already exist", most_of_a_name, target.path));
 }
 
 std::expected<Kept, std::string> save(const Target& target, FallenRun run, const std::string& summary) {
@@ -149,14 +149,14 @@ std::expected<Kept, std::string> cut_down_and_save(FallenRun run, const Target& 
   const auto deadline = Wall::now() + options.time;
   auto small = minimise(run.scenario, whole, run.result.violations[0].invariant, options.time, options.interrupted);
   if (!small)
-    return std::unexpected(std::string("its choices did not lead to the same end again: --check-determinism tells"));
-  const char* const end = options.interrupted != nullptr && *options.interrupted ? "interrupted" : "the time was over";
-  const std::string summary =
-      small->time_over && small->smallest == whole
-          ? fmt::format("kept whole ({} before anything was cut down): {}", end, parts_of(whole))
-          : fmt::format("cut down from {} to {}, in {} and {:.1f} s{}", parts_of(whole), parts_of(small->smallest),
-                        counted(small->runs, "run"), small->wall_seconds,
-                        small->time_over ? fmt::format(" ({})", end) : "");
+    return std::unexpected(
+        std::string("replaying the run's choices gave a different result; investigate with --check-determinism"));
+  const char* const end = options.interrupted != nullptr && *options.interrupted ? "interrupted" : "time limit reached";
+  const std::string summary = small->time_over && small->smallest == whole
+                                  ? fmt::format("saved without minimising ({}): {}", end, parts_of(whole))
+                                  : fmt::format("minimised from {} to {}, in {} and {:.1f} s{}", parts_of(whole),
+                                                parts_of(small->smallest), counted(small->runs, "run"),
+                                                small->wall_seconds, small->time_over ? fmt::format(" ({})", end) : "");
   run.played = std::move(small->smallest);
   run.result = std::move(small->result);
   slim_down(run, target.mutant, std::max(deadline, Wall::now() + slim_grace));
@@ -191,12 +191,12 @@ std::expected<Kept, std::string> keep(const Scenario& scenario, const RunResult&
       {.seed = failed.lineage[0], .descent = {failed.lineage.begin() + 1, failed.lineage.end()}, .record = true});
   if (recorded.choices_too_long) return std::unexpected(too_long);
   if (recorded.verdict != Verdict::fell || recorded.trace_hash != failed.trace_hash)
-    return std::unexpected(std::string("a second run went another way: --check-determinism tells"));
+    return std::unexpected(std::string("a second run gave a different result; investigate with --check-determinism"));
   Case whole = case_of(recorded);
   const Target target{path_for(scenario, recorded, options.folder), false, options.mutant};
   const std::uint64_t identity = identity_of(scenario, recorded, options.mutant);
   FallenRun run{scenario, std::move(whole), std::move(recorded), identity};
-  auto kept = save(target, run, fmt::format("kept whole: {}", parts_of(run.played)));
+  auto kept = save(target, run, fmt::format("saved without minimising: {}", parts_of(run.played)));
   const bool interrupted = options.interrupted != nullptr && *options.interrupted;
   if (interrupted || options.time <= std::chrono::nanoseconds{}) return kept;
   auto smaller = cut_down_and_save(std::move(run), target, options);
@@ -220,7 +220,7 @@ std::expected<Kept, std::string> keep_smaller(const ReplayFile& file, const Scen
   options.record = true;
   RunResult recorded = run_once(scenario, options);
   if (recorded.verdict != Verdict::fell)
-    return std::unexpected(std::string("the run does not fall in this build, so there is nothing to cut down"));
+    return std::unexpected(std::string("the run does not fail in this build, so there is nothing to minimise"));
   Case whole = case_of(recorded);
   return cut_down_and_save({scenario, std::move(whole), std::move(recorded), file.whole}, {path, true, file.mutant},
                            {.time = time});

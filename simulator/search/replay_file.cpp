@@ -100,27 +100,26 @@ class Parser {
     if (!packed_.empty()) {
       const auto bytes = unpack(packed_, max_unpacked);
       auto script = bytes ? parse_script(*bytes) : std::nullopt;
-      if (!script) return std::unexpected("found packed choices that cannot be unpacked, wanted a whole replay file");
+      if (!script) return std::unexpected("the replay file is corrupt: cannot unpack its choices");
       out_.played.choices.merge(*script);
       if (!script->empty())
-        return std::unexpected(
-            fmt::format("found the stream {} packed and in plain text, wanted it once", script->begin()->first));
+        return std::unexpected(fmt::format("stream {} appears both packed and in plain text", script->begin()->first));
     }
     if (!out_.files.contains(out_.scenario))
-      return std::unexpected(fmt::format("found no text of the scenario \"{}\", wanted it inside", out_.scenario));
+      return std::unexpected(fmt::format("the replay file does not contain its scenario \"{}\"", out_.scenario));
     return std::move(out_);
   }
 
  private:
   // The first line and the last: of what kind and format it is, and whether it is whole.
   std::string check_ends() {
-    if (!is_replay_file(text_)) return fmt::format("found no first line \"{}{}\", wanted a replay file", magic, format);
+    if (!is_replay_file(text_)) return fmt::format("not a replay file: the first line must be \"{}{}\"", magic, format);
     const std::string_view first = text_.substr(0, text_.find('\n'));
     if (first.size() == text_.size() || first.size() < magic.size()) return cut_short;
     const std::string_view version = first.substr(magic.size());
     if (version != format)
       return fmt::format(
-          "found a replay file of format \"{}\", wanted format {}: replay it with the build that saved it",
+          "found a replay file of format \"{}\", expected format {}: replay it with the build that saved it",
           one_line(std::string(version.substr(0, 20))), format);
     if (!text_.ends_with('\n')) return cut_short;
     const auto before_last = text_.rfind('\n', text_.size() - 2);
@@ -130,8 +129,8 @@ class Parser {
     std::uint64_t hash = 0;
     if (!parse_number(last, hash, 16) || hash != hash_of_text(body))
       return fmt::format(
-          "found another content than the one that was saved, whose hash is in the last line; wanted it unaltered "
-          "(what was altered on purpose ends in \"end {:016x}\"{})",
+          "the content does not match the hash in the last line (if you edited the file on purpose, end it with \"end "
+          "{:016x}\"{})",
           hash_of_text(body), how_to_alter(body));
     text_ = body.substr(first.size() + 1);
     return "";
@@ -149,25 +148,24 @@ class Parser {
     }
     if (without.size() == body.size()) return "";
     return fmt::format(
-        "; without its lines \"build\", \"{}\" and \"trace\", which tell how the saved run ended, in "
-        "\"end {:016x}\"",
+        "; without its lines \"build\", \"{}\" and \"trace\", which record the saved result, end it with \"end "
+        "{:016x}\"",
         body.contains("\nheld\n") ? "held" : "fell", hash_of_text(without));
   }
 
   // Empty, or what is wrong with the line.
   std::string take(std::string_view line) {
     if (!line.empty() && (line[0] == '|' || line[0] == '+')) {
-      if (file_ == nullptr) return "found a line of a file, wanted \"file NAME\" before it";
+      if (file_ == nullptr) return "file content appears before a \"file NAME\" line";
       file_->append(line.substr(1));
       if (line[0] == '|') *file_ += '\n';
       return "";
     }
     // What is printed later must not steer a terminal.
-    if (line != one_line(std::string(line))) return "found a control character, wanted text";
+    if (line != one_line(std::string(line))) return "unexpected control character";
     const std::string_view key = take_word(line);
     const bool may_repeat = key == "stream" || key == "packed" || key == "file";
-    if (!may_repeat && !seen_.insert(std::string(key)).second)
-      return fmt::format("found \"{}\" again, wanted it once", key);
+    if (!may_repeat && !seen_.insert(std::string(key)).second) return fmt::format("duplicate key \"{}\"", key);
     if (key == "build")
       out_.build = line;
     else if (key == "whole")
@@ -193,13 +191,13 @@ class Parser {
     else if (key == "file")
       return take_file(line);
     else
-      return fmt::format("found \"{}\", wanted {}", one_line(std::string(key.substr(0, 40))), one_of(known));
+      return fmt::format("found \"{}\", expected {}", one_line(std::string(key.substr(0, 40))), one_of(known));
     return "";
   }
 
   static std::string take_hash(std::string_view line, std::optional<std::uint64_t>& into) {
     std::uint64_t hash = 0;
-    if (!parse_number(line, hash, 16)) return "found no hash, wanted 16 hex digits";
+    if (!parse_number(line, hash, 16)) return "invalid hash, expected 16 hex digits";
     into = hash;
     return "";
   }
@@ -207,7 +205,7 @@ class Parser {
   std::string take_file(std::string_view name) {
     const auto [file, is_new] = out_.files.try_emplace(std::string(name));
     file_ = &file->second;
-    return is_new ? "" : fmt::format("found the file \"{}\" again, wanted it once", name);
+    return is_new ? "" : fmt::format("duplicate file \"{}\"", name);
   }
 
   std::string take_violation(std::string_view line) {
@@ -216,7 +214,7 @@ class Parser {
     const std::string_view ns = take_word(line);
     const std::string_view unit = take_word(line);
     if (at != "at" || unit != "ns:" || !parse_number(ns, out_.violation.at.ns))
-      return "found no \"INVARIANT at N ns: TEXT\", wanted what fell and when";
+      return "invalid violation, expected \"INVARIANT at N ns: TEXT\"";
     out_.violation.what = line;
     return "";
   }
@@ -231,7 +229,7 @@ class Parser {
     std::size_t servers = 0;
     std::size_t clients = 0;
     if (!parse_number(take_word(line), servers) || !parse_number(line, clients))
-      return "found no two numbers, wanted how many servers and clients";
+      return "expected two numbers: the server count and the client count";
     out_.played.limit = {servers, clients};
     return "";
   }
@@ -243,27 +241,26 @@ class Parser {
     while (!line.empty()) {
       const std::string_view word = take_word(line);
       const auto operation = parse_operation(word);
-      if (!operation) return fmt::format("found \"{}\", wanted an operation such as 3.0", word);
-      if (!only->insert(*operation).second) return fmt::format("found the operation {} again, wanted it once", word);
+      if (!operation) return fmt::format("found \"{}\", expected an operation such as 3.0", word);
+      if (!only->insert(*operation).second) return fmt::format("duplicate operation {}", word);
     }
     return "";
   }
 
   std::string take_stream(std::string_view line) {
     std::string name = name_of(take_word(line));
-    if (name.empty()) return "found a stream without a name, wanted \"stream NAME NUMBER...\"";
-    if (out_.played.choices.contains(name)) return fmt::format("found the stream {} again, wanted it once", name);
+    if (name.empty()) return "found a stream without a name, expected \"stream NAME NUMBER...\"";
+    if (out_.played.choices.contains(name)) return fmt::format("duplicate stream {}", name);
     auto values = parse_values(line);
     if (!values || values->size() > max_values - drawn_)
-      return "found no list of numbers, wanted numbers below 2^32, as 7 or 0*40";
+      return "invalid stream values, expected numbers below 2^32, such as 7 or 0*40";
     drawn_ += values->size();
     out_.lines.streams[name] = line_;
     out_.played.choices[std::move(name)] = std::move(*values);
     return "";
   }
 
-  static constexpr const char* cut_short =
-      "found no last line \"end HASH\", wanted a whole replay file: this one was cut short";
+  static constexpr const char* cut_short = "the replay file is truncated: the last line must be \"end HASH\"";
   inline static const std::vector<std::string_view> known{"build",      "whole",  "mutant",   "fell",
                                                           "held",       "trace",  "scenario", "nodes",
                                                           "operations", "stream", "packed",   "file"};

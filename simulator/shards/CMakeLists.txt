@@ -1,4 +1,5 @@
-# Campaigns as batch jobs on a Nomad cluster. The commands call it, and it calls the search: the two link each other.
+# Runs campaigns as batch jobs on a Nomad cluster. This library and `simulator` link each other, because the commands
+# call it and it calls the search.
 add_library(simulator_shards STATIC)
 target_sources(simulator_shards
   PRIVATE attempt.cpp job.cpp jobs_api.cpp ledger.cpp messages.cpp shards.cpp worker.cpp

@@ -20,14 +20,14 @@ constexpr std::size_t max_quoted_bytes = 400;
 
 std::optional<Ending> ending(Ending::Kind kind, std::string why) { return Ending{kind, std::move(why), {}}; }
 
-// A worker's words, on one line and without control characters.
+// Puts a worker's output on one line and removes control characters.
 std::string one_line(std::string text) {
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
   text.erase(text.find_last_not_of(' ') + 1);
   return text.size() > max_quoted_bytes ? text.substr(0, max_quoted_bytes) + "..." : text;
 }
 
-// The task's last event that says why it ended.
+// Returns why the task ended, from its last event that gives a reason.
 std::string end_of_task(const cli::Json& alloc) {
   std::string out = cli::text(alloc, "ClientDescription");
   for (const cli::Json& event : cli::items(cli::at(alloc, {"TaskStates", task_name, "Events"}))) {
@@ -59,7 +59,7 @@ Answer<std::optional<Ending>> Attempt::look(JobsApi& api, const std::string& job
 
 Answer<std::optional<Ending>> Attempt::judge_running(JobsApi& api, const cli::Json& alloc) {
   const Clock::duration quiet = Clock::now() - progressed_;
-  // Short shards are spared the call.
+  // Skip the log request for short shards.
   if (quiet < std::min<Clock::duration>(look_every / 2, patience_)) return std::nullopt;
   const auto log = api.log(cli::text(alloc, "ID"), "stdout");
   if (!log && log.error().status == 403) return std::unexpected(log.error());
@@ -87,8 +87,8 @@ Answer<std::optional<Ending>> Attempt::judge_ended(JobsApi& api, const cli::Json
   if (!log) return waited < unreachable_limit ? std::nullopt : ending(Ending::Kind::lost, one_line(log.error().text));
   WorkerOutput output = parse_output(*log);
   if (const std::string ours = search::build_id(); !output.build.empty() && output.build != ours)
-    return ending(Ending::Kind::other_build,
-                  fmt::format("its nomad-sim is build {}, and this is build {}", one_line(output.build), ours));
+    return ending(Ending::Kind::other_build, fmt::format("the worker runs nomad-sim build {}, but this is build {}",
+                                                         one_line(output.build), ours));
   if (!output.build.empty() && output.result) return Ending{Ending::Kind::delivered, "", std::move(*output.result)};
   if (waited < output_delay) return std::nullopt;
   const std::string errors = one_line(api.log(id, "stderr").value_or(""));

@@ -1,4 +1,4 @@
-// One attempt at a shard: watches its job until there is a result, or it is clear that none will come.
+// One attempt to run a shard. Watches the shard's job until it delivers a result or can no longer do so.
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ struct Ending {
     other_build,
   };
   Kind kind = Kind::lost;
-  std::string why;  // unless delivered
+  std::string why;  // the reason, if no result was delivered
   search::Hunted result;
 };
 
@@ -30,14 +30,15 @@ class Attempt {
  public:
   Attempt(Shard shard, Clock::duration patience) : shard_(shard), patience_(patience) {}
 
-  /// Asks the cluster if `summary` (JobsApi::list) has changed or it is time to. Nothing: the attempt goes on.
+  /// Queries the cluster if `summary` (JobsApi::list) has changed or a poll is due. Returns nullopt while the attempt
+  /// is running.
   Answer<std::optional<Ending>> look(JobsApi& api, const std::string& job_id, const std::string& summary);
 
   const Shard& shard() const { return shard_; }
   bool is_placed() const { return !node_id_.empty(); }
   const std::string& node_id() const { return node_id_; }
   const std::string& node_name() const { return node_name_; }
-  /// Finished runs, as of the last look.
+  /// The number of finished runs as of the last poll.
   std::uint64_t runs() const { return runs_; }
 
  private:
@@ -51,7 +52,7 @@ class Attempt {
   std::string node_id_;
   std::string node_name_;
   std::uint64_t runs_ = 0;
-  Clock::time_point progressed_;            // when it was placed, or `runs_` last grew
+  Clock::time_point progressed_;            // when the shard was placed or `runs_` last increased
   std::optional<Clock::time_point> ended_;  // when its task was first seen to have ended
 };
 

@@ -12,10 +12,10 @@ namespace simulator::shards {
 
 inline constexpr const char* task_name = "shard";
 
-/// Nodes that cannot run shards: by node ID, a sentence that says why.
+/// Maps the ID of each node that cannot run shards to the reason.
 using ExcludedNodes = std::map<std::string, std::string>;
 
-/// The job as the API takes it. Nomad neither restarts nor reschedules it: each attempt is a job of its own.
+/// Returns the job in API format. Restarts and rescheduling are disabled, because each attempt is a separate job.
 agent::cli::Json shard_job(const std::string& id, const ShardRequest& request, const ClusterSettings& settings,
                            const ExcludedNodes& excluded);
 

@@ -1,4 +1,4 @@
-// The calls that a campaign makes to Nomad, with the client and the NOMAD_* settings of the command line.
+// The Nomad API calls of a campaign. They use the CLI's HTTP client and NOMAD_* settings.
 #pragma once
 
 #include <expected>
@@ -12,7 +12,7 @@
 namespace simulator::shards {
 
 struct CallError {
-  std::uint16_t status = 0;  // 0: no answer came
+  std::uint16_t status = 0;  // 0 if there was no response
   std::string text;          // "cannot list jobs: ..."
 
   /// Whether the same call may succeed later.
@@ -22,10 +22,10 @@ struct CallError {
 template <class T>
 using Answer = std::expected<T, CallError>;
 
-/// What the scheduler would do with a job.
+/// The result of a dry-run plan for a job.
 struct Prospect {
-  std::string obstacles;  // empty: it would be placed now
-  bool may_come = true;   // false: no node fits, however long one waits for room
+  std::string obstacles;  // placement failures; empty if the job can be placed now
+  bool may_come = true;   // false if no node would fit even after capacity is freed
 };
 
 /// Each call has a time limit. If an agent does not answer, the next address is tried, and stays in use.
@@ -40,7 +40,7 @@ class JobsApi {
   Answer<void> submit(const agent::cli::Json& job);
   /// A job that does not exist counts as purged.
   Answer<void> purge(const std::string& id);
-  /// By job ID, a text that changes when the job's allocations change their status.
+  /// Maps each job ID to a string that changes when the status of the job's allocations changes.
   Answer<std::map<std::string, std::string>> list(const std::string& prefix);
   /// The job's first allocation; null if it has none.
   Answer<agent::cli::Json> allocation(const std::string& job_id);

@@ -18,7 +18,7 @@ Ledger::Ledger(const std::vector<std::string>& scenario_names, const search::Hun
   so_far_ = merged_;
 }
 
-// With no rounds if the campaign ends before it.
+// The shard has zero rounds if the campaign ends before `place`.
 Shard Ledger::shard_at(Place place) const {
   const auto [first_round, scenario] = place;
   std::uint64_t end = std::min(first_round + block_, seeds_);
@@ -57,7 +57,7 @@ void Ledger::take(const Shard& shard, search::Hunted result) {
     group.first.round += shard.first_round;
     if (!keep_going_) stop_at({group.first.round, shard.scenario});
   }
-  // Several threads run a few rounds past a failure, too.
+  // A multi-threaded worker may also run a few rounds past a failure.
   if (result.tallies[0].runs() == shard_at(place).rounds) {
     so_far_.tallies[shard.scenario].add(result.tallies[0], shard.first_round);
     delivered_.emplace(place, std::move(result));

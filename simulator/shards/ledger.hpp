@@ -1,10 +1,11 @@
-// Which shards a campaign still needs, and the merge of their results. It knows nothing of Nomad.
+// Tracks the shards that a campaign still needs and merges their results. It does not depend on Nomad.
 //
 // A shard is one block of rounds of one scenario. Whatever order results come in, and however often a shard ran, the
 // merged result is that of search::hunt() with the same options on one thread.
 //
-// One thread takes the scenarios in turn, round by round, and without `keep_going` stops at the first failure. So the
-// ledger cuts every shard off at the earliest failure it knows, and asks again for those that ran past it.
+// A single thread runs the scenarios in turn, round by round, and stops at the first failure unless `keep_going` is
+// set. To match that, the ledger truncates every shard at the earliest known failure and reruns shards that went past
+// it.
 #pragma once
 
 #include <compare>
@@ -30,32 +31,32 @@ struct Shard {
 
 class Ledger {
  public:
-  /// `options` has `seeds` and `block`. `found` hears of the first failure of each group, in the order of the rounds.
+  /// `options` must set `seeds` and `block`. `found` is called with the first failure of each group, in round order.
   Ledger(const std::vector<std::string>& scenario_names, const search::HuntOptions& options,
          std::function<void(const search::Failure&)> found);
 
-  /// The earliest shard that nobody works on; nothing if there is none for now.
+  /// Returns the earliest unassigned shard, or nullopt if none is available now.
   std::optional<Shard> next();
-  /// The shard will not deliver: next() gives it again.
+  /// Marks a shard as unassigned, so that next() returns it again.
   void give_back(const Shard& shard);
-  /// False once an earlier failure has made the shard, as it is, useless. Give it back then.
+  /// Returns false if an earlier failure has made the shard obsolete. The caller should then call give_back().
   bool is_wanted(const Shard& shard) const;
-  /// Whether a worker can have come to this result: all rounds, or as many as it took to fail.
+  /// Whether the result covers all of the shard's rounds, or all rounds up to a failure.
   bool is_plausible(const Shard& shard, const search::Hunted& result) const;
-  /// Takes a plausible result of the shard's one scenario, whose rounds count from 0.
+  /// Records a shard's result, which must be plausible. It covers one scenario, with rounds numbered from 0.
   void take(const Shard& shard, search::Hunted result);
 
   bool is_complete() const;
   /// The tallies of all results so far.
   const search::Hunted& so_far() const { return so_far_; }
-  /// The result of the campaign; if it is not complete, that of the shards that have delivered. Call it once.
+  /// Returns the campaign's result, or the merged results so far if it is incomplete. Call only once.
   search::Hunted finish();
 
   /// Shards are given out at most this far ahead of the first unmerged block, which bounds the results held.
   static constexpr std::uint64_t max_ahead = 4096;
 
  private:
-  using Place = std::pair<std::uint64_t, std::size_t>;  // round, scenario: the order of one thread
+  using Place = std::pair<std::uint64_t, std::size_t>;  // (round, scenario), which sorts in single-threaded order
 
   Shard shard_at(Place place) const;
   void stop_at(Place failure);
@@ -68,12 +69,13 @@ class Ledger {
   bool keep_going_;
   std::function<void(const search::Failure&)> found_;
   std::optional<Place> stop_;  // the earliest failure, if that ends the campaign
-  Place fresh_{0, 0};          // the first shard that was never given out
+  Place fresh_{0, 0};          // the first shard that has never been assigned
   std::set<Place> again_;
-  std::map<Place, search::Hunted> delivered_;  // and not merged yet
+  std::map<Place, search::Hunted> delivered_;  // results that are not merged yet
   std::uint64_t merged_rounds_ = 0;            // where the first unmerged block begins
   search::Hunted merged_;
-  std::map<std::pair<std::size_t, std::string>, std::size_t> group_places_;  // in `merged_`, by scenario and cause
+  // positions in `merged_`, by scenario and cause
+  std::map<std::pair<std::size_t, std::string>, std::size_t> group_places_;
   search::Hunted so_far_;
 };
 

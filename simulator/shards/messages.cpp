@@ -88,7 +88,7 @@ class Codec {
     for (const std::string& key : keys) field(v[key]);
   }
 
-  // Nothing has more elements than there are bytes left.
+  // A container cannot have more elements than there are bytes left.
   std::size_t length(std::size_t size) {
     size = word(size);
     if (!reads_ || size <= left_.size()) return size;
@@ -134,7 +134,7 @@ std::optional<T> unpacked(std::string_view text) {
   return value;
 }
 
-// Nothing if no whole line is left.
+// Returns nullopt if no complete line is left.
 std::optional<std::string_view> take_line(std::string_view& text) {
   const std::size_t end = text.find('\n');
   if (end == std::string_view::npos) return std::nullopt;

@@ -1,11 +1,11 @@
-// What the caller sends to a worker, and what the worker prints:
+// The protocol between the caller and a worker. The worker prints:
 //
-//   build 0.3.0-5c1f0a9be2d1     once it is able to run the shard, or has seen that the request is of another build
-//   runs 57                      at most once a second, while it works
-//   result eJzt...               deflated, with a checksum, in base64
+//   build 0.3.0-5c1f0a9be2d1     when it is ready to run the shard, or finds that the request is for another build
+//   runs 57                      at most once per second while it runs
+//   result eJzt...               deflated, checksummed and base64-encoded
 //
-// A request is the same first line and one packed line. Every build reads the first lines; the packed bytes pass only
-// between equal builds, so their format is free to change.
+// A request consists of a `build` line and one packed line. Every build can read the `build` line. Packed data is
+// exchanged only between identical builds, so its format may change.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 namespace simulator::shards {
 
 struct ShardRequest {
-  std::string scenario;  // its path among the files
+  std::string scenario;  // path of the scenario in `files`
   Files::Texts files;
   std::uint64_t first_seed = 1;
   std::uint64_t seeds = 1;
@@ -31,23 +31,23 @@ struct ShardRequest {
 };
 
 std::string build_line(std::string_view build);
-/// The build that the first line of a request or of a worker's output names; empty if it names none.
+/// Returns the build ID in the first line of a request or of a worker's output, or an empty string.
 std::string build_of(std::string_view text);
 
-/// Only letters, digits and a few signs, none of which means anything in a job's template.
+/// Encodes a request using only characters that have no special meaning in a job template.
 std::string request_text(const ShardRequest& request, std::string_view build);
 std::optional<ShardRequest> parse_request(std::string_view text);
 
 std::string progress_line(std::uint64_t runs);
-/// Of a failed run it has what reports show. Replay files are made by running the seed again.
+/// Encodes a result. Failed runs include only the data for reports; replay files are created by rerunning the seed.
 std::string result_line(search::Hunted result);
 
 struct WorkerOutput {
   std::string build;
   std::uint64_t runs = 0;
-  std::optional<search::Hunted> result;  // nothing: not there, cut off or damaged
+  std::optional<search::Hunted> result;  // nullopt if missing, truncated or corrupt
 };
-/// Reads as much as has been printed.
+/// Parses a worker's output, which may be incomplete.
 WorkerOutput parse_output(std::string_view text);
 
 }  // namespace simulator::shards

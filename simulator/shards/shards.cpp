@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::milliseconds poll_every{200};
 constexpr std::chrono::seconds cleanup_limit{30};
-constexpr int max_attempts = 5;  // at one shard; those on nodes that are then excluded do not count
+constexpr int max_attempts = 5;  // per shard, not counting attempts on nodes that are then excluded
 
 std::vector<std::string> names_of(const std::vector<Scenario>& scenarios) {
   std::vector<std::string> out;
@@ -45,7 +45,7 @@ class Coordinator {
         ledger_(names_of(scenarios), options, listeners.found) {}
 
   search::Hunted run() {
-    // A cluster that never answered is not waited for, and has nothing to clean up.
+    // If the cluster never responds, fail immediately. There is nothing to clean up.
     Answer<void> outcome = check_nodes();
     if (outcome) {
       listeners_.note(fmt::format("shards of {} seeds run as the jobs {}*", options_.block, prefix_));
@@ -90,12 +90,12 @@ class Coordinator {
     return {};
   }
 
-  // After a temporary error the next step takes up what is left.
+  // After a temporary error, the next step resumes the remaining work.
   Answer<void> step() {
     const auto jobs = api_.list(prefix_);
     if (!jobs) return std::unexpected(jobs.error());
     if (auto done = watch(*jobs); !done) return done;
-    // Also those whose submission seemed to fail, and did not.
+    // This includes jobs whose submission returned an error but succeeded.
     for (const auto& [id, summary] : *jobs)
       if (!attempts_.contains(id))
         if (auto done = api_.purge(id); !done) return done;
@@ -138,7 +138,7 @@ class Coordinator {
         ledger_.take(shard, std::move(end.result));
         return {};
       }
-      end = {Ending::Kind::failed, "its result does not have the runs that were asked for", {}};
+      end = {Ending::Kind::failed, "its result does not contain the requested runs", {}};
     }
     ledger_.give_back(shard);
     const bool never_worked = end.kind == Ending::Kind::did_not_start && !proven_nodes_.contains(attempt.node_id());
@@ -150,7 +150,7 @@ class Coordinator {
                     attempt.is_placed() ? " on " + attempt.node_name() : "", end.why);
     if (++setbacks_[shard] >= max_attempts)
       return fatal(fmt::format("giving up after {} attempts: {}", max_attempts, what));
-    listeners_.note(what + "; it runs again");
+    listeners_.note(what + "; retrying");
     return {};
   }
 
@@ -197,7 +197,7 @@ class Coordinator {
     if (prospect->may_come) return {};
     std::string text = "no node can run a shard:\n" + prospect->obstacles;
     for (const auto& [node, why] : excluded_) text += "\n  * " + why;
-    if (!excluded_.empty()) text += fmt::format("\nThe workers run {}; --worker names another.", settings_.worker);
+    if (!excluded_.empty()) text += fmt::format("\nThe workers run {}; use --worker to change this.", settings_.worker);
     return fatal(text);
   }
 
@@ -213,7 +213,7 @@ class Coordinator {
     std::size_t placed = 0;
     for (const auto& [id, attempt] : attempts_) {
       placed += attempt.is_placed() ? 1 : 0;
-      so_far.tallies[attempt.shard().scenario].held += attempt.runs();  // for the count only
+      so_far.tallies[attempt.shard().scenario].held += attempt.runs();  // only used to display the run count
     }
     so_far.wall_seconds = seconds();
     listeners_.progress(so_far, fmt::format("shards: {} running, {} queued", placed, attempts_.size() - placed));
@@ -237,7 +237,7 @@ class Coordinator {
       clean = purge_all();
     }
     if (!clean)
-      listeners_.note(fmt::format("jobs {}* may be left; they end by themselves, or with `nomad job stop -purge`: {}",
+      listeners_.note(fmt::format("could not purge the jobs {}*; let them finish or run `nomad job stop -purge`: {}",
                                   prefix_, clean.error().text));
   }
 
@@ -250,10 +250,10 @@ class Coordinator {
   const Clock::time_point began_ = Clock::now();
   JobsApi api_;
   Ledger ledger_;
-  std::map<std::string, Attempt> attempts_;  // by job ID
+  std::map<std::string, Attempt> attempts_;  // keyed by job ID
   std::uint64_t submitted_ = 0;
   std::map<Shard, int> setbacks_;
-  std::set<std::string> proven_nodes_;  // that have delivered a result
+  std::set<std::string> proven_nodes_;  // nodes that have delivered a result
   ExcludedNodes excluded_;
   Clock::time_point busy_at_ = began_;  // when a shard was last seen on a node, or the API last failed
   std::optional<std::size_t> wrong_scenario_;
@@ -263,7 +263,7 @@ class Coordinator {
 
 search::Hunted hunt(const std::vector<Scenario>& scenarios, const search::HuntOptions& options,
                     const std::string& mutant, ClusterSettings settings, const Listeners& listeners) {
-  std::error_code ignored;  // the job is then refused for its empty command
+  std::error_code ignored;  // on error, the job is rejected for its empty command
   if (settings.worker.empty()) settings.worker = std::filesystem::read_symlink("/proc/self/exe", ignored).string();
   return Coordinator(scenarios, options, mutant, settings, listeners).run();
 }

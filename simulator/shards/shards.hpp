@@ -10,21 +10,21 @@
 
 namespace simulator::shards {
 
-/// All are called from the caller's thread.
+/// All callbacks run on the caller's thread.
 struct Listeners {
-  /// Several times a second: the sums so far, and how many shards run and wait.
+  /// Called several times per second with the totals so far and the number of running and queued shards.
   std::function<void(const search::Hunted& so_far, const std::string& shards)> progress;
-  /// The first failure of each group, once all earlier rounds are in.
+  /// Called with the first failure of each group, once all earlier rounds have finished.
   std::function<void(const search::Failure& first)> found;
-  /// What happened on the cluster, such as a lost shard.
+  /// Called for cluster events, such as a lost shard.
   std::function<void(const std::string& text)> note;
 };
 
-/// The result is that of search::hunt() with the same options on one thread. `options` has `seeds` and `block`, the
-/// size of a shard; `jobs` is the number of threads of each shard.
+/// Returns the same result as a single-threaded search::hunt(). `options` must set `seeds` and `block` (the shard
+/// size). `jobs` is the number of threads per shard.
 ///
-/// It always returns: if the cluster cannot finish the campaign, the result's `error` says why. Before it returns it
-/// purges its jobs, or notes that it could not.
+/// Always returns. If the cluster cannot finish the campaign, the result's `error` has the reason. The campaign's jobs
+/// are purged first, and a failure to purge them is reported through `note`.
 search::Hunted hunt(const std::vector<Scenario>& scenarios, const search::HuntOptions& options,
                     const std::string& mutant, ClusterSettings settings, const Listeners& listeners);
 

@@ -47,7 +47,7 @@ std::expected<void, std::string> work(const std::string& request_file, std::FILE
   const std::string build = search::build_id();
   if (const std::string wanted = build_of(text); !wanted.empty() && wanted != build) {
     print_now(out, build_line(build));
-    return std::unexpected(fmt::format("this is build {}, and the shard is for build {}", build, wanted));
+    return std::unexpected(fmt::format("this is build {}, but the shard is for build {}", build, wanted));
   }
   const auto request = parse_request(text);
   if (!request) return std::unexpected(fmt::format("{} was not written by `nomad-sim run --on`", request_file));

@@ -1,4 +1,4 @@
-// The worker's side: runs the shard that a file asks for.
+// Runs the shard described in a request file, on a worker.
 #pragma once
 
 #include <cstdio>
@@ -7,7 +7,8 @@
 
 namespace simulator::shards {
 
-/// Prints the lines of messages.hpp to `out`. Failed runs are a result; the error says why there is none.
+/// Prints the lines described in messages.hpp to `out`. Failed runs count as a result. Returns an error only if there
+/// is no result.
 std::expected<void, std::string> work(const std::string& request_file, std::FILE* out);
 
 }  // namespace simulator::shards

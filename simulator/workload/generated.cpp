@@ -26,7 +26,7 @@ void GeneratedSteps::begin() {
   TrueTime at = TrueTime{} + plan.from;
   for (std::uint32_t number = 0; number < steps && at <= TrueTime{} + scenario_.until; ++number) {
     cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
-    // Some come right after the one before, while the cluster still works on that.
+    // Some steps immediately follow the previous step, while the cluster is still handling it.
     constexpr double hurried = 0.2;
     const core::Duration pause = draw(chance, plan.pause);
     at = at + (chance.chance(hurried) ? pause / 100 : pause);
@@ -84,7 +84,7 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
   cuts_[*node] = {world.network().cut_between({*node}, others), world.network().cut_between(others, {*node})};
 }
 
-// An agent that is still leaving is started when it has ended.
+// An agent that is still leaving is restarted after it exits.
 void GeneratedSteps::bring_back(NodeId node) {
   constexpr core::Duration look_again{500'000'000};
   io_sim::World& world = cluster_.world();

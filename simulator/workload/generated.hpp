@@ -1,8 +1,8 @@
-// The scenario key `workload` in a whole run: takes generated steps (generated/steps.hpp) on real agents of the first
+// Implements the scenario key `workload`: runs generated steps (generated/steps.hpp) against real agents in the first
 // region.
 //
-// Each step is an operation with a stream of its own, so that a failing run can leave steps out and make them simpler.
-// What the steps do to clients is no fault: progress is still asked of the rest of the cluster.
+// Each step is an operation with its own random stream, so the minimiser can remove or simplify steps. Steps that
+// disrupt clients do not count as faults: the rest of the cluster must still make progress.
 #pragma once
 
 #include <array>
@@ -21,13 +21,13 @@ namespace simulator {
 
 class GeneratedSteps {
  public:
-  /// `only`: the operations that are carried out; null: all.
+  /// `only` lists the operations to run. If it is null, all are run.
   GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story, checkers::PromiseWatch& watch,
                  FaultTimes& faults, io_sim::Choices& choices, const Operations* only);
 
   /// Puts the steps into the world's queue.
   void begin();
-  /// No more steps are taken, and clients that have left start again.
+  /// Stops running steps and restarts the clients that have left.
   void end();
   const std::vector<Operation>& carried_out() const { return carried_out_; }
 
@@ -51,7 +51,7 @@ class GeneratedSteps {
   const Operations* only_;
   generated::Mix mix_;
   generated::Desk desk_;
-  std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // one each way
+  std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // one cut per direction
   std::vector<Operation> carried_out_;
   bool is_over_ = false;
 };

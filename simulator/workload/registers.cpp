@@ -170,7 +170,7 @@ std::optional<std::string> Registers::judge_read(Client& client, std::size_t whi
     const json::value body = json::parse(answer.body, unreadable);
     const auto found = unreadable ? std::nullopt : version_of(body);
     const auto text = found ? value_of(body) : std::nullopt;
-    if (!text) return fmt::format("a read of {} was answered by what is no register: {}", asked.key, answer.body);
+    if (!text) return fmt::format("a read of {} returned an invalid register: {}", asked.key, answer.body);
     version = *found;
     value = *text;
   } else if (answer.status != 404) {

@@ -89,11 +89,11 @@ function tone(text) {
   // First, because a job's name and the reason of a restart may contain any of the words below.
   if (/^job /.test(text)) return /: (cannot place|\d+ tasks? (restart|failed)|\d+ allocations? became unhealthy|deployment of version \d+ failed)/.test(text) ? "trouble" : "work";
   if (/^drain of /.test(text)) return "work";
-  if (/^(the operator types|nomad |\s*\| )/.test(text)) return "";
+  if (/^(the operator runs|nomad |\s*\| )/.test(text)) return "";
   if (/ fell: /.test(text)) return "fell";
-  if (/starts? again|heals|goe?s? on$|come?s? back|no more than before|fast again|answers again|all faults end|well again/.test(text)) return "mend";
-  if (/elected leader|leads no more/.test(text)) return "lead";
-  if (/crash|power|partition|still$|is slow|jumps|gets through|loses|leave|is down|corrupt|full|exits|to reboot|^the container engine|out of memory|go badly/.test(text)) return "fault";
+  if (/starts? again|for a restart|heals|resumes?$|come?s? back|back to normal|fast again|answers again|faults end|has recovered/.test(text)) return "mend";
+  if (/elected leader|no longer the leader/.test(text)) return "lead";
+  if (/crash|power\b|partition|paused$|is slow|jumps|gets through|loses|leave|is down|corrupt|full|exits|for a reboot|^the container engine|out of memory|are disrupted/.test(text)) return "fault";
   return "";
 }
 const story = run.story.map(([at, text]) => ({ at, text, tone: tone(text) }));

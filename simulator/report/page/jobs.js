@@ -1,4 +1,5 @@
-// The lanes of jobs. Above: versions, and a bar for each deployment. Below: allocations, with marks on their base line.
+// Draws the job lanes. The upper part shows versions and a bar per deployment. The lower part shows allocation counts,
+// with marks on the baseline.
 
 for (const job of run.jobs) {
   const [at, wanted, running, healthy] = [job.at, job.wanted, job.running, job.healthy].map(unpack);
@@ -13,7 +14,7 @@ for (const job of run.jobs) {
   }
 }
 
-/** The marks on the base line: their sign and colour. */
+/** The symbol and colour of each mark on the baseline. */
 const jobSigns = {
   "restart": ["triangle", "candidate"], "task-failed": ["cross", "fell"], "unhealthy": ["dot", "fell"], "blocked": ["square", "candidate"],
   "drain": ["diamond", "paused"], "drained": ["open diamond", "paused"],
@@ -53,7 +54,7 @@ function drawJobCounts(g, job, base, height) {
   g.globalAlpha = 1;
 }
 
-/** "v3" for a registration; nothing for one that changed nothing, and for the launch of a periodic job. */
+/** Returns a label such as "v3", or an empty string for an unchanged job or a periodic launch. */
 function versionLabel(mark) {
   if (mark.kind === "stop") return "stop";
   const number = /\(version (\d+)\)$/.exec(mark.text);
@@ -103,7 +104,7 @@ function drawJobs(g) {
   clip(g, places.height, () => run.jobs.forEach((job, i) => drawJob(g, job, places.jobs[i])));
 }
 
-/** The lines of the tooltip for a place in a job's lane: its counts then, and the marks nearby. */
+/** Returns the tooltip lines for a point in a job's lane: the counts at that time and the nearby marks. */
 function jobTip(job, px) {
   const at = timeAt(px), most = 8;
   const counts = lastAt(job.counts, at, one => one.from) || { wanted: 0, running: 0, healthy: 0 };

@@ -13,7 +13,7 @@ const element = (name, attributes = {}, ...children) => {
 const byId = id => document.getElementById(id);
 
 function fillHeader() {
-  const which = run.seed === "" ? "a kept run" : `seed ${run.seed}`;
+  const which = run.seed === "" ? "a saved run" : `seed ${run.seed}`;
   document.title = `${run.scenario.name}, ${which}: ${run.verdict} · nomad-sim`;
   byId("title").append(run.scenario.name, element("small", { text: `${which} · ${clock(run.end, 0)} · ${counted(servers.length, "server")}, ${counted(run.nodes.length - servers.length, "client")}` }));
   byId("about").textContent = run.scenario.about || "";
@@ -21,7 +21,7 @@ function fillHeader() {
   verdict.textContent = run.verdict.toUpperCase();
   verdict.classList.add(run.verdict);
   if (run.verdict === "unproven") {
-    const more = run.unplaced.length > 1 ? ` The tab Run lists ${run.unplaced.length - 1} more.` : "";
+    const more = run.unplaced.length > 1 ? ` The Run tab lists ${run.unplaced.length - 1} more.` : "";
     byId("verdict-line").classList.add("unproven");
     byId("verdict-line").append(element("b", { text: "UNPROVEN" }), element("span", { text: `${run.unplaced[0]}.${more}` }));
   }
@@ -50,23 +50,23 @@ function fillStory() {
   });
 }
 
-const edges = { message: "sent", disk: "the disk answers what was written at", computation: "the result of what was begun at", task: "a task that was started at", timer: "a timer, set by what it was at", earlier: "what it was at", none: "" };
+const edges = { message: "sent", disk: "completes the disk write from", computation: "result of the computation started at", task: "a task that was started at", timer: "a timer set at", earlier: "follows from the node's state at", none: "" };
 function fillCause() {
   const panel = element("div", { class: "panel" });
   if (!run.causes.length) {
     panel.append(element("p", { text: run.violations.length
-      ? "This was seen when the run had ended: no single event made it so. The story's last lines tell what the cluster was doing."
-      : "Nothing fell." }));
+      ? "This failure was detected at the end of the run, so no single event caused it. The last lines of the story show what the cluster was doing."
+      : "No invariant failed." }));
     byId("tab-cause").disabled = !run.violations.length;
   } else {
-    panel.append(element("p", { text: "From what was seen back to what it came of. A message's step is followed by the event that sent it." }));
+    panel.append(element("p", { text: "Events are listed from the failure back to its cause. Each message is followed by the event that sent it." }));
   }
   run.causes.forEach((chain, c) => {
     const list = element("ol", { class: "steps" });
     chain.steps.forEach((step, i) => {
       const before = chain.steps[i + 1];
       const because = step.edge === "none" || !before ? "" :
-        step.edge === "message" ? `sent by ${run.nodes[step.from]} at ${clock(step.sent)}, ${duration(step.at - step.sent)} on its way` : `${edges[step.edge]} ${clock(before.at)}`;
+        step.edge === "message" ? `sent by ${run.nodes[step.from]} at ${clock(step.sent)}, ${duration(step.at - step.sent)} in transit` : `${edges[step.edge]} ${clock(before.at)}`;
       step.button = element("button", { onclick: () => chooseStep(c, i) },
         element("time", { text: clock(step.at) }), element("span", { class: "number", text: chain.steps.length - i }),
         element("span", {}, element("b", { text: run.nodes[step.node] }), " " + step.what,
@@ -96,8 +96,8 @@ function fillRun() {
     return [job.name, `${last.wanted} wanted, ${last.running} running, ${last.healthy} healthy`];
   })));
   panel.append(element("h2", { text: "Messages" }), table(run.families.map((name, i) => [name, `${run.kept[i].toLocaleString("en")} of ${run.seen[i].toLocaleString("en")}`])));
-  if (run.coverage.length) panel.append(element("h2", { text: "What was reached" }), table(run.coverage.map(([name, count]) => [name, count.toLocaleString("en")])));
-  if (run.left_out.length) panel.append(element("h2", { text: "Left out" }), ...run.left_out.map(text => element("p", { text })));
+  if (run.coverage.length) panel.append(element("h2", { text: "Coverage points reached" }), table(run.coverage.map(([name, count]) => [name, count.toLocaleString("en")])));
+  if (run.left_out.length) panel.append(element("h2", { text: "Omitted from this report" }), ...run.left_out.map(text => element("p", { text })));
   byId("run-panel").append(panel);
 }
 
@@ -111,7 +111,7 @@ function fillFamilies() {
 }
 
 let told = "";
-/** The cluster at the chosen moment, or what is in sight. */
+/** The cluster at the chosen moment, or what is in view. */
 function tellState() {
   const at = view.at;
   const key = `${at}|${arrows.shown.length}|${arrows.total}|${Math.round(view.to - view.from)}|${document.documentElement.dataset.theme}`;
@@ -119,8 +119,8 @@ function tellState() {
   told = key;
   const state = byId("state");
   state.textContent = "";
-  const messages = arrows.total === 0 ? "" : arrows.shown.length === arrows.total ? counted(arrows.total, "message") + " in sight"
-    : arrows.shown.length ? `${counted(arrows.shown.length, "election message")} in sight; zoom in for the other ${(arrows.total - arrows.shown.length).toLocaleString("en")}` : `zoom in for ${counted(arrows.total, "message")}`;
+  const messages = arrows.total === 0 ? "" : arrows.shown.length === arrows.total ? counted(arrows.total, "message") + " in view"
+    : arrows.shown.length ? `${counted(arrows.shown.length, "election message")} in view; zoom in for the other ${(arrows.total - arrows.shown.length).toLocaleString("en")}` : `zoom in for ${counted(arrows.total, "message")}`;
   if (at === null) {
     state.append(element("span", { text: `${clock(view.from)} to ${clock(view.to)}` }), element("span", { text: messages }));
     return;

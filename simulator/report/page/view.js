@@ -110,17 +110,17 @@ function theme(next) {
 }
 
 const keys = [
-  ["← →", "pan; with Shift by a whole view"],
+  ["← →", "pan; hold Shift to pan by a full screen"],
   ["+ −", "zoom in and out"],
-  ["f", "the whole run"],
-  ["↑ ↓ or p n", "the previous and the next line of the story"],
-  ["v", "where the invariant fell"],
-  ["] [", "along the chain of causes: back in time, and forth"],
-  ["/", "search; Enter: the next match; Esc: away with it"],
+  ["f", "show the whole run"],
+  ["↑ ↓ or p n", "go to the previous or next story line"],
+  ["v", "go to the invariant failure"],
+  ["] [", "step backward or forward through the causes"],
+  ["/", "search; Enter goes to the next match, Esc clears the search"],
   ["1 to 5", "show or hide elections, replication, heartbeats, calls, gossip"],
-  ["s c r", "story, cause, run"],
-  ["d", "light or dark"],
-  ["?", "this list"],
+  ["s c r", "open the Story, Cause or Run tab"],
+  ["d", "toggle dark mode"],
+  ["?", "show this list"],
 ];
 const help = () => byId("help").open ? byId("help").close() : byId("help").showModal();
 const actions = {
@@ -179,7 +179,7 @@ function under(px, py) {
   if (best !== null) {
     const { messages: m, nodes } = run;
     return { message: best, text: [messageText(best), `${nodes[m.from[best]]} → ${nodes[m.to[best]]}`,
-      m.took[best] < 0 ? `sent ${clock(m.sent[best], 6)}, never received` : `sent ${clock(m.sent[best], 6)}, ${duration(m.took[best])} on its way`] };
+      m.took[best] < 0 ? `sent ${clock(m.sent[best], 6)}, never received` : `sent ${clock(m.sent[best], 6)}, ${duration(m.took[best])} in transit`] };
   }
   const at = timeAt(px);
   const server = servers.find((one, i) => py >= places.servers[i] && py < places.servers[i] + lane.server);
@@ -194,7 +194,7 @@ function under(px, py) {
   const g = run.groups.findIndex((one, i) => py >= places.groups[i] && py < places.groups[i] + lane.group);
   if (g >= 0 && sample < run.groups[g].up.length) {
     const group = run.groups[g];
-    return { text: [group.name, `${group.up[sample]} of ${group.count} up, ${counted(group.tasks[sample], "task")} running`, ...(group.cut[sample] ? [`${group.cut[sample]} cut from most servers`] : [])] };
+    return { text: [group.name, `${group.up[sample]} of ${group.count} up, ${counted(group.tasks[sample], "task")} running`, ...(group.cut[sample] ? [`${group.cut[sample]} cut off from most servers`] : [])] };
   }
   const c = places.curves.findIndex(top => py >= top && py < top + lane.curve);
   if (c >= 0 && c < panels.length) return { text: [panels[c].title + " at " + clock(at), ...panels[c].rows.map(name => {
@@ -287,7 +287,7 @@ function begin() {
   fillFamilies();
   listenToKeys();
   listenToPointer();
-  byId("overview").setAttribute("aria-label", `The whole run: ${counted(reigns.length, "leadership")}, ${counted(run.bands.length, "fault")}, ${counted(run.violations.length, "violation")}. The tab Run lists the leaders, the tab Story tells the faults.`);
+  byId("overview").setAttribute("aria-label", `The whole run: ${counted(reigns.length, "leadership")}, ${counted(run.bands.length, "fault")}, ${counted(run.violations.length, "violation")}. The Run tab lists the leaders, and the Story tab lists the faults.`);
   byId("head").setAttribute("aria-label", "Time, leaders and faults");
   new ResizeObserver(redraw).observe(byId("picture"));
   if (run.causes.length) showViolation(), show(0, end);
