@@ -1,4 +1,4 @@
-# What the source string of an artifact means. Text to values, nothing else.
+# Parses the source and options of an artifact. Does no I/O.
 add_library(core_artifact STATIC)
 target_sources(core_artifact
   PRIVATE checksum.cpp source.cpp url.cpp

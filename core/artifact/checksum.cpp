@@ -35,7 +35,7 @@ std::vector<std::string_view> words_of(std::string_view line) {
 
 struct Line {
   Checksum checksum;
-  std::string_view file;  // empty: the line does not say
+  std::string_view file;  // empty if the line has no file name
 };
 
 std::expected<Line, std::string> read_line(std::string_view text) {
@@ -55,7 +55,7 @@ std::expected<Line, std::string> read_line(std::string_view text) {
   return line;
 }
 
-// As lists name it: "*" stands before a file read as binary, "?" before one that shasum read portably.
+// In checksum files, a file name may have the prefix "*" (binary mode) or "?" (shasum's portable mode).
 bool names(std::string_view written, std::string_view list_path, std::string_view path) {
   if (written == path) return true;
   if (written.starts_with('*') || written.starts_with('?')) written.remove_prefix(1);

@@ -1,4 +1,4 @@
-// What `checksum` of an artifact's options means, and the lists of checksums that projects publish.
+// Parses an artifact's `checksum` option and published checksum files.
 #pragma once
 
 #include <expected>
@@ -9,15 +9,15 @@ namespace core::artifact {
 
 struct Checksum {
   std::string type;  // md5, sha1, sha256, sha512
-  std::string hex;   // in small letters
+  std::string hex;   // lowercase
   friend bool operator==(const Checksum&, const Checksum&) = default;
 };
 
-/// "sha256:HEX", or "HEX" alone, whose length tells the type.
+/// Accepts "sha256:HEX" or a bare "HEX", whose length determines the type.
 std::expected<Checksum, std::string> parse_checksum(std::string_view text);
 
-/// The checksum of `path` (a URL's path) in the text of a list that lies at `list_path`: lines as sha256sum, shasum or
-/// BSD's md5 write them, or one checksum alone.
+/// Finds the checksum of the URL path `path` in the checksum file downloaded from `list_path`. Accepts the output of
+/// sha256sum, shasum or BSD md5, or a single bare checksum.
 std::expected<Checksum, std::string> find_checksum(std::string_view list, std::string_view list_path,
                                                    std::string_view path);
 

@@ -24,12 +24,12 @@ bool has_dot_dot(std::string_view path) {
   }
 }
 
-// Strings as they were written, before a URL is made of them.
+// The raw parts of a source string, before URL parsing.
 struct Written {
-  std::string forced;  // "git" of "git::..."
-  std::string place;   // without query and folder
+  std::string forced;  // the forced protocol, such as "git" in "git::..."
+  std::string place;   // the location, without query and subdirectory
   std::string subdir;
-  std::string query;  // with its "?"
+  std::string query;  // includes the leading "?"
 };
 
 Written take_apart(std::string_view text) {
@@ -51,11 +51,11 @@ Written take_apart(std::string_view text) {
   return written;
 }
 
-// "github.com/user/repo/folder": the repository, and the folder within.
+// Splits "github.com/user/repo/dir" into the repository and the subdirectory.
 std::expected<void, std::string> detect_forge(Written& written, std::string_view forge) {
   const auto user_end = written.place.find('/', forge.size());
   if (user_end == std::string::npos || user_end + 1 == written.place.size())
-    return Error("source " + in_quotes(written.place) + ": a repository is named " + std::string(forge) +
+    return Error("source " + in_quotes(written.place) + ": a repository must have the form " + std::string(forge) +
                  "USER/REPOSITORY");
   const auto end = std::min(written.place.find('/', user_end + 1), written.place.size());
   std::string folder = end < written.place.size() ? written.place.substr(end + 1) : "";
@@ -66,7 +66,7 @@ std::expected<void, std::string> detect_forge(Written& written, std::string_view
   return {};
 }
 
-// "git@host:path", as ssh and scp write it.
+// Detects the scp-style form "git@host:path".
 bool detect_scp(Written& written) {
   const auto at = written.place.find('@');
   const auto colon = written.place.find(':');
@@ -95,10 +95,10 @@ std::expected<void, std::string> detect(Written& written) {
     return {};
   }
   if (written.place.starts_with('/')) return Error("download not supported for scheme 'file'");
-  return Error("invalid source string: " + in_quotes(written.place) + " is neither a URL nor a short form of one");
+  return Error("invalid source string: " + in_quotes(written.place) + " is not a URL or a supported shorthand");
 }
 
-// Removes an option from the query and gives its value.
+// Removes an option from the query and returns its value.
 std::string take(Url& url, std::string_view name) {
   std::string value;
   const auto found = std::ranges::find(url.query, name, [](const auto& one) { return std::string_view(one.first); });
@@ -114,14 +114,14 @@ std::string archive_of(std::string_view path, std::string_view option) {
     const bool fits = path.size() > name.size() && path.ends_with(name) && path[path.size() - name.size() - 1] == '.';
     if (fits && name.size() > best.size()) best = name;
   }
-  return option.empty() ? std::string(best) : "";  // an option that names none of them means: leave it as it is
+  return option.empty() ? std::string(best) : "";  // an unknown format disables unpacking
 }
 
 std::optional<std::string> refuse_scheme(std::string_view forced, const Url& url) {
   const std::string_view kind = forced.empty() ? std::string_view(url.scheme) : forced;
   if (kind == "http" || kind == "https") {
     if (url.scheme != "http" && url.scheme != "https") return "download not supported for scheme '" + url.scheme + "'";
-    return url.host.empty() ? std::optional<std::string>("the URL names no host") : std::nullopt;
+    return url.host.empty() ? std::optional<std::string>("the URL has no host") : std::nullopt;
   }
   if (kind == "git") {
     constexpr std::array schemes{"http", "https", "ssh", "git", "file"};
@@ -130,13 +130,13 @@ std::optional<std::string> refuse_scheme(std::string_view forced, const Url& url
     const std::string port = url.port();
     if (!std::ranges::all_of(port, [](char c) { return c >= '0' && c <= '9'; }))
       return "invalid port number " + in_quotes(port) +
-             "; a path after a colon is written without ssh://: git::git@host:path";
+             "; for an scp-style path, omit ssh:// and use git::git@host:path";
     return std::nullopt;
   }
   if (kind == "s3" || kind == "gcs" || kind == "hg")
     return "download not supported for scheme '" + std::string(kind) +
-           "': this agent fetches http, https and git (a signed https URL of the object works)";
-  if (kind == "ssh") return "download not supported for scheme 'ssh': write git::ssh://...";
+           "': only http, https and git are supported (use a signed https URL for the object)";
+  if (kind == "ssh") return "download not supported for scheme 'ssh': use git::ssh://...";
   return "download not supported for scheme '" + std::string(kind) + "'";
 }
 
@@ -165,17 +165,16 @@ std::expected<void, std::string> set_git(Source& source) {
   return {};
 }
 
-// What comes over HTTP is one file, and what becomes of it has to make sense.
+// An HTTP source is a single file. Checks that the mode and options are consistent with that.
 std::expected<void, std::string> check_file(Source& source, std::string_view mode, const std::string& path) {
   if (!source.archive.empty()) return {};
   if (!source.subdir.empty())
-    return Error("\"//\" names the folder " + in_quotes(source.subdir) +
-                 " within an archive or a git repository, and " + in_quotes(redacted(source.url.text())) +
-                 " is neither");
+    return Error("\"//\" selects the subdirectory " + in_quotes(source.subdir) +
+                 " of an archive or a git repository, but " + in_quotes(redacted(source.url.text())) + " is neither");
   if (mode == "file") return {};
   if (mode == "dir" || path.ends_with('/'))
     return Error("a directory cannot be downloaded over HTTP, only a file or an archive");
-  if (path.empty() && source.filename.empty()) {  // it has no name but the destination's
+  if (path.empty() && source.filename.empty()) {  // no file name, so the destination is the file
     source.result = Source::Result::file;
     return {};
   }
@@ -192,7 +191,7 @@ std::expected<Source, std::string> parse_source(std::string_view text,
   constexpr std::string_view white = " \t\r\n";
   text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
   text = text.substr(0, text.find_last_not_of(white) + 1);
-  if (text.empty()) return Error("the artifact names no source");
+  if (text.empty()) return Error("the artifact source is empty");
   if (mode != "any" && mode != "file" && mode != "dir") return Error("unknown artifact mode " + in_quotes(mode));
 
   Written written = take_apart(text);
@@ -213,7 +212,7 @@ std::expected<Source, std::string> parse_source(std::string_view text,
   source.checksum = take(source.url, "checksum");
   if (mode == "any" && source.archive.empty()) source.filename = take(source.url, "filename");
   source.result = mode == "file" ? Source::Result::file : Source::Result::directory;
-  // git has directories; one file of a repository is asked for by its path, or is an archive to be unpacked.
+  // A git source is a directory, unless the mode is "file" or the source is an archive in the repository.
   source.is_file = source.kind == Source::Kind::http || mode == "file" || !source.archive.empty();
   if (!source.is_file && !source.checksum.empty()) return Error("checksum cannot be specified for directory download");
   if (source.kind == Source::Kind::git) {
@@ -222,7 +221,7 @@ std::expected<Source, std::string> parse_source(std::string_view text,
     return Error(checked.error());
   }
   if (source.result == Source::Result::file && !source.subdir.empty())
-    return Error("mode \"file\" and a folder after \"//\" exclude each other");
+    return Error("mode \"file\" cannot be used with a \"//\" subdirectory");
   return source;
 }
 

@@ -1,6 +1,5 @@
-// What an artifact's `source`, `options` and `mode` ask for, as go-getter reads them: short forms
-// ("github.com/user/repo"), forced kinds ("git::https://..."), a folder within ("...//folder"), and options that stand
-// in a URL's query.
+// Parses an artifact's `source`, `options` and `mode` by go-getter's rules: shorthands ("github.com/user/repo"), forced
+// protocols ("git::https://..."), subdirectories ("...//dir") and options in the URL query.
 #pragma once
 
 #include <cstdint>
@@ -15,23 +14,23 @@ namespace core::artifact {
 
 struct Source {
   enum class Kind { http, git };
-  /// What the destination becomes.
+  /// Whether the destination is a file or a directory.
   enum class Result {
-    file,       // the file itself
-    directory,  // a folder that holds it all
+    file,       // the destination is the downloaded file
+    directory,  // the destination contains the downloaded files
   };
   Kind kind = Kind::http;
   Result result = Result::directory;
   Url url;               // without the options below
-  std::string subdir;    // only this folder of it; may hold "*" and "?"
-  std::string archive;   // what it is unpacked as ("tar.gz"); empty: not at all
-  std::string checksum;  // as written; "file:URL" names a list
-  std::string filename;  // of a single file in the destination, perhaps with folders
-  bool is_file = true;   // one file is downloaded, to be unpacked or not; false: a repository
+  std::string subdir;    // the subdirectory to keep; may contain "*" and "?"
+  std::string archive;   // archive format ("tar.gz"); empty to skip unpacking
+  std::string checksum;  // unparsed; "file:URL" refers to a checksum file
+  std::string filename;  // path of a single downloaded file, relative to the destination
+  bool is_file = true;   // true for a single file or archive, false for a repository
 
-  // git
+  // Options for git sources.
   std::string ref;
-  std::uint32_t depth = 0;  // 0: all history
+  std::uint32_t depth = 0;  // 0 clones the full history
   std::string ssh_key;      // in base64
 };
 

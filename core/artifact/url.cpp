@@ -22,13 +22,13 @@ void escape(std::string& out, char c) {
   out += {'%', digits[byte >> 4], digits[byte & 15]};
 }
 
-// What git and its servers take for credentials, and those of S3, as go-getter hides them; and what signed URLs of the
-// large clouds carry, for who has such a URL may fetch.
+// Query parameters to redact: the git and S3 credentials that go-getter hides, and the signatures of cloud providers'
+// signed URLs, which also grant access.
 constexpr std::array secret_names{
     "sshkey", "aws_access_key_id", "aws_access_key_secret", "aws_access_token", "access_token", "private_token",
     "token",  "x-amz-signature",   "x-amz-security-token",  "x-goog-signature", "sig",          "signature"};
 
-// A scheme of RFC 3986 before "://"; else where it would be is part of a path.
+// The text before "://" must be a valid RFC 3986 scheme. Otherwise it is part of a path.
 std::size_t end_of_scheme(std::string_view text) {
   const auto end = text.find("://");
   if (end == std::string_view::npos || end == 0 || !is_letter(text[0])) return 0;
@@ -85,7 +85,7 @@ std::string escaped_where_needed(std::string_view text) {
 
 Url parse_url(std::string_view text) {
   Url url;
-  text = text.substr(0, text.find('#'));  // a fragment is for browsers
+  text = text.substr(0, text.find('#'));  // drop the fragment
   const auto question = text.find('?');
   std::string_view query = question == std::string_view::npos ? "" : text.substr(question + 1);
   text = text.substr(0, question);
@@ -127,14 +127,14 @@ std::string Url::text() const {
 
 std::string Url::port() const {
   const auto colon = host.rfind(':');
-  const auto bracket = host.rfind(']');  // of an IPv6 address
+  const auto bracket = host.rfind(']');  // the end of an IPv6 address
   if (colon == std::string::npos || (bracket != std::string::npos && colon < bracket)) return "";
   return host.substr(colon + 1);
 }
 
 std::string redacted(std::string_view url) {
   constexpr std::string_view hidden = "redacted";
-  // "git::https://..." is told apart by its first colons, which no scheme holds.
+  // A forced protocol ("git::https://...") is recognized by its "::", which cannot occur in a scheme.
   const auto forced = url.find("::");
   const auto start = forced != std::string_view::npos && forced < url.find("://") ? forced + 2 : 0;
   const std::string_view prefix = url.substr(0, start);
@@ -148,7 +148,7 @@ std::string redacted(std::string_view url) {
     changed = true;
   }
   const auto question = url.find('?');
-  if (!changed) {  // the query then stands as it was written
+  if (!changed) {  // keep the original query text
     parts.query.clear();
     return std::string(prefix) + parts.text() +
            std::string(question == std::string_view::npos ? "" : url.substr(question));

@@ -1,4 +1,4 @@
-// URLs in pieces, as Go takes them apart: what people write with a space or an umlaut in it works, too.
+// Parses URLs as Go does, so spaces and non-ASCII characters are accepted.
 #pragma once
 
 #include <string>
@@ -8,33 +8,33 @@
 
 namespace core::artifact {
 
-/// `scheme://user:password@host:port/path?query`. What a piece holds stands as it was written, escapes included.
+/// `scheme://user:password@host:port/path?query`. Components are kept verbatim, including escapes.
 struct Url {
-  std::string scheme;  // in small letters
+  std::string scheme;  // lowercase
   std::string user_info;
-  std::string host;  // with its port
+  std::string host;  // includes the port
   std::string path;
-  std::vector<std::pair<std::string, std::string>> query;  // names and values without escapes, in their order
+  std::vector<std::pair<std::string, std::string>> query;  // unescaped names and values, in order
 
   std::string text() const;
   std::string port() const;
 };
 
-/// Takes apart what follows after `scheme://`; a text without that gives an empty scheme and a path.
+/// Splits a URL into its components. Text without `scheme://` is parsed as a path with an empty scheme.
 Url parse_url(std::string_view text);
 
-/// In small letters, of ASCII.
+/// Converts ASCII letters to lowercase.
 std::string lowered(std::string_view text);
-/// What follows the last "/".
+/// Returns the part after the last "/".
 std::string_view base_name(std::string_view path);
 
 std::string unescaped(std::string_view text, bool plus_is_space = false);
-/// Everything escaped but letters, digits and "-_.~".
+/// Percent-encodes everything except letters, digits and "-_.~".
 std::string escaped(std::string_view text);
-/// Escapes only what no URL may hold: white space, controls, quotes, bytes beyond ASCII.
+/// Percent-encodes only characters that are invalid in any URL: whitespace, controls, quotes and non-ASCII bytes.
 std::string escaped_where_needed(std::string_view text);
 
-/// The URL for people to read: passwords and keys are replaced by "redacted".
+/// Returns the URL for display, with passwords and keys replaced by "redacted".
 std::string redacted(std::string_view url);
 
 }  // namespace core::artifact

@@ -1,15 +1,15 @@
-// The client's outgoing calls. Every effect that is answered gets its token from one table (core/parts/calls.hpp):
+// The client's outgoing calls. Every effect that expects a response gets its token from one table
+// (core/parts/calls.hpp):
 //
 //   Calls::Owner calls_;                                                  // a field; destroying it cancels the calls
 //   send<world::HttpAnswered>(turn, calls_, request, "Vault's seal status",
 //                             [this](Turn& next, const world::HttpAnswered& answer) { ... });
 //
-// How long a call is waited for follows from its effect:
-// - One with a timeout of its own is given up a little after that, in case the host has not kept it. The answer is then
-//   an error that says what was waited for.
-// - Any other (a write to the disk, a fingerprint, a computation) is never given up, because neither success nor
-// failure
-//   could be assumed safely. The log says what is waited for, at growing intervals.
+// A call's timeout depends on its effect:
+// - If the effect has a timeout, the call fails shortly after it, in case the host did not enforce it. The error
+//   describes the call.
+// - Other calls (disk writes, fingerprints, computations) never time out, because neither success nor failure can be
+//   assumed safely. They are logged at increasing intervals.
 #pragma once
 
 #include <string>
@@ -23,20 +23,20 @@ namespace core::client {
 
 using Calls = parts::Calls<Turn>;
 
-/// An answer in the table that has no way to say "timed out".
+/// Wraps a response type that cannot represent a timeout.
 template <class Answer>
 struct Awaited {
   Answer answer;
 };
 
-/// The table keeps this, and not the engine's own answer, so that cancelling the call hangs up.
+/// Wraps the container engine's response so that cancelling the call closes the connection.
 struct EngineAnswer {
   world::EngineAnswered answer;
 };
 
 /// A server's reply. It is valid while the continuation runs.
 struct ServerAnswer {
-  const wire::rpc::Body* body = nullptr;  // null: none came in time
+  const wire::rpc::Body* body = nullptr;  // null after a timeout
   std::string timeout_message{};
 };
 
@@ -47,7 +47,7 @@ namespace core::parts {
 template <class Answer>
 struct CallKind<client::Awaited<Answer>> {
   static client::Awaited<Answer> timed_out(Ticket, const std::string&) {
-    check(false, "a call without an error is never given up");
+    check(false, "a call whose response has no error field never times out");
     return {};
   }
   static void cancel(client::Turn&, Ticket) {}
@@ -71,9 +71,9 @@ struct CallKind<client::ServerAnswer> {
 
 namespace core::client {
 
-/// What the host gets beyond an effect's own timeout to report it.
+/// Extra time after an effect's timeout for the host to report that timeout.
 inline constexpr Duration timeout_margin = 30s;
-/// After this long the log first tells of a wait that cannot be given up.
+/// Delay before the first log warning about a call that has no timeout.
 inline constexpr Duration first_wait_warning = 1min;
 
 template <class Effect>
@@ -89,8 +89,8 @@ parts::Wait wait_for(const Effect& effect, std::string what) {
 template <class Answer>
 concept CanTimeOut = requires(Answer answer) { answer.error; };
 
-/// Gives `effect` its token, for a caller that sends it by another way. `then(Turn&, const Answer&)` hears the answer.
-/// `what` completes "waiting for ...".
+/// Assigns a token to `effect` without sending it. `then(Turn&, const Answer&)` receives the response. `what` completes
+/// the message "waiting for ...".
 template <class Answer, class Effect, class Then>
 parts::Ticket open_call(Turn& turn, Calls::Owner& owner, Effect& effect, std::string what, Then then) {
   parts::Wait wait = wait_for(effect, std::move(what));
@@ -112,7 +112,7 @@ parts::Ticket send(Turn& turn, Calls::Owner& owner, Effect effect, std::string w
   return ticket;
 }
 
-/// Hands an answer of the host to whoever waits for it. False: nobody does any more.
+/// Delivers a host response to its caller. Returns false if the call is no longer pending.
 template <class Answer>
 bool deliver(Turn& turn, Calls& calls, const Answer& answer) {
   if constexpr (CanTimeOut<Answer>)
@@ -121,8 +121,8 @@ bool deliver(Turn& turn, Calls& calls, const Answer& answer) {
     return calls.deliver(turn, {answer.token.value}, Awaited<Answer>{answer});
 }
 
-/// A wait for an event that names an allocation or a task instead of a ticket. As long as this object lives, the wait
-/// is listed, and the log tells of it when it lasts long. It is never given up.
+/// A wait for an event that is identified by an allocation or task instead of a ticket. The wait is listed for the
+/// lifetime of this object and logged if it takes long. It never times out.
 class PendingEvent {
  public:
   PendingEvent(Turn& turn, Calls& calls, std::string what, Duration warn_after = first_wait_warning) : calls_(calls) {

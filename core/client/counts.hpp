@@ -1,4 +1,4 @@
-// What a client counts for its metrics, since the agent started.
+// Counters for client metrics, since the agent started.
 #pragma once
 
 #include <cstdint>
@@ -19,16 +19,16 @@ struct TaskCounts {
 };
 
 struct AllocCounts {
-  bool blocked = false;    // it waits for the allocation that it replaces
-  bool migrating = false;  // it fetches that one's data
+  bool blocked = false;    // waiting for the previous allocation
+  bool migrating = false;  // copying the previous allocation's data
   std::map<std::string, TaskCounts> tasks;
 };
 
-/// Of one step of a task's start, over all tasks.
+/// Totals for one task preparation step, across all tasks.
 struct StepCount {
   base::Tally elapsed;
   std::uint64_t failures = 0;
 };
-using StepCounts = std::map<std::string_view, StepCount>;  // by the name in the step's row
+using StepCounts = std::map<std::string_view, StepCount>;  // keyed by step name
 
 }  // namespace core::client

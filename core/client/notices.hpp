@@ -1,6 +1,6 @@
-// What parts tell each other. A part calls those that come before it in the list (client.cpp), and reaches all others
-// by a notice: Turn::tell. Every part that has an `on` for a notice hears it, in the order of the list, after the code
-// that told it has returned.
+// Notifications between client parts. A part calls only earlier parts in the list in client.cpp, and reaches the others
+// by emitting a notice with Turn::tell. After the sender returns, every part with a matching `on` overload receives the
+// notice, in list order.
 #pragma once
 
 #include <cstdint>
@@ -16,60 +16,60 @@ namespace core::client {
 
 struct StoredState;
 
-/// The first fingerprint has come, and the node has been made of it. Its IDs may not be on the disk yet.
+/// The node has been built from the first fingerprint. Its IDs may not be persisted yet.
 struct HostKnown {
   std::shared_ptr<const world::HostFingerprinted> host;
-  bool had_ids = false;  // the state folder was this node's already
+  bool had_ids = false;  // the state directory already contained node IDs
 };
-/// The node's IDs are on the disk. Each part takes up what it stored in an earlier life of the agent, and begins.
+/// The node IDs are persisted. Each part now restores its stored state and starts.
 struct ClientStarted {
   std::shared_ptr<const StoredState> stored;
-  std::vector<std::string> network_namespaces;  // that the host has, by allocation ID
+  std::vector<std::string> network_namespaces;  // allocation IDs of the namespaces on the host
 };
 /// The node has changed in a way that matters to the servers.
 struct NodeChanged {};
-/// Another agent has this node's IDs. All that was agreed with the servers is void.
+/// Another agent uses this node's IDs. All state shared with the servers is now invalid.
 struct NodeIdsInUse {};
-/// The IDs that replace them are on the disk.
+/// The new node IDs are persisted.
 struct NodeIdsReplaced {};
-/// A driver has told what it can do here, for the first time or after a change.
+/// A driver reported its first fingerprint or a changed one.
 struct DriverDetected {};
-/// The CNI plugins of the host are known.
+/// CNI plugin detection has finished.
 struct CniPluginsDetected {};
-/// Consul or a Vault cluster has answered its first request since the agent started, or has failed to.
+/// The first request to Consul or a Vault cluster since startup has succeeded or failed.
 struct ServiceProbed {};
 
-/// The client had no server to call, and has one now.
+/// The server list was empty and now contains a server.
 struct ServersKnown {};
 struct Registered {
-  Duration heartbeat_ttl{};  // zero: the servers had marked the node down
+  Duration heartbeat_ttl{};  // zero if the servers had marked the node down
   std::uint64_t index = 0;
 };
 struct HeartbeatAnswered {
   bool was_late = false;  // so late that the servers may have marked the node down
 };
-/// The allocations that the servers have sent have been taken up.
+/// The allocations received from the servers have been applied.
 struct AllocsPulled {};
-/// The servers have said for the first time what this node is to run.
+/// The first allocation list has arrived from the servers.
 struct AllocsListed {};
 
-/// Something that an allocation waited for has come. Its runner has to look at what follows.
+/// An operation that an allocation was waiting for has completed, so its runner must advance.
 struct AllocProgressed {
   std::string alloc_id;
 };
-/// What an allocation reports or offers may have changed.
+/// An allocation's status or services may have changed.
 struct AllocChanged {
   std::string alloc_id;
 };
-/// The servers have another status of the allocation than they had acknowledged.
+/// The servers' status for the allocation differs from the one they acknowledged earlier.
 struct AllocReportLost {
   std::string alloc_id;
 };
-/// The client does not hold the allocation any more.
+/// The allocation was removed from this client.
 struct AllocRemoved {
   std::string alloc_id;
 };
-/// The servers or Consul have a new answer to something that the task reads.
+/// One of the task's queries to the servers or Consul has a new result.
 struct TaskDataChanged {
   world::TaskKey key;
 };
@@ -77,10 +77,10 @@ struct VolumesChanged {
   bool host_volumes = false;
   std::set<std::string> csi_mounts_of;  // allocation IDs
 };
-/// Consul has told the status of its checks, or has stopped answering. Without a Consul: a script check has run.
+/// Consul reported check statuses or stopped responding. Without Consul, this is emitted after a script check runs.
 struct ConsulChecksRead {};
 
-/// With what drivers tell (drivers::News).
+/// All notice types, including those from drivers (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
                          CniPluginsDetected, ServiceProbed, ServersKnown, Registered, HeartbeatAnswered, AllocsPulled,

@@ -12,7 +12,7 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-// Nomad has an older name for most of them.
+// Most options also have a legacy name in Nomad.
 std::optional<Words> option_list(const Options& options, const std::string& name, const std::string& older = "") {
   auto found = options.find(name);
   if (found == options.end() && !older.empty()) found = options.find(older);
@@ -44,7 +44,8 @@ bool may_use_driver(const Options& options, std::string_view driver) {
 
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user) {
   const auto drivers = option_list(options, "user.checked_drivers");
-  // Whoever names drivers expects Nomad's list of users. With neither option all users are allowed, as released.
+  // If `user.checked_drivers` is set, default to Nomad's denylist. If neither option is set, allow all users, as
+  // earlier releases did.
   const Words denied =
       option_list(options, "user.denylist", "user.blacklist").value_or(drivers ? Words{"root"} : Words{});
   return !is_listed(drivers.value_or(Words{"exec", "java", "qemu"}), driver) || !is_listed(denied, user);
@@ -68,7 +69,7 @@ bool may_set_for_provider(const Options& options, std::string_view name) {
       "PYTHON*", "PERL*", "RUBY*", "GEM_*", "BUNDLE_*", "NODE_OPTIONS", "NODE_PATH", "NODE_EXTRA_CA_CERTS",
       "NODE_TLS_*", "*JAVA_OPTIONS", "JAVA_*", "CLASSPATH", "LUA_*", "PHPRC", "PHP_*", "TCL*", "AWKPATH", "AWKLIBPATH",
       "DOTNET_*", "GODEBUG",
-      // configuration files that can name commands, and the way to the store
+      // configuration files that can specify commands, and settings for the connection to the secret store
       "GIT_*", "GNUPGHOME", "KUBECONFIG", "*_CONFIG", "*_CONFIG_FILE", "*_CONFIG_DIR", "*_CONFIG_PATH",
       "*_CREDENTIALS_FILE", "OPENSSL_*", "SSL*", "CURL_*", "WGETRC", "*_CA_BUNDLE", "*_PROXY"};
   std::string upper(name);

@@ -1,4 +1,4 @@
-// The switches of `client { options = {...} }` that restrict what tasks may do. Each is a list with commas.
+// The settings in `client { options = {...} }` that restrict tasks. Lists are comma-separated.
 #pragma once
 
 #include <map>
@@ -11,16 +11,19 @@ namespace core::client {
 
 using Options = std::map<std::string, std::string>;
 
-/// `env.denylist`: the agent's variables that tasks do not get, in place of the usual ones. Nothing: it is not set.
+/// Returns `env.denylist`, or nullopt if it is unset. It replaces the default list of agent environment variables that
+/// are hidden from tasks.
 std::optional<std::vector<std::string>> denied_variables(const Options& options);
-/// `driver.allowlist` and `driver.denylist`.
+/// Checks `driver.allowlist` and `driver.denylist`.
 bool may_use_driver(const Options& options, std::string_view driver);
-/// `user.denylist`, for the drivers of `user.checked_drivers`.
+/// Checks `user.denylist` for the drivers in `user.checked_drivers`.
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user);
-/// `driver.raw_exec.private_folders`: other users stay out of an allocation's folder even if a task of root runs there.
+/// Returns `driver.raw_exec.private_folders`, which denies other users access to an allocation directory even if a task
+/// runs as root.
 bool has_private_folders(const Options& options);
-/// Whether the `env` of a `secret` block may set this for a provider, which runs as the agent's user: a name of
-/// `secrets.env.allowlist`, or without that option any that does not choose code, configuration files or proxies.
+/// True if a `secret` block's `env` may set this variable for a provider, which runs as the agent's user. If
+/// `secrets.env.allowlist` is set, the name must be listed. Otherwise all variables are allowed except those that
+/// select code, configuration files or proxies.
 bool may_set_for_provider(const Options& options, std::string_view name);
 
 }  // namespace core::client

@@ -109,7 +109,7 @@ void Store::sync_parents(std::vector<world::DiskOp>& ops) const {
 StoreChange Store::settle() const {
   std::vector<world::DiskOp> ops;
   sync_parents(ops);
-  return {"the client's folder", std::move(ops)};
+  return {"the client state directory", std::move(ops)};
 }
 
 StoreChange Store::put_ids(const std::string& node_id, const std::string& secret_id) const {
@@ -143,7 +143,7 @@ StoreChange Store::put_volumes(const StoredVolumes& volumes) const {
 StoreChange Store::put_consul_tokens(std::string tokens) const {
   std::vector<world::DiskOp> ops;
   replace(ops, consul_tokens_file, std::move(tokens));
-  return {"the tokens for Consul", std::move(ops)};
+  return {"the Consul tokens", std::move(ops)};
 }
 
 StoreChange Store::put_heartbeat_due(WallTime due) const {

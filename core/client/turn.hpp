@@ -1,5 +1,5 @@
-// What every part is given with an event: the time, chance, and where its effects and notices go. It holds no state of
-// any part.
+// The context passed to every part with an event: the time, the random generator, and the outputs for effects and
+// notices. It holds no state of any part.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ struct Turn {
   Rng& rng;
   Effects& effects;
   world::Effects& out = effects.world;
-  std::vector<Notice> notices{};  // that the parts have not heard yet
+  std::vector<Notice> notices{};  // not yet delivered to the parts
 
   void tell(Notice notice);
   void log(world::LogLevel level, std::string message, std::vector<world::LogField> fields = {},

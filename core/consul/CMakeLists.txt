@@ -1,4 +1,4 @@
-# Consul: what its agent is to list, what it says of itself, what templates read of it.
+# Consul integration: service registration, fingerprinting and template queries.
 add_library(core_consul STATIC)
 target_sources(core_consul
   PRIVATE connection.cpp consul.cpp discovery.cpp questions.cpp registration.cpp registry.cpp self.cpp

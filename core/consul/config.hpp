@@ -1,4 +1,4 @@
-// How an agent of Consul's is reached.
+// Connection settings for a Consul agent.
 #pragma once
 
 #include <string>
@@ -12,21 +12,20 @@ namespace core::consul {
 
 struct Config {
   std::string url = "http://127.0.0.1:8500";
-  std::string unix_socket;  // a path: dialled in place of the URL's host
+  std::string unix_socket;  // if set, this socket path is dialed instead of the URL's host
   std::string token;
-  std::string auth;        // "user:password", for a proxy that asks for it
-  std::string name_space;  // of Consul's enterprise edition
+  std::string auth;        // "user:password" for HTTP basic authentication
+  std::string name_space;  // Consul Enterprise namespace
   world::ClientTls tls;
   Duration timeout = 5s;
-  bool expected = false;  // somebody has set it up: its silence is worth a warning
+  bool expected = false;  // Consul is explicitly configured, so warn if it is unreachable
   std::string service_auth_method = "nomad-workloads";
   std::string task_auth_method = "nomad-workloads";
-  // For Connect.
-  // "HOST:PORT", which may follow "http://" or "https://", or "unix:///PATH". Empty: the host of `url`, at the port
-  // that Consul reports.
+  // The gRPC address for Connect: "HOST:PORT", optionally with "http://" or "https://", or "unix:///PATH". Defaults to
+  // the host of `url` and the port that Consul reports.
   std::string grpc_address;
   std::string grpc_ca_file;
-  bool shares_tls = true;  // native tasks get the files of `tls`
+  bool shares_tls = true;  // Connect native tasks get the files in `tls`
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (url, unix_socket, token, auth, name_space, tls, timeout, expected, service_auth_method,

@@ -7,11 +7,11 @@
 namespace core::consul {
 namespace {
 
-constexpr Duration round_period = 15s;   // Consul may have forgotten what it was told
-constexpr Duration idle_period = 5min;   // where it has been told nothing
-constexpr Duration watched_period = 1s;  // where health or a restart depends on checks
-constexpr Duration first_retry = 1s;     // longer with each failure
-constexpr Duration longest_retry = 15s;  // where something waits for it, or somebody has set it up
+constexpr Duration round_period = 15s;   // full sync interval, in case Consul has lost its state
+constexpr Duration idle_period = 5min;   // used when there are no services to register
+constexpr Duration watched_period = 1s;  // used when health or a restart depends on checks
+constexpr Duration first_retry = 1s;     // grows with each failure
+constexpr Duration longest_retry = 15s;  // used when Consul is needed or explicitly configured
 constexpr Duration longest_quiet_retry = 60s;
 
 }  // namespace
@@ -76,7 +76,7 @@ Consul::News Consul::handle(Now now, const world::HttpAnswered& answer, world::E
 void Consul::found(Now now, const world::HttpAnswered& answer, News& news, world::Effects& effects) {
   if (const std::string why = failure_of(answer); !why.empty()) return lost(now, why, effects);
   auto attributes = attributes_of(answer.body, speaks_tls(connection_.config()));
-  if (attributes.empty()) return lost(now, "what answers is no agent of Consul's", effects);
+  if (attributes.empty()) return lost(now, "the server at this address is not a Consul agent", effects);
   is_there_ = true;
   failures_ = 0;
   ask_at_ = round_at_ = now.instant;
@@ -84,7 +84,7 @@ void Consul::found(Now now, const world::HttpAnswered& answer, News& news, world
     effects.push_back(
         world::Logged{connection_.asker() == Asker::agent ? world::LogLevel::info : world::LogLevel::debug,
                       "consul",
-                      "Consul answers",
+                      "Consul is available",
                       {{"version", attributes["consul.version"]}}});
   if (attributes_ == attributes) return;
   attributes_ = std::move(attributes);
@@ -94,7 +94,7 @@ void Consul::found(Now now, const world::HttpAnswered& answer, News& news, world
 void Consul::lost(Now now, const std::string& why, world::Effects& effects) {
   is_there_ = false;
   ++failures_;
-  // An agent would list itself anywhere. Tasks' services are missed.
+  // Every agent tries to register itself, so only task services show that Consul is really needed.
   const bool offers = connection_.asker() == Asker::client && registry_.wants_any();
   const bool matters = connection_.config().expected || offers || !attributes_.empty();
   const Duration longest = matters ? longest_retry : longest_quiet_retry;
@@ -104,7 +104,7 @@ void Consul::lost(Now now, const std::string& why, world::Effects& effects) {
   told_lost_ = matters;
   effects.push_back(world::Logged{matters ? world::LogLevel::warn : world::LogLevel::debug,
                                   "consul",
-                                  "Consul cannot be used",
+                                  "Consul is unavailable",
                                   {{"address", connection_.config().url}, {"error", why}}});
 }
 

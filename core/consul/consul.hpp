@@ -1,12 +1,12 @@
-// One agent of Consul's, as a part of this agent sees it: is it there, what does it list, what do templates read of it.
+// A client for one Consul agent: tracks its availability, syncs services and runs template queries.
 //
 //     Consul consul(config, Asker::client);
-//     consul.want("web.1", {service});          // whenever what is offered changes
-//     News news = consul.handle(now, answered); // each HttpAnswered that owns() its token
+//     consul.want("web.1", {service});          // whenever the services change
+//     News news = consul.handle(now, answered); // for each HttpAnswered whose token it owns()
 //     if (consul.deadline() <= now) consul.wake(now, effects);
 //
-// Nothing is asked before the first wake(). While Consul cannot be used it is asked again, seldom where nobody has set
-// it up, and what is wanted waits. It is told all of it when it is back, whatever it has forgotten.
+// No request is sent before the first wake(). An unavailable Consul is probed periodically, less often if it is not
+// explicitly configured. When it returns, all services are synced again.
 #pragma once
 
 #include <map>
@@ -24,11 +24,11 @@ class Consul {
   Consul(Config config, Asker asker, Rng rng) : connection_(std::move(config), asker), rng_(rng) {}
 
   struct News {
-    /// It has answered, and is another than it was: attributes for the node.
+    /// Node attributes. Set only when Consul's fingerprint has changed.
     std::optional<std::map<std::string, std::string>> attributes{};
-    /// Those whose questions have other answers now.
+    /// Tasks whose query results have changed.
     std::vector<world::TaskKey> heard{};
-    /// results() are new.
+    /// True if results() was updated.
     bool results = false;
   };
 
@@ -37,17 +37,17 @@ class Consul {
   void wake(Now now, world::Effects& effects);
   Instant deadline() const;
 
-  /// All that `owner` offers from now on, in the place of what it did.
+  /// Replaces the services of `owner`.
   void want(Now now, const std::string& owner, std::vector<Registration> services);
   Registry& registry() { return registry_; }
   Questions& questions() { return questions_; }
   Connection& connection() { return connection_; }
 
-  /// Somebody acts upon the results of checks, so they are looked at often.
+  /// While `watched` is true, check results are polled more often.
   void watch_results(Now now, bool watched);
-  /// It answered when it was asked last.
+  /// True if Consul responded to the last request.
   bool is_there() const { return is_there_; }
-  /// It is there, and has yet to be told something.
+  /// True if Consul is reachable and has changes waiting to be synced.
   bool is_behind() const { return is_there_ && (registry_.under_way() || registry_.needs_round()); }
 
  private:
@@ -60,14 +60,14 @@ class Consul {
   Rng rng_;
   Registry registry_;
   Questions questions_;
-  std::map<std::string, std::string> attributes_;  // as it told last
+  std::map<std::string, std::string> attributes_;  // from the last fingerprint
   std::optional<world::WorkToken> self_call_;
   bool is_there_ = false;
   bool watched_ = false;
   bool told_lost_ = false;
-  std::uint32_t failures_ = 0;  // in a row
-  Instant ask_at_{};            // whether it is there; while it is: what it has
-  Instant round_at_{};          // until then it is only asked what checks say
+  std::uint32_t failures_ = 0;  // consecutive failures
+  Instant ask_at_{};            // time of the next probe, or of the next poll if Consul is reachable
+  Instant round_at_{};          // time of the next full sync; earlier polls read only check results
 };
 
 }  // namespace core::consul

@@ -1,4 +1,4 @@
-// Finds agents by a service that they have registered, in all datacenters that Consul knows: its own first.
+// Discovers agents through their Consul service in all Consul datacenters, starting with the local one.
 #pragma once
 
 #include <cstddef>
@@ -13,16 +13,17 @@ namespace core::consul {
 
 class Discovery {
  public:
-  /// Asks for the instances of `service` with `tag`, in at most so many datacenters. One search at a time.
+  /// Searches at most `datacenters` datacenters for instances of `service` with `tag`. Only one search may run at a
+  /// time.
   void begin(std::string service, std::string tag, std::size_t datacenters, Connection& connection,
              world::Effects& effects);
   bool under_way() const { return datacenters_call_ || !open_.empty(); }
 
   struct Found {
     std::vector<std::string> addresses;  // "10.0.0.5:4648"
-    std::string error;                   // why there may be more
+    std::string error;                   // if set, the list may be incomplete
   };
-  /// Nothing: it goes on, or the answer is another's. owns() tells which.
+  /// Returns nullopt if the search is still running or the response is not for this search (see owns()).
   std::optional<Found> answered(const world::HttpAnswered& answer, Connection& connection, world::Effects& effects);
   bool owns(world::WorkToken token) const { return datacenters_call_ == token || open_.contains(token); }
 
@@ -30,7 +31,7 @@ class Discovery {
   std::string service_, tag_;
   std::size_t most_ = 0;
   std::optional<world::WorkToken> datacenters_call_;
-  std::map<world::WorkToken, std::string> open_;  // by datacenter
+  std::map<world::WorkToken, std::string> open_;  // the datacenter of each pending request
   Found found_;
 };
 

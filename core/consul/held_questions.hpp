@@ -1,5 +1,5 @@
-// Questions to an HTTP API that keeps its answer back until something has changed, as Consul's and Nomad's do. Each is
-// asked once, whoever wants to know, and asked again with the index of its last answer.
+// Blocking queries against the Consul or Nomad HTTP API. Each query is shared by all tasks that use it, and is repeated
+// with the index of its last response.
 #pragma once
 
 #include <algorithm>
@@ -21,13 +21,13 @@
 
 namespace core::consul {
 
-/// `Call` names a call that is under way.
+/// `Call` identifies a request in flight.
 template <class Call>
 class HeldQuestions {
  public:
   using Answer = std::shared_ptr<const boost::json::value>;
 
-  /// What is known of it; null: nothing yet. From now on `who` hears when that changes. A question is a path of the API
+  /// Subscribes `who` to a query and returns the latest result, or null if there is none yet. `question` is an API path
   /// with its parameters.
   Answer ask(const std::string& question, const world::TaskKey& who) {
     Question& asked = questions_[question];
@@ -35,19 +35,19 @@ class HeldQuestions {
     return asked.answer;
   }
   void set_retry(const base::Retry& retry) { retry_ = retry; }
-  /// Of a question that is asked. Its askers hear of them when they are news, or given up.
+  /// Returns the failures of an open query. Subscribers are notified of a new error and when retries are exhausted.
   base::Failures failures(const std::string& question) const {
     const auto found = questions_.find(question);
     return found == questions_.end() ? base::Failures{} : found->second.failures;
   }
-  /// `who` no longer wants to know this. The question ends with its last asker; its open call is returned then.
+  /// Unsubscribes `who`. If that was the last subscriber, removes the query and returns its pending call.
   std::optional<Call> forget(const std::string& question, const world::TaskKey& who) {
     const auto found = questions_.find(question);
     if (found == questions_.end()) return std::nullopt;
     found->second.askers.erase(who);
     return found->second.askers.empty() ? questions_.extract(found).mapped().call : std::nullopt;
   }
-  /// `who` wants to know nothing any more.
+  /// Unsubscribes `who` from all queries.
   void forget(const world::TaskKey& who) {
     for (auto& [text, question] : questions_) question.askers.erase(who);
     std::erase_if(questions_, [](const auto& entry) { return entry.second.askers.empty(); });
@@ -58,8 +58,8 @@ class HeldQuestions {
     std::set<world::TaskKey> askers;
     Answer answer;
     std::uint64_t index = 0;
-    std::optional<Call> call;  // under way
-    Instant due{};             // to be asked
+    std::optional<Call> call;  // the request in flight
+    Instant due{};             // when to send the next request
     base::Failures failures;
   };
   using Questions = std::map<std::string, Question>;
@@ -68,27 +68,27 @@ class HeldQuestions {
     return text + (text.find('?') == std::string::npos ? '?' : '&') + "index=" + std::to_string(question.index) +
            "&wait=" + std::to_string(held_back / std::chrono::seconds(1)) + 's';
   }
-  /// 0: the answer has none.
+  /// Returns 0 if the response has no index header.
   static std::uint64_t index_in(const std::map<std::string, std::string>& headers, const std::string& name) {
     std::uint64_t out = 0;
     if (const auto found = headers.find(name); found != headers.end())
       std::from_chars(found->second.data(), found->second.data() + found->second.size(), out);
     return out;
   }
-  /// The question that this call was for.
+  /// Finds the query that `call` belongs to.
   typename Questions::iterator answered_by(const Call& call) {
     return std::ranges::find_if(questions_, [&](const auto& entry) { return entry.second.call == call; });
   }
-  /// Those who are to hear of it: none where nothing is new.
+  /// Stores a result and returns the tasks to notify, or none if the result is unchanged.
   static std::vector<world::TaskKey> take(Question& question, std::uint64_t index, boost::json::value value) {
     question.failures = {};
-    // Less than was known: the servers' state was restored from an older one.
+    // A lower index means that the servers restored an older snapshot, so start over.
     question.index = index < question.index ? 0 : index;
     if (question.answer != nullptr && *question.answer == value) return {};
     question.answer = std::make_shared<const boost::json::value>(std::move(value));
     return {question.askers.begin(), question.askers.end()};
   }
-  /// Those who are to hear of it.
+  /// Records a failure and returns the tasks to notify.
   std::vector<world::TaskKey> fail(Now now, Question& question, std::string why, bool is_refusal, Rng& rng) const {
     question.due = question.failures.add(now.instant, std::move(why), is_refusal, retry_, rng);
     if (!question.failures.is_news() && !question.failures.is_given_up()) return {};

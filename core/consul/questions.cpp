@@ -10,17 +10,17 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration held_back = 60s;      // by Consul, while nothing changes; it adds up to a sixteenth
-constexpr Duration patience = 75s;       // with its answer
-constexpr Duration between_asking = 1s;  // however fast the answers come
-constexpr Duration without_index = 15s;  // between questions that Consul answers at once
+constexpr Duration held_back = 60s;      // blocking query wait; Consul adds up to 1/16 as jitter
+constexpr Duration patience = 75s;       // request timeout
+constexpr Duration between_asking = 1s;  // minimum interval between repeats of a query
+constexpr Duration without_index = 15s;  // poll interval for endpoints that do not block
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t not_there = 404;
-constexpr char before_secret = ' ';  // is in no path
+constexpr char before_secret = ' ';  // cannot occur in a path
 
 std::string path_of(const std::string& question) { return question.substr(0, question.find(before_secret)); }
 
-// What the answer says; nothing: it is none. Consul says 404 of keys only: any other comes from a proxy.
+// Parses a response, or returns nullopt on failure. Consul returns 404 only for keys; any other 404 comes from a proxy.
 std::optional<json::value> value_of(const std::string& question, const world::HttpAnswered& answer) {
   if (answer.error.empty() && answer.status == not_there && question.starts_with("/v1/kv/"))
     return json::value(nullptr);

@@ -1,4 +1,4 @@
-// What templates read of Consul: keys, services, nodes.
+// Consul queries for templates: keys, services and nodes.
 #pragma once
 
 #include <optional>
@@ -11,17 +11,16 @@
 
 namespace core::consul {
 
-/// An answer is JSON null for a key that Consul does not have. Any server may answer, so reads go on while Consul has
-/// no leader.
+/// The result for a missing key is JSON null. Queries allow stale reads, so they work while Consul has no leader.
 class Questions : public HeldQuestions<world::WorkToken> {
  public:
-  /// The question for a path that is read with this ACL token; empty: with the agent's. Tokens share no answers.
+  /// Returns the query for reading `path` with the ACL token `secret`, or with the agent's token if it is empty.
+  /// Results are not shared between tokens.
   static std::string with_token(const std::string& path, const std::string& secret);
-  /// Consul limits the connections of one address, so put_due() ends the request of a question that nobody has any
-  /// more.
+  /// Consul limits connections per address, so put_due() cancels the request of a query that has no subscribers left.
   void forget(const std::string& question, const world::TaskKey& who);
   void put_due(Now now, Connection& connection, world::Effects& effects);
-  /// Nothing: it was no answer to one of these. Else those who are to hear of something new.
+  /// Returns the tasks whose results changed, or nullopt if the response is not for one of these queries.
   std::optional<std::vector<world::TaskKey>> answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const;
 

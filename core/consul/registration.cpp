@@ -21,7 +21,7 @@ json::array array_of(const std::vector<std::string>& texts) {
   return out;
 }
 
-// Only what says something: older releases of Consul do not know all of these.
+// Omits empty fields, because older Consul releases do not support all of them.
 json::object json_of(const Check& check) {
   json::object out{{"CheckID", check.id}, {"Name", check.name}};
   const auto text = [&](const char* name, const std::string& value) {

@@ -1,4 +1,4 @@
-// A service with its checks, as it is registered with Consul's agent, and compared with what the agent lists.
+// A Consul service registration with its checks, and its comparison with the Consul agent's copy.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,8 @@
 
 namespace core::consul {
 
-/// One of `http`, `tcp`, `grpc` is set, which Consul asks itself, or `ttl`: then somebody reports, at least so often.
+/// Exactly one of `http`, `tcp`, `grpc` and `ttl` is set. Consul runs the first three kinds itself. For `ttl`, a result
+/// must be reported at least that often.
 struct Check {
   std::string id;
   std::string name;
@@ -30,7 +31,7 @@ struct Check {
   Duration timeout{};
   std::string tls_server_name;
   bool tls_skip_verify = false;
-  std::string status;  // before its first result; empty: critical
+  std::string status;  // initial status; defaults to critical
   std::string notes;
   std::int32_t success_before_passing = 0;
   std::int32_t failures_before_warning = 0;
@@ -51,38 +52,37 @@ struct Registration {
   std::string id;
   std::string name;
   std::vector<std::string> tags;
-  std::string address;  // empty: that of Consul's agent
+  std::string address;  // defaults to the Consul agent's address
   std::int32_t port = 0;
   std::map<std::string, std::string> meta;
   std::map<std::string, Address> tagged_addresses;
   std::int32_t weight_passing = 1;
   std::int32_t weight_warning = 1;
   bool enable_tag_override = false;  // the tags may be changed in Consul
-  bool speaks_connect = false;       // it takes part in the service mesh without a proxy
+  bool speaks_connect = false;       // Connect native: joins the service mesh without a proxy
   std::vector<Check> checks;
-  std::string kind;              // "ingress-gateway"; empty: an ordinary service
-  boost::json::value proxy;      // of a gateway, in Consul's own form
-  boost::json::value sidecar;    // the same for `Connect.SidecarService`, of which Consul makes a second service
-  std::string secret;            // the ACL token that it is registered with; empty: the agent's
-  bool waits_for_token = false;  // until then Consul keeps what it has of it
+  std::string kind;              // such as "ingress-gateway"; empty for an ordinary service
+  boost::json::value proxy;      // a gateway's proxy settings, in Consul's format
+  boost::json::value sidecar;    // `Connect.SidecarService`, which Consul registers as a second service
+  std::string secret;            // ACL token for the registration; empty to use the agent's
+  bool waits_for_token = false;  // leave the entry in Consul unchanged until the token arrives
 };
 BOOST_DESCRIBE_STRUCT(Registration, (),
                       (id, name, tags, address, port, meta, tagged_addresses, weight_passing, weight_warning,
                        enable_tag_override, speaks_connect, checks, kind, proxy, sidecar, secret, waits_for_token))
 
-/// Consul appends it to the ID and the name of a service, for its sidecar.
+/// Consul appends this to a service's ID and name to form those of its sidecar.
 inline constexpr std::string_view sidecar_suffix = "-sidecar-proxy";
 inline constexpr std::string_view check_prefix = "_nomad-check-";
-/// The id of a check of this service: another one when anything in the check differs.
+/// Returns a check ID that changes whenever the check's definition changes.
 std::string check_id(const std::string& service_id, const Check& check);
 
-/// What `/v1/agent/service/register` is told.
+/// Returns the request body for `/v1/agent/service/register`.
 std::string body_of(const Registration& service);
-/// Does Consul have it as it is wanted? `there` is an entry of `/v1/agent/services`; checks are compared by the
-/// registry.
+/// True if `there`, an entry of `/v1/agent/services`, matches `wanted`. The registry compares checks separately.
 bool is_same(const Registration& wanted, const boost::json::object& there, bool tags_count);
 
-// What is in an answer of Consul's, or nothing: it may be of any release.
+// Accessors for Consul responses. A missing field yields an empty value, because fields vary between releases.
 std::string text_in(const boost::json::object& object, std::string_view name);
 std::int64_t number_in(const boost::json::object& object, std::string_view name);
 std::vector<std::string> texts_in(const boost::json::object& object, std::string_view name);

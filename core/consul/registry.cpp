@@ -13,9 +13,9 @@ namespace json = boost::json;
 
 constexpr std::string_view own_prefix = "_nomad-";
 constexpr std::uint16_t no_such_service = 404;
-constexpr std::size_t most_open = 8;  // changes at once
+constexpr std::size_t most_open = 8;  // maximum number of concurrent changes
 
-// The service that a sidecar of this ID would be of; empty: it is no such ID.
+// Returns the ID of a sidecar's parent service, or "" if `id` is not a sidecar ID.
 std::string parent_of(const std::string& id) {
   return id.ends_with(sidecar_suffix) ? id.substr(0, id.size() - sidecar_suffix.size()) : "";
 }
@@ -93,7 +93,7 @@ Registry::Answer Registry::answered(const world::HttpAnswered& answer, Connectio
     if (std::string why = failure_of(answer); !why.empty()) return fail(std::move(why));
     auto& read = of_services ? services_ : checks_;
     read = object_of(answer);
-    if (!read) return fail("an answer that is no JSON object");
+    if (!read) return fail("the response is not a JSON object");
     if (only_looks_) {
       read_results(*checks_);
       under_way_ = false;
@@ -108,14 +108,15 @@ Registry::Answer Registry::answered(const world::HttpAnswered& answer, Connectio
   return go_on(connection, effects);
 }
 
-// A node whose folder was removed has another id, and a machine that was moved another address.
+// Either half of the mark may match: deleting the data directory changes the node ID, and moving the machine changes
+// the address.
 bool Registry::is_marked(const std::string& id, const json::object& service) const {
   if (node_id_.empty() || !id.starts_with(own_prefix)) return false;
   const std::string mark = text_in(object_in(service, "Meta"), mark_key);
   return mark.starts_with(node_id_ + "@") || mark.ends_with("@" + address_);
 }
 
-// Consul removes a sidecar with its service, but not one that it has read from its disk after a restart.
+// Consul deregisters a sidecar along with its service, except for sidecars that it restored from disk after a restart.
 bool Registry::is_to_go(const std::string& id, const json::object& service) const {
   if (wanted_.contains(id)) return false;
   const std::string parent = parent_of(id);
@@ -125,7 +126,7 @@ bool Registry::is_to_go(const std::string& id, const json::object& service) cons
 }
 
 Registry::Answer Registry::compare(Connection& connection, world::Effects& effects) {
-  std::map<std::string, std::set<std::string>> checks_there;  // of ours, by service
+  std::map<std::string, std::set<std::string>> checks_there;  // our registered checks, by service
   for (const auto& [id, check] : *checks_)
     if (std::string_view(id).starts_with(check_prefix) && check.is_object())
       checks_there[text_in(check.get_object(), "ServiceID")].emplace(id);
@@ -197,11 +198,11 @@ void Registry::changed_one(const Change& change, const world::HttpAnswered& answ
   std::string& told = refused_[change.id];
   if (told == why) return;
   told = why;
-  effects.push_back(
-      world::Logged{world::LogLevel::warn,
-                    "consul.sync",
-                    change.registers ? "Consul refuses a service" : "Consul does not let a service be removed",
-                    {{"service_id", change.id}, {"error", why}}});
+  effects.push_back(world::Logged{
+      world::LogLevel::warn,
+      "consul.sync",
+      change.registers ? "Consul rejected a service registration" : "Consul rejected a service deregistration",
+      {{"service_id", change.id}, {"error", why}}});
 }
 
 }  // namespace core::consul

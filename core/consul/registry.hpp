@@ -1,11 +1,10 @@
-// The services that this agent wants Consul to list, and the rounds that make Consul's list so.
+// Holds the desired Consul services and syncs them to the Consul agent in rounds.
 //
-// A round asks Consul's agent what it has, compares, and changes what differs: it registers what is missing or other
-// than wanted, each service at once with its checks, and removes what is wanted no longer. Nothing is remembered of
-// what Consul was told: whatever either side has forgotten, the next round puts right.
+// A round reads the Consul agent's services, registers missing or changed ones together with their checks, and
+// deregisters obsolete ones. It does not rely on earlier rounds, so it repairs lost state on either side.
 //
-// Invariant: only entries of this agent's own are removed. These are the ones that it wanted earlier in this life, and
-// the ones that carry its mark.
+// Invariant: only this agent's own entries are deregistered, meaning those that this process requested earlier and
+// those that carry its mark.
 #pragma once
 
 #include <map>
@@ -27,36 +26,36 @@ struct CheckResult {
 
 class Registry {
  public:
-  /// Entries that carry the mark of this node, or of its address, are this agent's, also those of its earlier lives.
+  /// Entries marked with this node ID or this address belong to this agent, even if they predate a restart.
   void set_mark(std::string node_id, std::string address) {
     node_id_ = std::move(node_id);
     address_ = std::move(address);
   }
-  /// For the meta of each service, under `mark_key`.
+  /// Returns the value to store under `mark_key` in each service's meta.
   std::string mark() const { return node_id_ + "@" + address_; }
-  /// All that `owner` offers from now on, in the place of what it did. True: something has changed.
+  /// Replaces the services of `owner`. Returns true if anything changed.
   bool want(const std::string& owner, std::vector<Registration> services);
 
   void begin(Connection& connection, world::Effects& effects);
-  /// A round that only looks at what checks say.
+  /// Starts a round that only reads check results.
   void begin_to_look(Connection& connection, world::Effects& effects);
   bool under_way() const { return under_way_; }
   enum class Answer {
     not_ours,
     going_on,
-    done,    // Consul has what is wanted, but what it has refused
-    failed,  // it does not answer
+    done,    // Consul is in sync, except for changes that it rejected
+    failed,  // Consul did not respond
   };
   Answer answered(const world::HttpAnswered& answer, Connection& connection, world::Effects& effects);
   /// Why the last round failed.
   const std::string& error() const { return error_; }
-  /// Consul does not have, for all that is known, what is wanted.
+  /// True if there are known changes that have not been synced.
   bool needs_round() const { return changed_; }
   bool wants_any() const { return !wanted_.empty(); }
 
-  /// What Consul said of the wanted services' checks, by their ids.
+  /// The check results of the desired services, by check ID.
   const std::map<std::string, CheckResult>& results() const { return results_; }
-  /// Services that have been registered since this was asked last: reports of their checks are to be made again.
+  /// Returns the services registered since the last call. Their check results must be reported again.
   std::set<std::string> take_registered() { return std::exchange(registered_, {}); }
 
   static constexpr const char* mark_key = "nomad-node";
@@ -65,8 +64,8 @@ class Registry {
   struct Wanted {
     std::string owner;
     Registration service;
-    bool edited = false;         // since Consul was told
-    bool has_new_token = false;  // Consul does not tell which one it has
+    bool edited = false;         // changed since it was last registered
+    bool has_new_token = false;  // tracked here because Consul does not return a service's token
   };
   struct Change {
     std::string id;
@@ -86,17 +85,17 @@ class Registry {
   std::string node_id_;
   std::string address_;
   std::map<std::string, Wanted> wanted_;  // by id
-  std::set<std::string> dropped_;         // wanted earlier, and perhaps still listed
+  std::set<std::string> dropped_;         // removed services that may still be registered
   bool changed_ = true;
 
   bool under_way_ = false;
   bool only_looks_ = false;
   std::optional<world::WorkToken> services_call_, checks_call_;
-  std::optional<boost::json::object> services_, checks_;  // as answered in this round
-  std::vector<Change> changes_;                           // to be made, the last first
+  std::optional<boost::json::object> services_, checks_;  // Consul's responses in this round
+  std::vector<Change> changes_;                           // pending changes, taken from the back
   std::map<world::WorkToken, Change> open_;
   std::string error_;
-  std::map<std::string, std::string> refused_;  // by service: told once
+  std::map<std::string, std::string> refused_;  // last error by service, to avoid repeated log lines
 
   std::map<std::string, CheckResult> results_;
   std::set<std::string> registered_;

@@ -16,7 +16,7 @@ std::string truth_in(const json::object& object, std::string_view name) {
   return found != nullptr && found->is_bool() ? (found->get_bool() ? "true" : "false") : "";
 }
 
-// An address of its DNS that tasks with a network of their own can reach; empty: there is none.
+// Returns a Consul DNS address that is reachable from a network namespace, or "" if there is none.
 std::string dns_address(const json::object& settings, const std::string& advertised) {
   for (std::string one : texts_in(settings, "DNSAddrs")) {
     one.erase(0, one.find("://") == std::string::npos ? 0 : one.find("://") + 3);
@@ -65,7 +65,7 @@ std::string envoy_version_of(std::string_view self) {
   const json::value parsed = json::parse({self.data(), self.size()}, error);
   if (error || !parsed.is_object()) return {};
   const auto versions = texts_in(object_in(object_in(parsed.get_object(), "xDS"), "SupportedProxies"), "envoy");
-  // It becomes part of an image's name.
+  // Validate the version, because it becomes part of an image name.
   const bool is_version = !versions.empty() && versions.front().find_first_not_of(
                                                    "0123456789.-abcdefghijklmnopqrstuvwxyz") == std::string::npos;
   return is_version ? versions.front() : "";

@@ -1,4 +1,4 @@
-// What Consul's agent says of itself, as attributes of a node.
+// Converts the Consul agent's `/v1/agent/self` response to node attributes.
 #pragma once
 
 #include <map>
@@ -7,10 +7,10 @@
 
 namespace core::consul {
 
-/// Of an answer of `/v1/agent/self`: "consul.version", "consul.datacenter", "unique.consul.name" and so on. Empty when
-/// it is none. An agent that reaches Consul by TLS has its proxies use the gRPC port with TLS, too.
+/// Returns attributes such as "consul.version", "consul.datacenter" and "unique.consul.name", or none if `self` is
+/// invalid. With `by_tls`, proxies use Consul's gRPC TLS port.
 std::map<std::string, std::string> attributes_of(std::string_view self, bool by_tls = false);
-/// Of the same answer: the newest version of Envoy that it works with, "1.33.2". Empty: it names none.
+/// Returns the newest Envoy version that Consul supports, such as "1.33.2", or "" if `self` lists none.
 std::string envoy_version_of(std::string_view self);
 
 }  // namespace core::consul

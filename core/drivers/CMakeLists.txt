@@ -1,4 +1,4 @@
-# What runs tasks: a folder and a row for each driver.
+# Task drivers. Each driver has a directory and a row in drivers.cpp.
 add_library(core_drivers STATIC)
 target_sources(core_drivers
   PRIVATE config.cpp drivers.cpp process_driver.cpp

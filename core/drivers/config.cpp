@@ -69,7 +69,7 @@ std::string wanted(const Type& type) {
   }
 }
 
-// Where `at` is null, it only checks.
+// If `at` is null, the reader only validates.
 class Reader {
  public:
   std::expected<void, std::string> read_struct(const Type& type, const json::object& object, void* at,
@@ -87,7 +87,7 @@ class Reader {
   }
 
  private:
-  // A C++ word with '_' behind it ("default_") stands for the word.
+  // A field named after a C++ keyword has a trailing '_' ("default_"), which the key omits.
   static const describe::Field* find(const Type& type, std::string_view key) {
     for (const describe::Field& field : type.fields) {
       std::string_view name = field.name;
@@ -128,7 +128,7 @@ class Reader {
     } else if (type.kind == Kind::integer || type.kind == Kind::natural) {
       fitting = number_of(value);
     }
-    std::uint64_t unused = 0;  // large enough for the kinds that are left
+    std::uint64_t unused = 0;  // large enough for the remaining kinds
     if (at == nullptr &&
         (type.size > sizeof unused || (value.is_string() && std::string_view(value.get_string()).contains("${"))))
       return {};
@@ -151,7 +151,7 @@ class Reader {
   std::expected<void, std::string> read_list(const Type& type, const json::value& value, void* at,
                                              const std::string& path) {
     const auto* list = value.if_array();
-    // One block is a list of one; one text is no list.
+    // A single block is accepted as a list of one, but a single string is not.
     if (list == nullptr && !value.is_object()) return refuse(type, path);
     const std::size_t count = list == nullptr ? 1 : list->size();
     for (std::size_t i = 0; i < count; ++i) {
@@ -204,7 +204,7 @@ std::optional<bool> parse_bool(std::string_view text) {
   return std::nullopt;
 }
 
-// Each piece between two stars is taken where it first occurs, so the time is linear in the number of stars.
+// Each part between two stars matches at its first occurrence, so the time is linear in the number of stars.
 bool matches_glob(std::string_view pattern, std::string_view text) {
   std::size_t star = pattern.find('*');
   if (star == std::string_view::npos) return pattern == text;

@@ -1,7 +1,7 @@
-// The driver's own words in a job and in the agent's configuration, read into the driver's described types.
+// Decodes a driver's task and plugin configuration into its described types.
 //
-// Where the words fit in more than one way, Nomad's is taken: a number where a text is wanted is its text, "true" is
-// true, and a block that stands in a list by itself (as the API sends it) is the block.
+// Conversions follow Nomad: a number is accepted as a string, "true" as a bool, and a one-element list (as the API
+// sends it) as a block.
 #pragma once
 
 #include <expected>
@@ -15,10 +15,11 @@
 
 namespace core::drivers {
 
-/// Reads `config`, an object or null, over what is at `at`. The error names the key.
+/// Decodes `config`, an object or null, into the value at `at`, keeping fields that it does not set. Errors name the
+/// key.
 std::expected<void, std::string> read_config(const describe::Type& type, const boost::json::value& config, void* at);
 
-/// What read_config() would refuse, for a `config` that is not interpolated yet: `${...}` may become any plain value.
+/// Validates an uninterpolated `config` like read_config(), but accepts `${...}` for any scalar.
 std::expected<void, std::string> check_config(const describe::Type& type, const boost::json::value& config);
 
 template <class T>
@@ -28,13 +29,13 @@ std::expected<T, std::string> read_config(const boost::json::value& config) {
   return out;
 }
 
-/// "true", "1", "T" and the like, as Go reads them.
+/// Parses "true", "1", "T" and the other forms that Go accepts.
 std::optional<bool> parse_bool(std::string_view text);
 
 /// '*' in `pattern` stands for any text.
 bool matches_glob(std::string_view pattern, std::string_view text);
 
-/// What a driver says when `key` is not there and has to be.
+/// Returns the error message for a missing required `key`.
 std::string missing_argument(std::string_view key);
 
 }  // namespace core::drivers

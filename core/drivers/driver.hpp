@@ -1,10 +1,11 @@
-// What runs tasks: a folder and a row here for each driver.
+// The task driver interface. Each driver has its own directory and a Row.
 //
-// A driver judges and decides, all of it pure: what the host can do, what a job's `config` may hold, what the host is
-// to be asked to start a task, to find it again, to stop it. Those whose tasks are processes of the host derive from
-// ProcessDriver and answer two questions; one that speaks to an engine of its own keeps its own state.
+// Drivers do no I/O. They fingerprint the host, validate a task's `config`, and emit the effects that start, recover
+// and stop tasks. Drivers that run host processes derive from ProcessDriver and implement two functions. Drivers that
+// use a container engine keep their own state.
 //
-// To add one: its folder with the described types of its two configurations, a class, and its row in drivers.cpp.
+// To add a driver, create a directory with its class and the described types of its task and plugin configuration, and
+// add a row in drivers.cpp.
 #pragma once
 
 #include <cstdint>
@@ -26,45 +27,45 @@
 
 namespace core::drivers {
 
-/// What the tasks of a driver see of the host's files. It decides which paths they are told of their own folders.
+/// A driver's filesystem isolation. It determines the paths at which tasks see their directories.
 enum class Files {
-  host,   // all: their folders have the host's paths
-  root,   // a root of their own made of the host's folders: /alloc, /local, /secrets
-  image,  // an image's: the same paths, and nothing of the agent's environment
+  host,   // no isolation; task directories have their host paths
+  root,   // a chroot built from host directories, with /alloc, /local and /secrets
+  image,  // a container image with the same paths; the agent's environment is not inherited
 };
 
 struct Abilities {
   Files files = Files::host;
   bool mounts = false;  // volumes can be mounted into a task
-  /// Its tasks can only join the network of a container: it holds the namespaces that they share with others, and where
-  /// nobody else can make networks of mode `bridge` for them, it makes those, too.
+  /// Its tasks can join only a container's network. The driver therefore holds the group's namespace, and creates
+  /// `bridge` networks itself if the host has no CNI plugins.
   bool group_networks = false;
-  /// Without `kill_signal` it asks tasks to end in its own way: signal() is given no name.
+  /// Without `kill_signal`, the driver chooses the stop signal, and signal() receives an empty name.
   bool own_stop_signal = false;
-  /// Who a task without `user` runs as. Empty: the agent's user, or the image's.
+  /// The user for tasks without `user`. If empty, the agent's user or the image's default applies.
   std::string_view default_user{};
   bool limits_memory = true;
-  /// Its tasks are any programs of the host, so one of root may go on as another user.
+  /// Its tasks are arbitrary host programs, so a root task may switch to another user.
   bool changes_user = false;
 };
 
-/// What a task's `config` says of names and addresses. The client acts on these in one way for all drivers.
+/// The hostname, DNS and address settings in a task's `config`. The client handles them the same way for all drivers.
 struct NetworkOptions {
-  bool leaves_group_network = false;  // it names a network of the driver's own
+  bool leaves_group_network = false;  // the task uses a driver-specific network
   std::string hostname{};
   std::vector<std::string> extra_hosts{};  // "name:address"
   model::DnsConfig dns{};
-  std::map<std::string, std::int32_t> port_map{};  // by label: the port inside the task
+  std::map<std::string, std::int32_t> port_map{};  // the port inside the task, by label
   bool advertises_ipv6 = false;
-  std::vector<std::string> names_of_host{};  // that its engine would write into /etc/hosts for the host
+  std::vector<std::string> names_of_host{};  // aliases that the engine would add to /etc/hosts for the host
 };
 
-/// What the agent's configuration says to all drivers.
+/// The agent configuration that is passed to each driver.
 struct Setup {
-  boost::json::value plugin;                      // `plugin "NAME" { config { ... } }`; null: nothing is said
+  boost::json::value plugin;                      // `plugin "NAME" { config { ... } }`, or null if absent
   std::map<std::string, std::string> options;     // the client's `options`: "driver.raw_exec.enable", ...
-  std::map<std::string, std::string> chroot_env;  // empty: the driver's own
-  std::string alloc_dir;                          // of all allocations
+  std::map<std::string, std::string> chroot_env;  // empty to use the driver's default
+  std::string alloc_dir;                          // the parent of all allocation directories
   std::string node_name;
 };
 
@@ -74,69 +75,69 @@ struct LogLimits {
   std::uint64_t max_file_bytes = 10 * 1024 * 1024;
 };
 
-/// A task that is to start. The references hold during the call.
+/// A request to start a task. The references are valid only during the call.
 struct TaskOrder {
   world::TaskKey key;
   const model::Allocation& alloc;
   const model::TaskGroup& group;
   const model::Task& task;
-  boost::json::value config;  // the job's words for the driver, with each `${...}` replaced
+  boost::json::value config;  // the task's driver configuration, interpolated
   std::map<std::string, std::string> env;
-  std::string alloc_dir;  // this allocation's, on the host
+  std::string alloc_dir;  // the allocation directory on the host
   std::vector<world::TaskMount> mounts;
   std::map<std::string, std::string> selinux_labels{};  // "z" or "Z", by the target of one of `mounts`
   world::TaskLimits limits;
   LogLimits logs;
-  std::string network_namespace;  // a path; empty: the host's network
+  std::string network_namespace;  // namespace path; empty for host networking
   std::string hostname;
   model::DnsConfig dns{};  // for a task that does not read /etc/resolv.conf, such as a virtual machine
   world::TaskStop stop{};
 };
 
-/// A network namespace that is to be held for an allocation.
+/// A request to hold a network namespace for an allocation.
 struct NetworkOrder {
   const model::Allocation& alloc;
   std::string hostname;
-  std::string alloc_dir;  // this allocation's, on the host
+  std::string alloc_dir;  // the allocation directory on the host
 };
 struct NetworkHeld {
   std::string alloc_id;
-  std::int64_t pid = 0;  // a process that is in it
-  bool is_new = false;   // it holds nothing yet
-  std::string error;     // it could not be made, or is gone
+  std::int64_t pid = 0;  // a process in the namespace
+  bool is_new = false;   // the namespace was just created and is empty
+  std::string error;     // set if the namespace could not be created or was lost
 };
 
-/// Why a task does not start.
+/// The reason why a task could not start.
 struct Refused {
   std::string error;
-  bool recoverable = false;  // another try may succeed
-  bool invalid = false;      // the job's fault: its configuration is not what the driver wants
+  bool recoverable = false;  // a retry may succeed
+  bool invalid = false;      // the task's configuration is invalid
 };
 struct NotStarted {
   world::TaskKey key;
   Refused why;
 };
-/// Something to be told among the task's events: "Downloading image".
+/// A message for the task's events, such as "Downloading image".
 struct Said {
   world::TaskKey key;
   std::string message;
   std::map<std::string, std::string> details;
 };
-/// What the driver can do on this host. Told at the start and whenever it changes.
+/// The driver's fingerprint. Emitted at startup and whenever it changes.
 struct Found {
   std::string driver;
-  bool detected = false;  // false: it is not there at all
+  bool detected = false;  // false if the driver is not available on this host
   bool healthy = false;
   std::string health_description;
   std::map<std::string, std::string> attributes;  // "driver.docker.version"
 };
-/// What a driver tells the client, beside what the host tells it directly.
+/// Events that a driver reports to the client, in addition to those that come directly from the host.
 struct NewsKinds : base::Alternatives<Found, Said, NotStarted, world::TaskStarted, world::TaskExited, world::TaskLost,
                                       world::ProgramRan, NetworkHeld, world::SessionOutput, world::SessionEnded,
                                       world::TaskMeasured> {};
 using News = base::Variant<NewsKinds, base::Copies::yes>;
 
-/// To a session that is open.
+/// An input to an open exec session.
 using SessionWord = std::variant<world::SendToSession, world::ResizeSession, world::CloseSession>;
 
 struct Out {
@@ -148,49 +149,53 @@ class Driver {
  public:
   virtual ~Driver() = default;
 
-  /// Programs whose words it wants to judge the host by.
+  /// Returns the commands whose output the driver needs to fingerprint the host.
   virtual std::vector<world::Probe> probes() const { return {}; }
-  /// The host is known. Once, before any task; Found is told now or when the driver knows.
+  /// Called once with the host fingerprint, before any task. The driver emits Found, either now or later.
   virtual void begin(Now now, const world::HostFingerprinted& host, Out& out) = 0;
 
-  /// Whether a task with this `config` cannot start now, but may later: its engine does not answer. Found is told when
-  /// that changes.
+  /// True if a task with this `config` cannot start for now because its engine is unreachable. The driver emits Found
+  /// when that changes.
   virtual bool is_away(const boost::json::value& /*config*/) const { return false; }
-  /// Ends in TaskStarted or NotStarted. Of one task at most one start is under way, and none while it runs.
+  /// Starts a task, resulting in TaskStarted or NotStarted. Never called while the task is starting or running.
   virtual void start(Now now, TaskOrder order, Out& out) = 0;
-  /// An earlier life of the agent started it, or was about to. Ends in TaskStarted, TaskExited or TaskLost. `handle` is
-  /// empty when that life ended before it knew it: whatever runs under the task's name is meant.
+  /// Recovers a task after an agent restart, resulting in TaskStarted, TaskExited or TaskLost. If the agent stopped
+  /// before saving the handle, `handle` is empty and the task is looked up by name.
   virtual void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                        Out& out) = 0;
-  /// Without a name the task is asked to end in the way that is usual for it: an image may say which signal that is.
+  /// An empty `signal` selects the task's default stop signal, which an image may define.
   virtual void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) = 0;
-  /// At once, and all of it. Ends in TaskExited, or in NotStarted where a start is under way.
+  /// Kills all of the task's processes immediately. Results in TaskExited, or in NotStarted if the task is still
+  /// starting.
   virtual void kill(Now now, const world::TaskKey& key, Out& out) = 0;
-  /// A running task gets these limits. What cannot be had is told among the task's events.
+  /// Applies limits to a running task. Limits that cannot be applied are reported as task events.
   // NOLINTNEXTLINE(performance-unnecessary-value-param): drivers move it on
   virtual void adjust(Now /*now*/, world::AdjustTask /*wanted*/, Out& /*out*/) {}
-  /// Runs a program in what `program.inside` runs in: its files, user and namespaces. Ends in ProgramRan.
+  /// Runs a program with the filesystem, user and namespaces of the task `program.inside`. Results in ProgramRan.
   virtual void run(Now /*now*/, world::RunProgram program, Out& out) {
-    out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the driver runs no programs in tasks"});
+    out.news.emplace_back(
+        world::ProgramRan{.token = program.token, .error = "the driver does not support running programs in tasks"});
   }
-  /// A command in what the task runs in, that an operator talks to. Ends in SessionEnded, unless it is closed.
+  /// Starts an interactive command inside the task. Results in SessionEnded, unless the session is closed first.
   virtual void open_session(Now /*now*/, const world::OpenSession& session, Out& out) {
-    out.news.emplace_back(world::SessionEnded{session.session, 0, "the driver runs no commands in tasks"});
+    out.news.emplace_back(world::SessionEnded{session.session, 0, "the driver does not support exec"});
   }
   virtual void tell_session(Now /*now*/, const SessionWord& /*word*/, Out& /*out*/) {}
-  /// Ends in TaskMeasured.
+  /// Measures the task's resource usage. Results in TaskMeasured.
   virtual void measure(Now /*now*/, const world::MeasureTask& what, Out& out) {
-    out.news.emplace_back(world::TaskMeasured{.token = what.token, .error = "the driver does not tell"});
+    out.news.emplace_back(
+        world::TaskMeasured{.token = what.token, .error = "the driver does not report resource usage"});
   }
-  /// The task has ended and will not run again, or its allocation goes: what is left of it may be removed.
+  /// Cleans up after a task that will not run again or whose allocation is being removed.
   virtual void forget(Now /*now*/, const world::TaskKey& /*key*/, Out& /*out*/) {}
 
-  /// Makes a network namespace with nothing in it, or finds it again, for tasks of its own and of other drivers. Ends
-  /// in NetworkHeld, which may come again when the namespace is gone.
+  /// Creates an empty network namespace, or recovers an existing one, for tasks of any driver. Results in NetworkHeld,
+  /// which may be emitted again if the namespace is lost.
   virtual void hold_network(Now /*now*/, const NetworkOrder& /*order*/, Out& /*out*/) {}
   virtual void release_network(Now /*now*/, const std::string& /*alloc_id*/, Out& /*out*/) {}
 
-  /// Answers to what it asked of the world itself, under its own numbers: the client keeps those of drivers apart.
+  /// Responses to the driver's own requests, with the IDs that it assigned. The client keeps each driver's IDs
+  /// separate.
   virtual void handle(Now /*now*/, const world::EngineAnswered& /*event*/, Out& /*out*/) {}
   virtual void handle(Now /*now*/, const world::ProgramRan& /*event*/, Out& /*out*/) {}
   virtual void wake(Now /*now*/, Out& /*out*/) {}
@@ -200,17 +205,17 @@ class Driver {
 struct Row {
   std::string_view name;
   Abilities abilities;
-  const describe::Type& (*task_config)();    // what `config` of a task may hold
-  const describe::Type& (*plugin_config)();  // what `plugin "NAME" { config { } }` may hold
+  const describe::Type& (*task_config)();    // the schema of a task's `config`
+  const describe::Type& (*plugin_config)();  // the schema of `plugin "NAME" { config { } }`
   std::unique_ptr<Driver> (*make)(const Setup& setup);
-  /// Of an interpolated `config`. Null: the driver has no such options.
+  /// Reads the options from an interpolated `config`. Null if the driver has none.
   NetworkOptions (*network_options)(const boost::json::value& config) = nullptr;
-  /// Its name as a plugin of HashiCorp's Nomad, which its `plugin` block may have in place of `name`. Such a driver is
-  /// off unless the agent's configuration has its block.
+  /// The name of the equivalent external Nomad plugin, also accepted as the `plugin` block's label. A driver with this
+  /// name set is disabled unless the agent configuration has its block.
   std::string_view plugin_name{};
 };
 
-/// All there are, by name.
+/// Returns all drivers, sorted by name.
 std::span<const Row> rows();
 const Row* find_row(std::string_view driver);
 /// The driver that `plugin "LABEL"` configures.

@@ -32,7 +32,7 @@ constexpr std::array all{
     row<podman::TaskConfig, podman::PluginConfig>("podman",
                                                   {.files = Files::image, .mounts = true, .own_stop_signal = true},
                                                   &podman::make, &podman::network_options, "nomad-driver-podman"),
-    // A virtual machine has the memory that it was given; what emulating it takes comes on top.
+    // No memory limit, because QEMU needs memory of its own on top of the guest's.
     row<qemu::TaskConfig, qemu::PluginConfig>("qemu", {.files = Files::host, .limits_memory = false}, &qemu::make),
     row<raw_exec::TaskConfig, raw_exec::PluginConfig>(
         "raw_exec", {.files = Files::host, .limits_memory = false, .changes_user = true}, &raw_exec::make),

@@ -1,5 +1,5 @@
-// A driver whose tasks are processes that the host starts and keeps for us (core/world/host.hpp): the host's own events
-// tell the client how they are.
+// Base class for drivers whose tasks are processes that the host starts and supervises (core/world/host.hpp). The host
+// reports task state directly to the client.
 #pragma once
 
 #include <expected>
@@ -24,11 +24,11 @@ class ProcessDriver : public Driver {
   void measure(Now now, const world::MeasureTask& what, Out& out) final;
 
  protected:
-  /// What it can do on this host; `driver` is filled in.
+  /// Returns the driver's fingerprint for this host, with `driver` set.
   virtual Found judge(const world::HostFingerprinted& host) = 0;
-  /// Fills in what is the driver's own: command, arguments, isolation. The rest of `start` is as the order has it.
+  /// Sets the driver-specific fields of `start`: command, arguments and isolation. The other fields come from `order`.
   virtual std::expected<void, Refused> prepare(const TaskOrder& order, world::StartTask& start) = 0;
-  /// Removes the variables that a task is not to get. `config` is null for a program that runs beside the task.
+  /// Removes the variables that the task must not see. `config` is null for a program that runs alongside the task.
   virtual void hide_variables(const boost::json::value& /*config*/, std::map<std::string, std::string>& /*env*/) const {
   }
 

@@ -1,4 +1,4 @@
-# Vault: the tokens of tasks, the secrets that templates read, and whether it is there.
+# Vault integration: task tokens, template secrets and fingerprinting.
 add_library(core_vault STATIC)
 target_sources(core_vault
   PRIVATE presence.cpp request.cpp secrets.cpp session.cpp

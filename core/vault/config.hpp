@@ -1,4 +1,4 @@
-// How a cluster of Vault servers is reached, and how tasks log in there.
+// Connection and login settings for a Vault cluster.
 #pragma once
 
 #include <string>
@@ -11,15 +11,15 @@ namespace core::vault {
 
 struct Config {
   std::string url = "https://vault.service.consul:8200";
-  std::string unix_socket;  // a path: dialled in place of the URL's host
-  std::string name_space;   // of Vault's enterprise edition; a job may name another
+  std::string unix_socket;  // if set, this socket path is dialed instead of the URL's host
+  std::string name_space;   // Vault Enterprise namespace; a job may override it
   std::string auth_path = "jwt-nomad";
-  std::string role;  // for jobs that name none; empty: the auth method's default
+  std::string role;  // default role for jobs; if empty, the auth method's default applies
   world::ClientTls tls;
 };
 BOOST_DESCRIBE_STRUCT(Config, (), (url, unix_socket, name_space, auth_path, role, tls))
 
-/// As whom Vault is asked, and where.
+/// The token and namespace of a Vault request.
 struct Access {
   std::string token;
   std::string name_space;

@@ -25,7 +25,7 @@ Presence::News Presence::answered(Now now, const world::HttpAnswered& answer, Rn
   if (auto failed = failure_of(answer)) failure = std::move(failed->text);
   const boost::json::object status = object_of(answer);
   std::string version = text_in(status, "version");
-  if (failure.empty() && version.empty()) failure = "the answer to sys/seal-status names no version";
+  if (failure.empty() && version.empty()) failure = "the sys/seal-status response contains no version";
   if (!failure.empty()) {
     const Duration wait =
         std::min(longest_retry_of_presence, first_retry_of_presence * (std::int64_t{1} << std::min(failures_++, 4U)));

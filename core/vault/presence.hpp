@@ -1,6 +1,6 @@
-// Is a cluster of Vault servers there, and which? The attributes of a node tell, so that jobs which need Vault are
-// placed where it can be reached. It is asked until it has answered; from then on the attributes stay, as in Nomad: a
-// Vault that is away for a while moves no jobs.
+// Fingerprints a Vault cluster as node attributes, so that jobs that need Vault are placed where it is reachable.
+// Probes until the first success and then keeps the attributes, as Nomad does, so that a Vault outage does not move
+// jobs.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +18,11 @@ class Presence {
   /// The name of the cluster in the agent's configuration.
   explicit Presence(std::string name) : name_(std::move(name)) {}
 
-  /// The question that is due now, without a number; nothing: none. The next comes after answered().
+  /// Returns the request that is due, without a work token, or nullopt. No further request is due before answered().
   std::optional<world::CallHttp> take_due(Now now, const Config& config);
   struct News {
-    std::map<std::string, std::string> attributes;  // empty: it has not answered
-    std::string failure;                            // why, where that is new
+    std::map<std::string, std::string> attributes;  // empty if the probe failed
+    std::string failure;                            // the error, if it has not been reported before
   };
   News answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const { return asking_ ? Instant::never() : due_; }
@@ -32,7 +32,7 @@ class Presence {
   std::string name_;
   bool asking_ = false;
   Instant due_{};
-  std::uint32_t failures_ = 0;  // in a row
+  std::uint32_t failures_ = 0;  // consecutive failures
   std::string failure_;
 };
 

@@ -14,7 +14,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration patience = 30s;  // with an answer
+constexpr Duration patience = 30s;  // request timeout
 constexpr std::uint64_t largest_answer = 16 << 20;
 constexpr std::size_t longest_reason = 300;
 
@@ -22,7 +22,7 @@ world::CallHttp request(const Config& config, const Access& access, const char* 
   world::CallHttp call;
   call.method = method;
   call.url = fmt::format("{}/v1/{}", config.url, path);
-  // Vault's own agent and proxy refuse requests without it: nobody is to send them by way of a browser.
+  // Vault Agent and Vault Proxy can require this header as a protection against forged requests.
   call.headers["X-Vault-Request"] = {"true"};
   if (!access.token.empty()) call.headers["X-Vault-Token"] = {access.token};
   if (!access.name_space.empty()) call.headers["X-Vault-Namespace"] = {access.name_space};
@@ -34,7 +34,7 @@ world::CallHttp request(const Config& config, const Access& access, const char* 
   return call;
 }
 
-// Vault nests lists of errors into one text: "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n".
+// Flattens Vault's multi-line errors: "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n".
 std::string in_one_line(std::string_view text) {
   std::string out;
   for (const char c : text) {
@@ -47,7 +47,7 @@ std::string in_one_line(std::string_view text) {
   while (out.ends_with(' ')) out.pop_back();
   if (out.size() > longest_reason) {
     std::size_t end = longest_reason;
-    while (end > 0 && (static_cast<unsigned char>(out[end]) & 0xC0U) == 0x80U) --end;  // no half characters
+    while (end > 0 && (static_cast<unsigned char>(out[end]) & 0xC0U) == 0x80U) --end;  // do not split a UTF-8 character
     out.resize(end);
   }
   return out;
@@ -96,7 +96,7 @@ std::optional<Failure> failure_of(const world::HttpAnswered& answer) {
   json::error_code ignored;
   if (answer.status >= 200 && answer.status < 300) {
     if (answer.body.empty() || json::parse(answer.body, ignored).is_object()) return std::nullopt;
-    return Failure{fmt::format("the answer is no JSON object, or is larger than {} bytes", largest_answer)};
+    return Failure{fmt::format("the response is not a JSON object or exceeds {} bytes", largest_answer)};
   }
   std::string reasons;
   const json::object body = object_of(answer);

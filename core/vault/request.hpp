@@ -1,4 +1,4 @@
-// Requests to Vault's HTTP API and what its answers say.
+// Builds requests to Vault's HTTP API and parses the responses.
 #pragma once
 
 #include <optional>
@@ -11,33 +11,33 @@
 
 namespace core::vault {
 
-/// `path` is what comes after "/v1/": "secret/data/db", "auth/token/renew-self". Its sender numbers it.
+/// `path` is the part after "/v1/", such as "secret/data/db". The caller assigns the work token.
 world::CallHttp get(const Config& config, const Access& access, std::string_view path);
 world::CallHttp put(const Config& config, const Access& access, std::string_view path, const boost::json::object& body);
 
-/// Without empty parts and ".", and with ".." resolved, as Vault's own client sends it.
+/// Removes empty and "." components and resolves "..", as the Vault client does.
 std::string cleaned_path(std::string_view path);
-/// A path with what has a meaning in URLs written as %XX; its slashes stay.
+/// Percent-encodes a path, keeping its slashes.
 std::string escaped_path(std::string_view path);
 
 struct Failure {
-  std::string text;  // in one line
-  /// Vault has understood, and said no: the same request gets the same answer.
+  std::string text;  // a single-line message
+  /// Vault rejected the request, so a retry would fail in the same way.
   bool is_refusal = false;
   std::uint16_t status = 0;
 };
-/// Nothing: it is a good answer.
+/// Returns nullopt if the request succeeded.
 std::optional<Failure> failure_of(const world::HttpAnswered& answer);
 
-/// The JSON object that an answer holds; an empty one where there is none.
+/// Returns the JSON object in the response body, or an empty object if there is none.
 boost::json::object object_of(const world::HttpAnswered& answer);
 
-// Members by name; empty, zero or false where there is none of that kind.
+// Member accessors. They return empty, zero or false if the member is missing or has another type.
 std::string text_in(const boost::json::object& object, std::string_view name);
 std::int64_t number_in(const boost::json::object& object, std::string_view name);
 bool truth_in(const boost::json::object& object, std::string_view name);
 const boost::json::object& object_in(const boost::json::object& object, std::string_view name);
-/// Vault gives times in seconds. No longer than a century.
+/// Converts a Vault duration in seconds, capped at 100 years.
 Duration seconds_of(std::int64_t seconds);
 
 }  // namespace core::vault

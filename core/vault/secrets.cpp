@@ -12,32 +12,32 @@ namespace {
 namespace json = boost::json;
 
 constexpr Duration shortest_wait = 1s;
-constexpr std::int64_t near_its_end = 3;  // a renewal gave less than that part of the first lease
-constexpr double late_in_lease = 0.9;     // for what cannot be renewed
-constexpr double spread = 0.05;           // of that, to either side
+constexpr std::int64_t near_its_end = 3;  // read again if a renewal gives less than 1/3 of the initial lease
+constexpr double late_in_lease = 0.9;     // fraction of a non-renewable lease before reading again
+constexpr double spread = 0.05;           // jitter around that time, in both directions
 constexpr std::uint16_t not_there = 404;
-constexpr std::size_t most_open = 16;  // requests of one task
+constexpr std::size_t most_open = 16;  // maximum concurrent requests per task
 
-// Where an answer says how long it is valid, and whether it can be renewed.
+// Returns the part of a response that holds the lease duration and the renewable flag.
 const json::object& terms_in(const json::object& answer) {
   const json::object& auth = object_in(answer, "auth");
   return auth.empty() ? answer : auth;
 }
 
-// Each answer has another request ID, and what is left of a lease changes by the second.
+// Ignores the request ID and the remaining lease time, which differ in every response.
 bool says_the_same(const json::object& left, const json::object& right) {
   return text_in(left, "lease_id") == text_in(right, "lease_id") &&
          std::ranges::all_of(std::array{"data", "auth", "wrap_info"},
                              [&](const char* name) { return object_in(left, name) == object_in(right, name); });
 }
 
-// How long an answer that cannot be renewed is good for.
+// Returns how long a non-renewable result can be used.
 Duration good_for(const json::object& answer, WallTime now, Duration without_lease, Rng& rng) {
   const json::object& data = object_in(answer, "data");
   Duration lease =
       seconds_of(std::max(number_in(answer, "lease_duration"), number_in(object_in(answer, "auth"), "lease_duration")));
   if (text_in(answer, "lease_id").empty()) {
-    // The password of a static role is another one right after its time.
+    // A static role's password rotates when its TTL expires.
     if (data.contains("rotation_period")) return seconds_of(number_in(data, "ttl") + 1);
     const std::int64_t expires = number_in(data, "expiration");
     if (data.contains("certificate") && expires > 0 && now.is_set())
@@ -50,7 +50,7 @@ Duration good_for(const json::object& answer, WallTime now, Duration without_lea
   return Duration(static_cast<std::int64_t>(static_cast<double>(lease.count()) * part));
 }
 
-// `path` within the mount, with `part` ("data") before it where it does not say which part it means.
+// Inserts `part`, such as "data", after the mount, unless `path` already has such a KV version 2 prefix.
 std::string versioned(const std::string& path, const std::string& mount, const std::string& part) {
   const std::string folder = mount.ends_with('/') ? mount : mount + '/';
   if (path + '/' == folder) return folder + part;
@@ -69,7 +69,7 @@ Secrets::Answer Secrets::ask(const Question& question) {
 }
 
 json::value Secrets::save() const {
-  // In one order, so that the text stays the same while restored answers are taken into use.
+  // Sort both lists together, so that the output does not change when a restored result becomes active.
   std::map<Question, const One*> kept;
   for (const auto* const list : {&all_, &restored_})
     for (const auto& [question, one] : *list)
@@ -112,7 +112,7 @@ void Secrets::restore(Now now, const json::value& saved) {
     one.given_at = WallTime{number_in(entry, "given_at")};
     one.good_for = Duration{number_in(entry, "good_for")};
     take_text(one, {.status = 200, .body = text_in(entry, "text")});
-    // Only Vault knows what is left of a lease, so it is renewed at once.
+    // Renew immediately, because only Vault knows the remaining lease time.
     const Duration left = std::clamp(one.good_for - (now.wall - one.given_at), Duration{}, one.good_for);
     one.due = one.step == Step::renewal    ? now.instant
               : one.good_for == Duration{} ? Instant::never()
@@ -172,7 +172,7 @@ void Secrets::found_mount(const Question& question, One& one, const json::object
   one.path = is_second ? versioned(question.path, text_in(data, "path"), part) : question.path;
 }
 
-// True: it says something new.
+// Returns true if the result changed.
 bool Secrets::take_text(One& one, const world::HttpAnswered& http) {
   json::object answer = object_of(http);
   one.lease_id = text_in(answer, "lease_id");
@@ -192,7 +192,7 @@ bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) const {
   const Duration wait =
       one.step == Step::renewal ? one.lease * 2 / 3 : good_for(*one.answer, one.asked_at.wall, default_lease_, rng);
   one.given_at = one.asked_at.wall;
-  // What was written without an answer is not written again and again.
+  // A write that returned no body is not repeated.
   one.good_for = one.answer->empty() ? Duration{} : std::max(shortest_wait, wait);
   one.due = one.answer->empty() ? Instant::never() : one.asked_at.instant + one.good_for;
   return is_new;
@@ -211,7 +211,7 @@ void Secrets::failed(Now now, One& one, Heard& heard, Failure failure, Rng& rng)
     one.due = now.instant;
     return;
   }
-  // A secret that is missing may come.
+  // A missing secret may be created later, so keep retrying.
   const bool is_refusal = failure.is_refusal && failure.status != not_there;
   one.due = one.failures.add(now.instant, failure.text, is_refusal, retry_, rng);
   if (one.failures.is_news()) heard.failure = std::move(failure);
@@ -225,13 +225,13 @@ std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswer
   Heard heard{.is_new = false, .question = question, .failure = {}};
   auto failure = failure_of(answer);
   if (one.step == Step::mount && (!failure || failure->is_refusal)) {
-    // Refused where the token may do nothing below this path, or by an old Vault: its kv engine has version 1.
+    // The lookup is rejected if the token has no access under this path or Vault is old. Assume KV version 1 then.
     found_mount(question, one, failure ? json::object{} : object_of(answer));
     one.due = now.instant;
     return heard;
   }
   if (failure && failure->status == not_there && one.step == Step::read) {
-    // A list of nothing is a list. A secret may come.
+    // A missing list is an empty list. A missing secret may be created later.
     if (question.kind == Question::Kind::list) {
       failure.reset();
     } else {
@@ -257,7 +257,7 @@ std::size_t Secrets::count_open() const {
 
 Instant Secrets::deadline() const {
   Instant out = Instant::never();
-  if (count_open() == most_open) return out;  // the next answer lets it go on
+  if (count_open() == most_open) return out;  // continue after the next response
   for (const auto& [question, one] : all_)
     if (!one.call) out = std::min(out, one.due);
   return out;

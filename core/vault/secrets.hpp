@@ -1,10 +1,10 @@
-// What the templates of one task read from Vault. Each question is asked once, however often a template has it.
+// The Vault secrets that one task's templates read. Identical queries share one request.
 //
-// A secret with a lease that can be renewed is renewed at two thirds of it, and read again when that is refused or
-// gives little more; so is the token that a login gives. Others are read again as consul-template does: near the end of
-// their lease, of a certificate, at the rotation of a static role's password; those of the engine "kv" version 2, which
-// have no lease, and lists every five minutes. Leases end with the token that they were given to, so they are
-// read again when the task has another one. A certificate or another answer without a lease stays.
+// A renewable lease, or a token from a login, is renewed after two thirds of its duration. The secret is read again if
+// the renewal is rejected or adds little time. Other secrets are read again as in consul-template: shortly before the
+// lease or certificate expires, or when a static role's password rotates. KV version 2 secrets, which have no lease,
+// and lists are read every five minutes. Leases expire with their token, so leased secrets are read again when the
+// task's token changes. Certificates and other results without a lease are kept.
 #pragma once
 
 #include <compare>
@@ -27,64 +27,65 @@ struct Question {
   Kind kind = Kind::read;
   std::string path;                         // "secret/db", "secret/data/db", "pki/issue/web"
   std::string query;                        // "version=2"
-  std::map<std::string, std::string> data;  // that is written
+  std::map<std::string, std::string> data;  // the data of a write
   auto operator<=>(const Question&) const = default;
 };
 
 class Secrets {
  public:
-  /// Vault's whole answer: {"lease_id": ..., "data": {...}}. An empty object: it was written, and there is no answer.
+  /// Vault's full response: {"lease_id": ..., "data": {...}}. An empty object means that a write returned no body.
   using Answer = std::shared_ptr<const boost::json::object>;
 
-  /// `default_lease` is for answers that do not say how long they are valid.
+  /// `default_lease` applies to responses without a lease duration.
   void configure(const base::Retry& retry, Duration default_lease) {
     retry_ = retry;
     default_lease_ = default_lease;
   }
-  /// What is known of it; null: nothing yet. It is followed from now on.
+  /// Starts watching the query and returns its latest result, or null if there is none yet.
   Answer ask(const Question& question);
-  /// The answer as Vault wrote it, in a JSON string, so that numbers keep their digits. It is another object only when
-  /// it says something new. Null: nothing yet.
+  /// Returns the raw response as a JSON string, which preserves the digits of numbers, or null if there is none yet.
+  /// The pointer changes only when the result changes.
   std::shared_ptr<const boost::json::value> text_of(const Question& question) const { return all_.at(question).text; }
   const base::Failures& failures(const Question& question) const { return all_.at(question).failures; }
-  /// It is no longer followed, and its lease is left to end.
+  /// Stops watching the query and lets its lease expire.
   void forget(const Question& question) { all_.erase(question); }
-  /// The requests that are due now, numbered by `next`.
+  /// Returns the requests that are due, with work tokens from `next`.
   std::vector<world::CallHttp> take_due(Now now, const Config& config, const Access& access,
                                         const std::function<world::WorkToken()>& next);
   struct Heard {
-    bool is_new = false;  // the question has another answer now
+    bool is_new = false;  // the query's result has changed
     Question question;
-    std::optional<Failure> failure;  // told once, until there is another
+    std::optional<Failure> failure;  // each distinct failure is reported once
   };
-  /// Nothing: it was no answer to one of these.
+  /// Returns nullopt if the response is not for one of these queries.
   std::optional<Heard> answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const;
 
-  /// The answers that Vault would not give a second time, for restore(). Null: there are none. It holds secrets.
+  /// Returns the results that cannot be fetched again, for restore(), or null if there are none. The value contains
+  /// secrets.
   boost::json::value save() const;
-  /// Before the first ask(). Those questions have their answers at once, and their leases go on.
+  /// Call before the first ask(). Restored results are available immediately and keep their leases.
   void restore(Now now, const boost::json::value& saved);
-  /// What was restored and has not been asked for is left to end.
+  /// Drops restored results that no template has requested and lets their leases expire.
   void forget_restored() { restored_.clear(); }
 
  private:
-  enum class Step { mount, read, renewal };  // what is asked next, or is under way
+  enum class Step { mount, read, renewal };  // the next or pending request
   struct One {
     Step step = Step::mount;
-    std::string path;            // as Vault has it: with the "data" of a kv engine of version 2
-    bool wraps_data = false;     // so that what is written goes into a member "data"
-    bool is_repeatable = false;  // asking again gives the same answer, unless somebody has changed it
+    std::string path;            // the API path, including "data" for KV version 2
+    bool wraps_data = false;     // written values go in a "data" member (KV version 2)
+    bool is_repeatable = false;  // another read returns the same result unless the secret has changed
     Answer answer;
     std::shared_ptr<const boost::json::value> text;
     std::string lease_id;
-    std::string token;  // that a login has given: it is renewed in place of a lease
-    Duration lease{};   // as first given
+    std::string token;  // a token from a login, renewed instead of a lease
+    Duration lease{};   // the initial lease duration
     std::optional<world::WorkToken> call;
     Now asked_at;
     Instant due{};
-    WallTime given_at;    // of `answer`
-    Duration good_for{};  // from then on, if it cannot be renewed; zero: for ever
+    WallTime given_at;    // when `answer` was issued
+    Duration good_for{};  // validity from `given_at` if not renewable; zero means forever
     base::Failures failures;
   };
 

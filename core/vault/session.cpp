@@ -11,12 +11,12 @@ namespace json = boost::json;
 constexpr Duration first_retry = 5s;
 constexpr Duration longest_retry = 60s;
 constexpr Duration shortest_retry = 1s;
-constexpr Duration between_looks = 60s;  // at both clocks
-constexpr Duration most_drift = 10s;     // of them in that time
+constexpr Duration between_looks = 60s;  // interval between clock comparisons
+constexpr Duration most_drift = 10s;     // tolerated clock drift per interval
 constexpr std::int64_t tries_until_end = 4;
-constexpr std::int64_t near_the_maximum = 3;  // a renewal gave less than that part of the first lease
+constexpr std::int64_t near_the_maximum = 3;  // log in again if a renewal gives less than 1/3 of the initial lease
 
-// Whether one of them has gone much further since than the other: either was set, or the machine slept.
+// True if one clock advanced much more than the other, because the time was set or the machine was suspended.
 bool clocks_differ(Now before, Now now) {
   if (!before.wall.is_set() || !now.wall.is_set()) return false;
   const Duration drift = (now.wall - before.wall) - (now.instant - before.instant);
@@ -69,24 +69,25 @@ Session::News Session::answered(Now now, const world::HttpAnswered& answer, Rng&
     const Duration left = seconds_of(number_in(data, "ttl"));
     if (left == Duration{} && number_in(data, "creation_ttl") > 0) return ends_now(now);
     take_lease(left, truth_in(data, "renewable"), rng);
-    // What it was given at first is what a renewal is measured by.
+    // Renewals are compared with the token's initial TTL.
     lease_ = std::max(left, seconds_of(number_in(data, "creation_ttl")));
     return {};
   }
   const json::object& auth = object_in(body, "auth");
-  if (text_in(auth, "client_token").empty()) return failed(now, call, {.text = "the answer holds no token"}, rng);
+  if (text_in(auth, "client_token").empty()) return failed(now, call, {.text = "the response contains no token"}, rng);
   if (call == Call::login) return logged_in(now, auth, rng);
   const Duration lease = seconds_of(number_in(auth, "lease_duration"));
   if (lease == Duration{}) return ends_now(now);
   const Duration first = lease_;
   take_lease(lease, truth_in(auth, "renewable"), rng);
   lease_ = first;
-  // Its longest life is near: the next token is asked for while this one is valid.
+  // The token is close to its maximum TTL, so request the next one while it is still valid.
   is_refused_ = lease < first / near_the_maximum;
   return {};
 }
 
-// Less than a second is left of it. Of a token without an end Vault says 0, too, but that is never renewed.
+// Handles a token with less than a second left. Vault also reports a TTL of 0 for non-expiring tokens, but those are
+// never renewed.
 Session::News Session::ends_now(Now now) {
   is_refused_ = true;
   ends_ = now.instant;
@@ -109,25 +110,25 @@ void Session::take_lease(Duration lease, bool is_renewable, Rng& rng) {
   is_known_ = true;
   is_renewable_ = is_renewable;
   lease_ = lease;
-  // Vault says 0 of a token without an end.
+  // Vault reports a TTL of 0 for a token that never expires.
   ends_ = lease > Duration{} ? asked_at_.instant + lease : Instant::never();
   if (lease <= Duration{} || wish_.may_expire) {
     due_ = look_at_ = Instant::never();
     return;
   }
-  // At half of it, as Nomad, and a little earlier, so that the tokens of many tasks are not renewed at once.
+  // Renew at half the TTL, as Nomad does, minus some jitter to spread out the renewals of many tasks.
   set_due(asked_at_, lease / 2 - rng.between(Duration{}, lease / 20));
 }
 
 Session::News Session::failed(Now now, Call call, Failure failure, Rng& rng) {
   if (call != Call::login && failure.is_refusal) {
-    // Revoked, at the end of its longest life, or not allowed to renew itself: the next request is a login.
+    // The token is revoked, at its maximum TTL, or not allowed to renew itself, so log in again.
     is_refused_ = true;
     if (call == Call::look_up) ends_ = {};
     set_due(now, {});
     return {.failure = std::move(failure)};
   }
-  // Vault asks the cluster for the keys that its tokens are signed by, and the cluster may be away for a while.
+  // Vault fetches the signing keys from the Nomad cluster, which may be temporarily unavailable.
   if (failure.text.contains("fetching keys")) failure.is_refusal = false;
   retry(now, rng);
   const bool is_hopeless = failure.is_refusal && !is_valid(now);

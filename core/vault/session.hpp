@@ -1,14 +1,14 @@
-// The token that one task has at Vault: it logs in with the task's workload identity, renews the token before it ends,
-// and logs in anew when it cannot be renewed any further.
+// Manages one task's Vault token: logs in with the task's workload identity, renews the token before it expires, and
+// logs in again when it can no longer be renewed.
 //
 //     Session session({.role = "web", .name_space = "", .may_expire = false});
-//     session.set_identity(jwt);                       // whenever the cluster has signed a new one
-//     session.need(now);                               // the task is about to start
-//     if (auto call = session.take_due(now, config)) // number it and send it; then, with its answer:
+//     session.set_identity(jwt);                      // whenever the servers sign a new identity
+//     session.need(now);                              // the task is about to start
+//     if (auto call = session.take_due(now, config))  // assign a work token and send it
 //       auto news = session.answered(now, answer, rng);
 //
-// A lease counts from the moment that it was asked for: Vault cannot have granted it earlier, so the token ends no
-// sooner than this thinks. While the token is valid, failed renewals are repeated sooner the nearer its end is.
+// Leases are measured from the time of the request, so a token never expires earlier than estimated. While the token is
+// valid, failed renewals are retried more often as its expiry approaches.
 #pragma once
 
 #include <cstdint>
@@ -23,37 +23,37 @@ namespace core::vault {
 class Session {
  public:
   struct Wish {
-    std::string role;         // empty: the configuration's, or else the auth method's default
-    std::string name_space;   // empty: the configuration's
+    std::string role;         // defaults to the configured role, then to the auth method's default
+    std::string name_space;   // defaults to the configured namespace
     bool may_expire = false;  // the token is not renewed
   };
   explicit Session(Wish wish) : wish_(std::move(wish)) {}
 
-  /// What the task logs in with. Until there is one, nothing is asked.
+  /// Sets the workload identity for logins. No login is attempted without one.
   void set_identity(std::string jwt) {
     jwt_ = std::move(jwt);
     waits_for_identity_ = false;
   }
-  /// A token that an earlier life of the agent was given: Vault is asked how long it is valid.
+  /// Adopts a token from before an agent restart and looks up its remaining TTL in Vault.
   void take_up(std::string token);
-  /// A valid token is wanted now: one that has ended, or never was, is asked for at once.
+  /// Call when a valid token is needed. Logs in immediately if the token is missing or expired.
   void need(Now now);
 
-  /// The request that is due, without a number; nothing: none. One at a time.
+  /// Returns the request that is due, without a work token, or nullopt. At most one request is in flight.
   std::optional<world::CallHttp> take_due(Now now, const Config& config);
   struct News {
-    bool is_new = false;  // token() is another one
-    /// The token before it could not be renewed: who has read it has to be told. Else it was never meant to be renewed.
+    bool is_new = false;  // token() has changed
+    /// The previous token could not be renewed, so its users must be notified. False if it was never renewable.
     bool is_replacement = false;
     std::optional<Failure> failure;
-    /// Vault refuses to give a token, and there is none that is valid.
+    /// Vault rejected the login and there is no valid token.
     bool is_hopeless = false;
   };
   News answered(Now now, const world::HttpAnswered& answer, Rng& rng);
-  /// The answer to the open request will not come.
+  /// Call when the pending request has been cancelled.
   void forget_call() { call_ = Call::none; }
 
-  /// Empty: there is none yet.
+  /// Empty until a token is obtained.
   const std::string& token() const { return token_; }
   bool is_valid(Now now) const { return !token_.empty() && is_known_ && now.instant < ends_; }
   Access access(const Config& config) const { return {token_, name_space(config)}; }
@@ -76,18 +76,19 @@ class Session {
   std::string jwt_;
   bool waits_for_identity_ = false;
   std::string token_;
-  bool is_known_ = false;      // how long the token is valid
-  bool is_renewable_ = false;  // ... and can be made longer
-  bool is_refused_ = false;    // its last renewal was
-  Duration lease_{};           // at first
+  bool is_known_ = false;      // the token's TTL is known
+  bool is_renewable_ = false;  // the TTL can be extended
+  bool is_refused_ = false;    // the last renewal was rejected or reached the maximum TTL
+  Duration lease_{};           // the initial lease duration
   Instant ends_{};
   Call call_ = Call::none;
   Now asked_at_;
-  Instant due_ = Instant::never();  // the next request
-  // The clocks are compared from time to time: the monotonic one stood still while the machine was suspended.
+  Instant due_ = Instant::never();  // time of the next request
+  // The wall and monotonic clocks are compared periodically, because the monotonic clock stops while the machine is
+  // suspended.
   Instant look_at_ = Instant::never();
   Now seen_;
-  std::uint32_t failures_ = 0;  // in a row
+  std::uint32_t failures_ = 0;  // consecutive failures
 };
 
 }  // namespace core::vault

@@ -35,14 +35,14 @@ void DataMigration::act(Turn& turn, Migration::Action action) {
     if (get->pause == Duration{}) return ask(turn, *get);
     paused_ = Paused{*get, turn.now.instant + get->pause};
   } else if (auto* const change = std::get_if<world::ChangeAllocFiles>(&action)) {
-    std::string what = "the disk to take the migrated data of allocation " + change->alloc_id;
+    std::string what = "the disk to write the migrated data of allocation " + change->alloc_id;
     send<world::TaskFileWritten>(turn, calls_, std::move(*change), std::move(what),
                                  [this](Turn& next, const world::TaskFileWritten& written) {
                                    act(next, migration_->on(next.now.instant, written));
                                  });
   } else {
     const std::string& error = std::get<Migration::Done>(action).error;
-    const Then then = std::move(then_);  // it may destroy this object
+    const Then then = std::move(then_);  // the callback may destroy this object
     then(turn, error.empty() ? std::nullopt : std::optional(error));
   }
 }
@@ -58,7 +58,7 @@ void DataMigration::ask(Turn& turn, const Migration::Get& get) {
                        .headers = {{"X-Nomad-Token", {model::secret_of_node(node.id, node.secret_id)}}},
                        .tls = config.api_tls,
                        .timeout = migration_request_timeout};
-  // The agent is known by its authority: its certificate need not name the address that it has here.
+  // Verify only the CA, because the agent's certificate need not include its local address.
   call.tls.server_name = "*";
   send<world::HttpAnswered>(turn, calls_, std::move(call), get.waits_for,
                             [this](Turn& next, const world::HttpAnswered& answer) { answered(next, answer); });
@@ -71,7 +71,7 @@ void DataMigration::answered(Turn& turn, const world::HttpAnswered& answer) {
   step->now = turn.now.instant;
   step->answer = answer;
   send<world::Computed>(turn, calls_, world::Compute{{}, "migration", step, world::Pool::templates},
-                        "a large answer of a disk migration to be parsed",
+                        "a large disk migration response to be parsed",
                         [this, step](Turn& next, const world::Computed&) { act(next, std::move(step->next)); });
 }
 

@@ -1,5 +1,5 @@
-// The data of an ephemeral disk that follows its allocation to another node: `migrate`. migration.hpp decides each
-// step; this makes its calls.
+// Migrates ephemeral disk data between nodes (`migrate`). migration.hpp decides each step, and this class makes the
+// calls.
 #pragma once
 
 #include <functional>
@@ -12,10 +12,10 @@
 
 namespace core::client {
 
-/// One copy, under way as long as this object lives.
+/// One migration in progress. Destroying the object cancels it.
 class DataMigration {
  public:
-  /// Hears why the data has not come whole, or nothing. It may destroy the migration.
+  /// Called with the error, or with nullopt on success. The callback may destroy the migration.
   using Then = std::function<void(Turn&, const std::optional<std::string>& error)>;
   DataMigration(Turn& turn, const Facilities& facilities, const Placement& placement, const std::string& from_alloc,
                 Then then);
@@ -38,7 +38,7 @@ class DataMigration {
   const Facilities& facilities_;
   Calls::Owner calls_;
   Then then_;
-  std::shared_ptr<Migration> migration_;  // while a computation runs, only that touches it
+  std::shared_ptr<Migration> migration_;  // a running computation has exclusive access
   std::optional<Paused> paused_;
 };
 

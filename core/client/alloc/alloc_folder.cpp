@@ -31,7 +31,7 @@ world::MakeAllocDir AllocFolder::order() const {
     const drivers::Row* const driver = drivers::find_row(task.spec().driver);
     if (driver == nullptr || driver->abilities.files != drivers::Files::image) continue;
     effect.secrets[name].for_any_user = true;
-    // So "alloc/x" is the container's /alloc/x, both as a destination and as the source of a mount.
+    // The link makes "alloc/x" refer to the container's /alloc/x, both as a destination and as a mount source.
     effect.linked_tasks.push_back(name);
   }
   effect.access = folder_access(*placement_.group, facilities_.config.options);
@@ -44,7 +44,7 @@ void AllocFolder::restore(Turn& turn) {
   turn.out.emplace_back(std::move(effect));
   restoring_->retry_at = Instant::never();
   restoring_->answer.emplace(turn, facilities_.calls,
-                             "the host to restore the folder of allocation " + placement_.alloc.id);
+                             "the host to restore the directory of allocation " + placement_.alloc.id);
 }
 
 void AllocFolder::restored(Turn& turn, const world::AllocDirMade& answer) {
@@ -68,14 +68,14 @@ bool AllocFolder::is_inherited() const {
 }
 
 void AllocFolder::make(Turn& turn, const Predecessor& predecessor) {
-  check(is_absent(), "an allocation's folder is made once");
-  // On this node the host moves the predecessor's folders; from another they are copied afterwards.
+  check(is_absent(), "an allocation directory is created only once");
+  // Data of a local previous allocation is moved by the host. Data on another node is copied afterwards.
   const bool moves = is_inherited() && predecessor.is_here;
   const bool copies = is_inherited() && !moves && placement_.group->ephemeral_disk->migrate;
   world::MakeAllocDir effect = order();
   if (moves) effect.data_from = predecessor.id;
   turn.out.emplace_back(std::move(effect));
-  state_ = Making{{turn, facilities_.calls, "the host to make the folder of allocation " + placement_.alloc.id},
+  state_ = Making{{turn, facilities_.calls, "the host to create the directory of allocation " + placement_.alloc.id},
                   copies ? predecessor.id : ""};
 }
 
@@ -93,12 +93,12 @@ void AllocFolder::made(Turn& turn, const world::AllocDirMade& answer) {
   }
 }
 
-// Without the data the tasks start all the same, as in Nomad: the node that had it may be gone for good.
+// As in Nomad, tasks start even if the migration fails, because the previous node may never return.
 void AllocFolder::migrate(Turn& turn, const std::string& from) {
   tasks_.note(turn, task_event::of_source("Migrating Data", "Waiting for the data of " + from));
   const auto ended = [this](Turn& next, const std::optional<std::string>& error) {
-    check(is_migrating(), "a migration ends with its state");
-    if (error) tasks_.note(next, task_event::of_source("Migrating Data", "The data has not come whole: " + *error));
+    check(is_migrating(), "a migration completes only in the migrating state");
+    if (error) tasks_.note(next, task_event::of_source("Migrating Data", "Failed to migrate data: " + *error));
     become_present(next);
     next.tell(AllocProgressed{placement_.alloc.id});
   };
@@ -127,7 +127,8 @@ void AllocFolder::stop() {
 }
 
 void AllocFolder::remove(Turn& turn) {
-  check(is_present() && tasks_.have_ended(), "a folder is removed once, when its tasks have ended");
+  check(is_present() && tasks_.have_ended(),
+        "an allocation directory is removed only once, after its tasks have ended");
   state_ = Removed{};
   turn.out.emplace_back(world::RemoveAllocDir{placement_.alloc.id});
 }

@@ -1,12 +1,13 @@
-// An allocation's folder on the host, with the data that it takes over from its predecessor.
+// Manages an allocation directory on the host, including data inherited from the previous allocation.
 //
 //   Absent -> Making -> [migrating ->] Present -> Removed
 //               +--> Failed <--+
 //
-// A folder that an earlier life of the agent has made is Present at once, but whole only when the host has restored it:
-// a reboot takes the mounts for secrets away, and a power loss may take folders, too. That is tried until it succeeds.
+// After an agent restart, an existing directory is Present immediately, but is usable only once the host has restored
+// it: a reboot removes the secrets mounts, and a power loss may lose directories. The restore is retried until it
+// succeeds.
 //
-// It tells the tasks what happens, by their events.
+// Progress and errors are reported as task events.
 #pragma once
 
 #include <optional>
@@ -18,10 +19,10 @@
 
 namespace core::client {
 
-/// The allocation whose data another one may take over.
+/// The previous allocation, whose data may be inherited.
 struct Predecessor {
-  std::string id;        // empty: there is none
-  bool is_here = false;  // on this node
+  std::string id;        // empty if there is no previous allocation
+  bool is_here = false;  // true if it is on this node
 };
 
 class AllocFolder {
@@ -30,14 +31,13 @@ class AllocFolder {
   AllocFolder(Turn& turn, const Facilities& facilities, const Placement& placement, AllocTasks& tasks,
               const StoredTasks* stored);
 
-  /// Only if it is_absent(), and the allocation is on the disk: a folder that no next life of the agent knows of would
-  /// stay for ever.
+  /// Requires is_absent() and a persisted allocation. Otherwise the directory could leak after an agent restart.
   void make(Turn& turn, const Predecessor& predecessor);
-  /// The host's answer to that.
+  /// Handles the host's response to make().
   void made(Turn& turn, const world::AllocDirMade& answer);
-  /// All tasks have ended, so nothing is migrated or restored any more.
+  /// Cancels any migration or restore. Call when all tasks have ended.
   void stop();
-  /// To make room. Only if it is_present().
+  /// Removes the directory to free disk space. Requires is_present().
   void remove(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const;
@@ -45,22 +45,22 @@ class AllocFolder {
   bool is_absent() const { return std::holds_alternative<Absent>(state_); }
   bool is_migrating() const { return std::holds_alternative<DataMigration>(state_); }
   bool is_present() const { return std::holds_alternative<Present>(state_); }
-  /// Tasks may be prepared in it.
+  /// True if the directory is ready for tasks to be prepared.
   bool is_whole() const { return is_present() && !restoring_; }
-  /// StoredTasks::boot_id
+  /// See StoredTasks::boot_id.
   const std::string& boot_id() const { return boot_id_; }
   bool was_made() const { return is_present() || std::holds_alternative<Removed>(state_); }
-  /// A successor takes its data over: the group's disk is sticky, or migrates.
+  /// True if a replacement inherits the data, because the ephemeral disk has `sticky` or `migrate` set.
   bool is_inherited() const;
 
  private:
   struct Absent {};
   struct Making {
     PendingEvent answer;
-    std::string migrate_from;  // an allocation on another node; empty: none
+    std::string migrate_from;  // ID of an allocation on another node, or empty
   };
   struct Present {};
-  struct Failed {};  // or given up
+  struct Failed {};  // also used after cancellation
   struct Removed {};
 
   struct Restoring {
@@ -80,7 +80,7 @@ class AllocFolder {
   const Placement& placement_;
   AllocTasks& tasks_;
   std::variant<Absent, Making, DataMigration, Present, Failed, Removed> state_;
-  std::optional<Restoring> restoring_;  // only while it is Present
+  std::optional<Restoring> restoring_;  // set only in state Present
   std::string boot_id_;
 };
 

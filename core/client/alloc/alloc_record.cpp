@@ -8,7 +8,7 @@ constexpr Duration write_retry = 5s;
 }  // namespace
 
 void AllocRecord::write(Turn& turn, const model::Allocation& alloc, const StoredTasks& tasks) {
-  check(wants_write(), "one write of an allocation is under way at a time");
+  check(wants_write(), "at most one write per allocation is in progress");
   store_.write(turn, calls_, store_.put(alloc.id, has_old_alloc_ ? &alloc : nullptr, tasks),
                [this, id = alloc.id](Turn& next, const std::string& error) { written(next, id, error); });
   state_ = Writing{};
@@ -16,14 +16,14 @@ void AllocRecord::write(Turn& turn, const model::Allocation& alloc, const Stored
 }
 
 void AllocRecord::skip_write() {
-  check(wants_write() && !store_.keeps(), "a write is skipped only where nothing is kept");
+  check(wants_write() && !store_.keeps(), "a write is skipped only if the store is not persistent");
   is_outdated_ = false;
   exists_ = true;
   result_ = "";
 }
 
 void AllocRecord::written(Turn& turn, const std::string& alloc_id, const std::string& error) {
-  check(std::holds_alternative<Writing>(state_), "the disk answers a write once");
+  check(std::holds_alternative<Writing>(state_), "a disk write completes only once");
   result_ = error;
   turn.tell(AllocProgressed{alloc_id});
   if (error.empty()) {

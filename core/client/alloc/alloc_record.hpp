@@ -1,6 +1,6 @@
-// An allocation's two files in the state folder: whether they are up to date, and the write that makes them so.
+// Writes an allocation's two files in the state directory and tracks whether they are up to date.
 //
-// Invariant: at most one write is under way. It ends only by the disk's answer, however long that takes.
+// Invariant: at most one write is in progress. A write never times out; it ends only when the disk responds.
 #pragma once
 
 #include <optional>
@@ -14,24 +14,24 @@ namespace core::client {
 
 class AllocRecord {
  public:
-  /// `exists`: the files were read at the start.
+  /// `exists` is true if the files were loaded at startup.
   AllocRecord(Calls& calls, const Store& store, bool exists)
       : store_(store), calls_(calls), exists_(exists), has_old_alloc_(!exists) {}
 
   void tasks_changed() { is_outdated_ = true; }
   void alloc_changed() { is_outdated_ = has_old_alloc_ = true; }
-  /// Something has changed, and a write may begin now.
+  /// True if there are unsaved changes and a write can start now.
   bool wants_write() const { return is_outdated_ && std::holds_alternative<Idle>(state_); }
-  /// Only if it wants_write(). AllocProgressed is told when there is a result.
+  /// Requires wants_write(). Emits AllocProgressed when the write completes.
   void write(Turn& turn, const model::Allocation& alloc, const StoredTasks& tasks);
-  /// The same for a store that keeps nothing: the result is there at once.
+  /// Replaces write() if the store is not persistent. The result is available immediately.
   void skip_write();
-  /// Of the write that has ended, once: the disk's error, or "".
+  /// Returns and clears the result of the last write: the disk error, or "" on success.
   std::optional<std::string> take_result() { return std::exchange(result_, std::nullopt); }
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// A next life of the agent will know of the allocation.
+  /// True if the allocation will be restored after an agent restart.
   bool exists() const { return exists_; }
   bool is_current() const { return !is_outdated_ && std::holds_alternative<Idle>(state_); }
 

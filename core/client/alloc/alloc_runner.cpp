@@ -11,7 +11,7 @@
 namespace core::client {
 namespace {
 
-// Without a group if there is nothing to run.
+// The result has no group if there is nothing to run.
 Placement placement_of(model::Allocation alloc, bool is_new) {
   Placement out{std::move(alloc)};
   if (out.alloc.job == nullptr || (is_new && out.alloc.client_terminal())) return out;
@@ -20,14 +20,14 @@ Placement placement_of(model::Allocation alloc, bool is_new) {
   return out;
 }
 
-// Every task of the group that runs here is in the newer one too.
+// True if `group` contains every task of `old`.
 bool has_all_tasks(const model::TaskGroup* group, const model::TaskGroup& old) {
   return group != nullptr && std::ranges::all_of(old.tasks, [&](const model::Task& task) {
            return group->find_task(task.name) != nullptr;
          });
 }
 
-// What the servers know of its health is theirs, but for a verdict that they have not heard of yet.
+// The servers' health status takes precedence, except over a local result that they have not received yet.
 void keep_health(const model::Allocation& mine, model::Allocation& newer) {
   if (!mine.deployment_status || !mine.deployment_status->healthy || newer.deployment_id != mine.deployment_id) return;
   if (!newer.deployment_status) newer.deployment_status.emplace();
@@ -48,7 +48,7 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
   model::Allocation& own = placement_.alloc;
   if (folder_.is_present()) life_ = Running{};
   if (placement_.group == nullptr) life_ = Refused{};
-  // One that had ended before this client knew of it, by the servers' own word, stays as it is.
+  // A refused allocation fails, unless it was already terminal when this client first received it.
   if (is<Refused>() && (stored != nullptr || !own.client_terminal())) {
     own.client_status = model::ClientStatus::failed;
     own.client_description =
@@ -56,16 +56,16 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
     turn.log(world::LogLevel::error, "error adding alloc", {{"error", own.client_description}, {"alloc_id", own.id}});
     record_.alloc_changed();
   }
-  // None of its tasks runs here, and a successor may be waiting to hear that.
+  // Mark the tasks dead, because a replacement may be waiting for them to end.
   if (is<Refused>())
     for (auto& [name, task] : own.task_states) task.state = model::TaskRunState::dead;
   advance(turn);
 }
 
-// ---- what it is told
+// ---- inputs
 
 void AllocRunner::release(Turn& turn, Predecessor predecessor) {
-  check(is<Waiting>(), "only an allocation that waits is released");
+  check(is<Waiting>(), "only a waiting allocation is released");
   life_ = Preparing{std::move(predecessor)};
   advance(turn);
 }
@@ -77,7 +77,7 @@ void AllocRunner::update(Turn& turn, model::Allocation newer) {
   newer.task_states = std::move(own.task_states);
   newer.network_status = std::move(own.network_status);
   keep_health(own, newer);
-  const auto old_job = own.job;  // the tasks point into it until they are updated
+  const auto old_job = own.job;  // keep the old job alive until the tasks stop pointing into it
   if (placement_.group != nullptr) {
     const model::TaskGroup* const group = newer.job ? newer.job->find_group(newer.task_group) : nullptr;
     if (has_all_tasks(group, *placement_.group)) {
@@ -101,7 +101,7 @@ void AllocRunner::destroy(Turn& turn) {
 void AllocRunner::stop_for_disconnect(Turn& turn) {
   if (alloc().job->type != "batch" || is_told_to_stop() || is<Stopping>()) return destroy(turn);
   const TaskRunner::FailRequested fail{
-      task_event::killing_failed("No answer from the servers for stop_on_client_after")};
+      task_event::killing_failed("No response from the servers within stop_on_client_after")};
   // A task without a process ends at once. One with a process is killed first, which skips its shutdown delay.
   for (auto& [name, task] : tasks_.all())
     if (!task.is_running() && !is_poststop(task.spec())) task.feed(turn, fail);
@@ -142,7 +142,7 @@ void AllocRunner::task_data_changed(Turn& turn, const std::string& task) {
   advance(turn);
 }
 
-// A plugin's allocation may wait for the volumes of others to be unmounted.
+// A CSI plugin's allocation may be waiting for other allocations' volumes to be unmounted.
 void AllocRunner::volumes_changed(Turn& turn, bool are_its_own) {
   if (tasks_.have_ended()) return;
   const model::TaskGroup& group = *placement_.group;
@@ -196,7 +196,7 @@ void AllocRunner::set_health(Turn& turn, bool is_healthy, const std::map<std::st
 }
 
 void AllocRunner::remove_folder(Turn& turn) {
-  check(may_remove_folder(), "a folder is removed only when the end of its tasks is on the disk");
+  check(may_remove_folder(), "an allocation directory is removed only after the terminal state is persisted");
   folder_.remove(turn);
 }
 
@@ -219,12 +219,12 @@ Instant AllocRunner::deadline() const {
   return earliest;
 }
 
-// ---- what follows
+// ---- state transitions
 
 void AllocRunner::advance(Turn& turn) {
   while (hear_record(turn) || advance_life(turn) || advance_network(turn) || start_tasks(turn) || write(turn)) {
   }
-  // Whoever comes next may want the ports that a driver still holds for it.
+  // Release the ports that drivers still hold, because the next allocation may need them.
   if (auto* const end = std::get_if<Ended>(&life_);
       end && durable() && !std::exchange(end->are_drivers_released, true)) {
     for (auto& [name, task] : tasks_.all()) task.release_driver(turn);
@@ -233,7 +233,7 @@ void AllocRunner::advance(Turn& turn) {
   turn.tell(AllocChanged{alloc().id});
 }
 
-// A task or a network that has changed since the write began hears of a later one.
+// A task or network that changed during the write is notified after a later write instead.
 bool AllocRunner::hear_record(Turn& turn) {
   const std::optional<std::string> error = record_.take_result();
   if (!error) return false;
@@ -283,7 +283,7 @@ bool AllocRunner::skips_shutdown_delay() const {
   return is_destroyed_ || alloc().desired_transition.no_shutdown_delay.value_or(false);
 }
 
-// Whoever still sends work to a group that is to stop is given time to hear of it.
+// The shutdown delay gives callers time to stop sending traffic to the group.
 bool AllocRunner::may_stop_now(const Turn& turn) {
   auto* const running = std::get_if<Running>(&life_);
   if (running == nullptr) return is_told_to_stop();
@@ -298,7 +298,7 @@ bool AllocRunner::may_stop_now(const Turn& turn) {
   return is_told_to_stop() && !facilities_.volumes.needs_plugin_of(*placement_.group, alloc(), facilities_.is_ending);
 }
 
-// Counted from when it was placed, by the wall clock: neither restarts of its tasks nor of the agent give it more.
+// Run time is wall-clock time since placement, so task and agent restarts do not extend the limit.
 bool AllocRunner::has_run_too_long(const Turn& turn) {
   run_limit_at_ = Instant::never();
   const auto& longest = placement_.group->max_run_duration;
@@ -313,7 +313,7 @@ bool AllocRunner::advance_network(Turn& turn) {
   if (is<Refused>()) return false;
   const bool was_gone = network_.is_gone();
   if (!network_.is_ready()) tasks_.leave_lost_network(turn, network_.is_broken());
-  // One that is left in parts is not touched while a task may run in it.
+  // An incomplete network is not modified while a task may be running in it.
   const auto demand = tasks_.have_ended() ? remove : folder_.is_present() && tasks_.are_idle() ? make : none;
   if (const auto failure = network_.advance(turn, demand)) {
     tasks_.fail_setup(turn, "pre-run hook \"network\" failed: " + *failure);
@@ -329,7 +329,7 @@ bool AllocRunner::start_tasks(Turn& turn) {
   return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
 }
 
-// The last thing that advance() does. True where nothing is kept, so that nothing has to be waited for.
+// The last step of advance(). Returns true if the store is not persistent, so there is no write to wait for.
 bool AllocRunner::write(Turn& turn) {
   if (!is<Refused>()) sum_up();
   if (tasks_.have_changes() || network_.has_changes()) record_.tasks_changed();
@@ -357,7 +357,7 @@ void AllocRunner::sum_up() {
   placement_.alloc.client_description = "allocation exceeded max_run_duration";
 }
 
-// ---- what others read
+// ---- accessors
 
 WallTime AllocRunner::ended_at() const {
   WallTime last;

@@ -1,16 +1,17 @@
-// One allocation on this node. It joins the allocation's record on the disk, its network, its tasks and its folder,
-// each of which has its own state, and moves the allocation through its life:
+// Runs one allocation on this node. Coordinates the persisted record, the network, the tasks and the directory, each of
+// which has its own state. The allocation's lifecycle is:
 //
 //   Waiting -> Preparing -> Running -> Stopping -> Ended          Refused
 //      +-----------+---------------------^
 //
-// Every function that takes a Turn ends by doing all that follows, and tells AllocChanged.
+// Every function that takes a Turn finishes by advancing the state machine and emitting AllocChanged.
 //
 // Invariants:
-// - What alloc() says is told to the servers only when it is durable().
-// - The folder is made only when the record is on the disk, and no task begins before folder and network are whole.
+// - The state in alloc() is reported to the servers only when durable() is true.
+// - The directory is created only after the record is persisted. No task starts before the directory and the network
+//   are ready.
 // - Tasks are killed leader first, sidecars last; poststop tasks run when all others have ended.
-// - Ended is final, and is reached only when the network is gone, too.
+// - Ended is final, and is reached only after the network is removed.
 #pragma once
 
 #include <map>
@@ -27,17 +28,18 @@ namespace core::client {
 
 class AllocRunner {
  public:
-  /// `stored` is null for an allocation that the servers have just placed. After a restart of the agent it is empty if
-  /// the file of the tasks was not found: they wait for the servers' word all the same.
+  /// `stored` is null for a newly placed allocation. After an agent restart it is empty if the task state file is
+  /// missing; the tasks then still wait for confirmation from the servers.
   AllocRunner(Turn& turn, const Facilities& facilities, model::Allocation alloc, const StoredTasks* stored);
 
-  /// Nobody is in its way any more. Only if it is_waiting().
+  /// Starts the allocation once no other allocation blocks it. Requires is_waiting().
   void release(Turn& turn, Predecessor predecessor);
-  /// A newer version from the servers. What the client knows better (how the tasks are) stays.
+  /// Applies a newer version from the servers. Client-owned fields, such as task states, are kept.
   void update(Turn& turn, model::Allocation newer);
-  /// All tasks are killed without delay, poststop tasks too.
+  /// Kills all tasks without delay, including poststop tasks.
   void destroy(Turn& turn);
-  /// The same for `stop_on_client_after`. Batch work fails by it: as `complete` it would count as done.
+  /// Like destroy(), for `stop_on_client_after`. Batch allocations fail, because `complete` would count as finished
+  /// work.
   void stop_for_disconnect(Turn& turn);
   void servers_contacted(Turn& turn);
   void folder_made(Turn& turn, const world::AllocDirMade& answer);
@@ -45,23 +47,23 @@ class AllocRunner {
   void network_held(Turn& turn, const drivers::NetworkHeld& held);
   void task_event(Turn& turn, const std::string& task, const TaskRunner::Event& event);
   void task_data_changed(Turn& turn, const std::string& task);
-  /// Volumes of the node have changed, perhaps its own.
+  /// Call when volumes on the node change. `are_its_own` is true if they belong to this allocation.
   void volumes_changed(Turn& turn, bool are_its_own);
   /// An operator's request to restart or signal tasks.
   void tell_tasks(Turn& turn, const TasksTold& request);
-  /// A check has failed too often: the task restarts as its policy allows. Empty: the check is the group's, and all
-  /// that run restart, except prestart tasks that are still at their work.
+  /// Restarts `task` under its restart policy after a check has failed too often. For a group check, `task` is empty
+  /// and all running tasks restart, except unfinished prestart tasks.
   void check_failed(Turn& turn, const std::string& task, const std::string& check);
-  /// `reasons` say by task why it is not healthy.
+  /// `reasons` maps each unhealthy task to an explanation.
   void set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons);
-  /// Does all that follows from how record, network, tasks and folder are now.
+  /// Advances the state machine based on the current record, network, tasks and directory.
   void advance(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// It has ended, that is on the disk, and no replacement may need its data.
+  /// True if the terminal state is persisted and no replacement can need the data.
   bool may_remove_folder() const { return ended() && durable() && folder_.is_present() && !folder_.is_inherited(); }
-  /// Only if it may_remove_folder(). Nothing follows from it.
+  /// Requires may_remove_folder(). Does not advance the state machine.
   void remove_folder(Turn& turn);
 
   const model::Allocation& alloc() const { return placement_.alloc; }
@@ -69,44 +71,44 @@ class AllocRunner {
   const AllocFolder& folder() const { return folder_; }
   bool is_waiting() const { return is<Waiting>(); }
   bool is_running() const { return is<Running>(); }
-  /// It is whole, or the group needs none of its own.
+  /// True if the group network is ready or the group does not need one.
   bool has_network() const { return network_.is_ready() && !network_.waits_for_plugins(); }
   bool is_told_to_stop() const { return is_destroyed_ || alloc().server_terminal(); }
-  /// No task runs, and none will; nor has it a network any more.
+  /// True if all tasks have ended permanently and the network is removed.
   bool ended() const { return is<Ended>() || is<Refused>(); }
-  /// All that alloc() says is on the disk.
+  /// True if the state in alloc() is persisted.
   bool durable() const { return record_.is_current(); }
   WallTime ended_at() const;
-  /// The driver of a task that has not ended has not told yet what it can do here.
+  /// True if the driver of an unfinished task has not been fingerprinted yet.
   bool waits_for_drivers() const;
-  /// How long after the last word from the servers its tasks may run; nothing: without a limit.
+  /// How long the tasks may run after the last server contact, or nullopt if there is no limit.
   std::optional<Duration> longest_disconnect() const;
   AllocCounts counts() const;
 
  private:
-  struct Waiting {};  // for other allocations to end
-  struct Preparing {  // its record is written, and then its folder made
+  struct Waiting {};  // waits for other allocations to end
+  struct Preparing {  // writes the record, then creates the directory
     Predecessor predecessor;
   };
-  struct Running {                        // its network is made, and its tasks run in their order
-    std::optional<Instant> delay_ends{};  // it is told to stop, and the group's shutdown delay has begun
+  struct Running {                        // creates the network and runs the tasks in lifecycle order
+    std::optional<Instant> delay_ends{};  // end of the group's shutdown delay; set once a stop is requested
     bool is_delay_over = false;
   };
-  struct Stopping {  // its tasks are killed, poststop tasks run, and the network is removed
+  struct Stopping {  // kills the tasks, runs poststop tasks and removes the network
     bool ran_too_long = false;
-    Instant delay_ends = Instant::never();  // the end of a task stops the others after the group's shutdown delay
+    Instant delay_ends = Instant::never();  // end of the group's shutdown delay, if a task's exit caused the stop
   };
   struct Ended {
     bool ran_too_long = false;
     bool are_drivers_released = false;
   };
-  struct Refused {};  // it is not run at all
+  struct Refused {};  // the allocation is never run
 
   template <class State>
   bool is() const {
     return std::holds_alternative<State>(life_);
   }
-  // Each is true if it has changed something.
+  // Each of these returns true if it changed any state.
   bool hear_record(Turn& turn);
   bool advance_life(Turn& turn);
   bool advance_network(Turn& turn);
@@ -125,8 +127,8 @@ class AllocRunner {
   AllocTasks tasks_;
   AllocFolder folder_;
   std::variant<Waiting, Preparing, Running, Stopping, Ended, Refused> life_;
-  bool is_destroyed_ = false;                // the client's own order to stop, beside that of the servers
-  Instant run_limit_at_ = Instant::never();  // by `max_run_duration`; counts until it is Stopping
+  bool is_destroyed_ = false;                // the client itself requested the stop
+  Instant run_limit_at_ = Instant::never();  // the `max_run_duration` deadline; applies until Stopping
 };
 
 }  // namespace core::client

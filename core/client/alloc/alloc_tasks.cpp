@@ -15,8 +15,8 @@ AllocTasks::AllocTasks(Turn& turn, const Facilities& facilities, const Placement
                        const GroupNetwork& network, const StoredTasks* stored)
     : facilities_(facilities), placement_(placement) {
   if (placement.group == nullptr) return;
-  // Until the servers say what this node is to run, nothing starts that may have been replaced meanwhile. System jobs
-  // have no replacement.
+  // Restored tasks wait for the servers' allocation list, because they may have been replaced in the meantime. System
+  // jobs are never replaced, so they do not wait.
   const bool wait_for_servers = stored != nullptr && placement.alloc.job->type != "system";
   const StoredTask nothing;
   for (const model::Task& spec : placement.group->tasks) {
@@ -48,15 +48,14 @@ void AllocTasks::leave_lost_network(Turn& turn, bool at_once) {
   if (!at_once && std::ranges::none_of(tasks_, needs_it)) return;
   for (auto& [name, task] : tasks_)
     if (task.is_running() && task.runner().awaited() == TaskRunner::Awaited::nothing)
-      task.feed(turn,
-                TaskRunner::RestartRequested{.event = task_event::restart_signaled("The network of the group is gone"),
-                                             .no_shutdown_delay = true});
+      task.feed(turn, TaskRunner::RestartRequested{.event = task_event::restart_signaled("The group network was lost"),
+                                                   .no_shutdown_delay = true});
 }
 
 bool AllocTasks::start_next(Turn& turn, bool is_stopping) {
   bool moved = false;
   for (auto& [name, task] : tasks_) {
-    // Programs take their time to say their version, and an engine to answer.
+    // Driver fingerprinting can be slow, because it runs programs or queries a container engine.
     if (!may_start(task, is_stopping) || !facilities_.drivers.is_detected(task.spec().driver)) continue;
     if (const auto mistake = service_without_address()) {
       fail_setup(turn, "pre-run hook \"group_services\" failed: " + *mistake);
@@ -109,7 +108,7 @@ bool AllocTasks::note_reason_to_stop(Turn& turn) {
       any_lives = true;
       only_sidecars = only_sidecars && is_sidecar(task.spec());
     } else if (task.runner().state().failed) {
-      // A dead leader is the better reason of the two.
+      // If both reasons apply, report the dead leader.
       if (!why) why = task_event::sibling_failed(name);
     } else if (task.spec().leader) {
       why = task_event::leader_dead();

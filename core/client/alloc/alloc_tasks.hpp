@@ -1,5 +1,5 @@
-// The tasks of one allocation, and how they depend on each other (lifecycle.hpp): which may start, whose end stops the
-// others, and in which order they are killed.
+// The tasks of one allocation and their lifecycle dependencies (lifecycle.hpp): start order, kill order, and which task
+// exits stop the group.
 #pragma once
 
 #include <map>
@@ -20,23 +20,23 @@ class AllocTasks {
   const std::map<std::string, Task>& all() const { return tasks_; }
   Task* find(const std::string& name);
 
-  /// Adds an event to the history of each that has not ended.
+  /// Adds an event to every task that has not ended.
   void note(Turn& turn, const model::TaskEvent& event);
-  /// All that have not ended fail. None may have a process.
+  /// Fails every task that has not ended. Requires that no task has a process.
   void fail_setup(Turn& turn, const std::string& why);
-  /// The group's network is lost. It can be made again only while no task is in it, so as soon as one task waits for
-  /// it, or `at_once`, those that still run are restarted.
+  /// Handles a lost group network, which can be recreated only when no task uses it. Restarts the running tasks as soon
+  /// as one task waits for the network, or immediately if `at_once` is set.
   void leave_lost_network(Turn& turn, bool at_once);
-  /// Lets those begin whose turn has come and whose driver is known; while `is_stopping`, only poststop tasks. True if
-  /// any task has changed.
+  /// Starts the tasks that are next in lifecycle order and whose driver is fingerprinted. If `is_stopping`, starts only
+  /// poststop tasks. Returns true if any task changed.
   bool start_next(Turn& turn, bool is_stopping);
-  /// If a failed task, a dead leader or the end of the main tasks means that the others must stop, tells them why and
-  /// returns true.
+  /// Returns true if the group must stop because a task failed, the leader died or the main tasks ended. Adds an event
+  /// with the reason to the remaining tasks.
   bool note_reason_to_stop(Turn& turn);
-  /// Kills the next rank, once all of the one before have ended. True if any task has changed.
+  /// Kills the next tasks in kill order once all earlier ones have ended. Returns true if any task changed.
   bool kill_next(Turn& turn, bool poststop_too, bool skip_delay);
 
-  /// Only if there are tasks.
+  /// Requires at least one task.
   TaskPlace place_of_group() const { return group_place(tasks_.begin()->second.place()); }
   bool have_ended() const;
   bool has_any_started() const;
@@ -48,7 +48,7 @@ class AllocTasks {
 
  private:
   bool may_start(const Task& task, bool is_stopping) const;
-  /// Why nobody could reach a service of the group. Nothing, once a task has started.
+  /// Returns an error if a group service has no usable address. Always returns nullopt once a task has started.
   std::optional<std::string> service_without_address() const;
 
   const Facilities& facilities_;

@@ -76,7 +76,7 @@ bool Allocations::have_all_ended(bool but_system_jobs) const {
   });
 }
 
-// ---- coming and going
+// ---- adding and removing allocations
 
 void Allocations::on(Turn&, const HostKnown& known) {
   host_env_ = known.host->environment;
@@ -88,12 +88,12 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
   for (const auto& [id, stored] : started.stored->allocs) {
     const auto found = started.stored->tasks.find(id);
     StoredTasks tasks = found == started.stored->tasks.end() ? StoredTasks{} : found->second;
-    // After a reboot nothing of its network is there.
+    // An allocation network does not survive a reboot.
     if (tasks.network &&
         (is_of_earlier_boot(tasks, boot_id_) || std::ranges::count(started.network_namespaces, id) == 0))
       tasks.network->is_up = false;
     model::Allocation alloc = stored.alloc;
-    alloc.task_states.clear();  // as they were when the servers last said something
+    alloc.task_states.clear();  // these are stale copies from the last server update
     runners_.emplace(id, std::make_unique<AllocRunner>(turn, facilities_, std::move(alloc), &tasks));
   }
 }
@@ -101,7 +101,7 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
 void Allocations::put(Turn& turn, const model::Allocation& alloc) {
   if (AllocRunner* const held = find(alloc.id)) {
     if (alloc.alloc_modify_index == held->alloc().alloc_modify_index) return;
-    // The servers may have forgotten what they were told: their state was restored from an older one.
+    // The servers may have lost earlier reports if they were restored from an older snapshot.
     if (alloc.client_status != held->alloc().client_status || (held->ended() && has_a_running_task(alloc)))
       turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);
@@ -130,7 +130,7 @@ void Allocations::remove(Turn& turn, const std::string& id) {
   runner->destroy(turn);
 }
 
-// Its work is the other agent's, too: what runs of it here is there twice.
+// Another agent uses this node ID and runs the same allocations, so remove the duplicates here.
 void Allocations::on(Turn& turn, const NodeIdsInUse&) {
   for (const auto& [id, runner] : runners_) remove(turn, id);
 }
@@ -143,11 +143,11 @@ void Allocations::close(Turn& turn) {
 void Allocations::forget_removed(Turn& turn) {
   std::erase_if(to_remove_, [&](const std::string& id) {
     const AllocRunner& runner = *runners_.at(id);
-    // With its end on the disk: a next life must not start tasks whose folder is gone.
+    // Wait until the terminal state is persisted, so a restarted agent does not start tasks without a directory.
     if (!runner.ended() || !runner.durable()) return false;
     turn.log(world::LogLevel::info, "garbage collecting allocation",
              {{"alloc_id", id}, {"reason", "not known to the servers"}});
-    // In this order: an agent that dies between the two finds the allocation again, and removes it again.
+    // Remove the directory before the record. If the agent crashes in between, it repeats the removal on restart.
     turn.out.emplace_back(world::RemoveAllocDir{id});
     const Store& store = facilities_.store;
     if (store.keeps()) store.write(turn, calls_, store.forget_alloc(id), [](Turn&, const std::string&) {});
@@ -157,8 +157,8 @@ void Allocations::forget_removed(Turn& turn) {
   });
 }
 
-// Those that it follows; the last has the data. One that was stopped before it began has none, and the one before it is
-// meant.
+// Returns the chain of previous allocations; the last one has the data. The chain continues past allocations that were
+// stopped before they started, because they have no data.
 std::vector<std::string> Allocations::predecessors_of(const model::Allocation& alloc) const {
   std::vector<std::string> out;
   for (std::string id = alloc.previous_allocation; !id.empty() && out.size() <= runners_.size();) {
@@ -170,7 +170,7 @@ std::vector<std::string> Allocations::predecessors_of(const model::Allocation& a
   return out;
 }
 
-// Where nothing is ending, waiting would not help: the node has less than the servers counted with.
+// If no allocation is stopping, waiting would not help: the node has less capacity than the servers assumed.
 bool Allocations::lacks_room(const model::Allocation& alloc) const {
   const auto holds_room = [](const AllocRunner& runner) { return !runner.ended() && !runner.is_waiting(); };
   const auto is_ending = [&](const auto& entry) {
@@ -185,7 +185,7 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }
 
-// The servers give a core or an unshared port to one allocation at a time, so whoever has it here is ending.
+// The servers assign a core or an unshared port to one allocation at a time, so any current holder is stopping.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
   const model::Allocation& alloc = runner.alloc();

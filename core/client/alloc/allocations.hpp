@@ -1,11 +1,11 @@
-// The allocations that this client holds. It passes events on to their runners, decides when one that waits may begin,
-// and forgets those that the servers do not know any more.
+// Owns this client's allocation runners. Forwards events to them, starts waiting allocations, and removes allocations
+// that no longer exist on the servers.
 //
-// A plan may give an allocation the room of those that it stops. So a new allocation waits:
-// - until all changes of the servers' list have been taken up, and the list names no predecessor on another node;
-// - while its predecessor, or one that it preempted, still runs here;
-// - while another has one of its ports or cores, or writes to one of its host volumes;
-// - while it does not fit the node beside those that run, and some of them are ending.
+// A plan may give a new allocation the resources of allocations that it stops. A new allocation therefore waits:
+// - until all changes in the servers' list are applied and the list shows no previous allocation on another node;
+// - while its previous allocation, or an allocation that it preempted, still runs here;
+// - while another allocation holds one of its ports or cores, or writes to one of its host volumes;
+// - while it does not fit beside the running allocations and some of those are stopping.
 #pragma once
 
 #include <map>
@@ -29,14 +29,14 @@ class Allocations {
   Allocations(const Config& config, Calls& calls, const Store& store, const LocalNode& node, Queries& queries,
               Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes);
 
-  /// The servers have placed it here, or have another version of it.
+  /// Adds or updates an allocation received from the servers.
   void put(Turn& turn, const model::Allocation& alloc);
-  /// All that this list tells of has been put(). Those that it does not name as waiting may begin.
+  /// Call after put() for every change in `list`. Allocations that the list does not mark as waiting may then start.
   void admit(Turn& turn, const wire::rpc::NodeAllocs& list);
-  /// The servers do not know it. Its tasks are killed; when their end is on the disk, its folder and its record go, and
-  /// AllocRemoved is told.
+  /// Removes an allocation that no longer exists on the servers. Kills its tasks, waits until their terminal state is
+  /// persisted, deletes the directory and the record, and emits AllocRemoved.
   void remove(Turn& turn, const std::string& id);
-  /// The agent ends and takes its tasks along: all are killed, and no allocation is added any more.
+  /// Kills all tasks for an agent shutdown and stops accepting allocations.
   void close(Turn& turn);
 
   void on(Turn& turn, const HostKnown& known);
@@ -64,14 +64,14 @@ class Allocations {
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// By ID.
+  /// Keyed by allocation ID.
   const std::map<std::string, std::unique_ptr<AllocRunner>>& all() const { return runners_; }
-  /// Null: it is not held.
+  /// Returns null if the allocation is not on this client.
   AllocRunner* find(const std::string& id) const;
-  /// Empty: there is no such task.
+  /// Returns "" if the task does not exist.
   std::string driver_of(const world::TaskKey& key) const;
   bool is_being_removed(const std::string& id) const { return to_remove_.contains(id); }
-  /// And that is on the disk.
+  /// True if all allocations have ended and their terminal state is persisted.
   bool have_all_ended(bool but_system_jobs = false) const;
   const StepCounts& step_counts() const { return step_counts_; }
 
@@ -91,8 +91,8 @@ class Allocations {
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;
   std::set<std::string> to_remove_;
-  std::set<std::string> admitted_;   // of those that wait: by the last list
-  std::set<std::string> held_back_;  // by the last list, for a predecessor on another node
+  std::set<std::string> admitted_;   // waiting allocations that the last list allows to start
+  std::set<std::string> held_back_;  // allocations that the last list blocks on a remote previous allocation
   bool is_closed_ = false;
 };
 

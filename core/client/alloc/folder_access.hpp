@@ -1,4 +1,4 @@
-// Who on the host needs to enter an allocation's folder. All others stay out.
+// Determines which host users may access an allocation directory.
 #pragma once
 
 #include "core/client/options.hpp"
@@ -7,10 +7,10 @@
 
 namespace core::client {
 
-/// - A task that sees the host's files needs its user let in. One of root may go on as any user, as a web server does,
-///   so its folder is open to all unless the operator has asked for private folders.
-/// - Setuid bits are turned off, unless all tasks run on the host by one driver and as one user. Those can leave such a
-///   program anywhere else, and may need one here, as a build in a chroot does.
+/// - The user of a task without filesystem isolation needs access. A root task may switch to any user, as web servers
+///   do, so its directory is open to all users unless the operator has configured private directories.
+/// - Setuid bits are disabled unless all tasks run on the host with the same driver and user. Such tasks could place a
+///   setuid program elsewhere anyway, and may need one here, for example for a build in a chroot.
 world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options);
 
 }  // namespace core::client

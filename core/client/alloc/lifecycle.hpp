@@ -1,4 +1,4 @@
-// What a task is to its group: when it may start beside the others, and when it is killed.
+// Task lifecycle rules: when a task may start and when it is killed, relative to the rest of its group.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,7 @@
 
 namespace core::client {
 
-/// Prestart, poststart, poststop, or none of them: "".
+/// `hook` is "prestart", "poststart", "poststop", or "" for a main task.
 inline bool has_hook(const model::Task& task, std::string_view hook) {
   return task.lifecycle ? task.lifecycle->hook == hook : hook.empty();
 }
@@ -16,7 +16,7 @@ inline bool is_sidecar(const model::Task& task) {
   return task.lifecycle && task.lifecycle->sidecar && !is_poststop(task);
 }
 
-/// Who is killed first: the leader, the others, sidecars, and poststop tasks where they are killed at all.
+/// The kill order is: leader, other tasks, sidecars, then poststop tasks if they are killed at all.
 inline int kill_order(const model::Task& task) {
   if (is_poststop(task)) return 3;
   if (task.leader) return 0;

@@ -17,21 +17,21 @@ namespace {
 using FileChange = world::AllocFileChange;
 
 constexpr Duration previous_poll_interval = 1s;
-// Servers may be without a leader for a while, and an agent restarts.
+// Enough retries to outlast a leader election or an agent restart.
 constexpr int max_migration_tries = 60;
 constexpr Duration migration_retry_pause = 1s;
 constexpr std::size_t max_folder_depth = 200;
 constexpr std::size_t max_changes_at_once = 256;
 constexpr std::size_t max_json_on_loop = 64 * 1024;
 
-// Errors end up in task events, which are text.
+// Errors appear in task events, which must be valid UTF-8.
 std::string printable(const std::string& bytes) { return base::is_utf8(bytes) ? bytes : base::url_escaped(bytes); }
 
 FileChange owner_of(const std::string& path, const RemoteFile& file) {
   return {.kind = FileChange::Kind::set_owner, .path = path, .uid = file.uid, .gid = file.gid};
 }
 
-// The mode comes last, because a change of owner may clear bits of it.
+// Set the mode last, because chown may clear mode bits.
 void add_owner_and_mode(std::vector<FileChange>& changes, const std::string& path, const RemoteFile& file) {
   changes.push_back(owner_of(path, file));
   changes.push_back({.kind = FileChange::Kind::set_mode, .path = path, .mode = file.mode});
@@ -63,9 +63,10 @@ Migration::Action Migration::ask_for_allocation(Duration pause) {
 }
 
 Migration::Action Migration::on(Instant now, const world::HttpAnswered& answer) {
-  base::check(stage_ != Stage::writing && stage_ != Stage::clearing && stage_ != Stage::done, "a request is open");
+  base::check(stage_ != Stage::writing && stage_ != Stage::clearing && stage_ != Stage::done,
+              "an HTTP request is pending");
   if (now >= ends_) return fail("timed out after " + describe::duration_text(time_limit));
-  // A task that the previous allocation did not have has no folder there.
+  // A task that is new in this allocation has no directory in the previous one.
   const bool lists_a_task = stage_ == Stage::listing && folders_.size() == 1 && next_root_ > 1;
   if (lists_a_task && answer.status == 404) return on_listing("[]");
   if (!answer.error.empty() || answer.status != 200) return on_refusal(answer);
@@ -102,16 +103,16 @@ Migration::Action Migration::on_refusal(const world::HttpAnswered& answer) {
 
 Migration::Action Migration::on_allocation(const std::string& body) {
   const auto previous = parse_remote_allocation(body);
-  if (!previous) return fail(asked_.target + " did not answer with JSON");
+  if (!previous) return fail(asked_.target + " did not return JSON");
   if (previous->status == "complete" || previous->status == "failed") return walk();
   if (previous->status == "lost") return fail("its node is down");
   return get(Stage::node, "/v1/node/" + base::url_escaped(previous->node_id), "the status of the previous node");
 }
 
-// The node may be down before the servers have said so of the allocation.
+// The node may be down before the servers mark the allocation as lost.
 Migration::Action Migration::on_node(const std::string& body) {
   const auto status = parse_remote_node_status(body);
-  if (!status) return fail(asked_.target + " did not answer with JSON");
+  if (!status) return fail(asked_.target + " did not return JSON");
   return *status == "down" ? fail("its node is down") : ask_for_allocation(previous_poll_interval);
 }
 
@@ -128,7 +129,7 @@ Migration::Action Migration::on_listing(const std::string& body) {
 Migration::Action Migration::on_piece(const std::string& bytes) {
   changes_.push_back({.kind = FileChange::Kind::write, .path = file_->path, .bytes = bytes, .offset = file_->offset});
   file_->offset += bytes.size();
-  // A peer may send less than was asked for, so a short piece alone does not end a file.
+  // A peer may send fewer bytes than requested, so a short chunk does not imply end of file.
   if (bytes.empty() || (bytes.size() < piece_bytes && file_->offset >= file_->file.size)) {
     add_owner_and_mode(changes_, file_->path, file_->file);
     file_.reset();
@@ -137,13 +138,13 @@ Migration::Action Migration::on_piece(const std::string& bytes) {
 }
 
 Migration::Action Migration::on(Instant /*now*/, const world::TaskFileWritten& written) {
-  base::check(stage_ == Stage::writing || stage_ == Stage::clearing, "changes are under way");
+  base::check(stage_ == Stage::writing || stage_ == Stage::clearing, "a file write is pending");
   if (stage_ == Stage::writing) return written.error.empty() ? walk() : fail(written.error);
   stage_ = Stage::done;
-  return Done{written.error.empty() ? error_ : error_ + "; a part of it could not be removed: " + written.error};
+  return Done{written.error.empty() ? error_ : error_ + "; failed to remove partially migrated data: " + written.error};
 }
 
-// Goes on, depth first, until something must be asked or enough changes have gathered.
+// Walks the tree depth first until a request is needed or the batch of changes is full.
 Migration::Action Migration::walk() {
   while (changes_.size() < max_changes_at_once) {
     if (file_)
@@ -153,14 +154,14 @@ Migration::Action Migration::walk() {
                  "the previous allocation's file " + printable(file_->path));
     if (!is_listed_) {
       const std::string& path = folders_.back().path;
-      if (folders_.size() > max_folder_depth + 1) return fail(printable(path) + " lies too deep");
+      if (folders_.size() > max_folder_depth + 1) return fail(printable(path) + " is nested too deeply");
       return get(Stage::listing, fmt::format("/v1/client/fs/ls/{}?path={}", plan_.from, base::url_escaped(path)),
-                 "the previous allocation's folder " + printable(path));
+                 "the previous allocation's directory " + printable(path));
     }
     if (folders_.empty()) {
       if (next_root_ == roots_.size()) break;
-      // An earlier life of the agent may have left a part. The agent notes on its disk that the data is there, so it
-      // is synced first.
+      // Clear any partial copy from before an agent restart. The data is synced before the agent records the migration
+      // as complete.
       const std::string& root = roots_[next_root_++];
       changes_.push_back({.kind = FileChange::Kind::empty_folder, .path = root});
       folders_.push_back({root, {}, {FileChange{.kind = FileChange::Kind::sync, .path = root}}});
@@ -182,7 +183,7 @@ Migration::Action Migration::walk() {
 void Migration::enter(const std::string& path, const RemoteFile& file) {
   switch (file.kind) {
     case RemoteFile::Kind::folder:
-      // Its mode is set when it is complete: it may forbid writing.
+      // Set the directory's mode after copying its contents, because the mode may forbid writing.
       changes_.push_back({.kind = FileChange::Kind::make_folder, .path = path});
       folders_.push_back({path, {}, {}});
       add_owner_and_mode(folders_.back().last_changes, path, file);

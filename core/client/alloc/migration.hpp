@@ -3,11 +3,11 @@
 // which forwards the requests and checks the node's token.
 //
 //   Migration migration(plan, now);
-//   Migration::Action action = migration.begin();   // give a request a token and carry it out,
-//   action = migration.on(now, answer);             // hand its answer in, and so on until Done
+//   Migration::Action action = migration.begin();   // assign a token to the request and send it
+//   action = migration.on(now, answer);             // pass in the response; repeat until Done
 //
-// Invariants: one request is open at a time, and holds at most one piece of a file. Done without an error: all is
-// copied and synced. With an error the folders were emptied, because half of a database is worse than none.
+// Invariants: at most one request is in flight, with at most one chunk of a file. Done without an error means that all
+// data is copied and synced. After an error the directories are emptied, so that tasks never see partial data.
 #pragma once
 
 #include <cstdint>
@@ -32,10 +32,10 @@ class Migration {
     std::string from;  // the previous allocation
     std::string to;
     std::vector<std::string> tasks;
-    bool https = false;  // what the agent's API is expected to speak
+    bool https = false;  // whether the agent's API is expected to use HTTPS
   };
 
-  /// A GET of the agent's API. It is sent after `pause`, and answered by HttpAnswered.
+  /// A GET request to the agent's API, sent after `pause`. The response is an HttpAnswered event.
   struct Get {
     std::string target;
     bool https = false;
@@ -53,15 +53,15 @@ class Migration {
   Action on(Instant now, const world::HttpAnswered& answer);
   Action on(Instant now, const world::TaskFileWritten& written);
 
-  /// Whether handling this answer parses much JSON. The caller then does it off the loop.
+  /// True if the response is large JSON. The caller then handles it off the event loop.
   bool is_costly(const world::HttpAnswered& answer) const;
 
  private:
-  // What the open request is for.
+  // The purpose of the pending request.
   enum class Stage { allocation, node, listing, piece, writing, clearing, done };
   struct OpenFolder {
     std::string path;
-    std::vector<RemoteFile> left;  // the next one is the last
+    std::vector<RemoteFile> left;  // entries still to copy, taken from the back
     std::vector<world::AllocFileChange> last_changes;
   };
   struct OpenFile {
@@ -88,12 +88,12 @@ class Migration {
   Stage stage_ = Stage::allocation;
 
   Get asked_;
-  int failures_ = 0;         // of that request
-  std::string first_error_;  // set while it is repeated with the other protocol
+  int failures_ = 0;         // failed attempts of the current request
+  std::string first_error_;  // set while the request is retried with the other protocol
 
   std::size_t next_root_ = 0;
-  std::vector<OpenFolder> folders_;  // from a root down to the one that is being copied
-  bool is_listed_ = true;            // that one's entries are known
+  std::vector<OpenFolder> folders_;  // stack from the root to the current directory
+  bool is_listed_ = true;            // the current directory has been listed
   std::optional<OpenFile> file_;
   std::vector<world::AllocFileChange> changes_;  // not sent yet
   std::string error_;

@@ -24,7 +24,7 @@ std::string remote_text(const boost::json::value& value, std::string_view name) 
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-// A path that is not UTF-8 comes in base64 as well.
+// A path that is not valid UTF-8 is also sent in base64.
 std::string remote_path(const boost::json::value& value, const std::string& name) {
   const auto bytes = base::from_base64(remote_text(value, name + "Bytes"));
   return bytes && !bytes->empty() ? *bytes : remote_text(value, name);
@@ -37,7 +37,7 @@ std::uint64_t remote_number(const boost::json::value& value, std::string_view na
   return error ? 0 : number;
 }
 
-// Go's text: letters for the kind and for special bits, then nine for the rights ("dgrwxr-x---").
+// Parses Go's file mode format: letters for the type and special bits, then nine for permissions ("dgrwxr-x---").
 RemoteFile::Kind kind_of_mode(std::string_view text) {
   using enum RemoteFile::Kind;
   if (text.starts_with('d')) return folder;
@@ -54,7 +54,7 @@ std::uint32_t bits_of_mode(std::string_view text) {
   std::uint32_t bits = 0;
   for (std::size_t i = 0; i < rights; ++i)
     if (text[letters.size() + i] != '-') bits |= 0400U >> i;
-  // No setuid or setgid programs. On a folder the setgid bit only passes its group on.
+  // Drop setuid and setgid from files. On a directory, setgid only makes new files inherit the group.
   if (letters.starts_with('d') && letters.contains('g')) bits |= setgid;
   return bits | (letters.contains('t') ? sticky : 0);
 }
@@ -67,7 +67,7 @@ bool is_one_component(std::string_view name) {
 
 std::expected<std::vector<RemoteFile>, std::string> parse_remote_files(std::string_view body) {
   const auto listed = remote_json(body);
-  if (!listed || !listed->is_array()) return std::unexpected("the answer is not a list of files");
+  if (!listed || !listed->is_array()) return std::unexpected("the response is not a list of files");
   std::vector<RemoteFile> files;
   for (const boost::json::value& file : listed->get_array()) {
     const std::string mode = remote_text(file, "FileMode");
@@ -78,7 +78,8 @@ std::expected<std::vector<RemoteFile>, std::string> parse_remote_files(std::stri
                      .uid = static_cast<std::uint32_t>(remote_number(file, "UID")),
                      .gid = static_cast<std::uint32_t>(remote_number(file, "GID")),
                      .link = remote_path(file, "LinkTarget")});
-    if (!is_one_component(files.back().name)) return std::unexpected("the list has an invalid file name");
+    if (!is_one_component(files.back().name))
+      return std::unexpected("the directory listing contains an invalid file name");
   }
   return files;
 }

@@ -1,4 +1,4 @@
-// Reads what the HTTP API says of an allocation on another node. That node wrote it, so nothing in it is trusted.
+// Parses HTTP API responses about an allocation on another node. The responses are untrusted input.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +18,16 @@ struct RemoteFile {
   std::uint64_t size = 0;
   std::uint32_t uid = 0;
   std::uint32_t gid = 0;
-  std::string link;  // where a symbolic link leads
+  std::string link;  // the target of a symbolic link
 };
-/// An answer of /v1/client/fs/ls. A name that would lead out of the folder is an error.
+/// Parses a /v1/client/fs/ls response. Rejects names that would escape the directory.
 std::expected<std::vector<RemoteFile>, std::string> parse_remote_files(std::string_view body);
 
 struct RemoteAllocation {
-  std::string status;  // its client status
+  std::string status;  // the allocation's client status
   std::string node_id;
 };
-// Nothing: the body is not JSON.
+// Returns nullopt if the body is not JSON.
 std::optional<RemoteAllocation> parse_remote_allocation(std::string_view body);
 std::optional<std::string> parse_remote_node_status(std::string_view body);
 

@@ -17,7 +17,7 @@ bool SharedCores::update(const model::Allocation& alloc, bool holds) {
   std::vector<std::uint16_t> cores;
   for (const auto& [name, task] : alloc.allocated_resources.tasks)
     cores.insert(cores.end(), task.cpu.reserved_cores.begin(), task.cpu.reserved_cores.end());
-  // An update in place keeps an allocation's cores.
+  // An in-place update does not change an allocation's cores.
   return !cores.empty() && reserved_.try_emplace(alloc.id, std::move(cores)).second && compute();
 }
 

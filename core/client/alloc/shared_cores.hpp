@@ -1,5 +1,4 @@
-// The cores that nobody has reserved. Tasks without cores of their own run on these, so that reserved ones are
-// exclusive.
+// Tracks the unreserved CPU cores. Tasks without reserved cores run on these, which keeps reserved cores exclusive.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +13,18 @@ namespace core::client {
 
 class SharedCores {
  public:
-  /// `usable` are all that the agent may run on. Those that `node` keeps for the system are never shared.
+  /// `usable` lists all cores available to the agent. Cores that `node` reserves for the system are never shared.
   void set_host(std::vector<std::uint16_t> usable, const model::Node& node);
-  /// Whether the allocation holds its cores now. True if get() has changed.
+  /// Records whether the allocation currently holds its cores. Returns true if get() changed.
   bool update(const model::Allocation& alloc, bool holds);
-  /// "0-1,3". Empty: no limit, because no core is reserved, or all are.
+  /// Returns a cpuset such as "0-1,3", or "" (no limit) if no cores or all cores are reserved.
   const std::string& get() const { return shared_; }
 
  private:
   bool compute();
 
   std::vector<std::uint16_t> usable_;
-  std::map<std::string, std::vector<std::uint16_t>> reserved_;  // by allocation ID; under "" those of the system
+  std::map<std::string, std::vector<std::uint16_t>> reserved_;  // by allocation ID; "" for the system's cores
   std::string shared_;
 };
 

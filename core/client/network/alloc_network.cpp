@@ -9,13 +9,13 @@
 namespace core::client {
 namespace {
 
-constexpr int most_tries = 3;  // as Nomad: plugins that run beside each other may be in each other's way
+constexpr int most_tries = 3;  // as in Nomad, because concurrent plugin runs can conflict
 constexpr Duration try_again = 1s;
-constexpr Duration look_again = 100ms;  // whether another one is made
+constexpr Duration look_again = 100ms;  // poll interval while another network is being created
 constexpr Duration rules_patience = 30s;
 constexpr std::uint64_t rules_output = 4096;
 
-// The plugins' own rules let traffic out of the bridge, and answers in. This one lets connections in.
+// The plugins' rules allow outbound traffic and replies. This rule allows inbound connections.
 world::RunProgram allow_traffic(const AllocNetwork::Plan& plan) {
   constexpr const char* script = R"(chain=$1 bridge=$2
 allow() {
@@ -33,8 +33,8 @@ allow iptables "$3"
           .output_limit = rules_output};
 }
 
-// The namespace that a driver holds gets the name of ours, by which other drivers' tasks find it. Ours has nothing in
-// it. If the holder has ended, the name goes, because plugins refuse to clean up beside a file that is no namespace.
+// Bind-mounts the driver's namespace in place of our empty one, so that tasks of other drivers can find it. If the
+// holder has exited, the path is removed, because plugins refuse to clean up if it is not a namespace.
 world::RunProgram take_over(std::int64_t pid, const std::string& path) {
   constexpr const char* script = R"(umount "$2" || exit
 mount --bind "/proc/$1/ns/net" "$2" || { rm -f "$2"; exit 1; })";
@@ -61,7 +61,7 @@ AllocNetwork::AllocNetwork(Calls& calls, CniHost& cni, std::string alloc_id, con
                  .result = stored->result};
   phase_ = stored->is_up ? Phase::up : Phase::left;
   wanted_ = stored->is_up;
-  is_clean_ = false;  // the earlier life may have begun to remove it
+  is_clean_ = false;  // the previous agent process may have started the teardown
   hold_ = awaits_holder_ = stored->is_up;
 }
 
@@ -81,7 +81,7 @@ void AllocNetwork::log(Turn& turn, world::LogLevel level, std::string message, c
 }
 
 void AllocNetwork::run(Turn& turn, world::RunProgram program, Phase phase) {
-  check(!calls_.has_open(), "one piece of work is done for a network at a time");
+  check(!calls_.has_open(), "at most one operation per network is in progress");
   phase_ = phase;
   program.env["PATH"] = cni_.program_path();
   std::string what = fmt::format("{} to change the network of allocation {}", program.argv.front(), alloc_id_);
@@ -99,7 +99,7 @@ void AllocNetwork::make(Turn& turn, const Plan& plan) {
   tries_ = 0;
   first_error_.clear();
   if (phase_ == Phase::left)
-    begin_removal(turn);  // and then it is made again
+    begin_removal(turn);  // the network is recreated afterwards
   else
     begin(turn);
 }
@@ -140,7 +140,7 @@ void AllocNetwork::persisted(Turn& turn) {
   }
   phase_ = Phase::making;
   send<world::NetworkNamespaceMade>(turn, calls_, world::MakeNetworkNamespace{{}, alloc_id_},
-                                    "the host to make the network namespace of allocation " + alloc_id_,
+                                    "the host to create the network namespace of allocation " + alloc_id_,
                                     [this](Turn& next, const world::NetworkNamespaceMade& made) {
                                       namespace_made(next, made);
                                       next.tell(AllocProgressed{alloc_id_});
@@ -148,8 +148,8 @@ void AllocNetwork::persisted(Turn& turn) {
 }
 
 void AllocNetwork::lose(Turn& turn, const std::string& why) {
-  check(phase_ == Phase::up, "only a network that was whole is lost");
-  log(turn, world::LogLevel::warn, "the network of the allocation is gone", why);
+  check(phase_ == Phase::up, "only a network that is up can be lost");
+  log(turn, world::LogLevel::warn, "allocation network was lost", why);
   phase_ = Phase::left;
   changed_ = true;
 }
@@ -157,7 +157,7 @@ void AllocNetwork::lose(Turn& turn, const std::string& why) {
 void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
   awaits_holder_ = false;
   if (phase_ == Phase::up && (held.is_new || !held.error.empty()))
-    lose(turn, held.error.empty() ? "the container that held it has ended" : held.error);
+    lose(turn, held.error.empty() ? "the container that held the network namespace has exited" : held.error);
   if (phase_ != Phase::holding) return;
   if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);
   run(turn, take_over(held.pid, attachment_.network_namespace), Phase::joining);
@@ -205,7 +205,7 @@ void AllocNetwork::failed(Turn& turn, std::string why) {
 }
 
 void AllocNetwork::unmade(Turn& turn, const std::string& error) {
-  check(phase_ == Phase::unmaking, "a network stays in its phase while the host works for it");
+  check(phase_ == Phase::unmaking, "the network phase does not change during a host call");
   if (!error.empty() && pause_removal(turn)) return;
   if (!error.empty()) log(turn, world::LogLevel::error, "failed to remove the network namespace", error);
   changed_ = release_ = true;
@@ -231,7 +231,7 @@ void AllocNetwork::wake(Turn& turn) {
 }
 
 void AllocNetwork::namespace_made(Turn& turn, const world::NetworkNamespaceMade& made) {
-  check(phase_ == Phase::making, "a network stays in its phase while the host works for it");
+  check(phase_ == Phase::making, "the network phase does not change during a host call");
   attachment_.network_namespace = made.path;
   if (!made.error.empty()) {
     failed(turn, made.error);
@@ -262,7 +262,7 @@ void AllocNetwork::program_ran(Turn& turn, const world::ProgramRan& ran) {
         removal_failed(deleted.error());
       return delete_next(turn);
     default:
-      check(false, "a network stays in its phase while a program runs for it");
+      check(false, "the network phase does not change while a program runs");
   }
 }
 

@@ -1,12 +1,12 @@
-// The network of one allocation: a namespace of its own, and what CNI plugins put into it.
+// Manages the network of one allocation: its namespace and the CNI plugin setup.
 //
 // Invariants:
-// - Nothing is made, or removed, before a record that says so is on the disk: whatever an agent was killed at, its next
-//   life removes what there is and begins again.
-// - Only a network that is whole, and recorded so, is up(): tasks start in no other.
-// - What is made is removed in the reverse order, and the namespace last; is_gone() only when all of it is.
+// - The intent to create or remove is persisted first. After a crash at any point, the restarted agent removes the
+//   leftovers and starts over.
+// - A network is up() only when it is complete and persisted as complete. Tasks start only then.
+// - Teardown runs in reverse order, with the namespace last. is_gone() is true only when everything is removed.
 //
-// After each answer of the host it tells AllocProgressed.
+// Emits AllocProgressed after each host response.
 #pragma once
 
 #include <cstddef>
@@ -25,67 +25,67 @@ class CniHost;
 
 class AllocNetwork {
  public:
-  /// `stored` is what stored() has said in an earlier life of the agent.
+  /// `stored` is the value of stored() from before the agent restarted.
   AllocNetwork(Calls& calls, CniHost& cni, std::string alloc_id, const std::optional<StoredNetwork>& stored);
 
-  /// What plugins are told of the allocation.
+  /// The allocation's parameters for the CNI plugins.
   struct Plan {
-    std::string config;  // a CNI network; empty: nothing but the loopback interface
-    std::string bridge;  // with rules of its own for the host's packet filter; empty: none
+    std::string config;  // CNI network configuration; empty for loopback only
+    std::string bridge;  // the bridge that needs iptables rules on the host, or empty
     std::string subnet;
     std::string subnet_ipv6;
     boost::json::array port_mappings;
     std::map<std::string, std::string> args;
-    bool is_held = false;     // the namespace is that of a driver's process (Driver::hold_network)
-    std::string name_server;  // in place of those that the plugins name; empty: theirs
+    bool is_held = false;     // a driver's process owns the namespace (Driver::hold_network)
+    std::string name_server;  // if set, overrides the name servers from the plugins
   };
-  /// It is wanted. Does nothing when it is there, or on its way.
+  /// Creates the network. Does nothing if it exists or is being created.
   void make(Turn& turn, const Plan& plan);
-  /// It is wanted no more.
+  /// Starts tearing the network down.
   void remove(Turn& turn);
-  /// What was marked as saved is on the disk.
+  /// Call when the state that was marked as saved has been persisted.
   void persisted(Turn& turn);
   void wake(Turn& turn);
-  /// A driver is to hold the namespace, or need not any more. Once each.
+  /// Return and clear a pending request for a driver to hold or release the namespace.
   bool take_hold() { return std::exchange(hold_, false); }
   bool take_release() { return std::exchange(release_, false); }
   void held(Turn& turn, const drivers::NetworkHeld& held);
-  /// One that is up is whole no more. It is made again once no task is in it.
+  /// Marks a network that is up as broken. It is recreated once no task uses it.
   void lose(Turn& turn, const std::string& why);
   Instant deadline() const { return retry_at_; }
 
   bool is_up() const { return phase_ == Phase::up; }
-  /// One that was up in an earlier life of the agent, until held() says that its holder is still there.
+  /// True for a restored network until held() confirms that its holder still exists.
   bool awaits_holder() const { return awaits_holder_; }
   bool is_gone() const { return phase_ == Phase::none; }
-  /// A newer stored() is to be written.
+  /// True if stored() has changed and must be persisted.
   bool has_changes() const { return changed_; }
   void mark_saved() { changed_ = false; }
   std::optional<StoredNetwork> stored() const;
-  /// Why it could not be made, once, after the last try.
+  /// Returns and clears the setup error after the last attempt has failed.
   std::optional<std::string> take_failure() { return std::exchange(failure_, std::nullopt); }
   const std::string& path() const { return attachment_.network_namespace; }
-  /// Of one that is up; nothing: it has no address.
+  /// Returns the status of a network that is up, or nullopt if it has no address.
   std::optional<model::AllocNetworkStatus> status() const;
 
  private:
   enum class Phase {
     none,
-    recording,  // that it is about to be made
-    making,     // the namespace
-    holding,    // a driver makes it, and then it takes the place of ours
+    recording,  // persisting the intent to create the network
+    making,     // creating the namespace
+    holding,    // a driver is creating a namespace, which then replaces ours
     joining,
-    allowing,  // traffic to the bridge
-    adding,    // what plugins make, one after another
+    allowing,  // adding rules that allow traffic to the bridge
+    adding,    // running CNI ADD for each plugin
     up,
-    closing,   // the record that it is whole no more
-    left,      // by an earlier life of the agent, in a state that nobody knows
-    listing,   // rules of the packet filter, after something has gone wrong
-    purging,   // those that are left
-    deleting,  // what the plugins have made
-    pausing,   // before another try to remove what is still there
-    unmaking,  // the namespace
-    resting,   // before another try
+    closing,   // persisting that the network is no longer complete
+    left,      // left in an unknown state by a previous agent process
+    listing,   // listing iptables rules after a failure
+    purging,   // deleting leftover iptables rules
+    deleting,  // running CNI DEL for each plugin
+    pausing,   // waiting to retry the teardown
+    unmaking,  // removing the namespace
+    resting,   // waiting to retry the setup
   };
 
   void begin(Turn& turn);
@@ -99,7 +99,7 @@ class AllocNetwork {
   void listed(Turn& turn, const world::ProgramRan& ran);
   void delete_next(Turn& turn);
   void removal_failed(std::string why);
-  /// The removal has failed and begins again later. False: it has been tried often enough.
+  /// Schedules a retry of a failed teardown. Returns false if no attempts are left.
   bool pause_removal(const Turn& turn);
   void unmake(Turn& turn);
   void unmade(Turn& turn, const std::string& error);
@@ -107,19 +107,19 @@ class AllocNetwork {
   void log(Turn& turn, world::LogLevel level, std::string message, const std::string& error) const;
 
   CniHost& cni_;
-  Calls::Owner calls_;  // at most one is open
+  Calls::Owner calls_;  // at most one call is pending
   std::string alloc_id_;
   Phase phase_ = Phase::none;
   bool wanted_ = false;
   Plan plan_;
-  std::string config_;  // what the one that is there was made by
-  CniNetwork network_;  // the same, read
+  std::string config_;  // the configuration that the existing network was created with
+  CniNetwork network_;  // the parsed form of config_
   CniAttachment attachment_;
-  std::size_t plugin_ = 0;  // the next to be called; while deleting: the last that was
-  bool is_clean_ = true;    // all that was begun was answered: plugins remove it without help
-  int removals_ = 0;        // tries, in a row
+  std::size_t plugin_ = 0;  // index of the next plugin to call; while deleting, of the last one called
+  bool is_clean_ = true;    // every call completed, so the plugins can clean up by themselves
+  int removals_ = 0;        // consecutive teardown attempts
   std::string removal_error_;
-  int tries_ = 0;  // to make it
+  int tries_ = 0;  // setup attempts
   std::string first_error_;
   std::optional<std::string> failure_;
   bool changed_ = false;

@@ -1,4 +1,4 @@
-// How an allocation's network goes: what plugins have made, in the reverse order, and the namespace last.
+// Tears down an allocation network: the CNI plugins in reverse order, then the namespace.
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,7 +10,7 @@
 namespace core::client {
 namespace {
 
-// Each after twice the time: one and a half minutes in all.
+// The retry delay doubles each time, for a total of about 90 seconds.
 constexpr int most_removals = 10;
 constexpr Duration first_pause = 100ms;
 constexpr Duration purge_patience = 30s;
@@ -20,7 +20,7 @@ constexpr std::uint64_t purge_output = 4096;
 
 void AllocNetwork::remove(Turn& turn) {
   wanted_ = false;
-  if (!cni_.judged()) return;  // until it is known where the plugins are
+  if (!cni_.judged()) return;  // wait until the plugins are detected
   if (phase_ == Phase::left || phase_ == Phase::holding) begin_removal(turn);
   if (phase_ == Phase::up) {
     phase_ = Phase::closing;
@@ -54,7 +54,7 @@ void AllocNetwork::listed(Turn& turn, const world::ProgramRan& ran) {
       Phase::purging);
 }
 
-// One that fails does not keep the others from removing what is theirs.
+// If one plugin fails, the remaining plugins still run.
 void AllocNetwork::delete_next(Turn& turn) {
   while (plugin_ > 0) {
     --plugin_;

@@ -62,14 +62,14 @@ std::vector<std::string> texts_of(const json::object& object, std::string_view k
   return out;
 }
 
-// "IgnoreUnknown=true;IP=10.0.0.7"
+// Formats CNI_ARGS, such as "IgnoreUnknown=true;IP=10.0.0.7".
 std::string joined(std::map<std::string, std::string> args, const std::string& network_namespace) {
   if (const auto own = args.find(consul_cni_argument); own != args.end())
     if (auto settings = parse_object(own->second)) {
       (*settings)["NetNS"] = network_namespace;
       own->second = json::serialize(*settings);
     }
-  args.try_emplace("IgnoreUnknown", "true");  // each plugin gets those that are meant for others, too
+  args.try_emplace("IgnoreUnknown", "true");  // each plugin also receives the other plugins' arguments
   std::string out;
   for (const auto& [name, value] : args) out += fmt::format("{}{}={}", out.empty() ? "" : ";", name, value);
   return out;
@@ -83,7 +83,8 @@ std::string input(CniCommand command, const CniNetwork& network, std::size_t plu
   const json::value* const maps_ports =
       abilities != nullptr && abilities->is_object() ? abilities->get_object().if_contains("portMappings") : nullptr;
   json::array ports = attachment.port_mappings;
-  // The plugin removes what it has made for an allocation, whatever ports are named; without any it does nothing.
+  // On DEL the plugin removes all of the allocation's mappings, but only if the list is not empty, so pass a dummy
+  // port.
   if (ports.empty() && command == CniCommand::del)
     ports.push_back({{"hostPort", 1}, {"containerPort", 1}, {"protocol", "tcp"}});
   if (maps_ports != nullptr && maps_ports->is_bool() && maps_ports->get_bool() && !ports.empty())
@@ -104,7 +105,7 @@ std::vector<Interface> interfaces_of(const json::object& result) {
     for (const json::value& one : list->get_array())
       if (one.is_object())
         out.push_back({text_of(one.get_object(), "name"), !text_of(one.get_object(), "sandbox").empty(), {}});
-  // Before version 0.3.0 a result names no interfaces, and has one address of each family.
+  // Before version 0.3.0, a result lists no interfaces and has one address per family.
   for (const char* const family : {"ip4", "ip6"}) {
     const json::value* const old = result.if_contains(family);
     if (old == nullptr || !old->is_object()) continue;
@@ -122,7 +123,7 @@ std::vector<Interface> interfaces_of(const json::object& result) {
                                   ? static_cast<std::size_t>(at->get_int64())
                                   : out.size();
     if (index >= out.size()) {
-      // It does not say which, so the one that it was told to make is meant.
+      // The result does not specify an interface, so assume the requested one.
       const auto made = std::ranges::find(out, interface_name, &Interface::name);
       (made == out.end() ? out.emplace_back(Interface{interface_name, true, {}}) : *made)
           .addresses.push_back(address.substr(0, address.find('/')));
@@ -145,33 +146,33 @@ std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) 
   const auto decoded = hcl::decode_file(std::string(text));
   if (!decoded) return std::unexpected(decoded.error().text());
   auto object = parse_object(*decoded);
-  if (!object) return std::unexpected("it is no JSON object");
+  if (!object) return std::unexpected("the CNI configuration is not a JSON object");
   CniNetwork network{.name = text_of(*object, "name"), .version = text_of(*object, "cniVersion"), .plugins = {}};
   for (const std::string& offered : texts_of(*object, "cniVersions"))
     if (is_version_from(newest_specification, offered) && is_version_from(offered, network.version))
       network.version = offered;
-  if (network.version.empty()) network.version = "0.1.0";  // as the specification has it
+  if (network.version.empty()) network.version = "0.1.0";  // the default in the specification
   const json::value* const no_check = object->if_contains("disableCheck");
   network.can_check =
       is_version_from(network.version, "0.4.0") && (no_check == nullptr || *no_check != json::value(true));
-  if (network.name.empty()) return std::unexpected("it has no name");
+  if (network.name.empty()) return std::unexpected("the CNI configuration has no name");
   if (const json::value* const plugins = object->if_contains("plugins")) {
-    if (!plugins->is_array()) return std::unexpected("its plugins are no list");
+    if (!plugins->is_array()) return std::unexpected("\"plugins\" must be a list");
     for (const json::value& plugin : plugins->get_array())
       if (plugin.is_object()) network.plugins.push_back(plugin.get_object());
   } else {
     network.plugins.push_back(std::move(*object));
   }
-  if (network.plugins.empty()) return std::unexpected("it has no plugins");
+  if (network.plugins.empty()) return std::unexpected("the CNI configuration has no plugins");
   for (const json::object& plugin : network.plugins)
     if (const std::string type = text_of(plugin, "type"); type.empty() || type.find('/') != std::string::npos)
-      return std::unexpected("the type of a plugin is the name of its program");
+      return std::unexpected("a plugin's \"type\" must be the name of its executable, without a path");
   return network;
 }
 
 std::string bridge_network(const BridgeSettings& bridge) {
-  // The addresses that are given out are forgotten with the namespaces, when the machine starts anew.
-  // Compilers do not agree on what an array in braces is: a copy, or the one item of another.
+  // A reboot discards the assigned addresses along with the namespaces.
+  // Avoid brace-initializing from an array: compilers disagree on whether that copies or nests it.
   json::array ranges;
   ranges.emplace_back(json::array{json::object{{"subnet", bridge.subnet}}});
   json::array routes;
@@ -224,7 +225,7 @@ std::expected<std::string, std::string> cni_answer(CniCommand command, const std
   if (!ran.error.empty()) return failed(ran.error);
   const auto said = parse_object(ran.output);
   if (ran.exit_code == 0) {
-    if (command == CniCommand::add && !said) return failed("its answer is no JSON object");
+    if (command == CniCommand::add && !said) return failed("the plugin's output is not a JSON object");
     return ran.output;
   }
   if (!said) return failed(ran.errors.empty() ? fmt::format("exit status {}", ran.exit_code) : ran.errors);
@@ -239,7 +240,8 @@ std::string with_name_server(std::string_view result, const std::string& address
   return json::serialize(out);
 }
 
-// The first interface within the namespace that has an address, by name; where there is none, the first of all.
+// Uses the first interface, by name, that is inside the namespace and has an address. Falls back to the first interface
+// outside the namespace that has one.
 std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_view result) {
   const auto object = parse_object(result);
   std::vector<Interface> interfaces = object ? interfaces_of(*object) : std::vector<Interface>{};
@@ -252,7 +254,7 @@ std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_vie
       std::string& into = address.find(':') == std::string::npos ? status.address : status.address_ipv6;
       if (into.empty()) into = address;
     }
-    // As in Nomad, an IPv6 address stands in where there is no other.
+    // As in Nomad, fall back to the IPv6 address if there is no IPv4 address.
     if (status.address.empty()) status.address = status.address_ipv6;
     if (status.address.empty()) continue;
     status.interface_name = one.name;

@@ -12,13 +12,13 @@ namespace core::client {
 namespace {
 
 constexpr const char* probe_name = "cni";
-// Where the plugins' own packages put them, and where those of Debian and of Fedora do.
+// The upstream install directory of the plugins, followed by the Debian and Fedora directories.
 constexpr std::string_view usual_folder = "/opt/cni/bin";
 constexpr std::array distribution_folders{"/usr/lib/cni", "/usr/libexec/cni"};
 constexpr std::string_view system_programs = "/usr/sbin:/sbin";
 constexpr std::array bridge_plugins{"bridge", "firewall", "host-local", "loopback", "portmap"};
 
-// Each is started without a word, which has it say its version.
+// A plugin prints its version when it is run without arguments.
 constexpr const char* ask_plugins = R"(PATH="$PATH:/usr/sbin:/sbin"
 command -v iptables >/dev/null && echo "has iptables"
 for folder; do
@@ -38,7 +38,7 @@ std::vector<std::string> split(std::string_view text, char at) {
   return out;
 }
 
-// "1.0.0", "v1.4.1-rc1"
+// Matches versions such as "1.0.0" and "v1.4.1-rc1".
 bool is_version(std::string_view word) {
   if (word.starts_with('v')) word.remove_prefix(1);
   int dots = 0;
@@ -80,7 +80,7 @@ world::Probe CniHost::plugin_probe() const {
   return probe;
 }
 
-// In a fingerprint of their own, because they answer sooner than the programs of drivers.
+// The plugins get a separate fingerprint because they respond faster than the driver probes.
 void CniHost::on(Turn& turn, const ClientStarted&) {
   send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, {}},
                                  "the CNI plugins to print their versions",
@@ -98,7 +98,7 @@ void CniHost::on(Turn& turn, const LookAtHostAgain&) {
                                  "the CNI plugins to print their versions",
                                  [this](Turn& next, const world::HostFingerprinted& host) {
                                    read_networks(next, host);
-                                   // A probe that has failed says nothing of the plugins.
+                                   // Ignore the output of a failed probe.
                                    const auto result = host.probes.find(probe_name);
                                    if (result != host.probes.end() && result->second.error.empty())
                                      read_plugins(result->second.output);
@@ -124,10 +124,10 @@ void CniHost::read_networks(Turn& turn, const world::HostFingerprinted& host) {
     if (!network)
       wrong.push_back(fmt::format("{}: {}", file, network.error()));
     else if (!networks_.emplace(network->name, text).second)
-      wrong.push_back(fmt::format("{}: another file has a network of the name {}", file, network->name));
+      wrong.push_back(fmt::format("{}: another file already defines the network {}", file, network->name));
   }
   for (const std::string& error : wrong)
-    turn.log(world::LogLevel::warn, "a CNI network was left out", {{"error", error}});
+    turn.log(world::LogLevel::warn, "skipping CNI network configuration", {{"error", error}});
 }
 
 void CniHost::read_plugins(const std::string& output) {
@@ -141,7 +141,7 @@ void CniHost::read_plugins(const std::string& output) {
       const std::string path = line.substr(std::string_view("plugin ").size());
       type = path.substr(path.rfind('/') + 1);
       if (plugins_.contains(type))
-        type.clear();  // the folder that is named first counts
+        type.clear();  // the first directory in the search path wins
       else
         plugins_[type].path = path;
       continue;

@@ -1,5 +1,5 @@
-// What the host has for networks of allocations: CNI plugins, iptables, and networks that its operator has described.
-// It adds them to the node, and tells CniPluginsDetected once the plugins have first answered.
+// Detects the host's CNI plugins, iptables and configured CNI networks, and adds them to the node. Emits
+// CniPluginsDetected after the first plugin probe.
 #pragma once
 
 #include <map>
@@ -18,36 +18,37 @@ class CniHost {
  public:
   CniHost(const Config& config, Calls& calls, LocalNode& node);
 
-  /// The first fingerprint is to read these: their files describe networks.
+  /// The CNI configuration directories that the first fingerprint must read.
   std::vector<std::string> folders() const;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
-  /// The agent sends this at each reload. Plugins and networks are looked for again.
+  /// Detects plugins and networks again. The agent sends this event on each reload.
   void on(Turn& turn, const LookAtHostAgain&);
 
-  /// The plugins have answered: before that no network is made or removed.
+  /// True once the plugin probe has finished. No network is created or removed before that.
   bool judged() const { return judged_; }
 
-  /// The file of a plugin; "": it is not there.
+  /// Returns the path of a plugin, or "" if it is not installed.
   std::string plugin(const std::string& type) const;
-  /// Where plugins look for others.
+  /// The search path that plugins use to find other plugins.
   std::string search_path() const;
-  /// With what programs find each other on this host.
+  /// The PATH for programs that run on this host.
   const std::string& program_path() const { return program_path_; }
-  /// The description of a group's network ("bridge", "cni/lan"). Nothing: there is none; "": it is an empty one.
+  /// Returns the CNI configuration for a network mode ("bridge", "cni/lan"), "" for an empty network, or nullopt if
+  /// there is no such network.
   std::optional<std::string> network(std::string_view mode) const;
-  /// The plugins for it are there.
+  /// True if the plugins for `mode` are installed.
   bool offers(std::string_view mode) const {
     return network(mode) && (mode == "bridge" ? can_bridge() : mode != "none");
   }
-  /// Before version 1.3.0, the reference plugins find faults in networks that have none.
+  /// Before version 1.3.0, CHECK in the reference plugins reports errors for healthy networks.
   bool can_check() const;
   const BridgeSettings& bridge() const { return bridge_; }
-  /// Of the host's address too, where it has several with names of their own.
+  /// True if port mappings bind to a specific host address, as they do when `host_network` blocks are configured.
   bool maps_by_address() const { return maps_by_address_; }
 
-  /// What networks share, such as the bridge, is made with the first of them. So that one is made alone: false, as long
-  /// as another is. Who was told true says in the end whether it was `made`.
+  /// The first network creates shared resources such as the bridge, so it is created alone. Returns false while another
+  /// allocation is creating it. A caller that gets true must later report whether the network was `made`.
   bool may_make(const std::string& alloc_id);
   void made(const std::string& alloc_id, bool is_whole);
 
@@ -68,9 +69,9 @@ class CniHost {
   bool judged_ = false;
   bool has_iptables_ = false;
   std::string program_path_;
-  std::string first_;  // the allocation whose network is the first one, while it is made
+  std::string first_;  // the allocation that is currently creating the first network
   bool has_made_one_ = false;
-  std::map<std::string, std::string> networks_;  // by name, as their files have them
+  std::map<std::string, std::string> networks_;  // configuration file contents by network name
   struct Plugin {
     std::string path;
     std::string version;

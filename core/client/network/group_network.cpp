@@ -10,13 +10,13 @@
 namespace core::client {
 namespace {
 
-// Its driver holds the group's namespace, and can make a network where the host cannot.
+// True if the task's driver holds the group's namespace and can create a network without CNI plugins.
 bool has_holding_driver(const model::Task& task) {
   const drivers::Row* const row = drivers::find_row(task.driver);
   return row != nullptr && row->abilities.group_networks;
 }
 
-// TCP and UDP both: a job does not say which it is.
+// Maps both TCP and UDP, because jobs do not specify the protocol.
 boost::json::array port_mappings(const model::AllocatedResources& had, bool by_address) {
   boost::json::array out;
   for (const model::AllocatedPort& port : had.shared.ports)
@@ -29,7 +29,7 @@ boost::json::array port_mappings(const model::AllocatedResources& had, bool by_a
   return out;
 }
 
-// CNI_ARGS has no escapes, so a name of the workload with a separator in it is left out.
+// CNI_ARGS has no escaping, so workload names that contain a separator are omitted.
 Variables plugin_arguments(const model::NetworkResource& network, const TaskEnv& env) {
   Variables out;
   if (network.cni)

@@ -1,5 +1,5 @@
-// Whether an allocation has a network of its own, what that is made of, and when it is made and removed. The work
-// itself is in alloc_network.hpp.
+// Decides whether an allocation needs its own network, how to configure it, and when to create and remove it.
+// alloc_network.hpp does the work.
 #pragma once
 
 #include <memory>
@@ -14,40 +14,40 @@ namespace core::client {
 
 class GroupNetwork {
  public:
-  /// It keeps `placement.alloc.network_status` up to date. `stored` is what an earlier life of the agent has left.
+  /// Keeps `placement.alloc.network_status` up to date. `stored` is the state from before an agent restart.
   GroupNetwork(Turn& turn, const Facilities& facilities, Placement& placement,
                const std::optional<StoredNetwork>& stored);
 
   enum class Demand {
-    none,    // a task may be running in it, or the allocation has no folder yet
-    make,    // tasks want to start, and none runs
+    none,    // a task may be using the network, or the allocation directory does not exist yet
+    make,    // tasks are waiting to start and none is running
     remove,  // all tasks have ended
   };
-  /// Does what follows from the demand and from the answers so far. Returns why the network cannot be made, once.
+  /// Advances the network toward `demand`. If setup has failed, returns the error once.
   std::optional<std::string> advance(Turn& turn, Demand demand);
   void held(Turn& turn, const drivers::NetworkHeld& held);
-  /// The allocation has ended. Its driver may still hold the network for an earlier life of the agent.
+  /// Call when the allocation has ended. The driver may still hold a network from before an agent restart.
   void release_driver(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const { return network_ ? network_->deadline() : Instant::never(); }
 
-  /// Since the last mark_saved().
+  /// True if the state changed since the last mark_saved().
   bool has_changes() const { return network_ && network_->has_changes(); }
   std::optional<StoredNetwork> stored() const { return network_ ? network_->stored() : std::nullopt; }
   void mark_saved();
-  /// What was marked as saved is on the disk.
+  /// Call when the state that was marked as saved has been persisted.
   void persisted(Turn& turn);
 
-  /// It is whole, or the allocation needs none from the host.
+  /// True if the network is up or the host does not need to create one.
   bool is_ready() const { return !network_ || network_->is_up(); }
-  /// A task may start in it. What an earlier life of the agent has made is first checked against the host.
+  /// True if a task may start. A network restored after an agent restart must pass a CNI check first.
   bool admits_tasks() const;
   bool is_gone() const { return !network_ || network_->is_gone(); }
-  /// Its plugins have found that it does not work. Tasks that run in it have to start again in a new one.
+  /// True if the CNI check failed. Running tasks must then restart in a new network.
   bool is_broken() const { return is_broken_; }
-  /// It is not known yet who makes the network that the group wants.
+  /// True while plugin detection has not yet determined how the group's network will be created.
   bool waits_for_plugins() const;
-  /// Of its namespace; empty: the host's network.
+  /// Returns the namespace path, or "" for host networking.
   std::string path() const { return network_ ? network_->path() : ""; }
 
  private:
@@ -60,9 +60,9 @@ class GroupNetwork {
 
   const Facilities& facilities_;
   Placement& placement_;
-  std::unique_ptr<AllocNetwork> network_;  // null: it has none of the host's making
-  bool is_restored_ = false;               // an earlier life of the agent has made it, and it has been up since
-  std::unique_ptr<NetworkCheck> check_;    // of such a one
+  std::unique_ptr<AllocNetwork> network_;  // null if the host creates no network for the group
+  bool is_restored_ = false;               // the network has been up since before the agent restarted
+  std::unique_ptr<NetworkCheck> check_;    // checks a restored network
   bool is_broken_ = false;
 };
 

@@ -13,7 +13,7 @@
 namespace core::client {
 namespace {
 
-constexpr std::size_t container_name_length = 12;  // as the names that Docker makes up
+constexpr std::size_t container_name_length = 12;  // same length as Docker's generated hostnames
 
 std::vector<std::string> words_of_line(std::string_view line) {
   std::vector<std::string> out;
@@ -25,7 +25,7 @@ std::vector<std::string> words_of_line(std::string_view line) {
   return out;
 }
 
-// These files have no escapes, so what would end the line becomes a blank.
+// These files have no escaping, so line terminators are replaced with spaces.
 std::string one_line(std::string text) {
   std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\0'; }, ' ');
   return text + '\n';
@@ -40,7 +40,7 @@ bool runs_in_container(const model::Task& task) {
   return row != nullptr && row->abilities.files == drivers::Files::image;
 }
 
-// Without what steps add: the network is made before any task starts.
+// Variables added by task steps are not available, because the network is created before any task starts.
 std::string hostname_of_containers(const TaskPlace& any) {
   for (const model::Task& task : any.group.tasks) {
     if (!runs_in_container(task)) continue;
@@ -59,7 +59,7 @@ std::string hostname_of_containers(const TaskPlace& any) {
   return name.substr(0, container_name_length);
 }
 
-// Docker's own name for the host, which only the engine can resolve to an address.
+// Resolves "host-gateway", Docker's alias for the host, which is otherwise understood only by the engine.
 std::string address_of_extra_host(const TaskPlace& place, std::string written) {
   if (written != "host-gateway") return written;
   for (const char* const attribute : {"driver.docker.bridge_ip", "unique.network.ip-address"})
@@ -120,7 +120,7 @@ std::optional<model::DnsConfig> dns_of(const TaskPlace& place, const TaskEnv& en
                                        const drivers::NetworkOptions& options) {
   const auto& networks = place.group.networks;
   if (!networks.empty() && networks.front().dns) return interpolated(env, *networks.front().dns);
-  // In a network of its own, the driver acts on its options.
+  // If the task is not in a group network, the driver applies its own DNS options.
   if (own_network(place.group) == nullptr || options.leaves_group_network) return std::nullopt;
   if (!options.dns.servers.empty() || !options.dns.searches.empty() || !options.dns.options.empty()) return options.dns;
   return place.alloc.network_status ? place.alloc.network_status->dns : std::nullopt;
@@ -136,7 +136,7 @@ model::DnsConfig parse_resolv_conf(std::string_view text) {
     const std::string key = words.front();
     words.erase(words.begin());
     if (key == "nameserver") out.servers.push_back(words.front());
-    if (key == "search") out.searches = words;  // the last line counts
+    if (key == "search") out.searches = words;  // the last line wins
     if (key == "options") out.options = words;
   }
   return out;

@@ -8,7 +8,8 @@
 namespace core::client {
 namespace {
 
-// Codes below 100 are the specification's own: they are about the call, except for "unknown container".
+// The CNI specification reserves codes below 100. Except for "unknown container", they indicate a failed call, not a
+// broken network.
 bool reports_fault(const world::ProgramRan& ran) {
   constexpr std::int64_t unknown_container = 3;
   constexpr std::int64_t first_of_plugins = 100;
@@ -29,7 +30,7 @@ NetworkCheck::NetworkCheck(Turn& turn, Calls& calls, const CniHost& cni, CniNetw
 
 void NetworkCheck::ask(Turn& turn, std::size_t plugin) {
   if (plugin == network_.plugins.size()) return;
-  // Some releases of it answer each CHECK with an error.
+  // Some consul-cni releases return an error for every CHECK.
   if (network_.type(plugin) == consul_cni_plugin) return ask(turn, plugin + 1);
   const std::string file = cni_.plugin(network_.type(plugin));
   if (file.empty()) return;

@@ -1,5 +1,5 @@
-// Asks the CNI plugins whether a network that an earlier life of the agent has made is still as they left it. A reload
-// of the firewall, or an operator, may have changed it meanwhile.
+// Runs CNI CHECK on a network restored after an agent restart. A firewall reload or an operator may have changed the
+// network in the meantime.
 #pragma once
 
 #include <cstddef>
@@ -16,13 +16,13 @@ class CniHost;
 
 class NetworkCheck {
  public:
-  /// Begins at once. Destroying it cancels the call. It tells AllocProgressed when it has ended.
+  /// Starts the check and emits AllocProgressed when it finishes. Destroying the object cancels the check.
   NetworkCheck(Turn& turn, Calls& calls, const CniHost& cni, CniNetwork network, CniAttachment attachment);
   NetworkCheck(const NetworkCheck&) = delete;
   NetworkCheck& operator=(const NetworkCheck&) = delete;
   ~NetworkCheck() = default;
 
-  /// What a plugin has found wrong. One that cannot run or asks to be called later has found nothing.
+  /// The fault that a plugin reported. A plugin that cannot run or returns "try again later" does not count as a fault.
   const std::optional<std::string>& fault() const { return fault_; }
   bool has_passed() const { return !fault_ && !calls_.has_open(); }
 

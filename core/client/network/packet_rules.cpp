@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration listing_patience = 30s;
 constexpr std::uint64_t longest_listing = 64 * 1024 * 1024;
-constexpr std::size_t chain_name_length = 28;  // the longest that iptables takes, and what the plugins cut theirs to
+constexpr std::size_t chain_name_length = 28;  // the iptables limit; plugins truncate chain names to it
 
 constexpr std::size_t alloc_id_length = 36;
 constexpr std::string_view users_heading = "\nIN USE\n";
@@ -20,7 +20,7 @@ constexpr std::string_view users_heading = "\nIN USE\n";
 struct Rule {
   std::string_view table;
   std::string_view chain;
-  std::string_view text;  // after "-A "
+  std::string_view text;  // the text after "-A "
 
   std::string_view value(std::string_view option) const {
     const auto at = text.find(option);
@@ -33,7 +33,7 @@ struct Rule {
 struct Rules {
   std::string_view digest;
   std::vector<Rule> rules;
-  std::set<std::string_view> chains;  // of the table "nat"
+  std::set<std::string_view> chains;  // chains in the "nat" table
 };
 
 Rules read(std::string_view listed) {
@@ -76,7 +76,7 @@ std::string removal_of_rules(std::string_view listed) {
   const std::array chains{std::string_view(masquerade), std::string_view(mapped_ports)};
   const auto is_own = [&](std::string_view chain) { return std::ranges::find(chains, chain) != chains.end(); };
 
-  // Rules of the filter know an allocation by its address, which may have been given to another one since.
+  // Rules in the filter table identify an allocation by its address, which may have been reassigned since.
   std::set<std::string_view> addresses;
   std::set<std::string_view> of_others;
   for (const Rule& rule : all.rules)
@@ -96,14 +96,14 @@ std::string removal_of_rules(std::string_view listed) {
   for (const char* const verb : {"-F", "-X"})
     for (const std::string_view chain : chains)
       if (all.chains.contains(chain)) nat += fmt::format("{} {}\n", verb, chain);
-  // The filter first: without the others its rules could not be told any more.
+  // Clean the filter table first, because its rules can be identified only through the nat rules.
   std::string out;
   if (!filter.empty()) out += fmt::format("*filter\n{}COMMIT\n", filter);
   if (!nat.empty()) out += fmt::format("*nat\n{}COMMIT\n", nat);
   return out;
 }
 
-// In this order, because a network gets its namespace and its address before its rules.
+// List the rules first, because a network gets its namespace and address before its rules.
 world::RunProgram list_rules_and_users() {
   constexpr const char* script =
       "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "

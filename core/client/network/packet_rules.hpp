@@ -1,7 +1,7 @@
-// Rules of the host's packet filter that CNI plugins have made for an allocation.
+// Finds and removes the iptables rules that CNI plugins created for an allocation.
 //
-// Plugins remove their own; but one that was killed while it did so does not find the rest the next time. Their chains
-// are named for a digest of the network's name and the allocation's id.
+// Plugins normally remove their own rules, but a plugin killed during cleanup misses the remaining rules on its next
+// run. Chain names are derived from a digest of the network name and the allocation ID.
 #pragma once
 
 #include <set>
@@ -12,15 +12,15 @@
 
 namespace core::client {
 
-/// Asks for that digest and for all rules.
+/// Returns a command that prints the digest and all rules.
 world::RunProgram list_rules(const std::string& network, const std::string& alloc_id);
-/// What `iptables-restore --noflush` is to be told so that nothing of the allocation is left; "": nothing is there.
+/// Returns the input for `iptables-restore --noflush` that removes the allocation's rules, or "" if there are none.
 std::string removal_of_rules(std::string_view listed);
 
-/// Asks for all rules, and then for the namespaces and addresses that are in use.
+/// Returns a command that prints the rules, followed by the namespaces and addresses in use.
 world::RunProgram list_rules_and_users();
-/// The allocations that have rules for the bridge, but neither a namespace nor an address. One of another client on
-/// this machine has both, or at least its address.
+/// Returns the allocations that have bridge rules but no namespace and no address. An allocation of another client on
+/// this machine has at least an address.
 std::set<std::string> allocs_with_stale_rules(std::string_view listed);
 
 }  // namespace core::client

@@ -14,7 +14,7 @@ void StrayNetworks::on(Turn&, const ClientStarted& started) {
     if (!started.stored->allocs.contains(id)) add(id);
 }
 
-// Nothing is known of such a network but that it is there. Most are the bridge's.
+// The configuration of a stray network is unknown, so assume the most common one, bridge.
 void StrayNetworks::add(const std::string& alloc_id) {
   networks_.try_emplace(alloc_id, calls_, cni_, alloc_id, StoredNetwork{.config = bridge_network({})});
 }
@@ -24,7 +24,7 @@ void StrayNetworks::on(Turn& turn, const CniPluginsDetected&) {
   if (!cni_.offers("bridge")) return;
   world::RunProgram program = list_rules_and_users();
   program.env["PATH"] = cni_.program_path();
-  send<world::ProgramRan>(turn, listing_, std::move(program), "the rules of the packet filter",
+  send<world::ProgramRan>(turn, listing_, std::move(program), "the list of iptables rules",
                           [this](Turn& next, const world::ProgramRan& ran) {
                             if (ran.error.empty())
                               for (const std::string& id : allocs_with_stale_rules(ran.output))

@@ -1,6 +1,5 @@
-// Removes the network namespaces that the host has at the start and that no stored allocation owns, because the state
-// folder is gone. The same for rules of the packet filter that were saved while an allocation ran and restored at a
-// boot: they would lead its ports to an address that nobody has.
+// At startup, removes network namespaces that no stored allocation owns, as happens when the state directory is
+// deleted. Also removes stale iptables rules restored at boot, which would forward ports to an unused address.
 #pragma once
 
 #include <map>
@@ -27,7 +26,7 @@ class StrayNetworks {
   Calls& calls_;
   CniHost& cni_;
   Calls::Owner listing_;
-  std::set<std::string> recorded_;  // allocations that look after their own networks; until the rules are listed
+  std::set<std::string> recorded_;  // allocations that manage their own networks; kept until the rules are listed
   std::map<std::string, AllocNetwork> networks_;  // by allocation ID
 };
 

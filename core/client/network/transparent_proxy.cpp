@@ -36,7 +36,7 @@ std::string node_value(const base::TextMap& values, const char* name) {
   return found == values.end() ? "" : found->second;
 }
 
-// 0: it is none.
+// Returns 0 if `text` is not a port number.
 std::uint16_t port_number(std::string_view text) {
   std::uint16_t out = 0;
   return std::from_chars(text.data(), text.data() + text.size(), out).ptr == text.data() + text.size() ? out : 0;
@@ -49,7 +49,7 @@ std::int32_t port_inside(const model::Allocation& alloc, const std::string& labe
   return found->to > 0 ? found->to : found->value;
 }
 
-// Static ports and exposed paths are for those outside the mesh.
+// Static ports and exposed paths must be reachable from outside the mesh.
 std::vector<std::string> open_inbound_ports(const TaskPlace& place, const model::ConnectProxy& proxy) {
   std::vector<std::string> labels = proxy.transparent_proxy->exclude_inbound_ports;
   for (const model::Port& port : place.group.networks.front().reserved_ports) labels.push_back(port.label);

@@ -1,5 +1,5 @@
-// The network of a group whose sidecar is a transparent proxy. The plugin `consul-cni` writes the rules in the
-// namespace that send all traffic through the proxy; the client tells it which.
+// Network setup for a group with a transparent proxy. The client configures the `consul-cni` plugin, which adds the
+// rules that redirect all traffic in the namespace through the proxy.
 #pragma once
 
 #include <string>
@@ -13,9 +13,10 @@ inline constexpr const char* consul_cni_plugin = "consul-cni";
 /// The CNI argument with the plugin's settings, a JSON object. Its `NetNS` is set for each call.
 inline constexpr const char* consul_cni_argument = "CONSUL_IPTABLES_CONFIG";
 
-/// The group's names are to be resolved by Consul, which has not reported its address yet.
+/// True if the group uses Consul DNS and Consul has not reported its DNS address yet.
 bool waits_for_consul_dns(const model::TaskGroup& group, const model::Node& node);
-/// Does nothing for other groups. The plugin is appended to the bridge's; a network of the operator's has to name it.
+/// Does nothing unless the group has a transparent proxy. In bridge mode the plugin is appended automatically; a custom
+/// CNI network must list it.
 void add_transparent_proxy(const TaskPlace& place, AllocNetwork::Plan& plan);
 
 }  // namespace core::client

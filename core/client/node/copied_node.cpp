@@ -7,8 +7,8 @@ void CopiedNode::on(Turn& turn, const NodeIdsInUse&) {
   const std::string old_id = std::exchange(node.id, turn.rng.uuid());
   node.secret_id = turn.rng.uuid();
   turn.log(world::LogLevel::error,
-           "another agent runs under this node's ID and was here first: its data folder was copied to this machine. "
-           "This one ends the tasks that it has of the other's, and begins as a new node",
+           "node ID is already in use by another agent whose data directory was copied to this machine; stopping the "
+           "duplicate tasks and registering as a new node",
            {{"old_id", old_id}, {"node_id", node.id}});
   node_.set(std::move(node));
   if (!store_.keeps()) return turn.tell(NodeIdsReplaced{});

@@ -1,5 +1,5 @@
-// Gives the node new IDs when its own are those of another agent, which was there first: this machine's data folder
-// was copied from that one. The other parts drop what they have under the old IDs when they hear NodeIdsInUse.
+// Generates new node IDs when another agent already uses the current ones, as happens when a data directory is copied.
+// On NodeIdsInUse, the other parts drop their state for the old IDs.
 #pragma once
 
 #include "core/client/node/local_node.hpp"
@@ -11,7 +11,7 @@ class CopiedNode {
  public:
   CopiedNode(Calls& calls, const Store& store, LocalNode& node) : store_(store), node_(node), calls_(calls) {}
 
-  /// Tells NodeIdsReplaced when the new IDs are on the disk.
+  /// Emits NodeIdsReplaced once the new IDs are persisted.
   void on(Turn& turn, const NodeIdsInUse&);
 
  private:

@@ -10,10 +10,10 @@
 namespace core::client {
 namespace {
 
-// The shell ends a call after `patience` of silence. A stream or an upload that is not silent may last for any time.
+// The I/O layer enforces only an idle timeout, so an active stream or upload can last indefinitely.
 parts::Wait wait_for_engine(const world::CallEngine& call) {
-  std::string what =
-      fmt::format("the container engine to answer {} {}", call.method, call.target.substr(0, call.target.find('?')));
+  std::string what = fmt::format("the container engine to respond to {} {}", call.method,
+                                 call.target.substr(0, call.target.find('?')));
   if (call.in_pieces || call.both_ways || call.when_there || call.patience <= Duration{})
     return parts::Wait::without_limit(std::move(what));
   if (!call.body_file.empty()) return parts::Wait::until_answered(std::move(what), call.patience);
@@ -46,14 +46,14 @@ void Drivers::on(Turn& turn, const HostKnown& known) {
       use(turn, entry, [&](drivers::Driver& driver, drivers::Out& out) { driver.begin(turn.now, *known.host, out); });
 }
 
-// Programs take their time to say their version, and nobody who wants another driver waits for that.
+// Version probes can be slow, so they must not delay tasks that use other drivers.
 void Drivers::on(Turn& turn, const ClientStarted&) {
   world::FingerprintHost fingerprint;
   for (const auto& [name, entry] : drivers_)
     for (world::Probe& probe : entry.driver->probes()) fingerprint.probes.push_back(std::move(probe));
   if (fingerprint.probes.empty()) return;
   send<world::HostFingerprinted>(
-      turn, calls_, std::move(fingerprint), "the programs of drivers to print their versions",
+      turn, calls_, std::move(fingerprint), "the driver version probes",
       [this](Turn& next, const world::HostFingerprinted& host) {
         for (auto& [name, entry] : drivers_)
           if (!entry.driver->probes().empty())
@@ -114,7 +114,7 @@ void Drivers::pass_on(Turn& turn, Entry& entry, world::Effect effect) {
     open_engine_call(turn, entry, call->call, wait_for_engine(*call));
   } else if (auto* const logs = std::get_if<world::CollectContainerLogs>(&effect)) {
     open_engine_call(turn, entry, logs->call,
-                     parts::Wait::without_limit("the end of the output of container " + logs->container));
+                     parts::Wait::without_limit("the end of the log stream of container " + logs->container));
   } else if (auto* const bytes = std::get_if<world::SendToEngine>(&effect)) {
     const auto open = entry.engine_calls.find(bytes->call);
     if (open == entry.engine_calls.end()) return;
@@ -123,7 +123,7 @@ void Drivers::pass_on(Turn& turn, Entry& entry, world::Effect effect) {
     if (const auto open = entry.engine_calls.extract(end->call)) calls_.cancel(open.mapped());
     return;
   } else if (auto* const program = std::get_if<world::RunProgram>(&effect); program != nullptr && !program->inside) {
-    // One that runs in a task has the ticket of whoever asked the driver for it.
+    // Only the driver's own programs need a ticket. A program that runs inside a task already has its caller's.
     return run_program(turn, entry, std::move(*program));
   }
   turn.out.push_back(std::move(effect));

@@ -1,7 +1,7 @@
 // The drivers of this node (core/drivers), by name.
 //
-// What a driver tells becomes a notice. A driver numbers its calls to an engine and its own programs itself; here each
-// gets a ticket, and the answer goes back to that driver under its own number.
+// Driver news is forwarded as notices. Each driver assigns its own IDs to engine calls and program runs; this class
+// maps them to tickets and back.
 #pragma once
 
 #include <map>
@@ -26,21 +26,21 @@ class Drivers {
   Instant deadline() const { return deadline_; }
 
   bool has(const std::string& name) const { return drivers_.contains(name); }
-  /// It has told what it can do here. One that does not exist has nothing to tell.
+  /// True if the driver has been fingerprinted or does not exist.
   bool is_detected(const std::string& name) const;
   bool are_all_detected() const;
-  /// Driver::is_away
+  /// See Driver::is_away.
   bool is_away(const model::Task& task) const;
 
   using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
-  /// Calls the driver, and passes on its effects and news. False: there is no such driver.
+  /// Calls the driver and forwards its effects and news. Returns false if the driver does not exist.
   bool use(Turn& turn, const std::string& name, Use what);
 
  private:
   struct Entry {
     std::unique_ptr<drivers::Driver> driver;
     bool is_detected = false;
-    std::map<world::EngineCallId, parts::Ticket> engine_calls{};  // that are open, by the driver's number
+    std::map<world::EngineCallId, parts::Ticket> engine_calls{};  // pending calls, by the driver's call ID
   };
 
   void use(Turn& turn, Entry& entry, Use what);
@@ -52,7 +52,7 @@ class Drivers {
   LocalNode& node_;
   Calls::Owner calls_;
   std::map<std::string, Entry> drivers_;
-  Instant deadline_ = Instant::never();  // the earliest of theirs
+  Instant deadline_ = Instant::never();  // the earliest driver deadline
 };
 
 }  // namespace core::client

@@ -7,8 +7,8 @@
 namespace core::client {
 namespace {
 
-constexpr Duration until_removed = 5s;   // before the disk is looked at again
-constexpr Duration between_counts = 1s;  // a count visits every allocation
+constexpr Duration until_removed = 5s;   // delay before disk usage is measured again
+constexpr Duration between_counts = 1s;  // rate limit, because a count visits every allocation
 
 double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
@@ -39,7 +39,7 @@ void FolderGc::on(Turn& turn, const AllocChanged&) {
   count_at_ = std::min(count_at_, turn.now.instant + between_counts);
 }
 
-// Counted with those that run, as Nomad counts them.
+// As in Nomad, the count includes running allocations.
 void FolderGc::count(Turn& turn) {
   count_at_ = Instant::never();
   std::ptrdiff_t too_many = -std::max<std::ptrdiff_t>(config_.gc_max_allocs, 0);
@@ -68,7 +68,7 @@ void FolderGc::wake(Turn& turn) {
   measure_at_ = Instant::never();
   if (calls_.has_open()) return;
   send<world::HostMeasured>(
-      turn, calls_, world::MeasureHost{}, "the disk usage of the allocations' folder",
+      turn, calls_, world::MeasureHost{}, "the disk usage of the allocation directory",
       [this](Turn& next, const world::HostMeasured& host) { disk_measured(next, host.alloc_dir); });
 }
 
@@ -82,10 +82,10 @@ void FolderGc::disk_measured(Turn& turn, const world::DiskUse& disk) {
     reason =
         fmt::format("inode usage of {:.0f} is over gc threshold of {:.0f}", inodes, config_.gc_inode_usage_threshold);
   const std::vector<AllocRunner*> ended = candidates();
-  // It starts the timer again if there are folders whose allocation's end has not been reported yet.
+  // count() restarts the timer if some terminal allocations have not been reported yet.
   if (ended.empty()) return count(turn);
   measure_at_ = turn.now.instant + (reason.empty() ? config_.gc_interval : until_removed);
-  // One at a time: what it frees is known by the next look.
+  // Collect one directory at a time. The next measurement shows how much space was freed.
   if (!reason.empty()) collect_folder(turn, *ended.front(), reason);
 }
 

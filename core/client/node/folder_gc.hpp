@@ -1,5 +1,5 @@
-// Allocations that have ended keep their folders, with their logs, for as long as there is room. The oldest go first,
-// and none before the servers know of its end, unless an operator asks.
+// Garbage collects the directories and logs of terminal allocations when space runs low, oldest first. Unless an
+// operator forces collection, a directory is kept until the servers know that the allocation has ended.
 #pragma once
 
 #include <algorithm>
@@ -22,7 +22,7 @@ class FolderGc {
   Instant deadline() const { return std::min(measure_at_, count_at_); }
 
  private:
-  /// The oldest first.
+  /// Sorted oldest first.
   std::vector<AllocRunner*> candidates() const;
   void count(Turn& turn);
   void disk_measured(Turn& turn, const world::DiskUse& disk);

@@ -5,8 +5,8 @@
 namespace core::client {
 
 void HardwareReload::on(Turn& turn, const LookAtHostAgain&) {
-  if (node_.get().id.empty()) return;  // the first fingerprint is under way
-  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{}, "the fingerprint of the host",
+  if (node_.get().id.empty()) return;  // the first fingerprint is still running
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{}, "the host fingerprint",
                                  [this](Turn& next, const world::HostFingerprinted& host) {
                                    node_.change(next, [&](model::Node& node) { set_hardware(node, config_, host); });
                                  });

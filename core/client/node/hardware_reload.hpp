@@ -1,5 +1,4 @@
-// At a reload, fingerprints the host's processors, memory and addresses again: a virtual machine can grow while it
-// runs.
+// Fingerprints the host's CPUs, memory and addresses again on reload, because a running virtual machine can be resized.
 #pragma once
 
 #include "core/client/calls.hpp"

@@ -1,4 +1,4 @@
-// The node, as this client describes it to the servers. Each part adds what it knows: drivers, volumes, attributes.
+// The node that this client reports to the servers. Other parts add drivers, volumes and attributes to it.
 #pragma once
 
 #include <utility>
@@ -10,12 +10,12 @@ namespace core::client {
 
 class LocalNode {
  public:
-  /// Its ID is empty until HostKnown.
+  /// The node ID is empty until HostKnown.
   const model::Node& get() const { return node_; }
   void set(model::Node node) { node_ = std::move(node); }
-  /// Computes the class again afterwards, and tells NodeChanged if the servers have to hear of the change.
+  /// Applies `edit`, recomputes the node class, and emits NodeChanged if the servers need the update.
   void change(Turn& turn, base::FunctionRef<void(model::Node&)> edit);
-  /// It registers as `initializing` at first, and as `ready` from then on.
+  /// The node first registers as `initializing`, and as `ready` after this call.
   void set_ready() { node_.status = model::NodeStatus::ready; }
 
  private:

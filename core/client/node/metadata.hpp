@@ -1,4 +1,4 @@
-// The metadata of a node: what its configuration says, and what operators have changed since.
+// Node metadata: static values from the configuration and dynamic changes made by operators.
 #pragma once
 
 #include <map>
@@ -13,14 +13,14 @@ namespace core::client {
 class Metadata {
  public:
   using Values = std::map<std::string, std::string>;
-  /// Nothing: the key is not there, whatever the configuration says.
+  /// A nullopt value removes the key, even if the configuration sets it.
   using Changes = std::map<std::string, std::optional<std::string>>;
 
   Metadata() = default;
   Metadata(Values configured, const StoredMetadata& stored);
 
   void change(const Changes& changes);
-  /// What the cluster sees.
+  /// Returns the effective metadata, as reported to the servers.
   Values merged() const;
   const Values& configured() const { return configured_; }
   const Changes& changed() const { return changed_; }

@@ -30,13 +30,13 @@ void add_attributes(model::Node& node, const Config& config) {
   set("nomad.version", config.version);
   set("nomad.revision", config.revision);
   set("unique.advertise.address", config.http_address);
-  set("nomad.advertise.address", config.http_address);  // its name before Nomad 1.10
+  set("nomad.advertise.address", config.http_address);  // the attribute's name before Nomad 1.10
   set("plugins.secrets.nomad.version", "1.0.0");
   set("plugins.secrets.vault.version", "1.0.0");
   if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";
 }
 
-// Reserved cores take the place of reserved MHz, as in Nomad.
+// Reserved cores override reserved MHz, as in Nomad.
 void set_cores(model::Node& node, const Config& config, const world::HostFingerprinted& host) {
   model::NodeCpu& cpu = node.node_resources.cpu;
   cpu.reservable_cpu_cores = host.usable_cores;
@@ -114,7 +114,7 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
 }
 
 void set_group_networks(model::Node& node) {
-  if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI plugins make it (cni_host.cpp)
+  if (node.attributes.contains("nomad.bridge.hairpin_mode")) return;  // CNI provides the bridge (cni_host.cpp)
   auto& networks = node.node_resources.networks;
   std::erase_if(networks, [](const model::NetworkResource& network) { return network.mode == "bridge"; });
   const bool some_driver = std::ranges::any_of(node.drivers, [](const auto& entry) {
@@ -196,7 +196,7 @@ std::string computed_class(const model::Node& node) {
       hasher.add(key);
       hasher.add(value);
     }
-    hasher.add(std::uint64_t{0});  // a border between the two
+    hasher.add(std::uint64_t{0});  // separates attributes from metadata
   };
   add_all(node.attributes);
   add_all(node.meta);

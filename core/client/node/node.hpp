@@ -1,4 +1,4 @@
-// What the host told, as the node that registers (client-internals.md §1, §2).
+// Builds the node to register from the host fingerprint.
 #pragma once
 
 #include <map>
@@ -10,27 +10,27 @@
 
 namespace core::client {
 
-/// The metadata that a node begins with.
+/// Returns the node's initial metadata.
 std::map<std::string, std::string> configured_metadata(const Config& config);
-/// The node, `initializing`, with the cluster's view of its machine.
+/// Builds a node with status `initializing` from the configuration and the host fingerprint.
 model::Node make_node(const Config& config, std::string id, std::string secret_id,
                       const world::HostFingerprinted& host);
 
 /// Replaces the node's processors, memory and host networks.
 void set_hardware(model::Node& node, const Config& config, const world::HostFingerprinted& host);
-/// Where no CNI plugins make networks of mode bridge, the node offers them if some driver does.
+/// Without CNI plugins, the node offers bridge networking only if a driver provides it.
 void set_group_networks(model::Node& node);
-/// What a driver has told of itself, in the node's drivers, attributes and class.
+/// Updates the node's drivers, attributes and class from a driver fingerprint.
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now);
-/// What Consul's agent has told of itself (consul/self.hpp).
+/// Sets the attributes from the Consul agent's fingerprint (consul/self.hpp).
 void set_consul(model::Node& node, const std::map<std::string, std::string>& attributes);
-/// What else has told of itself: Vault.
+/// Adds attributes from other fingerprints, such as Vault's.
 void add_attributes(model::Node& node, const std::map<std::string, std::string>& attributes);
-/// Would the servers place anything otherwise, or show something else, if they knew the newer one?
+/// True if the change affects scheduling or the node details that the servers show.
 bool differs_for_servers(const model::Node& before, const model::Node& after);
 
-/// "v1:…": equal for nodes that are alike to every feasibility check. Made of datacenter, class, pool, and those
-/// attributes and meta that are not `unique.`.
+/// Returns a "v1:…" hash of the datacenter, class, pool, and all attributes and metadata without the `unique.` prefix.
+/// Nodes with the same hash are equivalent in feasibility checks.
 std::string computed_class(const model::Node& node);
 
 }  // namespace core::client

@@ -17,14 +17,14 @@ std::optional<std::int64_t> claimed_number(const boost::json::object& claims, st
 }  // namespace
 
 void NodeIdentity::on(Turn& turn, const IdentityRenewalWanted&) {
-  turn.log(world::LogLevel::info, "the node's identity is renewed at an operator's wish");
+  turn.log(world::LogLevel::info, "renewing node identity on operator request");
   renewal_requested_ = true;
 }
 
 void NodeIdentity::on(Turn& turn, const ClientStarted& started) {
   const auto parsed = crypto::parse_token(started.stored->identity);
   if (!parsed) return;
-  // Another node's is there when this one was made of a copied folder.
+  // A copied data directory contains another node's identity.
   const auto* const node = parsed->claims.if_contains("nomad_node_id");
   if (node == nullptr || *node != boost::json::value(node_.get().id)) return;
   const auto begins = claimed_number(parsed->claims, "iat");
@@ -35,7 +35,7 @@ void NodeIdentity::signed_by_server(Turn& turn, const std::string& token) {
   if (token.empty()) return;
   renewal_requested_ = false;
   take(turn.now, token, {});
-  // If the write is lost, the servers sign another.
+  // A failed write is harmless, because the servers can sign a new identity.
   if (store_.keeps()) store_.write(turn, calls_, store_.put_identity(token_), [](Turn&, const std::string&) {});
 }
 
@@ -46,11 +46,11 @@ void NodeIdentity::take(Now now, std::string token, Duration age) {
   const auto parsed = crypto::parse_token(token_);
   const auto ends = parsed ? claimed_number(parsed->claims, "exp") : std::nullopt;
   const auto begins = parsed ? claimed_number(parsed->claims, "iat") : std::nullopt;
-  // Not by the moments themselves: the servers' clock may differ from this machine's.
+  // Use the token's lifetime instead of its absolute times, because the servers' clock may differ from ours.
   if (ends && begins) renew_at_ = now.instant + (Duration{(*ends - *begins) * second} * 2 / 3 - age);
 }
 
-// A server of an older release takes it for a wrong secret.
+// Older servers reject the identity as an invalid node secret.
 bool NodeIdentity::note_refusal(wire::rpc::FailureCode code) {
   using enum wire::rpc::FailureCode;
   const bool is_refused = code == invalid_identity || (is_accepted_ && code == wrong_secret);

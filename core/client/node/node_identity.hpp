@@ -1,5 +1,5 @@
-// The node's identity: a token that the servers sign at its registration, and again with heartbeats. While there is
-// none, or a server has refused it, the node's secret is the credential.
+// The node identity, a token that the servers sign at registration and renew in heartbeats. If the token is missing or
+// was rejected, the node authenticates with its secret.
 #pragma once
 
 #include <string>
@@ -17,15 +17,16 @@ class NodeIdentity {
   void on(Turn& turn, const IdentityRenewalWanted&);
   void on(Turn& turn, const NodeIdsInUse&) { take(turn.now, "", {}); }
 
-  /// A server's answer had this token; "" if it had none.
+  /// Takes the token from a server response. `token` is "" if the response had none.
   void signed_by_server(Turn& turn, const std::string& token);
-  /// Whether a call failed for the identity. The secret is then used until the servers sign another.
+  /// Returns true if `code` means that the identity was rejected. The secret is then used until a new identity is
+  /// signed.
   bool note_refusal(wire::rpc::FailureCode code);
 
-  /// Empty: there is none yet.
+  /// Empty until an identity is issued.
   const std::string& token() const { return token_; }
   const std::string& credential() const { return is_accepted_ ? token_ : node_.get().secret_id; }
-  /// The next registration or heartbeat is to ask for a new one.
+  /// True if the next registration or heartbeat should request a new identity.
   bool wants_renewal(Now now) const { return !is_accepted_ || renewal_requested_ || renew_at_ <= now.instant; }
   Instant renew_at() const { return renew_at_; }
 
@@ -36,8 +37,8 @@ class NodeIdentity {
   const LocalNode& node_;
   Calls::Owner calls_;
   std::string token_;
-  bool is_accepted_ = false;        // there is one, and no server has refused it
-  bool renewal_requested_ = false;  // by an operator
+  bool is_accepted_ = false;        // a token exists and no server has rejected it
+  bool renewal_requested_ = false;  // an operator requested a renewal
   Instant renew_at_ = Instant::never();
 };
 

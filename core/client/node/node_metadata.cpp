@@ -29,7 +29,7 @@ void NodeMetadata::on(Turn& turn, const MetadataChanged& change) {
   if (changes_.size() == 1) write_next(turn);
 }
 
-// One after the other: a change that could not be written must not come along with the next.
+// Write one change at a time, so that a failed change is not persisted along with the next.
 void NodeMetadata::write_next(Turn& turn) {
   if (!store_.keeps()) return written(turn, "");
   Metadata changed = metadata_;
@@ -39,7 +39,7 @@ void NodeMetadata::write_next(Turn& turn) {
 }
 
 void NodeMetadata::written(Turn& turn, const std::string& error) {
-  check(!changes_.empty(), "a write of metadata belongs to a change");
+  check(!changes_.empty(), "a metadata write has a pending change");
   const MetadataChanged done = std::move(changes_.front());
   changes_.erase(changes_.begin());
   turn.effects.metadata_kept = MetadataKept{done.token, error};

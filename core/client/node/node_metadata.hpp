@@ -1,4 +1,4 @@
-// Keeps the node's metadata (metadata.hpp). An operator's change counts, and is answered, once it is on the disk.
+// Owns the node metadata (metadata.hpp). An operator's change is applied and acknowledged only after it is persisted.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ class NodeMetadata {
 
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const MetadataChanged& change);
-  /// The configuration has other metadata now.
+  /// Call when the metadata in the configuration has changed.
   void reload(Turn& turn);
   const Metadata& get() const { return metadata_; }
 
@@ -32,7 +32,7 @@ class NodeMetadata {
   Calls::Owner calls_;
   Metadata metadata_;
   bool has_started_ = false;
-  std::vector<MetadataChanged> changes_;  // the first is being written
+  std::vector<MetadataChanged> changes_;  // queued changes; the first is being written
 };
 
 }  // namespace core::client

@@ -7,12 +7,12 @@
 namespace core::client {
 namespace {
 
-constexpr std::uint32_t assumed_mbits = 1000;  // of an interface that does not tell
+constexpr std::uint32_t assumed_mbits = 1000;  // used if an interface does not report its speed
 constexpr std::string_view default_alias = "default";
 
 bool is_link_local(std::string_view ip) { return ip.starts_with("fe80:") || ip.starts_with("169.254."); }
 
-// Without their prefix lengths. Nobody else can use a link-local address; it is taken only when there is no other.
+// Returns addresses without prefix lengths. Link-local addresses are not routable, so they are only a fallback.
 std::vector<std::string> ips_of(const world::NetworkInterface& interface) {
   std::vector<std::string> ips;
   for (const std::string& address : interface.addresses) ips.push_back(address.substr(0, address.find('/')));

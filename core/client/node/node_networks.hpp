@@ -1,4 +1,4 @@
-// The node's networks: the host's interfaces, with the names that jobs may ask for (`host_network`).
+// Maps the host's interfaces to the network names that jobs can request with `host_network`.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,10 @@
 
 namespace core::client {
 
-/// Replaces the host networks of the node's resources, which come first, and its main address.
+/// Replaces the node's main address and its host networks, which are listed first in its resources.
 void set_networks(model::Node& node, const Config& config, const world::HostFingerprinted& host);
 
-/// Does `ip` lie in one of `cidrs` ("10.0.0.0/8,fd00::/8")? What is no such text holds nothing.
+/// True if `ip` is in one of `cidrs` ("10.0.0.0/8,fd00::/8"). An invalid CIDR matches nothing.
 bool is_in_cidrs(std::string_view cidrs, const Address& ip);
 
 }  // namespace core::client

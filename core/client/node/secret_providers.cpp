@@ -43,7 +43,7 @@ void SecretProviders::on(Turn& turn, const LookAtHostAgain&) {
 
 void SecretProviders::wake(Turn& turn) {
   if (holds_start_until_ > turn.now.instant) return;
-  turn.log(world::LogLevel::warn, "starting without the secret providers that have not answered yet");
+  turn.log(world::LogLevel::warn, "starting without the secret providers that have not responded yet");
   release_start();
 }
 
@@ -66,7 +66,7 @@ void SecretProviders::listed(Turn& turn, const world::ProgramRan& ran) {
   }
   std::set<std::string> names = provider_names_in(*listing);
   if (names.size() > max_secret_providers) {
-    turn.log(world::LogLevel::warn, "too many secrets plugins, only the first by name are used",
+    turn.log(world::LogLevel::warn, "too many secret provider plugins, using only the first ones in name order",
              {{"dir", folder_}, {"limit", std::to_string(max_secret_providers)}});
     names.erase(std::next(names.begin(), max_secret_providers), names.end());
   }

@@ -1,5 +1,5 @@
-// Finds the external secret providers at the start and at each reload, and gives the node the attribute
-// `plugins.secrets.NAME.version` for each. The built-in providers get theirs with the node (node.cpp).
+// Detects external secret providers at startup and on reload, and sets the node attribute
+// `plugins.secrets.NAME.version` for each. node.cpp sets the attributes of the built-in providers.
 #pragma once
 
 #include <cstddef>
@@ -35,9 +35,9 @@ class SecretProviders {
   LocalNode& node_;
   Startup& startup_;
   Calls::Owner calls_;
-  std::map<std::string, std::string> versions_;  // that the node has, by provider
-  std::uint64_t round_ = 0;                      // answers to an earlier listing do not count
-  std::size_t unanswered_ = 0;                   // fingerprints of this round
+  std::map<std::string, std::string> versions_;  // versions set on the node, by provider
+  std::uint64_t round_ = 0;                      // used to ignore responses from earlier rounds
+  std::size_t unanswered_ = 0;                   // pending fingerprints in this round
   Instant holds_start_until_ = Instant::never();
 };
 

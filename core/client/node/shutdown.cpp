@@ -9,14 +9,14 @@ constexpr Duration leave_timeout = 10s;
 constexpr Duration leave_retry = 1s;
 constexpr Duration down_timeout = 5s;
 constexpr Duration consul_timeout = 3s;
-constexpr Duration kill_margin = 5s;  // what the host needs to end tasks by force
+constexpr Duration kill_margin = 5s;  // time for the host to force-kill tasks
 
 }  // namespace
 
 void Shutdown::on(Turn& turn, const LeaveRequested&) {
   if (!std::holds_alternative<Staying>(state_)) return;
   turn.log(world::LogLevel::info, "leaving");
-  // Without `force`, what is left at the deadline is only then told to stop.
+  // Without `force`, the remaining allocations only begin to stop at the deadline.
   const Duration to_kill = config_.leave.force ? Duration{} : config_.max_kill_timeout + kill_margin;
   ask(turn, turn.now.instant + config_.leave.deadline + to_kill);
 }
@@ -39,11 +39,11 @@ void Shutdown::ask(Turn& turn, Instant limit) {
                            leave.force ? Duration{} : leave.deadline, leave.ignore_system_jobs},
       {"a server to drain this node", leave_timeout},
       [this, limit](Turn&, const wire::rpc::Done&) {
-        check(std::holds_alternative<Asking>(state_), "the call is cancelled when its state is left");
+        check(std::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
         state_ = Draining{limit};
       },
       [this, limit](Turn& next, const CallFailure&) {
-        check(std::holds_alternative<Asking>(state_), "the call is cancelled when its state is left");
+        check(std::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
         state_ = Asking{limit, next.now.instant + leave_retry};
       });
 }
@@ -69,7 +69,7 @@ void Shutdown::finish(Turn& turn) {
 }
 
 void Shutdown::wake(Turn& turn) {
-  // What the other parts say is not final before they have heard all notices. This part is woken again after that.
+  // The other parts' state is not final until all notices are delivered. This part is woken again after that.
   if (!turn.notices.empty()) return;
   const Instant now = turn.now.instant;
   if (const auto* asking = std::get_if<Asking>(&state_)) {

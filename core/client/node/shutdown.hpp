@@ -1,9 +1,9 @@
-// How the client ends. Each way finishes with Effects::left.
+// The client's leave and shutdown sequences. Both finish with Effects::left.
 //
 //   LeaveRequested:     Asking -> Draining -> SayingDown -> TellingConsul
 //   ShutdownRequested:  KillingTasks (in dev mode only)  -> TellingConsul
 //
-// Every state has a limit, so the client leaves even if no server answers and no task ends.
+// Every state has a timeout, so the client exits even if no server responds and no task stops.
 #pragma once
 
 #include <variant>
@@ -35,18 +35,18 @@ class Shutdown {
 
  private:
   struct Staying {};
-  struct Asking {  // the servers, to move the allocations away
+  struct Asking {  // requests a drain from the servers
     Instant limit;
     Instant retry_at = Instant::never();
   };
-  struct Draining {  // until all allocations have ended and the servers know that
+  struct Draining {  // waits until all allocations have ended and are reported
     Instant limit;
   };
   struct SayingDown {};
   struct KillingTasks {
     Instant limit;
   };
-  struct TellingConsul {  // of the services that have just ended
+  struct TellingConsul {  // deregisters the stopped services from Consul
     Instant limit;
   };
 

@@ -7,14 +7,14 @@ namespace {
 
 constexpr Duration ids_write_retry = 15s;
 
-// What an agent that root does not run cannot do for tasks.
+// Task features that are unavailable when the agent does not run as root.
 constexpr const char* missing_without_root[] = {
-    "without root, tasks get no root folder of their own: the drivers exec and java are off",
-    "without root, limits on processors and memory hold only where control groups are delegated to the agent",
-    "without root, no volumes are mounted, but in containers",
-    "without root, the secrets folders of tasks lie on the disk, not in memory",
-    "without root, there are no networks of mode bridge or cni, but for containers",
-    "without root, tasks run as the agent's own user, but in containers",
+    "without root, tasks cannot use a chroot: the exec and java drivers are disabled",
+    "without root, CPU and memory limits are enforced only if cgroups are delegated to the agent",
+    "without root, volumes can be mounted only in containers",
+    "without root, task secrets directories are stored on disk instead of in memory",
+    "without root, the bridge and cni network modes are unavailable, except for containers",
+    "without root, tasks run as the agent's user, except in containers",
 };
 
 }  // namespace
@@ -29,19 +29,19 @@ void Startup::begin(Turn& turn) {
     std::get<Reading>(state_).stored = std::make_shared<const StoredState>();
   }
   turn.log(world::LogLevel::info, "using alloc directory", {{"alloc_dir", config_.alloc_dir}});
-  send<world::HostFingerprinted>(
-      turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the fingerprint of the host",
-      [this](Turn& next, const world::HostFingerprinted& host) {
-        check(std::holds_alternative<Reading>(state_), "the host is fingerprinted first");
-        std::get<Reading>(state_).host = std::make_shared<const world::HostFingerprinted>(host);
-        make_node_when_ready(next);
-      });
+  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the host fingerprint",
+                                 [this](Turn& next, const world::HostFingerprinted& host) {
+                                   check(std::holds_alternative<Reading>(state_), "the host is fingerprinted first");
+                                   std::get<Reading>(state_).host =
+                                       std::make_shared<const world::HostFingerprinted>(host);
+                                   make_node_when_ready(next);
+                                 });
 }
 
 void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
   check(std::holds_alternative<Reading>(state_), "the state is read first");
   if (!read.error.empty()) {
-    // New IDs beside old ones that cannot be read would make this machine another node, and its tasks nobody's.
+    // Do not replace unreadable IDs. New IDs would register a different node and orphan the running tasks.
     turn.effects.broken = read.error;
     return;
   }
@@ -49,8 +49,8 @@ void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
   if (stored->is_foreign) {
     turn.effects.broken =
         config_.state_dir +
-        "/state.db is the state of a client of HashiCorp's Nomad. This agent cannot take over its tasks, and "
-        "would start them a second time. Drain the node and stop that client, then give this one an empty data_dir";
+        "/state.db was written by a HashiCorp Nomad client. This agent cannot take over its tasks and would start "
+        "duplicates. Drain the node, stop that client, and start this agent with an empty data_dir";
     return;
   }
   for (const std::string& refused : stored->refused)
@@ -75,7 +75,7 @@ void Startup::make_node_when_ready(Turn& turn) {
     return;
   }
   state_ = StoringIds{std::move(started)};
-  // What an earlier process left unsynced is synced now, too.
+  // This also syncs any data that the previous agent process left unsynced.
   store_ids(turn, has_ids ? store_.settle() : store_.put_ids(id, secret));
 }
 
@@ -88,7 +88,7 @@ void Startup::ids_stored(Turn& turn, const std::string& error) {
   auto* const storing = std::get_if<StoringIds>(&state_);
   check(storing != nullptr, "the IDs are stored once");
   if (!error.empty()) {
-    turn.log(world::LogLevel::error, "could not write the node's ids, trying again", {{"error", error}});
+    turn.log(world::LogLevel::error, "failed to write the node IDs, retrying", {{"error", error}});
     storing->retry_at = turn.now.instant + ids_write_retry;
     return;
   }
@@ -96,7 +96,7 @@ void Startup::ids_stored(Turn& turn, const std::string& error) {
 }
 
 void Startup::release() {
-  check(holds_ > 0, "the start is released by a part that holds it");
+  check(holds_ > 0, "each release() matches an earlier hold()");
   --holds_;
 }
 

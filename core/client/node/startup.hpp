@@ -1,8 +1,8 @@
-// From nothing to a node: reads the state folder, fingerprints the host, and puts the node's IDs on the disk. It tells
-// HostKnown, and then ClientStarted.
+// Starts the client: reads the state directory, fingerprints the host and persists the node IDs. Emits HostKnown, then
+// ClientStarted.
 //
-// Invariants: the IDs are on the disk before any server hears of them. A state folder that cannot be read ends the
-// start (Effects::broken).
+// Invariants: the IDs are persisted before they are sent to a server. An unreadable state directory aborts startup
+// (Effects::broken).
 #pragma once
 
 #include <memory>
@@ -19,10 +19,10 @@ class Startup {
   Startup(const Config& config, Calls& calls, const Store& store, LocalNode& node, const CniHost& cni)
       : config_(config), store_(store), node_(node), cni_(cni), calls_(calls) {}
 
-  /// Once, before the first event.
+  /// Call once, before the first event.
   void begin(Turn& turn);
-  /// For a part that has to prepare the host first. It calls hold() when it hears HostKnown, and release() when it is
-  /// done. Until then ClientStarted is not told: no allocation is taken up, and the node does not register.
+  /// Lets a part prepare the host before startup continues. Call hold() on HostKnown and release() when done. Until
+  /// then ClientStarted is not emitted, so no allocation is restored and the node does not register.
   void hold() { ++holds_; }
   void release();
   bool is_done() const { return std::holds_alternative<Done>(state_); }
@@ -30,7 +30,7 @@ class Startup {
   Instant deadline() const;
 
  private:
-  struct Reading {  // until both are there
+  struct Reading {  // waits for the stored state and the fingerprint
     std::shared_ptr<const StoredState> stored;
     std::shared_ptr<const world::HostFingerprinted> host;
   };

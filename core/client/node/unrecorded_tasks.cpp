@@ -7,7 +7,7 @@ namespace {
 
 std::vector<world::FoundTask> unrecorded_among(Turn& turn, const world::TasksFound& found) {
   if (!found.error.empty())
-    turn.log(world::LogLevel::error, "could not look for tasks that the data folder does not know",
+    turn.log(world::LogLevel::error, "failed to search for tasks that are not recorded in the data directory",
              {{"error", found.error}});
   std::vector<world::FoundTask> tasks = found.tasks;
   std::erase_if(tasks, [](const world::FoundTask& task) { return task.recorded; });
@@ -31,16 +31,18 @@ void UnrecordedTasks::kill(Turn& turn, const std::vector<world::FoundTask>& task
   const auto killed = [this, count = tasks.size()](Turn& next, const world::TasksFound& found) {
     const auto left = unrecorded_among(next, found);
     if (left.size() < count)
-      next.log(world::LogLevel::warn,
-               "ended tasks that run here and that the data folder does not know: an older copy of it was put back",
-               {{"tasks", std::to_string(count - left.size())}});
+      next.log(
+          world::LogLevel::warn,
+          "killed running tasks that are not recorded in the data directory, which was restored from an older copy",
+          {{"tasks", std::to_string(count - left.size())}});
     for (const world::FoundTask& task : left)
-      next.log(world::LogLevel::error, "a task that the data folder does not know was killed and has not ended",
+      next.log(world::LogLevel::error,
+               "a task that is not recorded in the data directory did not exit after being killed",
                {{"alloc_id", task.key.alloc_id}, {"task", task.key.task}});
     startup_.release();
   };
   send<world::TasksFound>(turn, calls_, world::KillFoundTasks{{}, tasks},
-                          "the end of tasks that the data folder does not know", killed);
+                          "tasks that are not recorded in the data directory to exit", killed);
 }
 
 }  // namespace core::client

@@ -1,10 +1,10 @@
-// Ends the tasks that run on this host and that the state folder has no record of, before any allocation starts.
+// Before any allocation starts, kills running tasks that have no record in the state directory.
 //
-// That happens when an older copy of the folder was put back. The servers are about to give this node the allocations
-// that are missing in it, and their tasks would run twice.
+// Such tasks exist after an older copy of the directory is restored. The servers are about to resend the missing
+// allocations, whose tasks would then run twice.
 //
-// It is only for a folder that has a node ID. An empty folder makes another node, which gets none of those allocations:
-// their tasks end by themselves, while others take their place.
+// This applies only if the directory has a node ID. An empty directory creates a new node, which receives none of those
+// allocations: their tasks are left to exit by themselves and are replaced.
 #pragma once
 
 #include <vector>
@@ -14,7 +14,7 @@
 
 namespace core::client {
 
-/// It holds the client's start until they have ended. What goes wrong is logged, and the client starts all the same.
+/// Delays client startup until the tasks have exited. Errors are logged and do not prevent startup.
 class UnrecordedTasks {
  public:
   UnrecordedTasks(Calls& calls, Startup& startup) : calls_(calls), startup_(startup) {}

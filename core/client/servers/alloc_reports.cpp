@@ -11,7 +11,7 @@ constexpr Duration update_retry = 5s;
 constexpr Duration report_timeout = 30s;
 constexpr std::size_t allocs_an_update = 256;
 
-// Without what the servers know already.
+// The report omits fields that the servers already have.
 model::Allocation report_of(const AllocRunner& runner) {
   const model::Allocation& alloc = runner.alloc();
   model::Allocation out;
@@ -51,7 +51,7 @@ void AllocReports::on(Turn& turn, const Registered& registered) {
   if (!unreported_.empty() && report_at_ == Instant::never()) report_at_ = turn.now.instant;
 }
 
-// A server answers again, so a retry need not wait any longer.
+// A server is reachable again, so retry immediately.
 void AllocReports::on(Turn& turn, const HeartbeatAnswered&) {
   if (report_at_ != Instant::never() && !unreported_.empty()) report_at_ = turn.now.instant;
 }
@@ -66,13 +66,13 @@ void AllocReports::on(Turn&, const NodeIdsInUse&) {
 void AllocReports::wake(Turn& turn) {
   if (report_at_ > turn.now.instant) return;
   report_at_ = Instant::never();
-  // Each of these leads back here when it changes: by Registered, by AllocChanged, by the answer.
+  // This function runs again when one of these conditions changes: on Registered, AllocChanged or the response.
   if (!registration_.is_registered() || !watch_.has_listed() || call_.is_open()) return;
   wire::rpc::AllocsUpdate update{link_.node_id(), link_.credential(), {}, registration_index_, last_number_ + 1};
   Hashes sent;
   for (auto id = unreported_.begin(); id != unreported_.end() && update.allocs.size() < allocs_an_update;) {
     const AllocRunner* const runner = allocs_.find(*id);
-    // What is not on the disk yet comes back here when it is.
+    // Skip allocations with unsaved state. They are reported once it is persisted.
     if (runner != nullptr && !runner->durable()) {
       ++id;
       continue;

@@ -1,7 +1,7 @@
-// Tells the servers what has become of the allocations, in batches.
+// Reports allocation status to the servers in batches.
 //
-// Invariant: only what is on the disk is told, because what the servers have heard must still be true after a power
-// loss. Reports are numbered, so that the servers take nothing from one that arrives after a later one.
+// Invariant: only persisted state is reported, so reports remain true after a power loss. Reports are numbered so that
+// the servers can ignore stale ones.
 #pragma once
 
 #include <cstdint>
@@ -30,11 +30,11 @@ class AllocReports {
   Instant deadline() const { return report_at_; }
 
   bool is_unreported(const std::string& alloc_id) const { return unreported_.contains(alloc_id); }
-  /// The servers know all that there is to tell.
+  /// True if all changes have been reported.
   bool is_idle() const { return unreported_.empty() && !call_.is_open(); }
 
  private:
-  using Hashes = std::map<std::string, std::uint64_t>;  // of reports, by allocation ID
+  using Hashes = std::map<std::string, std::uint64_t>;  // report hashes, by allocation ID
 
   void send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent);
 
@@ -46,8 +46,8 @@ class AllocReports {
   std::set<std::string> unreported_;
   Hashes acknowledged_;
   Instant report_at_ = Instant::never();
-  std::uint64_t registration_index_ = 0;  // that the registration was answered with
-  std::uint64_t last_number_ = 0;         // of the reports since then
+  std::uint64_t registration_index_ = 0;  // the index in the registration response
+  std::uint64_t last_number_ = 0;         // sequence number of the last report since registration
 };
 
 }  // namespace core::client

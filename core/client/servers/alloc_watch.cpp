@@ -6,7 +6,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration max_wait = 5min;
-// The end of an allocation on another node is no change of this node's list, so no server would answer early.
+// Polling is needed because the end of an allocation on another node does not wake this node's blocking query.
 constexpr Duration predecessor_poll = 500ms;
 constexpr Duration watch_timeout = 30s;
 constexpr Duration pull_retry = 30s;
@@ -21,7 +21,7 @@ void AllocWatch::on(Turn& turn, const Registered& registered) {
 
 void AllocWatch::on(Turn& turn, const HeartbeatAnswered& answered) {
   if (answered.was_late) start_over(turn);
-  // A server answers again, so a retry need not wait any longer.
+  // A server is reachable again, so retry immediately.
   if (watch_at_ != Instant::never()) watch_at_ = turn.now.instant;
 }
 
@@ -32,7 +32,8 @@ void AllocWatch::on(Turn& turn, const NodeIdsInUse&) {
   has_listed_ = false;
 }
 
-// Servers that have marked this node down may have cleaned up its allocations since, and no change would tell of that.
+// If the servers marked this node down, they may have garbage collected its allocations without waking the blocking
+// query.
 void AllocWatch::start_over(Turn& turn) {
   list_call_.cancel();
   pull_call_.cancel();
@@ -54,22 +55,22 @@ void AllocWatch::wake(Turn& turn) {
 }
 
 void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
-  check(!pulling_, "a list is asked for only when the last one has been worked through");
+  check(!pulling_, "a new list is requested only after the previous one is processed");
   Pulling& pulling = pulling_.emplace(Pulling{list});
   for (const auto& [id, index] : list.alloc_modify_indexes) {
     const AllocRunner* const held = allocs_.find(id);
-    // Not only what is newer: servers that were given a saved state are back where they were.
+    // Fetch on any index change, because indexes decrease when the servers restore a snapshot.
     if (held == nullptr ? is_file_safe(id) : held->alloc().alloc_modify_index != index) pulling.changed.push_back(id);
   }
   for (const auto& [id, runner] : allocs_.all()) {
     seen_index_ = std::max(seen_index_, runner->alloc().alloc_modify_index);
     if (!list.alloc_modify_indexes.contains(id) && !allocs_.is_being_removed(id)) pulling.missing.push_back(id);
   }
-  // Servers that have lost their state, and may be given a saved one, are no reason to stop anything.
+  // Keep allocations running if the servers have lost their state, because a snapshot may be restored soon.
   if (list.state_index != 0 && list.state_index < seen_index_ && !pulling.missing.empty()) {
     turn.log(world::LogLevel::warn,
-             "servers have an older state than this client: what they do not know is kept until they are as far. Give "
-             "them a newer snapshot, or run those jobs again",
+             "server state is older than this client's; keeping unknown allocations until the servers catch up. "
+             "Restore a newer snapshot or run those jobs again",
              {{"allocations", std::to_string(pulling.missing.size())},
               {"servers_index", std::to_string(list.state_index)},
               {"seen_index", std::to_string(seen_index_)}});
@@ -79,7 +80,7 @@ void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
   pull(turn);
 }
 
-// Asks for the next batch, or, when there is none, for the next list.
+// Requests the next batch, or the next list if no batch is left.
 void AllocWatch::pull(Turn& turn) {
   Pulling& pulling = *pulling_;
   wire::rpc::AllocsWanted wanted;
@@ -100,7 +101,7 @@ void AllocWatch::pull(Turn& turn) {
     return;
   }
   pulling.asked = {wanted.ids.begin(), wanted.ids.end()};
-  // From a state that knows all that we have seen, or from the leader.
+  // Require a response from the leader or from a state at least as new as these allocations.
   for (const std::string& id : wanted.ids) {
     if (const auto in_list = pulling.list.alloc_modify_indexes.find(id);
         in_list != pulling.list.alloc_modify_indexes.end())

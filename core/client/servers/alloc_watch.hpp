@@ -1,8 +1,8 @@
-// Learns what the servers want this node to run: one blocking query for the list, then the allocations that have
-// changed, in batches.
+// Watches the servers for this node's allocations: lists them with a blocking query, then fetches the changed ones in
+// batches.
 //
-// A server that lags may leave out what a newer one listed. So an allocation is taken for removed only when a server
-// whose state is at least as new as that allocation says that it does not know it.
+// A lagging server may omit an allocation that a newer server listed. An allocation is therefore considered removed
+// only if it is missing from a state at least as new as the allocation.
 #pragma once
 
 #include <cstdint>
@@ -27,17 +27,17 @@ class AllocWatch {
   void wake(Turn& turn);
   Instant deadline() const { return watch_at_; }
 
-  /// The servers have said what is to run here, since the start or since the node got new IDs.
+  /// True if an allocation list has arrived since startup or since the node got new IDs.
   bool has_listed() const { return has_listed_; }
 
  private:
   static constexpr std::size_t max_batch = 128;
-  /// A list that is being worked through.
+  /// An allocation list that is being processed.
   struct Pulling {
     wire::rpc::NodeAllocs list;
-    std::vector<std::string> changed{};  // new or newer
-    std::vector<std::string> missing{};  // held here, but not listed: to be confirmed
-    std::set<std::string> asked{};       // in the open call
+    std::vector<std::string> changed{};  // new or updated allocations
+    std::vector<std::string> missing{};  // local allocations that are not listed; their removal must be confirmed
+    std::set<std::string> asked{};       // IDs in the pending call
     bool is_incomplete = false;          // a listed allocation was not found
   };
 
@@ -54,12 +54,12 @@ class AllocWatch {
   ServerCall pull_call_;
   std::optional<Pulling> pulling_;
   Instant watch_at_ = Instant::never();
-  std::uint64_t watch_index_ = 0;  // of the last list that was taken up whole
-  std::uint64_t watch_size_ = 0;   // of the same list
-  std::uint64_t seen_index_ = 0;   // of the newest state that something held here is from
-  std::size_t batch_ = max_batch;  // smaller while answers are too large
+  std::uint64_t watch_index_ = 0;  // index of the last fully processed list
+  std::uint64_t watch_size_ = 0;   // size of that list
+  std::uint64_t seen_index_ = 0;   // index of the newest state that a local allocation came from
+  std::size_t batch_ = max_batch;  // reduced while responses are too large
   bool has_listed_ = false;
-  bool has_waiting_ = false;  // the last list named allocations that wait for another node
+  bool has_waiting_ = false;  // the last list had allocations that wait for another node
 };
 
 }  // namespace core::client

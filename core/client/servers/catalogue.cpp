@@ -11,18 +11,18 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration held_back = 60s;      // by a server, while nothing changes
-constexpr Duration between_asking = 1s;  // however fast the answers come
+constexpr Duration held_back = 60s;      // wait time of a blocking query
+constexpr Duration between_asking = 1s;  // minimum interval between repeats of a query
 constexpr Duration tokens_retry = 3s;
-constexpr Duration between_tokens = 5min;  // when the last one is refused
+constexpr Duration between_tokens = 5min;  // minimum interval between renewals after a token is rejected
 constexpr std::string_view of_identities = "identities ";
-constexpr char before_owner = ' ';  // is in no target
+constexpr char before_owner = ' ';  // cannot occur in a request target
 
 std::string identities_question(const world::TaskKey& who) {
   return std::string(of_identities) + who.alloc_id + '/' + who.task;
 }
 
-// What one task may read another may not: each has its own answer.
+// Tasks have different permissions, so each task gets a separate query.
 std::string own_question(const std::string& question, const world::TaskKey& who) {
   return question + before_owner + who.alloc_id + '/' + who.task;
 }
@@ -33,10 +33,10 @@ std::string failure_text(const wire::rpc::Body& body) {
     return "Unexpected response code: " + std::to_string(reply->status) + " (" +
            reply->body.data.substr(0, max_reason) + ')';
   const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
-  return failure != nullptr ? failure->message : "unexpected answer";
+  return failure != nullptr ? failure->message : "unexpected response";
 }
 
-// When tokens are to be renewed; never: they have no end.
+// Returns the renewal time, or Instant::never() if the tokens do not expire.
 Instant renewal_of(Now now, const json::value& tokens) {
   const json::value* const after = tokens.as_object().if_contains("RenewAfter");
   const bool ends = after != nullptr && after->is_int64() && after->get_int64() > 0;
@@ -96,7 +96,7 @@ std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due
     } else if (owner != asked_as_.end()) {
       const std::string token = token_of(owner->second);
       if (token.empty()) {
-        question.due = Instant::never();  // until there is one
+        question.due = Instant::never();  // wait until the task has a token
         continue;
       }
       body.target = target(text.substr(0, text.rfind(before_owner)), question, held_back);
@@ -129,14 +129,14 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   const bool is_one = value.is_object() && owner != asked_as_.end();
   if ((!is_list && !is_one && !is_nothing) || error) {
     const bool is_denied = reply != nullptr && reply->status == 403;
-    // Its token may be none any more, of servers whose state was replaced. Or the task may not read this: tasks that
-    // hear of new tokens are not to be bothered all the time.
+    // The token may be invalid because the servers' state was replaced, so renew it. The task may also just lack
+    // permission, so limit renewals to avoid notifying the task of new tokens repeatedly.
     if (is_denied && owner != asked_as_.end() && !is_tokens)
       if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
         tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + between_tokens);
     auto told = fail(now, question, failure_text(body), is_denied, rng);
     if (!is_tokens) return told;
-    // The operator's `nomad_retry` is for templates, and may be longer than a token has left.
+    // Do not use `nomad_retry`: it applies to templates and may exceed the token's remaining lifetime.
     question.due = now.instant + rng.between(tokens_retry, 2 * tokens_retry);
     return {};
   }

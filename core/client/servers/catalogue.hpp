@@ -1,6 +1,6 @@
-// What tasks read of the servers: the services that jobs offer each other, variables, and the tasks' own identities.
+// Queries that tasks make to the servers: service registrations, variables and workload identities.
 //
-// Variables are read as the task that wants them: with the token of its default identity.
+// Variables are read with the token of the task's default identity.
 #pragma once
 
 #include <map>
@@ -19,30 +19,31 @@ namespace core::client {
 
 class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
  public:
-  /// A question without an answer is due again after this.
+  /// A query with no response is retried after this timeout.
   static constexpr Duration timeout = 90s;
 
-  /// The task's tokens, by the names of its identities: {"Tokens": {"default": "..."}}. They are renewed in time.
+  /// Returns the task's tokens by identity name: {"Tokens": {"default": "..."}}. Tokens are renewed before they expire.
   Answer identities(const world::TaskKey& who);
-  /// Only for a task that has identities().
+  /// Requires an earlier identities() call for the task.
   void renew_identities_by(const world::TaskKey& who, Instant when);
-  /// As ask(), with the rights of the task. An answer that is JSON's null: there is nothing at that path.
+  /// Like ask(), but with the task's permissions. The result is JSON null if the path does not exist.
   Answer ask_as(const std::string& question, const world::TaskKey& who);
   base::Failures failures_as(const std::string& question, const world::TaskKey& who) const;
   void forget_as(const std::string& question, const world::TaskKey& who);
 
-  /// A question that is to be put to a server now, as it is put; nothing: none. `node_secret` shows whose client asks.
+  /// Returns the next due query and its request, or nullopt if none is due. `node_secret` authenticates the client.
   std::optional<std::pair<std::string, wire::rpc::ApiForward>> take_due(Now now, const std::string& node_secret);
   void put(const std::string& question, wire::rpc::CallId call);
-  /// Those who are to hear of an answer. None also where it was no answer to a question of these, or nothing new.
+  /// Handles a response and returns the tasks to notify. Returns none if the call is unknown or the result is
+  /// unchanged.
   std::vector<world::TaskKey> answered(Now now, wire::rpc::CallId call, const wire::rpc::Body& body, Rng& rng);
   Instant deadline() const;
 
  private:
   std::string token_of(const world::TaskKey& who) const;
 
-  std::map<std::string, world::TaskKey> asked_as_;  // questions that are asked with a task's token
-  std::map<std::string, Instant> signed_at_;        // when the tokens came, by the question for them
+  std::map<std::string, world::TaskKey> asked_as_;  // queries that use a task's token
+  std::map<std::string, Instant> signed_at_;        // when the tokens arrived, by identity query
 };
 
 }  // namespace core::client

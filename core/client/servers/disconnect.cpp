@@ -26,7 +26,7 @@ void Disconnect::heard(Turn& turn) {
 Instant Disconnect::stop_at(const AllocRunner& runner) const {
   const std::optional<Duration> longest = runner.longest_disconnect();
   if (!longest) return Instant::never();
-  // The silence between two heartbeats means nothing, and an agent that has just started gets time for one call.
+  // Never stop within a normal heartbeat interval, and give a newly started agent time for one call.
   return heard_at_ + std::max(*longest - silent_before_start_, ttl_ + Heartbeat::timeout);
 }
 
@@ -36,11 +36,12 @@ void Disconnect::wake(Turn& turn) {
     const Instant limit = stop_at(*runner);
     has_limits = has_limits || limit != Instant::never();
     if (limit > turn.now.instant) continue;
-    turn.log(world::LogLevel::warn, "stopping allocation: no word with the servers for too long", {{"alloc_id", id}});
+    turn.log(world::LogLevel::warn, "stopping allocation: no server contact within stop_on_client_after",
+             {{"alloc_id", id}});
     runner->stop_for_disconnect(turn);
   }
   if (!has_limits || !due_to_note_.is_set() || !store_.keeps() || calls_.has_open()) return;
-  // If the write fails, an older note stays: that stops tasks earlier after a restart, never later.
+  // If the write fails, the older time remains. That can only stop tasks earlier after a restart, never later.
   store_.write(turn, calls_, store_.put_heartbeat_due(std::exchange(due_to_note_, {})),
                [](Turn&, const std::string&) {});
 }

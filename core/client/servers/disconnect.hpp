@@ -1,8 +1,8 @@
-// Stops the allocations that may not run without the servers (`stop_on_client_after`), when no heartbeat has been
-// answered for that long. The servers have given their work to other nodes by then, or are about to.
+// Stops allocations when no heartbeat has succeeded for their `stop_on_client_after`. By then the servers have
+// rescheduled them or are about to.
 //
-// A restart of the agent must not give them more time. So while there are such allocations, each answer is followed by
-// a note on the disk of when the next heartbeat is due, and a new life of the agent counts from there.
+// An agent restart must not extend the limit. While such allocations exist, the next heartbeat's due time is persisted
+// after each response, and a restarted agent counts from that time.
 #pragma once
 
 #include "core/client/alloc/allocations.hpp"
@@ -30,10 +30,10 @@ class Disconnect {
   Allocations& allocs_;
   const Heartbeat& heartbeat_;
   Calls::Owner calls_;
-  Instant heard_at_;                // from the servers; until then, when this life of the agent began
-  Duration ttl_{};                  // that they gave then
-  Duration silent_before_start_{};  // since a heartbeat was due; zero once they have been heard
-  WallTime due_to_note_;            // not set: the disk has the newest
+  Instant heard_at_;                // time of the last server contact; initially the agent's start time
+  Duration ttl_{};                  // heartbeat TTL from that contact
+  Duration silent_before_start_{};  // how long the heartbeat was overdue at startup; zero after contact
+  WallTime due_to_note_;            // due time to persist; unset if the disk is up to date
 };
 
 }  // namespace core::client

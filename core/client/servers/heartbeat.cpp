@@ -8,14 +8,14 @@ namespace core::client {
 namespace {
 
 constexpr Duration first_heartbeat_within = 10s;
-constexpr Duration default_ttl = 10s;    // when a server names none
-constexpr Duration servers_grace = 10s;  // by which servers wait beyond the TTL
-constexpr Duration least_grace = 1s;     // where they are told to be less patient
+constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
+constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
+constexpr Duration least_grace = 1s;     // lower bound, for servers with a shorter grace period
 
 }  // namespace
 
-// Servers that had marked the node down take nothing from it until it says `ready` again, and its work is being moved,
-// so that comes at once. Otherwise the first heartbeats of many nodes are spread.
+// If the node was marked down, heartbeat immediately: the servers are rescheduling its allocations and reject its
+// updates until it is `ready`. Otherwise add jitter to spread out the first heartbeats of many nodes.
 void Heartbeat::on(Turn& turn, const Registered& registered) {
   const bool was_down = registered.heartbeat_ttl == Duration{};
   if (!was_down) ttl_ = registered.heartbeat_ttl;
@@ -48,7 +48,7 @@ void Heartbeat::wake(Turn& turn) {
       turn,
       wire::rpc::NodeHeartbeat{link_.node_id(), link_.credential(), model::NodeStatus::ready, registration_.life(),
                                stamp_, identity_.wants_renewal(turn.now)},
-      {"a server to answer the heartbeat", timeout},
+      {"a server to respond to the heartbeat", timeout},
       [this](Turn& next, const wire::rpc::NodeHeard& heard) { answered(next, heard); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
 }
@@ -67,7 +67,7 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   last_answer_ = now;
   send_at_ = now + ttl_;
   identity_.signed_by_server(turn, heard.identity);
-  // Identities may be valid for less than a few heartbeats.
+  // An identity may expire within a few heartbeats.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
   turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + least_grace});
 }
@@ -87,11 +87,11 @@ void Heartbeat::failed(Turn& turn, const CallFailure& failure) {
 
 Duration Heartbeat::retry_after(Turn& turn, wire::rpc::FailureCode code) const {
   if (config_.dev) return 1s;
-  // After a change of leader the servers wait much longer for everybody: no need to press the new one.
+  // After a leader change the servers extend all TTLs, so there is no need to retry quickly.
   if (!last_answer_ || code == wire::rpc::FailureCode::no_leader) return link_.backoff(turn, Registration::retry);
   Duration left = *last_answer_ + ttl_ - turn.now.instant;
   if (left < -30s)
-    left = -left;  // the longer it lasts, the less often
+    left = -left;  // back off more the longer the heartbeat is overdue
   else if (left < Duration{})
     return 1s + turn.rng.between(Duration{}, 1s);
   const Duration wait = left > Duration{} ? turn.rng.between(Duration{}, left) : Duration{};

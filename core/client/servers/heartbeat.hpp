@@ -1,5 +1,5 @@
-// Heartbeats, at the pace that the servers ask for, while the node is registered. Each answer is told as
-// HeartbeatAnswered.
+// Sends heartbeats at the interval set by the servers while the node is registered. Emits HeartbeatAnswered for each
+// response.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@ class Heartbeat {
   Heartbeat(const Config& config, Calls& calls, NodeIdentity& identity, ServerLink& link, Registration& registration)
       : config_(config), identity_(identity), link_(link), registration_(registration), call_(calls, link) {}
 
-  /// The servers wait a grace period beyond the TTL. In it, a server that does not answer must leave time for two
-  /// others (nomad#17974: a leader that could not be reached for half a minute cost every client its allocations).
+  /// Short enough to try three servers within the grace period after the TTL. In nomad#17974, every client lost its
+  /// allocations when the leader was unreachable for 30 seconds.
   static constexpr Duration timeout = 3s;
 
   void on(Turn& turn, const Registered& registered);
@@ -24,12 +24,12 @@ class Heartbeat {
   void wake(Turn& turn);
   Instant deadline() const { return send_at_; }
 
-  /// Sends no more heartbeats. Returns the last one, which says `down`, for the caller to send.
+  /// Stops heartbeating. Returns a final heartbeat with status `down` for the caller to send.
   wire::rpc::NodeHeartbeat stop();
 
   Duration ttl() const { return ttl_; }
   std::optional<Instant> last_answer() const { return last_answer_; }
-  /// As of the last answer.
+  /// The scheduling eligibility in the last heartbeat response.
   bool is_eligible() const { return is_eligible_; }
 
  private:
@@ -45,7 +45,7 @@ class Heartbeat {
   Instant send_at_ = Instant::never();
   std::optional<Instant> last_answer_;
   Duration ttl_{};
-  std::uint64_t stamp_ = 0;  // of the last answer
+  std::uint64_t stamp_ = 0;  // from the last response
   bool is_eligible_ = true;
   bool is_stopped_ = false;
 };

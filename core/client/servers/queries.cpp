@@ -6,10 +6,10 @@ void Queries::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
   while (auto due = catalogue_.take_due(turn.now, link_.credential())) {
     catalogue_.put(due->first, ++last_call_);
-    // Only the route, because a template may put a secret into the rest.
+    // Show only the route, because a template may put a secret in the rest of the URL.
     const std::string& target = due->second.target;
     const std::string route = target.substr(0, target.find_first_of("/?", std::string_view("/v1/").size()));
-    parts::Wait wait{"a server to answer " + due->second.method + ' ' + route, Catalogue::timeout};
+    parts::Wait wait{"a server to respond to " + due->second.method + ' ' + route, Catalogue::timeout};
     link_.send(turn, calls_, std::move(due->second), std::move(wait),
                [this, call = last_call_](Turn& next, const wire::rpc::Body& body) {
                  const auto* const failure = std::get_if<wire::rpc::Failure>(&body);

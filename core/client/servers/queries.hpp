@@ -1,5 +1,4 @@
-// Puts the questions of the catalogue (catalogue.hpp) to the servers, and tells TaskDataChanged for each task that has
-// a new answer.
+// Sends the queries from catalogue.hpp to the servers and emits TaskDataChanged for each task with a new result.
 #pragma once
 
 #include "core/client/servers/catalogue.hpp"
@@ -21,7 +20,7 @@ class Queries {
   const ServerLink& link_;
   Calls::Owner calls_;
   Catalogue catalogue_;
-  wire::rpc::CallId last_call_;  // the catalogue's own numbers
+  wire::rpc::CallId last_call_;  // the last call ID given to the catalogue
 };
 
 }  // namespace core::client

@@ -40,7 +40,7 @@ void Registration::on(Turn& turn, const ServersKnown&) {
   if (state_ == State::unregistered) register_at_ = turn.now.instant;
 }
 
-// Before the node is registered, the change goes out with the registration that is due anyway.
+// If the node is not registered yet, the upcoming registration includes the change.
 void Registration::on(Turn& turn, const NodeChanged&) {
   if (call_.is_open())
     is_outdated_ = true;
@@ -67,21 +67,21 @@ void Registration::lost(Instant when) {
 
 Instant Registration::held_until() const {
   if (has_ever_registered_) return started_at_;
-  // Servers stop the system tasks of a node that lacks their driver, or an attribute that their constraints name. After
-  // a restart they run on meanwhile.
+  // Servers stop system tasks on a node that lacks their driver or an attribute used in their constraints, so wait for
+  // the fingerprints. After an agent restart the tasks keep running during the wait.
   const bool lacks_attributes = !has_cni_answered_ || !consul_.is_probed() || !vault_.is_probed();
   if (std::ranges::any_of(allocs_.all(), [&](const auto& entry) {
         return entry.second->waits_for_drivers() || (lacks_attributes && runs_per_node(*entry.second));
       }))
     return started_at_ + longest_wait_for_drivers;
-  // Each later answer would write the whole node to the servers' log again. A development agent is ready at once.
+  // Each late fingerprint would write the whole node to the Raft log again. A dev agent does not wait.
   const bool is_complete = has_cni_answered_ && drivers_.are_all_detected();
   return is_complete || config_.dev ? started_at_ : started_at_ + longest_wait_for_attributes;
 }
 
 void Registration::wake(Turn& turn) {
   if (register_at_ > turn.now.instant) return;
-  check(state_ != State::without_stored_ids, "no server hears of IDs that are not on the disk");
+  check(state_ != State::without_stored_ids, "node IDs are persisted before they are sent to a server");
   is_held_ = held_until() > turn.now.instant;
   register_at_ = is_held_ ? held_until() : Instant::never();
   if (is_held_) return;
@@ -109,7 +109,7 @@ void Registration::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
 
 void Registration::failed(Turn& turn, const CallFailure& failure) {
   if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
-  // A refusal is logged in Nomad's words, which scripts match, and its reason beside them.
+  // Log Nomad's error text, which scripts match, and put the reason in a separate field.
   constexpr std::string_view denied = "Permission denied: ";
   if (failure.message.starts_with(denied))
     turn.log(world::LogLevel::error, "error registering",

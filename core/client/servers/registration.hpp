@@ -1,5 +1,5 @@
-// Registers the node with the servers: at the start, whenever it changes, and when they have forgotten it. Each success
-// is told as Registered.
+// Registers the node at startup, when it changes, and when the servers no longer know it. Emits Registered on each
+// success.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ class Registration {
         allocs_(allocs),
         call_(calls, link) {}
 
-  /// The backoff while no server takes this node.
+  /// The backoff after a failed registration.
   static constexpr Duration retry = 15s;
 
   void on(Turn& turn, const ClientStarted&);
@@ -40,17 +40,17 @@ class Registration {
   void wake(Turn& turn);
   Instant deadline() const { return register_at_; }
 
-  /// The servers do not know the node, or not by this secret. It registers again at `when`, or earlier.
+  /// Call when the servers reject the node's ID or secret. The node registers again no later than `when`.
   void lost(Instant when);
   bool is_registered() const { return state_ == State::registered; }
   bool has_ever_registered() const { return has_ever_registered_; }
-  /// Tells this life of the agent from others, and from a copy of it.
+  /// Distinguishes this agent process from earlier runs and from copies of the node.
   std::uint64_t life() const { return life_; }
 
  private:
   enum class State { without_stored_ids, unregistered, registered };
 
-  /// Until when the first registration waits for what is still being detected. It may have passed.
+  /// How long the first registration waits for pending fingerprints. The time may be in the past.
   Instant held_until() const;
   void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
   void failed(Turn& turn, const CallFailure& failure);
@@ -66,7 +66,7 @@ class Registration {
   ServerCall call_;
   State state_ = State::without_stored_ids;
   bool has_ever_registered_ = false;
-  bool is_outdated_ = false;  // the node has changed since the open call was sent
+  bool is_outdated_ = false;  // the node has changed since the pending call was sent
   bool has_cni_answered_ = false;
   bool is_held_ = false;  // register_at_ is held_until()
   Instant started_at_;

@@ -3,9 +3,9 @@
 namespace core::client {
 namespace {
 
-constexpr Duration next_server_within = 5s / 16;  // Nomad's RPC hold, by its share for one retry
+constexpr Duration next_server_within = 5s / 16;  // Nomad's RPC hold timeout divided by its jitter fraction
 
-// A server that works says this: asking another one would not help.
+// True for errors from a healthy server, where trying another server would not help.
 bool is_final(wire::rpc::FailureCode code) {
   using enum wire::rpc::FailureCode;
   return code == node_not_found || code == wrong_secret || code == refused || code == too_large || code == second_agent;
@@ -57,7 +57,7 @@ CallFailure ServerLink::failed(Turn& turn, const Address& asked, const wire::rpc
 
 void ServerCall::open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFailure on_failure,
                       std::function<bool(Turn&, const wire::rpc::Body&)> take) {
-  check(!is_open(), "at most one call of a kind is open");
+  check(!is_open(), "at most one call of each kind is in flight");
   link_.send(turn, calls_, std::move(body), std::move(wait),
              [this, asked = link_.current(), on_failure = std::move(on_failure), take = std::move(take)](
                  Turn& next, const wire::rpc::Body& answer) {
@@ -65,7 +65,7 @@ void ServerCall::open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFail
                  return on_failure(next, link_.failed(next, asked, *failure, tries_));
                tries_.count = 0;
                if (!take(next, answer))
-                 on_failure(next, link_.failed(next, asked, {"rpc error: unexpected answer"}, tries_));
+                 on_failure(next, link_.failed(next, asked, {"rpc error: unexpected response"}, tries_));
              });
 }
 

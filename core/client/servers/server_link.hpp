@@ -1,4 +1,4 @@
-// The way to the servers: which one is asked, as whom, and which one is next when it fails.
+// Selects the server and the credential for RPCs, and fails over to the next server.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,9 @@
 namespace core::client {
 
 struct CallFailure {
-  std::string message;  // for people
+  std::string message;  // human-readable
   wire::rpc::FailureCode code{};
-  /// Another server or another credential may succeed: try again after this. Nothing: the caller's usual backoff.
+  /// Retry delay if another server or credential may succeed. If unset, the caller uses its normal backoff.
   std::optional<Duration> retry_soon{};
 };
 
@@ -27,28 +27,28 @@ class ServerLink {
       : config_(config), node_(node), identity_(identity) {}
 
   void on(Turn& turn, const ServersSet& set);
-  /// The servers have named themselves in an answer.
+  /// Updates the server list from a response.
   void learn(Turn& turn, const std::vector<std::string>& servers) { servers_.set(servers, turn.rng); }
 
   bool can_call() const { return config_.in_process_server || config_.dev || !servers_.empty(); }
-  /// Asks the current server. `then` hears its reply; a timeout is an rpc::Failure. A failure does not change the
-  /// server: ServerCall does that.
+  /// Calls the current server and passes the reply to `then`. A timeout arrives as an rpc::Failure. Does not fail over;
+  /// use ServerCall for that.
   using Then = std::function<void(Turn&, const wire::rpc::Body&)>;
   parts::Ticket send(Turn& turn, Calls::Owner& owner, wire::rpc::Body body, parts::Wait wait, Then then) const;
 
-  /// `base` and up to as much again; 1 s in dev mode.
+  /// Returns a random delay between `base` and twice `base`, or 1 s in dev mode.
   Duration backoff(Turn& turn, Duration base) const;
   const std::string& node_id() const { return node_.get().id; }
   const std::string& credential() const { return identity_.credential(); }
   const std::vector<Address>& servers() const { return servers_.all(); }
 
-  /// How many servers in a row have failed one kind of call.
+  /// Counts consecutive server failures for one kind of call.
   struct Tries {
     std::size_t count = 0;
     std::uint32_t list_version = 0;
   };
   Address current() const { return servers_.empty() ? Address{} : servers_.first(); }
-  /// Goes on to the next server if `asked` is to blame.
+  /// Switches to the next server if the failure is specific to `asked`.
   CallFailure failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries);
 
  private:
@@ -56,10 +56,10 @@ class ServerLink {
   const LocalNode& node_;
   NodeIdentity& identity_;
   ServerList servers_;
-  std::uint32_t list_version_ = 0;  // counts ServersSet
+  std::uint32_t list_version_ = 0;  // incremented on each ServersSet
 };
 
-/// One kind of call to the servers, of which at most one is open. When it fails, the next one goes to the next server.
+/// One kind of server RPC, with at most one call in flight. After a failure, the next call goes to the next server.
 class ServerCall {
  public:
   ServerCall(Calls& calls, ServerLink& link) : link_(link), calls_(calls) {}
@@ -79,7 +79,7 @@ class ServerCall {
   void cancel() { calls_.cancel_all(); }
 
  private:
-  /// `take` is false for an answer of another type than was asked for.
+  /// `take` returns false if the response has an unexpected type.
   void open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFailure on_failure,
             std::function<bool(Turn&, const wire::rpc::Body&)> take);
 

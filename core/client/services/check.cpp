@@ -13,11 +13,11 @@
 namespace core::client {
 namespace {
 
-constexpr std::uint64_t kept_output = 3 * 1024;  // of an answer's body
-constexpr Duration least_time = 1s;  // of intervals and timeouts; validation refuses less, older servers may not
+constexpr std::uint64_t kept_output = 3 * 1024;  // bytes of the response body to keep
+constexpr Duration least_time = 1s;              // minimum interval and timeout; older servers may not validate this
 constexpr std::string_view deadline_exceeded = "context deadline exceeded";
 
-// 64 bits, the lowest byte first.
+// Appends 64 bits in little-endian order.
 void add_duration(std::string& to, Duration duration) {
   auto rest = static_cast<std::uint64_t>(duration.count());
   for (int i = 0; i < 8; ++i, rest >>= 8) to += static_cast<char>(rest & 0xff);
@@ -32,7 +32,7 @@ std::string id_of(const model::Allocation& alloc, const model::ServiceCheck& che
   return templates::hex_digest(templates::Digest::sha256, text);
 }
 
-// A path of the job file as it stands in a request: with what may not stand there in its escaped form.
+// Converts a path from the job file to a request target, escaping invalid characters.
 std::string target_of(std::string_view path) {
   path = path.substr(0, path.find('#'));
   std::string out;
@@ -69,7 +69,7 @@ world::CallHttp http_question(const model::ServiceCheck& check, const std::strin
   return out;
 }
 
-// "Get", as Go's errors begin.
+// Capitalizes the method as in Go's errors: "Get".
 std::string verb_of(std::string method) {
   for (std::size_t i = 1; i < method.size(); ++i)
     method[i] = static_cast<char>(std::tolower(static_cast<unsigned char>(method[i])));
@@ -142,7 +142,7 @@ Finding judge(const world::ConnectTcp& /*question*/, const world::TcpConnected& 
 }
 
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer) {
-  const bool goes_on = answer.status == 307 || answer.status == 308;  // with method and body
+  const bool goes_on = answer.status == 307 || answer.status == 308;  // these keep the method and body
   const auto to = answer.headers.find("location");
   if (!answer.error.empty() || to == answer.headers.end() || to->second.empty() ||
       !(goes_on || (answer.status >= 301 && answer.status <= 303)))

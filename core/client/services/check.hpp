@@ -1,4 +1,4 @@
-// One health check that this client runs itself: what is asked, and what the answer means.
+// A health check that this client runs itself: builds the request and interprets the response.
 #pragma once
 
 #include <array>
@@ -19,16 +19,16 @@
 
 namespace core::client {
 
-/// What came of a check, as the API shows it.
+/// A check result, as shown by the API.
 struct CheckResult {
-  std::string id;      // as Nomad makes it: the same check of the same allocation has the same one everywhere
-  std::string mode;    // "healthiness"; "readiness": no deployment waits for it
+  std::string id;      // computed as in Nomad; stable for a given check and allocation
+  std::string mode;    // "healthiness", or "readiness" if deployments ignore the check
   std::string status;  // "pending", "success", "failure"
   std::int32_t status_code = 0;
   std::string output;
   std::int64_t timestamp = 0;  // Unix seconds
   std::string group;           // the allocation's name
-  std::string task;            // empty: a service of the group
+  std::string task;            // empty for a group service
   std::string service;
   std::string check;
 };
@@ -37,23 +37,22 @@ BOOST_DESCRIBE_STRUCT(CheckResult, (), (id, mode, status, status_code, output, t
 using CheckQuestion = std::variant<world::CallHttp, world::ConnectTcp>;
 
 struct Check {
-  CheckResult stub;        // says which check it is; not run yet
-  CheckQuestion question;  // without token
-  std::string no_address;  // why there is nobody to ask: each try fails with it
+  CheckResult stub;        // identifies the check; has no result yet
+  CheckQuestion question;  // the request, without a call token
+  std::string no_address;  // if set, the address could not be resolved and every run fails with this error
   Duration interval{};
   Duration timeout{};
-  WatchedCheck watched;  // without its ID, which is that of `stub`
+  WatchedCheck watched;  // its ID is unset; use the ID in `stub`
 };
 
-/// The checks of those `services` whose provider is "nomad", added to `out`. `task` offers them; empty: its group.
+/// Appends the checks of all `services` with provider "nomad" to `out`. `task` is empty for group services.
 void add_checks(const TaskPlace& place, const std::vector<model::Service>& services, const std::string& task,
                 const std::string& agent_version, std::vector<Check>& out);
 
-/// Gives those of different services that would have one id, as their names and settings are the same, ids of their
-/// own.
+/// Assigns distinct IDs to checks of different services whose names and settings are identical.
 void tell_apart(std::vector<Check>& checks);
 
-/// What an answer says. The question is the one that it answers.
+/// The outcome of one check request.
 struct Finding {
   bool success = false;
   std::int32_t status_code = 0;
@@ -61,7 +60,7 @@ struct Finding {
 };
 Finding judge(const world::CallHttp& question, const world::HttpAnswered& answer);
 Finding judge(const world::ConnectTcp& question, const world::TcpConnected& answer);
-/// Where an answer sends on to, as Go's client would go there; nothing: it is the last word.
+/// Returns the request that follows a redirect, by the rules of Go's HTTP client, or nullopt if the response is final.
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer);
 
 }  // namespace core::client

@@ -19,7 +19,7 @@ struct HostPort {
   std::int32_t to = 0;
 };
 
-// The group's ports first, then those that the task has by a network block of its own.
+// Searches the group's ports first, then those of the task's own network block.
 std::optional<HostPort> find_port(const model::Allocation& alloc, const std::string& task, const std::string& label) {
   const model::AllocatedResources& had = alloc.allocated_resources;
   if (const auto found = std::ranges::find(had.shared.ports, label, &model::AllocatedPort::label);
@@ -67,7 +67,7 @@ Found in_allocation(const model::Allocation& alloc, const std::string& task, con
   return numbered(host, label, "port label not found or is not numeric");
 }
 
-// Nothing where the task has no address of its own, or does not run.
+// Returns nullopt if the task is not running or has no address of its own.
 std::optional<Found> in_container(const TaskPlace& place, const std::string& label, bool only_if_advertised) {
   const world::TaskHandle* const handle = place.handle;
   if (handle == nullptr || (handle->address.empty() && handle->address_ipv6.empty())) return std::nullopt;

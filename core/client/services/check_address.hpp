@@ -1,4 +1,4 @@
-// Where a service, or a check of it, is reached: Nomad's address modes.
+// Resolves the address of a service or check according to Nomad's address modes.
 #pragma once
 
 #include <cstdint>
@@ -11,23 +11,23 @@
 namespace core::client {
 
 struct ReachedAt {
-  std::string host;  // empty: this host
+  std::string host;  // empty for the local host
   std::int32_t port = 0;
-  /// "10.0.0.5:8080", "[fd00::1]:8080".
+  /// Formats the address as "10.0.0.5:8080" or "[fd00::1]:8080".
   std::string text() const;
 };
 
-/// The one answer for both providers, for services and checks, and for all drivers. `label` names a port, is a number
-/// or is empty. `custom` is the address that the service gives itself. An error is in Nomad's words. By `mode`:
+/// Resolves a service or check address for any provider and driver. `label` is a port label, a number or empty.
+/// `custom` is the service's `address`. Errors are worded as in Nomad. The result depends on `mode`:
 ///
 ///   host               the host's address and port
-///   alloc, alloc_ipv6  the address of the allocation's network, and the port within it
-///   driver             the container's own address and the port within it; without one as `alloc`, or else as `host`
-///   auto, or empty     `custom`; as `driver` in a named network of the engine's; otherwise as `host`
+///   alloc, alloc_ipv6  the address and port inside the allocation network
+///   driver             the container's address and port; falls back to `alloc`, then to `host`
+///   auto, or empty     `custom` if set; `driver` in a named container network; otherwise `host`
 std::expected<ReachedAt, std::string> service_address(const TaskPlace& place, const std::string& custom,
                                                       const std::string& mode, const std::string& label);
-/// Where a check asks. `service` is interpolated, and `check` is one of its checks. A check has the service's port
-/// unless it names one, but not the service's mode.
+/// Resolves the target of `check`, which belongs to the interpolated `service`. A check defaults to the service's port,
+/// but does not inherit its address mode.
 std::expected<ReachedAt, std::string> check_address(const TaskPlace& place, const model::Service& service,
                                                     const model::ServiceCheck& check);
 

@@ -7,9 +7,9 @@
 namespace core::client {
 namespace {
 
-// What falls due within this time is asked together: a thousand checks a second wake the agent fifty times.
+// Checks that are due within this window run together, which limits the agent to 50 wake-ups a second.
 constexpr Duration one_wake = 20ms;
-constexpr std::uint32_t max_redirects = 10;  // as Go's client
+constexpr std::uint32_t max_redirects = 10;  // same as Go's HTTP client
 constexpr std::int64_t ns_a_second = 1'000'000'000;
 
 Instant next_tick(Instant when) {
@@ -47,8 +47,8 @@ void Checks::set(Turn& turn, const std::string& alloc_id, std::vector<Check> che
   }
 }
 
-// Between at once, which is too early for most, and a whole interval, which is late: half of one, as in Nomad, but not
-// the same half for all that begin together.
+// As in Nomad, the first run is after about half an interval, which gives the service time to start. Jitter spreads out
+// checks that are added together.
 void Checks::add(Turn& turn, const std::string& alloc_id, Check check) {
   const Number number = ++last_;
   allocs_[alloc_id].emplace(check.stub.id, number);
@@ -59,7 +59,7 @@ void Checks::add(Turn& turn, const std::string& alloc_id, Check check) {
   put_due(turn.now.instant + quarter + turn.rng.between(Duration{}, 2 * quarter), number);
 }
 
-// A check's ID leaves out its address, its headers and its body, which an update in place can change.
+// A check's ID does not cover its address, headers or body, which an in-place update can change.
 void Checks::replace(Turn& turn, Number number, Check check) {
   One& one = all_.at(number);
   if (asks_the_same(one.check, check)) {

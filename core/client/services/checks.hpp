@@ -1,8 +1,8 @@
-// The checks that a client runs itself, of all its allocations: when each is due, and what came of it.
+// Schedules the health checks that the client runs itself, for all allocations, and stores their results.
 //
-// A check is asked once at a time, and again an interval after its answer. The first tries of checks that begin
-// together are spread. Those whose last answer did not come in time have places of their own, so that however many of
-// them hang, the others are asked when they are due.
+// Each check has at most one request in flight and runs again one interval after its response. First runs are
+// staggered. Checks that timed out last time have a separate concurrency limit, so hanging checks cannot delay the
+// others.
 #pragma once
 
 #include <array>
@@ -24,29 +24,29 @@ namespace core::client {
 
 class Checks {
  public:
-  static constexpr std::size_t max_under_way = 256;         // at the same time, of checks that are answered in time
-  static constexpr std::size_t max_silent_under_way = 256;  // ... and of those whose last answer was late
+  static constexpr std::size_t max_under_way = 256;         // concurrency limit for responsive checks
+  static constexpr std::size_t max_silent_under_way = 256;  // concurrency limit for checks that timed out last time
 
   explicit Checks(Calls& calls) : calls_(calls) {}
 
   struct Outcome {
     std::string alloc_id;
     std::string check_id;
-    CheckStatus status = CheckStatus::unknown;  // unknown: it asks something else now, and its result is void
+    CheckStatus status = CheckStatus::unknown;  // unknown if the check changed and its result is stale
     Instant asked_at{};
   };
 
-  /// These are the checks of an allocation from now on; what was known of them stays known. None: it is not checked.
+  /// Replaces an allocation's checks, keeping existing results. An empty list stops checking the allocation.
   void set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks);
   void wake(Turn& turn);
-  /// The next try of a check that is not under way comes no later than `when`.
+  /// Schedules the check to run no later than `when`, unless it is already running.
   void ask_by(const std::string& alloc_id, const std::string& check_id, Instant when);
-  /// Since the last call, in their order.
+  /// Returns the outcomes since the last call, in order.
   std::vector<Outcome> take_outcomes() { return std::exchange(outcomes_, {}); }
   Instant deadline() const;
 
   bool has(const std::string& alloc_id) const { return allocs_.contains(alloc_id); }
-  /// By id.
+  /// Sorted by check ID.
   std::vector<const CheckResult*> results(const std::string& alloc_id) const;
 
  private:
@@ -56,13 +56,13 @@ class Checks {
     Check check;
     CheckResult result;
     Instant due{};
-    std::optional<parts::Ticket> asked{};  // under way
-    CheckQuestion question{};              // ... as it was asked: a redirect's may be another
+    std::optional<parts::Ticket> asked{};  // the call in flight
+    CheckQuestion question{};              // the request in flight, which may differ after a redirect
     Instant asked_at{};
     std::uint32_t redirects = 0;
-    bool silent = false;  // the last answer did not come in time
+    bool silent = false;  // the last run timed out
   };
-  /// What is due, the earliest first.
+  /// Scheduled checks, earliest first.
   using Queue = std::set<std::pair<Instant, Number>>;
 
   void add(Turn& turn, const std::string& alloc_id, Check check);
@@ -78,9 +78,9 @@ class Checks {
 
   Calls::Owner calls_;
   std::map<Number, One> all_;
-  std::map<std::string, std::map<std::string, Number>> allocs_;  // by allocation and the check's id
+  std::map<std::string, std::map<std::string, Number>> allocs_;  // by allocation ID and check ID
   std::vector<Outcome> outcomes_;
-  std::array<Queue, 2> due_;  // the second: of those that were silent
+  std::array<Queue, 2> due_;  // the second queue is for checks that timed out last time
   std::array<std::size_t, 2> under_way_{};
   Number last_ = 0;
 };

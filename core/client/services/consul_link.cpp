@@ -8,7 +8,7 @@
 namespace core::client {
 namespace {
 
-// Without the address, which may hold a password, and without parameters.
+// Strips the query and the address, which may contain a password.
 std::string path_in_url(const std::string& url) {
   const std::size_t path = std::min(url.find("/v1/"), url.size());
   return url.substr(path, url.find('?', path) - path);
@@ -29,7 +29,7 @@ void ConsulLink::wake(Turn& turn) {
 }
 
 void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> make) {
-  check(consul_ != nullptr, "only a configured Consul is asked");
+  check(consul_ != nullptr, "requests are sent only if Consul is configured");
   world::Effects effects;
   make(effects);
   for (world::Effect& effect : effects) {
@@ -39,13 +39,13 @@ void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> ma
     }
     if (auto* const call = std::get_if<world::CallHttp>(&effect)) {
       const world::WorkToken own = call->token;
-      tickets_[own] = open_call<world::HttpAnswered>(turn, calls_, *call,
-                                                     "Consul to answer " + call->method + ' ' + path_in_url(call->url),
-                                                     [this, own](Turn& next, world::HttpAnswered answer) {
-                                                       tickets_.erase(own);
-                                                       answer.token = own;
-                                                       answered(next, answer);
-                                                     });
+      tickets_[own] = open_call<world::HttpAnswered>(
+          turn, calls_, *call, "Consul to respond to " + call->method + ' ' + path_in_url(call->url),
+          [this, own](Turn& next, world::HttpAnswered answer) {
+            tickets_.erase(own);
+            answer.token = own;
+            answered(next, answer);
+          });
     }
     turn.out.push_back(std::move(effect));
   }

@@ -1,7 +1,7 @@
-// This client's connection to its Consul agent (core/consul). It sets the node's Consul attributes, and tells
+// The client's connection to the local Consul agent (core/consul). Sets the node's Consul attributes, and emits
 // TaskDataChanged for templates and ConsulChecksRead for checks.
 //
-// core/consul numbers its requests itself; here each gets a ticket, and the answer goes back under its own number.
+// core/consul assigns its own request IDs. This class maps them to tickets and back.
 #pragma once
 
 #include <map>
@@ -23,15 +23,15 @@ class ConsulLink {
   void wake(Turn& turn);
   Instant deadline() const { return consul_ ? consul_->deadline() : Instant::never(); }
 
-  /// Null: no Consul is configured, or the client has not started.
+  /// Returns null if Consul is not configured or the client has not started.
   consul::Consul* get() const { return consul_.get(); }
-  /// The operator has set a Consul up, or one has answered since the agent started. It may be away now.
+  /// True if Consul is explicitly configured or has responded since the agent started, even if it is unreachable now.
   bool has_consul() const { return consul_ && (config_.consul->expected || has_answered_); }
-  /// Consul has answered its first request, or has failed to.
+  /// True once the first request to Consul has succeeded or failed.
   bool is_probed() const { return !config_.consul || is_probed_; }
-  /// Sends the requests that `make` appends to its argument. Only where get() is not null.
+  /// Sends the requests that `make` appends to its argument. Requires a non-null get().
   void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);
-  /// Consul is there, and has yet to be told of a change.
+  /// True if Consul is reachable and some changes have not been synced to it yet.
   bool is_behind() const { return consul_ && (consul_->is_behind() || (consul_->is_there() && tokens_.has_logouts)); }
   ConsulTokens& tokens() { return tokens_; }
   const ConsulTokens& tokens() const { return tokens_; }
@@ -42,7 +42,7 @@ class ConsulLink {
   const Config& config_;
   LocalNode& node_;
   Calls::Owner calls_;
-  std::map<world::WorkToken, parts::Ticket> tickets_;  // of open requests, by their own numbers
+  std::map<world::WorkToken, parts::Ticket> tickets_;  // pending requests, by core/consul's request ID
   std::unique_ptr<consul::Consul> consul_;
   ConsulTokens tokens_;
   bool has_answered_ = false;

@@ -9,10 +9,10 @@
 namespace core::client {
 namespace {
 
-constexpr std::size_t max_open_logins = 8;  // with logouts: Consul limits the connections of one address
+constexpr std::size_t max_open_logins = 8;  // includes logouts; Consul limits connections per address
 constexpr Duration signing_timeout = 15s;
 constexpr Duration longest_login_retry = 20s;
-constexpr std::uint32_t max_login_errors = 5;  // Consul answers 500 both while it has no leader and for a bad identity
+constexpr std::uint32_t max_login_errors = 5;  // Consul returns 500 both for no leader and for a bad identity
 constexpr Duration token_replication_time = 10s;
 constexpr Duration token_replication_retry = 500ms;
 constexpr Duration token_file_retry = 5s;
@@ -28,7 +28,7 @@ boost::json::object json_object_in(std::string_view text) {
   return !error && value.is_object() ? std::move(value.get_object()) : boost::json::object{};
 }
 
-// It goes into headers and files as it is.
+// The secret is written to headers and files without escaping.
 bool is_consul_secret(std::string_view text) {
   return !text.empty() && text.size() <= 1024 && std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
@@ -43,7 +43,7 @@ bool is_refusal(const world::HttpAnswered& answer) {
 void ConsulLogins::on(Turn& turn, const ClientStarted& started) {
   const boost::json::object file = json_object_in(started.stored->consul_tokens);
   if (file.empty() && !started.stored->consul_tokens.empty())
-    turn.log(world::LogLevel::error, "the stored Consul tokens cannot be read: logging in again");
+    turn.log(world::LogLevel::error, "failed to read the stored Consul tokens, logging in again");
   const boost::json::object& tokens = consul::object_in(file, "Tokens");
   for (const auto& alloc : tokens)
     for (const auto& [name, secret] : consul::map_in(tokens, alloc.key())) {
@@ -107,7 +107,7 @@ void ConsulLogins::follow(const std::string& alloc_id) {
     each->second.is_wanted = wanted.contains(each->first) || !is_final;
 }
 
-// An open call is waited for: its answer may be a token that has to be given back.
+// Waits for pending calls, because a response may contain a token that must be logged out.
 void ConsulLogins::retire_unwanted(Turn& turn) {
   std::erase_if(logins_, [&](const auto& entry) {
     const Login& login = entry.second;
@@ -124,7 +124,7 @@ Instant ConsulLogins::due_of(const Attempt& attempt) const {
   return attempt.version > saved_version_ || open_calls_ >= max_open_logins ? Instant::never() : attempt.due;
 }
 
-// Consul's agent takes a service out of the catalog with the token that it was registered with.
+// The Consul agent needs a service's token to deregister it, so log out only after the sync.
 bool ConsulLogins::may_log_out() const {
   return link_.get() != nullptr && link_.get()->is_there() && !link_.get()->is_behind();
 }
@@ -147,7 +147,7 @@ void ConsulLogins::wake(Turn& turn) {
   retire_unwanted(turn);
   if (version_ > saved_version_ && save_at_ <= now) save(turn);
   for (const auto& [key, login] : logins_) {
-    if (due_of(login) > now || allocs_.find(key.first) == nullptr) continue;  // AllocRemoved is about to be told
+    if (due_of(login) > now || allocs_.find(key.first) == nullptr) continue;  // AllocRemoved will follow
     login.secret.empty() ? sign(turn, key) : confirm(turn, key);
   }
   if (may_log_out())
@@ -172,7 +172,7 @@ ConsulLogins::Login& ConsulLogins::end_call(const ConsulLoginKey& key) {
   return login;
 }
 
-// Each attempt has a new identity signed, so none is too old.
+// Each attempt signs a new identity, so an expired one is never used.
 void ConsulLogins::sign(Turn& turn, const ConsulLoginKey& key) {
   const Login& login = begin_call(key);
   const AllocTasks& tasks = allocs_.find(key.first)->tasks();
@@ -219,7 +219,7 @@ void ConsulLogins::logged_in(Turn& turn, const ConsulLoginKey& key, const world:
   Login& login = end_call(key);
   std::string why = consul::failure_of(answer);
   const std::string secret = consul::text_in(json_object_in(answer.body), "SecretID");
-  if (why.empty() && !is_consul_secret(secret)) why = "the answer has no token";
+  if (why.empty() && !is_consul_secret(secret)) why = "the response contains no token";
   if (!why.empty()) {
     if (answer.error.empty()) ++login.errors;
     const std::string who = login.service.empty() ? "task " + login.task : "service " + login.service;
@@ -231,15 +231,15 @@ void ConsulLogins::logged_in(Turn& turn, const ConsulLoginKey& key, const world:
   login.due = at_once;
 }
 
-// The servers of Consul that made the token may not be those that its agent asks next.
+// A new token may not have replicated yet to the Consul server that handles the next request.
 void ConsulLogins::confirm(Turn& turn, const ConsulLoginKey& key) {
   Login& login = begin_call(key);
   login.confirm_until = std::min(login.confirm_until, turn.now.instant + token_replication_time);
   send<world::HttpAnswered>(
       turn, calls_, consul::request(*config_.consul, "GET", "/v1/acl/token/self?stale=", "", login.secret),
-      "Consul to know the token of " + login.identity, [this, key](Turn& next, const world::HttpAnswered& answer) {
+      "Consul to confirm the token of " + login.identity, [this, key](Turn& next, const world::HttpAnswered& answer) {
         Login& known = end_call(key);
-        // In the end it is used all the same: all who use it try again.
+        // After the deadline, publish the token anyway. All of its users retry on errors.
         if (consul::failure_of(answer).empty() || known.confirm_until <= next.now.instant)
           publish(next, key, {known.secret});
         else
@@ -251,11 +251,10 @@ void ConsulLogins::log_out(Turn& turn, const std::string& secret) {
   logouts_.at(secret).due = Instant::never();
   ++open_calls_;
   send<world::HttpAnswered>(turn, calls_, consul::request(*config_.consul, "POST", "/v1/acl/logout", "", secret),
-                            "Consul to take a token back",
-                            [this, secret](Turn& next, const world::HttpAnswered& answer) {
+                            "Consul to log out a token", [this, secret](Turn& next, const world::HttpAnswered& answer) {
                               --open_calls_;
                               const std::string why = consul::failure_of(answer);
-                              // It refuses a token that it does not have any more.
+                              // Consul rejects the logout if the token no longer exists.
                               if (why.empty() || is_refusal(answer) || why.contains("ACL not found")) {
                                 logouts_.erase(secret);
                                 ++version_;
@@ -265,7 +264,7 @@ void ConsulLogins::log_out(Turn& turn, const std::string& secret) {
                               Attempt& attempt = logouts_.at(secret);
                               attempt.due = next_login_attempt(next, ++attempt.failures);
                               if (attempt.failures == 1)
-                                next.log(world::LogLevel::warn, "cannot log out at Consul", {{"error", why}});
+                                next.log(world::LogLevel::warn, "failed to log out of Consul", {{"error", why}});
                             });
 }
 
@@ -274,7 +273,7 @@ void ConsulLogins::failed(Turn& turn, const ConsulLoginKey& key, std::string why
   login.due = next_login_attempt(turn, ++login.failures);
   const ConsulToken before = link_.tokens().get(key);
   if (before.error == why && before.is_refused == is_refused) return;
-  turn.log(world::LogLevel::warn, "cannot log in at Consul", {{"alloc_id", key.first}, {"error", why}});
+  turn.log(world::LogLevel::warn, "failed to log in to Consul", {{"alloc_id", key.first}, {"error", why}});
   publish(turn, key, {"", std::move(why), is_refused});
 }
 

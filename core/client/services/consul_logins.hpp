@@ -1,11 +1,11 @@
-// Logs the services and tasks of this client's allocations in at Consul, and out again. For each identity:
+// Logs this client's services and tasks in to Consul and out again. The steps for each identity are:
 //
-//   the servers sign it -> POST /v1/acl/login -> the token is stored -> Consul's agent knows it -> ConsulTokens has it
+//   sign the identity -> POST /v1/acl/login -> persist the token -> verify it with Consul -> publish in ConsulTokens
 //
 // Invariants:
-// - A token is used only when it is on the disk, so a next life of the agent uses the same one, and gives it back.
-// - It is given back only when the disk says that nobody needs it, and Consul has been told to remove its service.
-// - What fails is tried again for as long as it is wanted. A logout outlives its allocation.
+// - A token is used only after it is persisted, so a restarted agent reuses it and eventually logs it out.
+// - A token is logged out only after it is persisted as unused and its service is deregistered.
+// - Failed calls are retried for as long as they are needed. A pending logout outlives its allocation.
 #pragma once
 
 #include <cstdint>
@@ -33,18 +33,18 @@ class ConsulLogins {
 
  private:
   struct Attempt {
-    Instant due{};  // never: a call is open, or nothing is left to do
+    Instant due{};  // never() while a call is pending or if no work is left
     std::uint32_t failures = 0;
-    std::uint64_t version = 0;  // of the file, which has to be on the disk first
+    std::uint64_t version = 0;  // the file version that must be persisted first
   };
   struct Login : Attempt {
-    std::string identity{};  // its name
-    std::string task{};      // empty: it is of a service of the group
-    std::string service{};   // as the job has its name; empty: it is the task's own
+    std::string identity{};  // the identity's name
+    std::string task{};      // empty for a group service
+    std::string service{};   // the service name as written in the job; empty for the task's own identity
     std::string secret{};
     Instant confirm_until = Instant::never();
-    std::uint32_t errors = 0;  // that Consul has answered with
-    bool is_open = false;      // a call for it
+    std::uint32_t errors = 0;  // number of error responses from Consul
+    bool is_open = false;      // a call is pending
     bool is_wanted = true;
   };
 
@@ -72,11 +72,11 @@ class ConsulLogins {
   Calls::Owner calls_;
   std::map<ConsulLoginKey, Login> logins_;
   std::map<std::string, Attempt> logouts_;  // by secret
-  std::set<std::string> changed_;           // allocations
+  std::set<std::string> changed_;           // IDs of changed allocations
   std::size_t open_calls_ = 0;
-  std::uint64_t version_ = 0;  // of what the file is to hold
+  std::uint64_t version_ = 0;  // version of the latest file contents
   std::uint64_t saved_version_ = 0;
-  Instant save_at_{};  // never: a write is under way
+  Instant save_at_{};  // never() while a write is in progress
 };
 
 }  // namespace core::client

@@ -16,7 +16,8 @@
 namespace core::client {
 namespace {
 
-// Consul lists a proxy with its central defaults mixed in. So this key of the meta tells whether it is as wanted.
+// Consul merges its central defaults into a proxy's configuration, so changes are detected by a digest under this meta
+// key.
 constexpr const char* proxy_digest_key = "nomad-proxy";
 constexpr Duration sidecar_check_interval = 10s;
 
@@ -31,7 +32,7 @@ FoundPort proxy_port(const model::Allocation& alloc, const std::string& label) {
   return out;
 }
 
-// Older releases of Consul refuse keys that they do not know, even empty ones.
+// Older Consul releases reject unknown keys, even with empty values.
 boost::json::object without_empty_members(const boost::json::value& object) {
   boost::json::object out;
   for (const auto& [key, value] : object.as_object()) {
@@ -69,7 +70,7 @@ std::expected<boost::json::object, std::string> sidecar_proxy(const TaskPlace& p
                           {"Config", sidecar_config(place, proxy.config, port)}};
   boost::json::array& upstreams = out["Upstreams"].emplace_array();
   for (const model::ConnectUpstream& upstream : proxy.upstreams) {
-    boost::json::value one = describe::to_json(upstream);  // it has Consul's names
+    boost::json::value one = describe::to_json(upstream);  // the field names match Consul's
     one.as_object()["MeshGateway"] = without_empty_members(one.at("MeshGateway"));
     upstreams.emplace_back(without_empty_members(one));
   }
@@ -109,7 +110,7 @@ std::expected<std::optional<consul::Check>, std::string> add_sidecar(const TaskP
                                             {"TCP", listens->tcp},
                                             {"Interval", describe::duration_text(listens->interval)}});
   }
-  // Without tags or meta of its own, Consul gives it those of its service.
+  // In Consul, a sidecar without tags or meta inherits them from its service.
   boost::json::object meta;
   for (const auto& [key, value] : sidecar.meta) meta[key] = value;
   if (!meta.empty()) meta[consul::Registry::mark_key] = made.meta.at(consul::Registry::mark_key);
@@ -123,7 +124,7 @@ std::expected<std::optional<consul::Check>, std::string> add_sidecar(const TaskP
   return listens;
 }
 
-// `label` is that of the service's port.
+// `label` is the service's port label.
 std::expected<boost::json::object, std::string> gateway_config(const TaskPlace& place, const model::Service& written,
                                                                const std::string& label,
                                                                const model::ConnectGatewayProxy& proxy) {

@@ -1,4 +1,4 @@
-// What Connect adds to the registration of a service: its sidecar, or the settings of its gateway.
+// Adds Connect sidecar or gateway settings to a service registration.
 #pragma once
 
 #include <expected>
@@ -10,8 +10,8 @@
 
 namespace core::client {
 
-/// `made` has all else, and `written` is the service as the job has it. Returns the check by which Consul sees that the
-/// sidecar listens, if there is one. A service for which the job has no proxy stays without.
+/// `made` is the otherwise complete registration, and `written` is the uninterpolated service. Returns the sidecar's
+/// listener check, if any. Adds no proxy if the job has none for the service.
 std::expected<std::optional<consul::Check>, std::string> add_connect(const TaskPlace& place, const TaskEnv& env,
                                                                      const model::Service& written,
                                                                      consul::Registration& made);

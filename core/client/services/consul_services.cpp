@@ -13,17 +13,17 @@
 namespace core::client {
 namespace {
 
-constexpr Duration report_delay = 31s;  // a script's result may come so much later than its interval says
+constexpr Duration report_delay = 31s;  // extra time after the interval for a script's result to arrive
 
 struct Offering {
   const TaskPlace& place;
-  std::string task;               // empty: the group offers it
+  std::string task;               // empty for a group service
   const model::Service& service;  // interpolated
   consul::Registration& registration;
   ConsulOffer& out;
 };
 
-// The task in which a script runs: its own, or the one that the check or the service names.
+// Returns the task that runs a script check: the one named by the check or service, or else the service's own task.
 std::string task_of(const Offering& at, const model::ServiceCheck& check) {
   if (!check.task_name.empty()) return check.task_name;
   return at.service.task_name.empty() ? at.task : at.service.task_name;
@@ -33,7 +33,7 @@ std::string error_of(const Offering& at, const model::ServiceCheck& check, const
   return fmt::format("check \"{}\" of service \"{}\": {}", check.name, at.registration.name, why);
 }
 
-// Where Consul asks; an error is why nobody can.
+// Sets the check's target. Fails if the address cannot be resolved.
 std::expected<void, std::string> set_target(const Offering& at, const model::ServiceCheck& check, consul::Check& to) {
   const auto where = check_address(at.place, at.service, check);
   if (!where) return std::unexpected(where.error());
@@ -58,13 +58,13 @@ void add_script(const Offering& at, const model::ServiceCheck& check, const cons
   ScriptChecks::Script script{
       .check_id = made.id, .service_id = at.registration.id, .program = {}, .interval = check.interval};
   script.program.inside = world::TaskKey{at.place.alloc.id, task_of(at, check)};
-  script.program.argv = check.args;  // as written: ConsulSync interpolates them at each run
+  script.program.argv = check.args;  // ConsulSync interpolates these on each run
   script.program.argv.insert(script.program.argv.begin(), check.command);
   script.program.timeout = check.timeout;
   at.out.scripts.push_back(std::move(script));
 }
 
-// Earlier releases stored jobs with exposed checks, and gave them no sidecar.
+// Jobs stored by earlier releases can have exposed checks but no sidecar.
 bool asks_missing_proxy(const Offering& at, const model::ServiceCheck& check) {
   return check.expose && std::ranges::none_of(at.place.group.tasks, model::is_proxy);
 }
@@ -87,7 +87,7 @@ void leave_out(const Offering& at, const model::ServiceCheck& check) {
   at.out.checks.push_back({watched_of(at, check, fmt::format("{} {}", at.registration.id, check.name))});
 }
 
-// Of a gRPC check only the connection is tried.
+// A gRPC check is reduced to a TCP connection check.
 Check direct_check(const consul::Check& check) {
   const auto with_host = [](std::string text, std::size_t at) {
     if (text.compare(at, 1, ":") == 0) text.insert(at, "127.0.0.1");
@@ -139,7 +139,7 @@ void add_check(const Offering& at, const model::ServiceCheck& check) {
   at.registration.checks.push_back(std::move(made));
 }
 
-// The sidecar's other check repeats those of the service, which count by their own `on_update`.
+// The sidecar's alias check is not watched. It mirrors the service's checks, which have their own `on_update`.
 void watch_sidecar(const Offering& at, const consul::Check& listens) {
   model::ServiceCheck check;
   check.name = listens.name;
@@ -150,7 +150,7 @@ void watch_sidecar(const Offering& at, const consul::Check& listens) {
   at.out.checks.push_back({std::move(watched), direct_check(listens)});
 }
 
-// A task's service without a port has no address in its group's network. Consul lists it with its node's.
+// A task service without a port has no address in the group network, so Consul lists it with the node's address.
 bool has_address_of_node(const TaskPlace& place, const model::Service& service, const ReachedAt& where) {
   const auto& networks = place.alloc.allocated_resources.shared.networks;
   return !place.task.name.empty() && service.port_label.empty() && service.address.empty() && networks.size() == 1 &&
@@ -164,7 +164,7 @@ std::map<std::string, std::string> meta_of(const model::Service& service, bool c
   return out;
 }
 
-// "10.0.0.5", "10.0.0.5:80", "[fd00::1]:80", "lb.example.com:443": without a port it is the service's.
+// Parses "10.0.0.5", "10.0.0.5:80", "[fd00::1]:80" or "lb.example.com:443". The port defaults to the service's port.
 consul::Address tagged_address(const std::string& text, std::int32_t port) {
   const auto parsed = base::Address::parse(text, static_cast<std::uint16_t>(port));
   if (parsed) return {parsed->ip_text(), parsed->port};

@@ -1,4 +1,4 @@
-// The services that an allocation registers with Consul, and those of their checks that this client runs itself.
+// Builds an allocation's Consul service registrations and the checks that the client runs for them.
 #pragma once
 
 #include <map>
@@ -18,23 +18,23 @@ namespace core::client {
 
 struct ConsulCheck {
   WatchedCheck watched;
-  std::optional<Check> direct{};  // how a client without a Consul asks the same; nothing for a script
+  std::optional<Check> direct{};  // the equivalent check for a client without Consul; unset for scripts
 };
 
 struct ConsulOffer {
   std::vector<consul::Registration> services;
   std::vector<ScriptChecks::Script> scripts;
-  std::vector<ConsulCheck> checks;               // also those that are left out: they never get a status
-  std::map<std::string, ConsulLoginKey> logins;  // by the ID of each service that is registered with its own token
-  /// Why some are left out: "service \"web\": invalid port ...".
+  std::vector<ConsulCheck> checks;               // includes skipped checks, which never get a status
+  std::map<std::string, ConsulLoginKey> logins;  // by service ID, for services that have their own token
+  /// Errors for skipped entries, such as "service \"web\": invalid port ...".
   std::vector<std::string> errors;
 };
 
-/// `workload` is as below, and `service` is interpolated.
+/// `workload` is the task name or "group-NAME". `service` must be interpolated.
 std::string consul_service_id(const std::string& alloc_id, std::string_view workload, const model::Service& service);
 
-/// Adds those of `services` to `out`. `workload` is the task that offers them, or "group-NAME"; `mark` says in their
-/// meta whose they are.
+/// Adds the Consul services in `services` to `out`. `workload` is the task name or "group-NAME". `mark` is stored in
+/// their meta to identify this client.
 void add_consul_services(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
                          const std::string& mark, ConsulOffer& out);
 

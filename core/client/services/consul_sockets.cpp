@@ -15,7 +15,7 @@ std::string consul_grpc_address(const consul::Config& config, const model::Node&
   return host + ':' + port->second;
 }
 
-// Sockets, and the networks of transparent proxies, wait for what Consul reports.
+// The sockets and transparent proxy networks depend on the node's Consul attributes.
 void ConsulSockets::on(Turn& turn, const NodeChanged&) {
   for (const auto& [id, runner] : allocs_.all())
     for (const auto& [name, task] : runner->tasks().all())

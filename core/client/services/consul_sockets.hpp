@@ -1,5 +1,5 @@
-// The sockets in `alloc/tmp` by which Connect's tasks in a network of their own reach the host's Consul: its gRPC port
-// for proxies, its HTTP API for native services. They are there from when the allocation has its folder until it ends.
+// Unix sockets in `alloc/tmp` that let Connect tasks in a network namespace reach Consul on the host: gRPC for proxies,
+// HTTP for native services. They exist from the creation of the allocation directory until the allocation ends.
 #pragma once
 
 #include <map>
@@ -9,11 +9,11 @@
 
 namespace core::client {
 
-/// Within the allocation's folder.
+/// Relative to the allocation directory.
 inline constexpr const char* consul_grpc_socket = "alloc/tmp/consul_grpc.sock";
 inline constexpr const char* consul_http_socket = "alloc/tmp/consul_http.sock";
 
-/// As seen from the host. Empty: it is not configured, and Consul has not reported its port yet.
+/// Returns Consul's gRPC address on the host, or "" if it is not configured and Consul has not reported its port yet.
 std::string consul_grpc_address(const consul::Config& config, const model::Node& node);
 
 class ConsulSockets {

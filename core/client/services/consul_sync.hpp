@@ -1,5 +1,4 @@
-// Keeps the services of this client's allocations registered with Consul, runs their script checks, and knows the
-// status of their checks.
+// Syncs the allocations' services to Consul, runs their script checks and tracks check statuses.
 #pragma once
 
 #include <map>
@@ -27,11 +26,11 @@ class ConsulSync {
   Instant deadline() const { return changed_.empty() ? scripts_.deadline() : at_once; }
 
   bool has_consul() const { return link_.has_consul(); }
-  /// Of the services that the allocation offers, as of the last wake().
+  /// Returns the checks of the allocation's current services, as of the last wake().
   std::span<const ConsulCheck> checks_of(const std::string& alloc_id) const;
-  /// As of the last ConsulChecksRead. Without a Consul only scripts have one.
+  /// Returns the status as of the last ConsulChecksRead. Without Consul, only script checks have a status.
   CheckStatus status_of(const std::string& check_id) const;
-  /// Something waits for the status of checks, so Consul is asked every second.
+  /// While `often` is true, check statuses are polled from Consul every second.
   void read_often(Turn& turn, bool often);
 
  private:
@@ -46,8 +45,8 @@ class ConsulSync {
   Calls::Owner calls_;
   ScriptChecks scripts_;
   std::map<std::string, std::vector<ConsulCheck>> checks_;  // by allocation
-  std::set<std::string> changed_;                           // allocations that may offer something else than before
-  std::map<std::string, std::string> errors_;               // by allocation: each is logged once
+  std::set<std::string> changed_;                           // allocations whose services may have changed
+  std::map<std::string, std::string> errors_;               // last error by allocation, to avoid repeated log lines
 };
 
 }  // namespace core::client

@@ -1,5 +1,5 @@
-// The ACL tokens that services and tasks have got from Consul, as far as others may use them. ConsulLogins writes them;
-// registrations and the steps of tasks read them.
+// The Consul ACL tokens of services and tasks that are ready for use. ConsulLogins writes them; service registration
+// and task steps read them.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 
 namespace core::client {
 
-/// An allocation's ID, and what tells its logins apart.
+/// An allocation ID and a key that identifies one of its logins.
 using ConsulLoginKey = std::pair<std::string, std::string>;
 
 inline ConsulLoginKey login_key(const std::string& alloc_id, const model::Service& service) {
@@ -21,9 +21,9 @@ inline ConsulLoginKey login_key(const std::string& alloc_id, const model::Task& 
 }
 
 struct ConsulToken {
-  std::string secret;       // empty: there is none yet
-  std::string error{};      // why not, if that is known
-  bool is_refused = false;  // by Consul, so that waiting will not help
+  std::string secret;       // empty until the login succeeds
+  std::string error{};      // the login error, if any
+  bool is_refused = false;  // Consul rejected the login, so waiting will not help
 };
 
 class ConsulTokens {
@@ -35,7 +35,7 @@ class ConsulTokens {
   void set(const ConsulLoginKey& key, ConsulToken token) { all_[key] = std::move(token); }
   void erase(const ConsulLoginKey& key) { all_.erase(key); }
 
-  /// Tokens that nobody uses any more have yet to be given back.
+  /// True if unused tokens still have to be logged out.
   bool has_logouts = false;
 
  private:

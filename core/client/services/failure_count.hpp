@@ -1,4 +1,4 @@
-// `check_restart` of one check, of either provider.
+// Implements `check_restart` for one Nomad or Consul check.
 //
 // A restart is due when the check has failed `limit` times in a row, over at least `limit - 1` of its intervals. Each
 // run of the task has its own count and its own `grace`, and is restarted at most once.
@@ -13,19 +13,21 @@ namespace core::client {
 
 class FailureCount {
  public:
-  /// `run` is when the check's subject was started; nothing while it does not run. Another value begins a new count.
+  /// `run` is the start time of the checked task, or nullopt if it is not running. A new value resets the count.
   void set_run(Instant now, std::optional<WallTime> run);
-  /// What was seen before this does not count. Never: nothing runs, or the check restarts nothing.
+  /// Results before the returned time are ignored. Returns never() if the task is not running or the check has no
+  /// `check_restart`.
   Instant grace_ends(const WatchedCheck& check) const;
-  /// Takes the status that `check` has now. True: the restart is due.
+  /// Records the check's current status. Returns true if a restart is due.
   bool add(const WatchedCheck& check);
 
  private:
   std::optional<WallTime> run_;
   Instant run_seen_at_ = Instant::never();
-  std::int64_t failures_ = 0;  // in a row
+  std::int64_t failures_ = 0;  // consecutive failures
   Instant failing_since_{};
-  // Consul calls a check critical before its first try, and keeps the status from the run before until its next one.
+  // Consul reports a check as critical until it first runs, and keeps the previous task run's status until the check
+  // runs again.
   Instant is_current_from_ = Instant::never();
   bool was_due_ = false;
 };

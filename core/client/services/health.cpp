@@ -13,11 +13,11 @@ namespace {
 
 using model::TaskRunState;
 
-// Nomad's, for groups without a `migrate` block.
+// Nomad's defaults for groups without a `migrate` block.
 const model::MigrateStrategy usual_migration{
     .max_parallel = 1, .health_check = "checks", .min_healthy_time = 10s, .healthy_deadline = 5min};
 
-// A task that has its part to do and then ends.
+// True for a lifecycle task that is expected to run to completion.
 bool is_to_end(const model::Task& task) { return task.lifecycle && !task.lifecycle->sidecar; }
 
 }  // namespace
@@ -54,7 +54,7 @@ std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& al
     checks_since_ = now.instant;
   healthy_at_ = std::max(tasks_since_, checks_since_) + rules_.min_healthy_time;
   if (healthy_at_ <= now.instant) {
-    // Consul may have stopped answering, so its next reading has to confirm that the checks still pass.
+    // Consul may have stopped responding, so a fresh status must confirm that the checks still pass.
     const auto is_confirmed = [&](const WatchedCheck* check) {
       return !check->is_in_consul || check->seen_at >= healthy_at_;
     };
@@ -105,7 +105,7 @@ std::string Health::reason(Now now, const model::Task& task, const model::TaskSt
   if (state.state == TaskRunState::pending)
     return is_poststop(task) ? "" : fmt::format("Task not running by healthy_deadline of {}", deadline);
   if (state.state == TaskRunState::dead) return is_to_end(task) ? "" : "Unhealthy because of dead task";
-  if (deadline_ > now.instant) return "";  // it is another one's fault
+  if (deadline_ > now.instant) return "";  // another task caused the failure
   if (state.started_at + rules_.min_healthy_time > now.wall)
     return fmt::format("Task not running for min_healthy_time of {} by healthy_deadline of {}",
                        describe::duration_text(rules_.min_healthy_time), deadline);

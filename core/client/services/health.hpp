@@ -1,8 +1,7 @@
-// Is an allocation healthy? Deployments, and drains of other nodes, go on when enough are.
+// Determines whether an allocation is healthy. Deployments and node drains proceed when enough allocations are healthy.
 //
-// It is healthy once its tasks have run, and its checks of both providers have passed, for `min_healthy_time` without a
-// break; it is not when one of its tasks has ended, or when `healthy_deadline` is over. That is said once, and then
-// nobody looks again.
+// An allocation is healthy once its tasks have run and its Nomad and Consul checks have passed continuously for
+// `min_healthy_time`. It is unhealthy if a task ends or `healthy_deadline` passes. The result is final.
 #pragma once
 
 #include <algorithm>
@@ -22,26 +21,26 @@ class Health {
     Duration min_healthy_time{};
     Duration healthy_deadline{};
     bool use_checks = false;
-    std::string deployment;  // empty: the rules are those for migrations
+    std::string deployment;  // empty if the rules come from the `migrate` block
     friend bool operator==(const Rules&, const Rules&) = default;
   };
   struct Verdict {
     bool healthy = false;
-    std::map<std::string, std::string> reasons{};  // why not, by task; of deployments only
+    std::map<std::string, std::string> reasons{};  // why each task is unhealthy; set only for deployments
   };
-  /// What counts beside the states of the tasks.
+  /// The inputs other than task states.
   struct Evidence {
     std::vector<const WatchedCheck*> checks{};
-    bool is_withdrawn = false;  // services are not registered, for a task is about to end: `checks` may lack some
+    bool is_withdrawn = false;  // services are deregistered because a task is stopping, so `checks` may be incomplete
   };
 
-  /// How the allocation's health is found out. Nothing: it is known, people say it, or nobody wants to know.
+  /// Returns the allocation's health rules, or nullopt if its health is already set, is set manually, or is not needed.
   static std::optional<Rules> rules_of(const model::Allocation& alloc);
 
   Health(Now now, Rules rules) : rules_(std::move(rules)), deadline_(now.instant + rules_.healthy_deadline) {}
   const Rules& rules() const { return rules_; }
 
-  /// Nothing: it is not clear yet. Look again at the deadline, and whenever a task or a check has news.
+  /// Returns nullopt while health is undecided. Call again at the deadline and whenever a task or check changes.
   std::optional<Verdict> look(Now now, const model::Allocation& alloc, const Evidence& evidence);
   Instant deadline() const { return std::min(deadline_, healthy_at_); }
 
@@ -54,7 +53,7 @@ class Health {
 
   Rules rules_;
   Instant deadline_;
-  WallTime last_start_;  // of the tasks, while all run
+  WallTime last_start_;  // the latest task start time, while all tasks are running
   Instant tasks_since_ = Instant::never();
   Instant checks_since_ = Instant::never();
   Instant healthy_at_ = Instant::never();

@@ -62,7 +62,7 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
 }
 
 void HealthWatch::follow_health(Turn& turn, const std::string& alloc_id, const AllocRunner* runner) {
-  // The time that it waits for others to end does not count against `healthy_deadline`.
+  // Time spent waiting for other allocations does not count against `healthy_deadline`.
   const auto rules = runner == nullptr || runner->is_waiting() ? std::nullopt : Health::rules_of(runner->alloc());
   const auto known = undecided_.find(alloc_id);
   if (!rules)
@@ -99,7 +99,7 @@ void HealthWatch::take_outcome(Turn& turn, const Checks::Outcome& outcome) {
   Followed& one = alloc->second.at(outcome.check_id);
   if (one.check.is_in_consul) return;
   take_status(turn, outcome.alloc_id, one, outcome.status, outcome.asked_at);
-  // What was asked in the grace does not count, so whether it still fails is asked right after.
+  // Failures during the grace period are ignored, so run the check again as soon as the period ends.
   const Instant grace_ends = one.failures.grace_ends(one.check);
   if (outcome.status == CheckStatus::critical && outcome.asked_at < grace_ends)
     checks_.ask_by(outcome.alloc_id, outcome.check_id, std::max(grace_ends, turn.now.instant));

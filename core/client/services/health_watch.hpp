@@ -1,8 +1,8 @@
-// Follows the checks of the allocations' services, whoever runs them, and acts on them: it restarts tasks whose checks
-// fail (failure_count.hpp), and decides whether each allocation is healthy (health.hpp).
+// Watches the service checks of all allocations. Restarts tasks whose checks fail (failure_count.hpp) and determines
+// allocation health (health.hpp).
 //
-// The client runs the checks of the provider "nomad" (checks.hpp), and reads the status of the others from Consul. A
-// client that has no Consul runs those itself too, but only until the allocation's health is decided.
+// The client runs checks with provider "nomad" (checks.hpp) and reads the status of Consul checks from Consul. Without
+// Consul, the client also runs the Consul checks, but only until the allocation's health is decided.
 #pragma once
 
 #include <map>
@@ -29,7 +29,7 @@ class HealthWatch {
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// Of the provider "nomad", by the checks' IDs.
+  /// Returns the results of checks with provider "nomad", sorted by check ID.
   std::vector<CheckResult> results(const std::string& alloc_id) const;
 
  private:
@@ -53,7 +53,7 @@ class HealthWatch {
   Checks checks_;
   std::map<std::string, std::map<std::string, Followed>> followed_;  // by allocation and check ID
   std::map<std::string, Health> undecided_;                          // the allocations whose health is not known yet
-  std::set<std::string> changed_;                                    // allocations that may have other checks now
+  std::set<std::string> changed_;                                    // allocations whose checks may have changed
   bool had_consul_ = false;
   bool has_consul_news_ = false;
 };

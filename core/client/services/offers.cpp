@@ -20,7 +20,7 @@ bool offers_group(const AllocRunner& runner) {
     any_lives = any_lives || (!task.is_dead() && !is_poststop(task.spec()));
     waits_for_servers = waits_for_servers || task.runner().waits_for_servers();
   }
-  // After a reboot it may have been replaced, and then nothing of it starts again.
+  // After a reboot the allocation may have been replaced, in which case its tasks never start again.
   return any_lives && (runner.tasks().is_any_running() || (runner.has_network() && !waits_for_servers));
 }
 
@@ -64,7 +64,8 @@ std::vector<model::ServiceInstance> service_instances_of(const AllocRunner& runn
   return out;
 }
 
-// From when its folder is there until it is to end, as in Nomad: a task that is between two runs fails its checks.
+// As in Nomad, checks run from the creation of the allocation directory until the allocation stops, so they fail while
+// a task restarts.
 std::vector<Check> checks_of(const AllocRunner& runner, const std::string& agent_version) {
   std::vector<Check> out;
   if (!runner.is_running() || runner.is_told_to_stop()) return out;

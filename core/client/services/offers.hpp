@@ -1,4 +1,4 @@
-// Which services an allocation offers at the moment, and which of their checks are to run.
+// Determines which services an allocation currently offers and which of their checks should run.
 #pragma once
 
 #include <optional>
@@ -14,19 +14,20 @@ namespace core::client {
 /// `workload` is the name of the task that has the services, or "group-NAME".
 using Offer =
     base::FunctionRef<void(const TaskPlace&, const std::vector<model::Service>&, const std::string& workload)>;
-/// Calls `offer` for each task that is up, and for the group from when its network is there. What is about to end or to
-/// restart is left out, so that nobody who asks is sent to it.
+/// Calls `offer` for each task that is up, and for the group once its network is ready. Skips workloads that are about
+/// to stop or restart, so that they get no new traffic.
 void for_each_offer(const AllocRunner& runner, Offer offer);
-/// The group is offered, and so is each task that has a process.
+/// True if the services of the group and of every task with a process are offered.
 bool offers_all(const AllocRunner& runner);
-/// It has a process, which is not about to end.
+/// True if the task has a process that is not about to stop.
 bool is_up(const Task& task);
-/// When `task` was started, or without that name the last of the main tasks. Nothing while one of them is not up.
+/// Returns the start time of `task`, or the latest start of the main tasks if `task` is empty. Returns nullopt if any
+/// such task is not up.
 std::optional<WallTime> run_of(const AllocRunner& runner, const std::string& task);
 
-/// Its services of the provider "nomad".
+/// Returns the allocation's services with provider "nomad".
 std::vector<model::ServiceInstance> service_instances_of(const AllocRunner& runner);
-/// The checks of those.
+/// Returns the checks of the allocation's services with provider "nomad".
 std::vector<Check> checks_of(const AllocRunner& runner, const std::string& agent_version);
 
 }  // namespace core::client

@@ -8,7 +8,7 @@
 namespace core::client {
 namespace {
 
-constexpr std::uint64_t longest_output = 4096;  // as much as Consul keeps
+constexpr std::uint64_t longest_output = 4096;  // Consul's limit for check output
 constexpr std::int32_t warning_code = 1;
 
 CheckStatus status_by(const world::ProgramRan& answer) {
@@ -48,7 +48,7 @@ std::vector<world::RunProgram> ScriptChecks::take_due(Now now) {
 
 std::optional<std::string> ScriptChecks::ran(Now now, const world::ProgramRan& answer) {
   const auto found = std::ranges::find_if(all_, [&](const auto& one) { return one.second.running == answer.token; });
-  if (found == all_.end()) return std::nullopt;  // of a task that has ended meanwhile
+  if (found == all_.end()) return std::nullopt;  // the task has ended in the meantime
   One& one = found->second;
   one.running.reset();
   one.due = now.instant + one.script.interval;

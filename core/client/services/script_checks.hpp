@@ -1,6 +1,6 @@
-// Checks of Consul's that are programs in tasks: this client runs them, and reports to Consul.
+// Runs Consul script checks inside tasks and reports the results to Consul.
 //
-// One that Consul has forgotten is reported again with its last result as soon as it is registered again.
+// If Consul loses a check, its last result is reported again as soon as the check is re-registered.
 #pragma once
 
 #include <map>
@@ -20,20 +20,21 @@ class ScriptChecks {
   struct Script {
     std::string check_id;
     std::string service_id;
-    world::RunProgram program;  // without its number
+    world::RunProgram program;  // has no call token yet
     Duration interval{};
-    std::string secret{};  // the ACL token of its service; empty: the agent's
+    std::string secret{};  // the service's ACL token; empty to use the agent's
   };
-  /// These are the scripts of an allocation from now on; what is known of them stays known.
+  /// Replaces an allocation's script checks, keeping existing results.
   void set(Now now, const std::string& alloc_id, std::vector<Script> scripts);
-  /// Programs that are due, to be run by the drivers of their tasks. Their tokens count from 1 here.
+  /// Returns the scripts that are due, for the task drivers to run. Their tokens are local to this class and start at
+  /// 1.
   std::vector<world::RunProgram> take_due(Now now);
-  /// Returns the check's ID, unless the check is gone by now.
+  /// Returns the check's ID, or nullopt if the check has been removed.
   std::optional<std::string> ran(Now now, const world::ProgramRan& answer);
-  /// Tells Consul the last result of a check that has one.
+  /// Reports a check's last result, if any, to Consul.
   void report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const;
   CheckStatus status_of(const std::string& check_id) const;
-  /// These services have just been registered.
+  /// Reports the last results for `services`, which have just been registered.
   void report_again(const std::set<std::string>& services, consul::Connection& connection, world::Effects& effects);
   Instant deadline() const;
 
@@ -43,11 +44,11 @@ class ScriptChecks {
     Script script;
     Instant due{};
     std::optional<world::WorkToken> running{};
-    CheckStatus status = CheckStatus::unknown;  // of the last run
+    CheckStatus status = CheckStatus::unknown;  // result of the last run
     std::string output{};
   };
 
-  std::map<std::string, One> all_;  // by the check's id
+  std::map<std::string, One> all_;  // by check ID
   world::WorkToken last_run_;
 };
 

@@ -27,7 +27,7 @@ void add_instances(const TaskPlace& place, const std::vector<model::Service>& se
     if (!is_ours(written)) continue;
     const model::Service service = interpolated(env, written);
     auto reached = service_address(place, service.address, service.address_mode, service.port_label);
-    // One that lacks the address of its mode is not offered: any other would lead elsewhere.
+    // Skip a service that has no address for its address mode, because a fallback address would be wrong.
     if (!reached || (reached->host.empty() && service.address_mode.starts_with("alloc"))) continue;
     out.push_back(
         {.id = fmt::format("_nomad-task-{}-{}-{}-{}", place.alloc.id, workload, service.name, service.port_label),

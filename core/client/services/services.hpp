@@ -1,5 +1,4 @@
-// What an allocation offers to others: the running instances of its services of the provider "nomad", as the servers'
-// catalogue shows them.
+// Builds the registrations of an allocation's services with provider "nomad" for the servers' service catalog.
 #pragma once
 
 #include <string>
@@ -11,7 +10,7 @@
 
 namespace core::client {
 
-/// Adds those of `services` to `out`. `workload` is the task that offers them, or "group-NAME".
+/// Adds the Nomad services in `services` to `out`. `workload` is the task name or "group-NAME".
 void add_instances(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
                    std::vector<model::ServiceInstance>& out);
 

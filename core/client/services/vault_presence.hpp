@@ -1,4 +1,4 @@
-// Asks each Vault cluster of the configuration whether it is there, and sets the node's attributes when it is.
+// Probes each configured Vault cluster and sets node attributes for the reachable ones.
 #pragma once
 
 #include <set>
@@ -18,7 +18,7 @@ class VaultPresence {
   void on(Turn& turn, const ClientStarted&);
   void wake(Turn& turn);
   Instant deadline() const;
-  /// Each cluster has answered once, or has failed to.
+  /// True once the first probe of every cluster has succeeded or failed.
   bool is_probed() const { return probed_.size() == config_.vaults.size(); }
 
  private:

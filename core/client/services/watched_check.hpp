@@ -1,4 +1,4 @@
-// A check of either provider, as far as health and `check_restart` depend on it.
+// The fields of a Nomad or Consul check that allocation health and `check_restart` need.
 #pragma once
 
 #include <optional>
@@ -10,9 +10,9 @@
 namespace core::client {
 
 enum class CheckStatus {
-  unknown,  // it has not run, it is not registered, or Consul does not answer
+  unknown,  // the check has not run or is not registered, or Consul is unreachable
   passing,
-  warning,  // only Consul's checks have this
+  warning,  // Consul checks only
   critical,
 };
 
@@ -20,16 +20,16 @@ struct WatchedCheck {
   std::string id;
   std::string name;
   std::string service;
-  std::string owner;    // the task that has the service; empty: the group
-  std::string subject;  // the task that it is about; empty: the group's main tasks
+  std::string owner;    // the task that defines the service; empty for a group service
+  std::string subject;  // the task being checked; empty for the group's main tasks
   std::string on_update;
   Duration interval{};
   std::optional<model::CheckRestart> restart;
   bool is_in_consul = false;  // its status is read from Consul
-  Duration lag{};             // a status that is read may be this old
+  Duration lag{};             // maximum age of a status when it is read
 
   CheckStatus status = CheckStatus::unknown;
-  Instant seen_at{};  // when the check was asked, or Consul told its status
+  Instant seen_at{};  // when the check ran or Consul reported its status
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {

@@ -14,7 +14,7 @@ std::string name_for_shells(std::string name) {
   return name;
 }
 
-// Each environment is made often, so this reads no more of the block than it needs.
+// Environments are built often, so this reads only the fields that it needs.
 void add_upstream_variables(const model::TaskGroup& group, Variables& variables) {
   for (const model::Service& service : group.services) {
     if (service.connect.is_null()) continue;

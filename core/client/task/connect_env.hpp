@@ -1,4 +1,4 @@
-// What Consul Connect adds to the environment of tasks.
+// Environment variables that Consul Connect adds to tasks.
 #pragma once
 
 #include <string>
@@ -7,14 +7,14 @@
 
 namespace core::client {
 
-/// A step provides it to a proxy whose image names it.
+/// A task step sets this variable for a proxy whose image refers to it.
 inline constexpr const char* envoy_version_variable = "NOMAD_envoy_version";
 
-/// "count-api" is "count_api".
+/// Converts a name for use in a variable: "count-api" becomes "count_api".
 std::string name_for_shells(std::string name);
-/// NOMAD_UPSTREAM_IP_NAME, _PORT_NAME and _ADDR_NAME, for the upstreams of all sidecars of the group.
+/// Adds NOMAD_UPSTREAM_IP_NAME, _PORT_NAME and _ADDR_NAME for the upstreams of all sidecars in the group.
 void add_upstream_variables(const model::TaskGroup& group, Variables& variables);
-/// The images that a node's meta names refer to the version of Envoy, and references are not filled in twice.
+/// Substitutes the Envoy version into image names from the node metadata, because interpolation is not recursive.
 void add_envoy_version(const Variables& provided, Variables& node_values);
 
 }  // namespace core::client

@@ -45,7 +45,7 @@ model::Service interpolated(const TaskEnv& env, const model::Service& written) {
   for (auto* const tags : {&out.tags, &out.canary_tags}) *tags = env.interpolate_each(std::move(*tags));
   for (auto* const pairs : {&out.meta, &out.canary_meta, &out.tagged_addresses})
     *pairs = interpolated_pairs(env, *pairs);
-  // The output of a check that the client runs is open to all who may read the job, and it may quote the request.
+  // The output of a Nomad check is visible to anyone who can read the job, and it may quote the request.
   const bool hides_secrets = out.provider == "nomad" && !out.checks.empty() && env.has_secrets();
   const std::optional<TaskEnv> plain = hides_secrets ? std::optional(env.without_secrets()) : std::nullopt;
   for (model::ServiceCheck& check : out.checks) interpolate_check(plain ? *plain : env, check);
@@ -72,14 +72,14 @@ model::VolumeMount interpolated(const TaskEnv& env, const model::VolumeMount& wr
 drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& env) {
   const drivers::Row* const row = drivers::find_row(place.task.driver);
   if (row == nullptr || row->network_options == nullptr) return {};
-  // On a copy, so that the task's start does not count these references twice.
+  // Use a copy, so that these references are not counted twice when the task starts.
   return row->network_options(TaskEnv(env).interpolate(place.task.config));
 }
 
 Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env) {
   if (env.added().provided.empty() && env.added().overriding.empty() && env.added().secrets.empty()) return {};
   std::string text;
-  std::string of_own_checks;  // which the client runs, and which do not get what `env` sets from secrets
+  std::string of_own_checks;  // text of client-run checks, which cannot see `env` values derived from secrets
   for (model::Service service : place.task.services) {
     if (service.provider == "nomad")
       for (const model::ServiceCheck& check : std::exchange(service.checks, {}))

@@ -1,4 +1,4 @@
-// What an allocation's runner shares with its tasks, its folder and its network.
+// State that an allocation runner shares with its tasks, directory and network.
 #pragma once
 
 #include <functional>
@@ -20,7 +20,7 @@ class SharedCores;
 class Store;
 class Volumes;
 
-/// The parts of the client that allocations call. One for all allocations; it outlives them.
+/// The client parts that allocations call. One instance is shared by all allocations and outlives them.
 struct Facilities {
   const Config& config;
   Calls& calls;
@@ -35,25 +35,25 @@ struct Facilities {
   const std::map<std::string, std::string>& host_env;  // the agent's own environment
   const std::string& boot_id;
   const SharedCores& shared_cores;
-  /// Whether another allocation's tasks have ended or are to end.
+  /// True if another allocation's tasks have stopped or are stopping.
   std::function<bool(const std::string& alloc_id)> is_ending;
 };
 
-/// The allocation as the servers have placed it, with what the client knows better: how its tasks are.
+/// The allocation from the servers, merged with the client's task states.
 struct Placement {
   model::Allocation alloc;
   const model::TaskGroup* group = nullptr;  // within `alloc.job`; null if the job has no such group
 };
 
 TaskPlace place_of(const Facilities& facilities, const Placement& placement, const model::Task& task);
-/// The user that the task runs as. Empty: the agent's, or its image's.
+/// Returns the user that the task runs as, or "" for the agent's user or the image's default.
 std::string user_of(const model::Task& task);
-/// One rule for all files that are written for a task. A file that only its owner may read belongs to the task's user,
-/// unless the job gives it a `uid` or a `gid`. All others are the agent's.
+/// Sets the owner of any file written for a task. An owner-only file belongs to the task's user, unless the job sets
+/// `uid` or `gid`. All other files belong to the agent's user.
 void set_owner(world::WriteTaskFile& file, const model::Task& task);
 /// The `selinux_label` of each `volume_mount` that has one, by its destination.
 std::map<std::string, std::string> selinux_labels_of(const model::Task& task, const TaskEnv& env);
-/// For operators: `task "web" of allocation 5f1c...`.
+/// Returns a label for messages: `task "web" of allocation 5f1c...`.
 std::string task_label(const world::TaskKey& key);
 
 }  // namespace core::client

@@ -28,7 +28,7 @@ void Preparation::add_missing_steps(const StepTurn& turn) {
       if (one.starts_with(prefix)) own.insert(one.substr(prefix.size()));
     next = steps_.insert(next, Entry{&row, row.make(own)}) + 1;
   }
-  check(!steps_.empty(), "every task has the step of its API socket");
+  check(!steps_.empty(), "every task has the API socket step");
   stored_.clear();
 }
 
@@ -90,7 +90,7 @@ void Preparation::resume(StepTurn& turn) {
   turn.task_runs = true;
   for (; next < steps_.size() && (next == 0 || !steps_[next - 1].step->holds_later_steps()); ++next)
     if (steps_[next].row->span == StepSpan::whole_run) steps_[next].step->begin(turn);
-  std::erase_if(turn.news, is_step_done);  // nobody waits for them
+  std::erase_if(turn.news, is_step_done);  // the task is already running
   to_resume_ = next < steps_.size() ? std::optional(next) : std::nullopt;
   for (std::size_t place = first; place < next; ++place) steps_[place].step->started(turn);
 }

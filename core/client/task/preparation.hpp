@@ -1,7 +1,7 @@
-// A task's way through the steps of its start (steps/step.hpp), and what they go on doing while it runs.
+// Runs the steps that prepare a task (steps/step.hpp), and drives those that stay active while the task runs.
 //
-// The steps are gone through in order; the next begins when the one before it is done. What they want of the task comes
-// out as StepNews; StepDone is said once, when the last is done, and StepFailed ends the way.
+// Steps run one at a time, in order, and report through StepNews. StepDone is emitted once, after the last step.
+// StepFailed aborts the preparation.
 #pragma once
 
 #include <memory>
@@ -16,24 +16,24 @@ namespace core::client {
 
 class Preparation {
  public:
-  /// `stored` is what stored() has said in an earlier life of the agent.
+  /// `stored` is the value of stored() from before the agent restarted.
   explicit Preparation(StoredStep stored) : stored_(std::move(stored)) {}
 
-  /// From the first step on. `turn.prepared` is new.
+  /// Starts at the first step. `turn.prepared` must be fresh.
   void begin(StepTurn& turn);
-  /// A step has heard an answer: the next one begins if that one is done.
+  /// Call after a step has handled a response. Starts the next step if the current one is done.
   void go_on(StepTurn& turn);
   void input_changed(StepTurn& turn, StepInput input);
   void wake(StepTurn& turn);
-  /// The task runs. If an earlier life of the agent has started it, the steps that last begin now, up to one that
-  /// holds the later ones.
+  /// Call when the task is running. For a task restored after an agent restart, this resumes the long-lived steps until
+  /// one blocks the rest.
   void started(StepTurn& turn);
   void stop(StepTurn& turn);
   Instant deadline() const;
 
-  /// Of all steps, each entry with its step's name: "artifacts:0123...".
+  /// Returns the stored state of all steps, with each entry prefixed by its step's name: "artifacts:0123...".
   StoredStep stored() const;
-  /// The steps that have not begun yet do all their work again.
+  /// Discards the stored state, so steps that have not started yet redo all their work.
   void forget_stored() { stored_.clear(); }
 
  private:
@@ -46,10 +46,10 @@ class Preparation {
   void resume(StepTurn& turn);
   void count_step(const StepTurn& turn, bool failed);
 
-  std::vector<Entry> steps_;              // empty until they are first needed
-  StoredStep stored_;                     // until then
-  std::optional<std::size_t> at_;         // the step under way
-  std::optional<std::size_t> to_resume_;  // the first step that has not begun for a task of an earlier life
+  std::vector<Entry> steps_;              // created on first use
+  StoredStep stored_;                     // holds the stored state until the steps are created
+  std::optional<std::size_t> at_;         // index of the current step
+  std::optional<std::size_t> to_resume_;  // the next step to resume for a restored task
   Instant step_began_;
 };
 

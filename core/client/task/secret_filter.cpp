@@ -18,15 +18,15 @@ namespace {
 
 constexpr std::size_t max_filter_forms = 4096;
 constexpr std::size_t max_filter_bytes = std::size_t{1} << 20;
-// Of a longer value, lines and pieces of this length are looked for.
+// Longer values are matched line by line and in chunks of this size.
 constexpr std::size_t max_form_bytes = 4096;
 constexpr std::string_view in_place_of_secret = "*****";
 
-// A text with its escapes undone. Backslashes and the difference between a space and "+" are dropped, so that it does
-// not matter how often and by whom the text was quoted.
+// Text with its escapes decoded. Backslashes are dropped and "+" equals a space, so matching works regardless of how
+// the text was quoted.
 struct Unescaped {
   std::string bytes;
-  std::vector<std::size_t> begins;  // in the text, of each byte; then the text's end
+  std::vector<std::size_t> begins;  // source offset of each byte, followed by the end offset
 
   void add(char byte, std::size_t at) {
     if (byte == '\\') return;
@@ -52,7 +52,7 @@ bool starts_with_hex(std::string_view text, std::size_t digits, std::uint32_t& n
          std::from_chars(text.data(), text.data() + digits, number, hex).ptr == text.data() + digits;
 }
 
-// Takes the escape at `at`, and returns its length; 0: there is none.
+// Decodes the escape at `at` and returns its length, or 0 if there is none.
 std::size_t take_escape(std::string_view text, std::size_t at, Unescaped& out) {
   static constexpr std::array<std::pair<std::string_view, char>, 10> named{{{"\\n", '\n'},
                                                                             {"\\r", '\r'},
@@ -131,7 +131,7 @@ void SecretFilter::add(std::string_view value) {
   }
   const std::string_view head = value.substr(0, max_form_bytes);
   add_form(std::string(head));
-  // Base64 works on groups of three bytes, and what follows a value changes its last group.
+  // Base64 encodes groups of three bytes, so the last partial group depends on the data after the value.
   const std::string_view groups = head.substr(0, head.size() / 3 * 3);
   add_form(base::to_base64(groups));
   add_form(base::to_base64url(groups));

@@ -1,4 +1,4 @@
-// The one filter for text that leaves a task: its events, log lines about it, and the output of its checks.
+// Redacts secrets from task events, log lines about the task, and check output.
 #pragma once
 
 #include <cstddef>
@@ -12,26 +12,26 @@
 
 namespace core::client {
 
-/// It finds a value as it is, in base64 and in hex, with any of its bytes escaped as in URLs, JSON, Go or HTML, and cut
-/// off by the end of the text. Each line of a value counts as one, too. What a template computes from a value, such as
-/// its upper case, is not found.
+/// Matches a value verbatim, in base64 or hex, with URL, JSON, Go or HTML escapes, and when truncated at the end of the
+/// text. Each line of a multi-line value is also matched. Values that a template derives, such as an uppercase copy,
+/// are not matched.
 class SecretFilter {
  public:
-  /// Shorter values occur by chance.
+  /// Shorter values are ignored, because they would match unrelated text.
   static constexpr std::size_t min_length = 6;
 
   void add(std::string_view value);
-  /// Every string in it, but not the names of members.
+  /// Adds every string in `value`, except for object keys.
   void add_strings(const boost::json::value& value);
 
-  /// With "*****" in place of each value.
+  /// Returns `text` with each secret replaced by "*****".
   std::string apply(std::string text) const;
   model::TaskEvent apply(model::TaskEvent event) const;
 
  private:
   void add_form(std::string form);
 
-  std::list<std::string> forms_;  // the oldest first, which go when there are too many
+  std::list<std::string> forms_;  // oldest first; the oldest are evicted at the limit
   std::size_t bytes_ = 0;
 };
 

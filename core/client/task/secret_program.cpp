@@ -21,15 +21,16 @@ constexpr std::size_t longest_provider_version = 128;
 std::expected<boost::json::object, std::string> provider_answer(const world::ProgramRan& ran) {
   if (!ran.error.empty()) return std::unexpected(ran.error);
   if (ran.output.size() > max_secret_bytes)
-    return std::unexpected(fmt::format("it printed more than {} bytes", max_secret_bytes));
+    return std::unexpected(fmt::format("output exceeds {} bytes", max_secret_bytes));
   if (ran.exit_code != 0) return std::unexpected(fmt::format("exit status {}", ran.exit_code));
   boost::system::error_code error;
   boost::json::value answer = boost::json::parse(ran.output, error);
-  if (error || !answer.is_object()) return std::unexpected("its output is not a JSON object");
+  if (error || !answer.is_object()) return std::unexpected("output is not a JSON object");
   return std::move(answer.get_object());
 }
 
-// Go reads names in any case, and a provider that is written in Go may print "Result". `name` is in lower case.
+// Field names are case-insensitive, as in Go, because a provider written in Go may print "Result". `name` must be
+// lowercase.
 const boost::json::value* answer_field(const boost::json::object& answer, std::string_view name) {
   const auto is_same = [](unsigned char given, char wanted) { return std::tolower(given) == wanted; };
   for (const auto& field : answer)
@@ -46,7 +47,7 @@ bool is_provider_version(std::string_view text) {
          std::ranges::all_of(text, is_allowed);
 }
 
-// In quotes and on one line. It is cut between two characters.
+// Returns the error quoted, on one line, and truncated at a character boundary.
 std::string quoted_provider_error(std::string_view text) {
   constexpr unsigned continuation_mask = 0xC0;
   constexpr unsigned continuation = 0x80;
@@ -81,10 +82,10 @@ std::expected<std::string, std::string> read_secret_fingerprint(const world::Pro
   if (!answer) return std::unexpected(answer.error());
   const boost::json::value* const type = answer_field(*answer, "type");
   if (type == nullptr || !type->is_string() || type->get_string() != "secrets")
-    return std::unexpected("its type is not \"secrets\"");
+    return std::unexpected("the plugin type is not \"secrets\"");
   const boost::json::value* const version = answer_field(*answer, "version");
   if (version == nullptr || !version->is_string() || !is_provider_version(version->get_string()))
-    return std::unexpected("it printed no version such as \"1.0.0\"");
+    return std::unexpected("the plugin did not report a valid version, such as \"1.0.0\"");
   return std::string(version->get_string());
 }
 
@@ -96,17 +97,16 @@ std::expected<SecretItems, std::string> read_fetched_secret(const world::Program
   const auto answer = provider_answer(ran);
   if (!answer) return failed(answer.error());
   if (const boost::json::value* const error = answer_field(*answer, "error")) {
-    if (!error->is_string()) return failed("its \"error\" is not a string");
+    if (!error->is_string()) return failed("the \"error\" field is not a string");
     return std::unexpected(fmt::format("provider \"{}\" for secret \"{}\" response contained error: {}", provider,
                                        secret, quoted_provider_error(error->get_string())));
   }
   SecretItems items;
   const boost::json::value* const result = answer_field(*answer, "result");
   if (result == nullptr) return items;
-  if (!result->is_object()) return failed("its \"result\" is not an object");
+  if (!result->is_object()) return failed("the \"result\" field is not an object");
   for (const auto& item : result->get_object()) {
-    if (!item.value().is_string() && !item.value().is_null())
-      return failed("a value in its \"result\" is not a string");
+    if (!item.value().is_string() && !item.value().is_null()) return failed("the values in \"result\" must be strings");
     items.emplace(item.key(), item.value().is_null() ? "" : std::string(item.value().get_string()));
   }
   return items;

@@ -1,6 +1,6 @@
-// How the client talks to an external secret provider: a program in one folder (docs/jobs/secrets.md).
+// The protocol for external secret providers, which are executables in a plugin directory (docs/jobs/secrets.md).
 //
-// What a provider prints may hold secrets. No error quotes any of it, except for the `error` of its own answer.
+// Provider output may contain secrets, so errors quote only its `error` field.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ namespace core::client {
 /// The items of one `secret` block, by key.
 using SecretItems = std::map<std::string, std::string>;
 
-/// The limit for the answer to one block, from any provider.
+/// Maximum response size for one `secret` block, from any provider.
 inline constexpr std::size_t max_secret_bytes = std::size_t{1} << 20;
 
 /// `program` is an absolute path. The effects have no token yet.

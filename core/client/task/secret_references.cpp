@@ -60,7 +60,7 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env) {
   if (env.added().secrets.empty()) return {};
   std::set<std::string> references;
   for (model::Service service : place.task.services) {
-    if (service.provider == "nomad") service.checks.clear();  // they see no secrets
+    if (service.provider == "nomad") service.checks.clear();  // Nomad checks cannot use secrets
     add_secret_references_in(describe::to_json(service), references);
   }
   const auto scripts = script_checks_for(place);

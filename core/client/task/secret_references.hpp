@@ -9,12 +9,11 @@
 
 namespace core::client {
 
-/// The first reference in `written` that `env` has no value for, as it is written. Empty: there is none.
+/// Returns the text of the first reference in `written` that `env` cannot resolve, or "" if there is none.
 std::string unknown_secret_in(const TaskEnv& env, const boost::json::value& written);
 
-/// What the task's services and script checks need of its secrets. A restarted agent must offer the same services
-/// before it has fetched the secrets again, or they would leave the catalog for that time. The keys are references as
-/// written, and names of the `env` block. Secrets that no service needs are not among them.
+/// Returns only the secrets that the task's services and script checks use, keyed by reference text or `env` variable
+/// name. A restarted agent needs them to keep the services registered until it has fetched the secrets again.
 Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env);
 
 }  // namespace core::client

@@ -21,9 +21,9 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
-constexpr Duration driver_timeout = 5min;             // then the start fails, and the restart policy decides
-constexpr Duration slow_start = 5min;                 // it may have to pull an image
-constexpr std::string_view stored_variable = "env:";  // in StoredTask::steps, before "NAME=value"
+constexpr Duration driver_timeout = 5min;             // after this, the start fails and the restart policy applies
+constexpr Duration slow_start = 5min;                 // a start may include an image pull
+constexpr std::string_view stored_variable = "env:";  // prefix of "NAME=value" in StoredTask::steps
 
 Variables stored_variables(const StoredTask& stored) {
   Variables out;
@@ -61,7 +61,7 @@ TaskRunner::Event filtered(const SecretFilter& secrets, TaskRunner::Event event)
   return event;
 }
 
-// Nothing where a job's words make no sense; validation has them refused, but older servers may not.
+// Returns nullopt for invalid limits. Validation rejects them, but older servers may not.
 std::optional<drivers::LogLimits> log_limits_of(const model::Task& task) {
   drivers::LogLimits out;
   if (!task.log_config) return out;
@@ -91,7 +91,7 @@ void Task::update(const model::Task& spec) {
   spec_ = &spec;
   runner_.update(runner_config(facilities_.config, placement_, spec));
   if (!prepared_ || !is_running()) return;
-  // Services are changed in place, and may name other secrets now.
+  // Services are updated in place and may now refer to different secrets.
   const std::size_t before = remembered_.size();
   remembered_.merge(secrets_in_services(place(), prepared_->env));
   has_changes_ = has_changes_ || remembered_.size() != before;
@@ -114,14 +114,14 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   }
   carry_out(turn, effects);
   if (!was_dead && is_dead()) {
-    carry_out(turn, TaskRunner::StopPreparing{});  // nothing is watched for a task that has ended
+    carry_out(turn, TaskRunner::StopPreparing{});  // stop the watches of a dead task
   } else if (std::holds_alternative<TaskRunner::Started>(event) && !is_dead()) {
     follow_shared_cores(turn);
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
 }
 
-// A supervisor that does not report shutdowns may have recorded any end of an earlier boot during one.
+// If the supervisor does not report shutdowns, any exit from an earlier boot may have been caused by one.
 bool Task::was_interrupted(const TaskRunner::Exited& exited) const {
   const bool is_unsure =
       runner_.awaited() == TaskRunner::Awaited::recovery && handle_.pid != 0 && !handle_.reports_shutdown;
@@ -144,7 +144,7 @@ world::TaskLimits Task::limits() const {
 
 world::TaskStop Task::stop() const { return {runner_.config().kill_signal, runner_.config().kill_timeout}; }
 
-// A task of an earlier life of the agent gets all its limits again, because anybody may have changed them.
+// Reapply all limits to a task restored after an agent restart, because they may have been changed externally.
 void Task::follow_shared_cores(Turn& turn) {
   if (!runner_.has_process()) return;
   world::AdjustTask wanted{key(), limits()};
@@ -175,7 +175,7 @@ bool Task::prepare_if_possible(Turn& turn) {
   if (waits_for_driver()) {
     if (driver_awaited_until_ || !facilities_.drivers.is_detected(spec_->driver)) return false;
     driver_awaited_until_ = turn.now.instant + driver_timeout;
-    note(turn, task_event::driver_message("Waiting for the container engine to answer", {}));
+    note(turn, task_event::driver_message("Waiting for the container engine to respond", {}));
     return true;
   }
   if (driver_awaited_until_ != Instant::never()) driver_awaited_until_.reset();
@@ -187,14 +187,14 @@ bool Task::prepare_if_possible(Turn& turn) {
 }
 
 void Task::release_driver(Turn& turn) {
-  check(is_dead(), "a driver forgets only a task that has ended");
+  check(is_dead(), "only a dead task is released from its driver");
   facilities_.drivers.use(turn, spec_->driver,
                           [&](drivers::Driver& driver, drivers::Out& out) { driver.forget(turn.now, key(), out); });
 }
 
 void Task::wake(Turn& turn) {
   if (is_dead()) return;
-  // A container may run on while its engine does not answer. It needs its socket, tokens and templates meanwhile.
+  // A container may keep running while its engine is unresponsive, and still needs its socket, tokens and templates.
   if (serve_unfound_at_ <= turn.now.instant) {
     serve_unfound_at_ = Instant::never();
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
@@ -226,7 +226,7 @@ TaskPlace Task::place() const {
   return out;
 }
 
-// The values that checks are interpolated with may be secrets that no step of this life of the agent has read yet.
+// Checks may be interpolated with stored secrets that no step has fetched since the agent restarted.
 std::string Task::without_secrets(std::string text) const {
   SecretFilter named;
   for (const auto& [name, value] : remembered_) named.add(value);
@@ -249,7 +249,7 @@ void Task::enter(Turn& turn, Work work) {
 }
 
 void Task::with_steps(Turn& turn, Work work) {
-  TaskPlace of_run = place_of(facilities_, placement_, *spec_);  // without what an earlier run was started with
+  TaskPlace of_run = place_of(facilities_, placement_, *spec_);  // excludes values from earlier runs
   const drivers::Row* const row = drivers::find_row(spec_->driver);
   consul::Consul* const consul_agent = facilities_.consul.get();
   if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(of_run), .mounts = {}});
@@ -272,7 +272,7 @@ void Task::with_steps(Turn& turn, Work work) {
                  .is_running = is_running()};
   const StoredStep before = preparation_.stored();
   work(steps);
-  // A step may have something else to store without an event of the task's.
+  // A step's stored state can change without a task event.
   has_changes_ = has_changes_ || preparation_.stored() != before;
   for (StepNews& one : news) act_on(turn, one);
 }
@@ -302,14 +302,14 @@ void Task::act_on(Turn& turn, StepNews& news) {
       news);
 }
 
-// ---- what the runner asks for
+// ---- TaskRunner effects
 
 void Task::carry_out(Turn& turn, const TaskRunner::Effects& effects) {
   for (const TaskRunner::Effect& effect : effects) std::visit([&](const auto& what) { carry_out(turn, what); }, effect);
   follow_wait(turn);
 }
 
-// None of these can be given up: a process may exist, and the task must not run twice.
+// These waits have no timeout, because a process may exist and the task must not run twice.
 void Task::follow_wait(Turn& turn) {
   using enum TaskRunner::Awaited;
   if (std::exchange(awaited_, runner_.awaited()) == runner_.awaited()) return;
@@ -336,7 +336,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   const auto fail = [&](std::string error, bool recoverable, bool invalid) {
     feed(turn, TaskRunner::StartFailed{std::move(error), recoverable, invalid});
   };
-  // Either may have gone while the task was prepared.
+  // The network or the driver may have become unavailable during preparation.
   if (!network_.admits_tasks() || waits_for_driver()) return feed(turn, TaskRunner::Postponed{});
   driver_awaited_until_.reset();
   const model::Node& node = facilities_.node.get();
@@ -344,7 +344,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   const bool is_away = facilities_.drivers.is_away(*spec_);
   if (!facilities_.drivers.has(spec_->driver) || found == node.drivers.end() || (!found->second.detected && !is_away))
     return fail(fmt::format("driver \"{}\" not found on this node", spec_->driver), false, false);
-  // A driver with several engines is not healthy while one is away, which may not be this task's.
+  // A driver with several engines is unhealthy if any of them is unreachable, so check only this task's engine.
   const bool has_engine = drivers::find_row(spec_->driver)->abilities.files == drivers::Files::image;
   if (has_engine ? is_away : !found->second.healthy)
     return fail(fmt::format("driver \"{}\" is not healthy: {}", spec_->driver, found->second.health_description), true,
@@ -357,7 +357,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   boost::json::value config = env.interpolate(spec_->config);
   const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
   if (env.has_overflowed())
-    return fail(fmt::format("the values of the task's ${{...}} references are too large: the limit is {} bytes in all",
+    return fail(fmt::format("the values of the task's ${{...}} references exceed the total limit of {} bytes",
                             max_expansion_bytes),
                 false, true);
   if (!may_run_as(facilities_.config.options, spec_->driver, spec_->user))

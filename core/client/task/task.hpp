@@ -1,6 +1,6 @@
-// One task of an allocation: its life (task_runner.hpp), joined to the steps of its start (preparation.hpp) and to its
-// driver. It carries out what the TaskRunner asks for, except for writing to the disk: the allocation's runner looks at
-// has_changes() and says when they are stored.
+// One task of an allocation. Connects the task state machine (task_runner.hpp) to the preparation steps
+// (preparation.hpp) and the driver. Executes all TaskRunner effects except disk writes: the allocation runner polls
+// has_changes() and reports when the state is persisted.
 #pragma once
 
 #include <optional>
@@ -23,37 +23,37 @@ class Task final : StepHost {
   /// Adds an event to the task's history.
   void note(Turn& turn, model::TaskEvent event) { feed(turn, TaskRunner::Noted{std::move(event)}); }
   void signal(Turn& turn, const std::string& signal, model::TaskEvent why);
-  /// The placement has a newer job, with this task in it.
+  /// Switches to this task's definition in a newer job version.
   void update(const model::Task& spec);
   void input_changed(Turn& turn, StepInput input);
-  /// Only while the allocation's folder is whole. If it waits_to_prepare(), and network and driver can take it, its
-  /// steps begin. False: nothing has changed.
+  /// Starts the steps if waits_to_prepare() is true and the network and driver are ready. Requires a ready allocation
+  /// directory. Returns false if nothing changed.
   bool prepare_if_possible(Turn& turn);
-  /// What its steps have put into its folder is gone.
+  /// Call when the files that the steps wrote to the task directory are lost.
   void forget_files() { preparation_.forget_stored(); }
-  /// If it runs without cores of its own, it is moved to the shared ones.
+  /// Moves a running task without reserved cores to the current shared cores.
   void follow_shared_cores(Turn& turn);
-  /// It will not run again, and that is on the disk: its driver may remove what it has kept.
+  /// Lets the driver clean up. Call once the task's terminal state is persisted.
   void release_driver(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// Since the last mark_saved().
+  /// True if the state changed since the last mark_saved().
   bool has_changes() const { return has_changes_; }
   StoredTask stored() const;
-  /// stored() is on its way to the disk.
+  /// Call when a write of stored() starts.
   void mark_saved() { has_changes_ = false; }
 
   const model::Task& spec() const { return *spec_; }
   const TaskRunner& runner() const { return runner_; }
   bool is_dead() const { return runner_.dead(); }
   bool is_running() const { return runner_.state().state == model::TaskRunState::running; }
-  /// It has no process, and is not about to get one.
+  /// True if the task has no process and is not starting one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_to_prepare_; }
   bool waits_to_prepare() const { return waits_to_prepare_; }
-  /// With all that its steps and its driver have added: what its services and checks are interpolated with.
+  /// Returns the context for interpolating services and checks, including values from the steps and the driver.
   TaskPlace place() const;
-  /// For the output of a check.
+  /// Redacts the task's secrets from check output.
   std::string without_secrets(std::string text) const;
 
  private:
@@ -83,20 +83,20 @@ class Task final : StepHost {
   const Facilities& facilities_;
   const Placement& placement_;
   const GroupNetwork& network_;
-  const model::Task* spec_;  // within the placement
+  const model::Task* spec_;  // points into the placement
   TaskRunner runner_;
   Preparation preparation_;
   SecretFilter secrets_;
-  std::optional<Prepared> prepared_;             // what the steps have made of this run
-  Variables remembered_;                         // TaskPlace::remembered
-  world::TaskHandle handle_;                     // of its last run
-  Instant serve_unfound_at_ = Instant::never();  // from then on it is taken to run, until its driver knows
-  bool waits_to_prepare_ = false;                // before its steps begin
-  std::optional<Instant> driver_awaited_until_;  // for this start; never(): the time is over
-  std::optional<std::string> shared_cores_;      // that this run has; nothing: an earlier life of the agent knew
+  std::optional<Prepared> prepared_;             // the steps' output for this run
+  Variables remembered_;                         // see TaskPlace::remembered
+  world::TaskHandle handle_;                     // handle of the last run
+  Instant serve_unfound_at_ = Instant::never();  // when to assume that the task runs if recovery is pending
+  bool waits_to_prepare_ = false;                // the steps have not started yet
+  std::optional<Instant> driver_awaited_until_;  // driver deadline for this start; never() once expired
+  std::optional<std::string> shared_cores_;      // this run's cpuset; unset after an agent restart
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
-  std::optional<PendingEvent> pending_;  // tells operators of `awaited_`
+  std::optional<PendingEvent> pending_;  // lists and logs the wait for `awaited_`
 };
 
 }  // namespace core::client

@@ -16,7 +16,7 @@
 namespace core::client {
 namespace {
 
-// The separators of no name: longer references than this are text.
+// References longer than this are treated as literal text.
 constexpr std::size_t max_reference_length = 256;
 
 std::string upper(std::string text) {
@@ -24,7 +24,8 @@ std::string upper(std::string text) {
   return text;
 }
 
-// A label such as "my-port" makes no name that a shell can read. Nomad changes these five kinds only, and keeps dots.
+// A label such as "my-port" is not a valid shell variable name. Nomad cleans only names with these five prefixes, and
+// keeps dots.
 std::string clean_name(std::string name) {
   static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
                                                             "NOMAD_HOST_PORT_", "NOMAD_META_"};
@@ -41,7 +42,7 @@ std::string host_and_port(const std::string& ip, std::int32_t port) {
   return ip.find(':') == std::string::npos ? fmt::format("{}:{}", ip, port) : fmt::format("[{}]:{}", ip, port);
 }
 
-// `x["y"]` is `y` of `x`.
+// An index expression: `x["y"]` is member `y` of `x`.
 struct Indexed {
   std::string_view object;
   std::string_view key;
@@ -52,7 +53,7 @@ std::optional<Indexed> indexed(std::string_view reference) {
   return Indexed{reference.substr(0, open), reference.substr(open + 2, reference.size() - open - 4)};
 }
 
-// The name under which the value of a reference is kept. `reference` has no braces.
+// Returns the lookup key for `reference`, which is given without braces.
 std::string name_in(std::string_view reference) {
   std::string name(reference);
   if (const auto index = indexed(reference)) {
@@ -65,7 +66,7 @@ std::string name_in(std::string_view reference) {
 bool names_secret(std::string_view text) { return text.starts_with("${secret.") && text.ends_with('}'); }
 std::string secret_name_in(std::string_view reference) { return name_in(reference.substr(2, reference.size() - 3)); }
 
-// It reads the text as written: a restarted agent may remember a variable's value before it has any secret.
+// Inspects the uninterpolated text, because a restarted agent may restore a variable before it has fetched any secret.
 bool refers_to_secret(std::string_view text) {
   for (auto open = text.find("${"); open != std::string_view::npos; open = text.find("${", open + 2)) {
     const std::string_view rest = text.substr(open + 2, max_reference_length + 1);
@@ -105,7 +106,7 @@ TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? Added
   for (const auto& [name, value] : added_.provided) variables_[name] = value;
   add_meta(place);
   if (place.host_env != nullptr && place.files != drivers::Files::image)
-    variables_.insert(place.host_env->begin(), place.host_env->end());  // names that are there stay as they are
+    variables_.insert(place.host_env->begin(), place.host_env->end());  // does not overwrite existing variables
   add_env_block(place.task);
   clean_names();
   if (place.remembered != nullptr) add_remembered(*place.remembered);
@@ -136,7 +137,7 @@ TaskEnv TaskEnv::without_secrets() const {
   return out;
 }
 
-// A variable keeps the value that its process has. A secret that was fetched again has its new value, as in Nomad.
+// Variables keep the values of the running process. Refetched secrets use their new values, as in Nomad.
 void TaskEnv::add_remembered(const Variables& remembered) {
   for (const auto& [name, value] : remembered) {
     if (names_secret(name))
@@ -151,7 +152,7 @@ void TaskEnv::set(std::string name, std::string value) {
   added_.overriding[std::move(name)] = std::move(value);
 }
 
-// Each value sees what is there so far, not its neighbours in the block: their order would decide.
+// Entries in the block cannot refer to each other, because the result would depend on their order.
 void TaskEnv::add_env_block(const model::Task& task) {
   Variables own;
   for (const auto& [name, value] : task.env) {
@@ -162,9 +163,9 @@ void TaskEnv::add_env_block(const model::Task& task) {
   for (auto& [name, value] : own) variables_[name] = std::move(value);
 }
 
-// A task with a root of its own finds its folders at the top of it.
+// A task with its own root filesystem has its directories directly under "/".
 void TaskEnv::add_folders(const TaskPlace& place) {
-  // As in Nomad, it is the folder above the tasks' own for a group: CNI plugins are told of them that way.
+  // As in Nomad, a group's NOMAD_ALLOC_DIR is the parent of the task directories. CNI plugins receive this value.
   if (place.is_group()) {
     variables_["NOMAD_ALLOC_DIR"] = fmt::format("{}/{}", place.alloc_dir, place.alloc.id);
     return;
@@ -226,7 +227,7 @@ void TaskEnv::add_group_ports(const model::Allocation& alloc) {
   }
 }
 
-// Ports that belong to tasks: the task's own under their label, those of its siblings under task and label.
+// Adds task-level ports: the task's own by label, and those of sibling tasks by task name and label.
 void TaskEnv::add_task_ports(const TaskPlace& place) {
   for (const auto& [task, had] : place.alloc.allocated_resources.tasks) {
     const bool own = task == place.task.name;
@@ -249,7 +250,7 @@ void TaskEnv::add_task_ports(const TaskPlace& place) {
 void TaskEnv::add_meta(const TaskPlace& place) {
   const model::Job& job = *place.alloc.job;
   std::map<std::string, std::string> meta = place.task.meta;
-  meta.insert(place.group.meta.begin(), place.group.meta.end());  // those that are there stay
+  meta.insert(place.group.meta.begin(), place.group.meta.end());  // does not overwrite existing keys
   meta.insert(job.meta.begin(), job.meta.end());
   if (job.parameterized_job && job.dispatched)
     for (const std::string& key : job.parameterized_job->meta_optional) meta.emplace(key, "");
@@ -293,7 +294,7 @@ std::string TaskEnv::fill(std::string_view text, Secrets secrets) const {
       out.append(text.substr(0, open)).append(*value);
       text.remove_prefix(close + 1);
     } else {
-      // What looks like a reference within this one may be one: "${x ${NOMAD_DC}".
+      // Continue after the "${", because a valid reference may be nested inside: "${x ${NOMAD_DC}".
       out.append(text.substr(0, open + 2));
       text.remove_prefix(open + 2);
     }
@@ -306,7 +307,7 @@ std::vector<std::string> TaskEnv::interpolate_each(std::vector<std::string> text
 }
 
 std::string TaskEnv::interpolate_alone(std::string_view text) const {
-  // No path or argument is longer.
+  // An upper bound for the length of a path or argument.
   constexpr std::size_t room = 128 << 10;
   const std::size_t before = std::exchange(expanded_, max_expansion_bytes - room);
   std::string out = fill(text, Secrets::left);
@@ -331,7 +332,7 @@ boost::json::value TaskEnv::interpolate(const boost::json::value& value) const {
 
 namespace {
 
-// "a/./b/../c" is "a/c"; what climbs above the start keeps its "..".
+// Normalizes "a/./b/../c" to "a/c". Leading ".." components are kept.
 std::string cleaned(std::string_view path) {
   std::vector<std::string_view> parts;
   for (std::size_t from = 0; from <= path.size();) {

@@ -1,10 +1,10 @@
-// The environment of a task or a group, and what `${...}` stands for in its part of the job (docs/jobs/
-// environment.md). It is a function of a TaskPlace, so all who read it get the same.
+// Builds the environment of a task or group and interpolates `${...}` (docs/jobs/environment.md). The result depends
+// only on the TaskPlace, so all callers see the same values.
 //
-// Of two variables with one name, the later in this list counts:
-//   the agent's own (not in containers); NOMAD_*; what steps provide (tokens); `meta`; the `env` block; templates.
-// `meta` and `env` are interpolated with what comes before them. A group has no task folders, limits or `env` block.
-// Secrets are no variables. As in Nomad, `${secret.NAME.KEY}` is not replaced in `meta`, in paths or for a group.
+// Variable sources, from lowest to highest precedence:
+//   the agent's environment (not in containers); NOMAD_*; steps (tokens); `meta`; the `env` block; templates.
+// `meta` and `env` are interpolated with the earlier sources. A group has no task directories, limits or `env` block.
+// Secrets are not variables. As in Nomad, `${secret.NAME.KEY}` is not replaced in `meta`, in paths or for a group.
 #pragma once
 
 #include <map>
@@ -24,61 +24,62 @@ namespace core::client {
 
 using Variables = std::map<std::string, std::string>;
 
-/// What the steps of a task's start have added to its environment.
+/// Values that the preparation steps add to a task's environment.
 struct AddedVariables {
   Variables provided;    // the job's `meta` and `env` can read and replace these
-  Variables overriding;  // of templates
+  Variables overriding;  // set by templates
   Variables secrets{};   // by "secret.NAME.KEY"
 };
 
-/// A task, or its group (group_place), with all that is around it. It holds references: do not keep it.
+/// The context of a task or its group (group_place). It holds references, so do not store it.
 struct TaskPlace {
-  const model::Allocation& alloc;  // with its job
+  const model::Allocation& alloc;  // includes the job
   const model::TaskGroup& group;
   const model::Task& task;
   const model::Node& node;
   std::string_view region;
-  std::string_view alloc_dir;  // of all allocations
+  std::string_view alloc_dir;  // the parent of all allocation directories
   drivers::Files files = drivers::Files::host;
-  const std::map<std::string, std::string>* host_env = nullptr;  // of the agent, for tasks that see the host
+  const std::map<std::string, std::string>* host_env = nullptr;  // the agent's environment, for non-container tasks
   std::string_view cgroup_parent = "nomad.slice";
   const AddedVariables* added = nullptr;
-  /// Values that its run was started with. They stand in for `added` while a restarted agent does not have that yet.
-  /// A secret is named by its reference, with the braces.
+  /// Values that the current run started with. They replace `added` until a restarted agent has rebuilt it. Secrets are
+  /// keyed by their reference, including the braces.
   const Variables* remembered = nullptr;
-  const world::TaskHandle* handle = nullptr;  // while it runs
+  const world::TaskHandle* handle = nullptr;  // set while the task runs
 
   bool is_group() const { return task.name.empty(); }
 };
 
-/// The place of the task's group: its `task` is an empty one.
+/// Returns the context of the task's group, in which `task` is an empty task.
 TaskPlace group_place(const TaskPlace& of_task);
 
-/// What all `${...}` of one task may add up to. The kernel takes 2 MiB of arguments and environment by default.
+/// Total size limit for a task's `${...}` expansions. By default the kernel accepts 2 MiB of arguments and environment.
 inline constexpr std::size_t max_expansion_bytes = std::size_t{4} << 20;
 
 class TaskEnv {
  public:
   explicit TaskEnv(const TaskPlace& place);
 
-  /// `text` with `${NAME}`, `${env["NAME"]}`, `${attr.x}`, `${meta.x}`, `${node.x}` and `${secret.x.y}` replaced. What
-  /// is not known stays as written.
+  /// Replaces `${NAME}`, `${env["NAME"]}`, `${attr.x}`, `${meta.x}`, `${node.x}` and `${secret.x.y}` in `text`. Unknown
+  /// references are left unchanged.
   std::string interpolate(std::string_view text) const { return fill(text, Secrets::replaced); }
   std::vector<std::string> interpolate_each(std::vector<std::string> texts) const;
-  /// For paths, which are filled in again and again while the task runs: each call has a small limit of its own.
+  /// Like interpolate(), but with a small per-call size limit. Use it for paths, which are interpolated repeatedly.
   std::string interpolate_alone(std::string_view text) const;
-  /// All texts in it, names of keys included.
+  /// Interpolates all strings in `value`, including object keys.
   boost::json::value interpolate(const boost::json::value& value) const;
-  /// Whether references were left as written because their values passed max_expansion_bytes. The task must not start.
+  /// True if references were left unexpanded because max_expansion_bytes was exceeded. The task must not start.
   bool has_overflowed() const { return expanded_ > max_expansion_bytes; }
 
-  /// Adds to AddedVariables::provided, and interpolates `meta` and `env` again. `place` is the one that it was made of.
+  /// Adds to AddedVariables::provided and interpolates `meta` and `env` again. `place` must be the one passed to the
+  /// constructor.
   void provide(const TaskPlace& place, const Variables& more);
-  /// The same for AddedVariables::secrets, which it replaces.
+  /// Like provide(), but replaces AddedVariables::secrets.
   void set_secrets(const TaskPlace& place, Variables secrets);
-  /// The value of a reference such as "${secret.db.password}"; null: there is none.
+  /// Returns the value of a reference such as "${secret.db.password}", or null if it is unknown.
   const std::string* secret(std::string_view reference) const;
-  /// A copy in which references to secrets stay as written, and so do those to variables that `env` sets from secrets.
+  /// Returns a copy that does not expand secrets or `env` variables derived from secrets.
   TaskEnv without_secrets() const;
   /// Whether without_secrets() has anything to leave out.
   bool has_secrets() const { return !added_.secrets.empty() || !secret_variables_.empty(); }
@@ -86,7 +87,7 @@ class TaskEnv {
   void set(std::string name, std::string value);
   const AddedVariables& added() const { return added_; }
   const std::map<std::string, std::string>& variables() const { return variables_; }
-  /// With what `${...}` knows of the node beside: "attr.cpu.arch", "meta.rack", "node.unique.name".
+  /// Returns the variables plus the node values, such as "attr.cpu.arch", "meta.rack" and "node.unique.name".
   std::map<std::string, std::string> all() const;
 
  private:
@@ -108,23 +109,23 @@ class TaskEnv {
   std::map<std::string, std::string> variables_;
   std::vector<std::string> secret_variables_;       // names in `env` whose values refer to a secret
   std::map<std::string, std::string> node_values_;  // "attr.cpu.arch", "node.unique.id", ...
-  mutable std::size_t expanded_ = 0;                // by all calls together
+  mutable std::size_t expanded_ = 0;                // total bytes expanded by all calls
 };
 
-/// Where a path of the job file lies within the allocation's folder ("web/local/x", "alloc/data"), as Nomad finds it: a
-/// relative one starts in the task's folder, and one that leads out of the allocation is taken to start there, too.
-/// Nothing when it leads out all the same; a source is never moved. A task with a root of its own has the shared folder
-/// mounted over TASK/alloc, so a path below that means the shared folder.
+/// Resolves a path from the job to one relative to the allocation directory ("web/local/x", "alloc/data"), as Nomad
+/// does. Relative paths start in the task directory. A path that escapes the allocation is joined to the task directory
+/// instead, unless it is a source. Returns nullopt if it still escapes. For a task with its own root filesystem,
+/// TASK/alloc resolves to the shared directory that is mounted there.
 std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_view written, bool is_source);
 
-/// The same for many paths of one task: the environment is made once.
+/// Like path_in_alloc() for many paths of one task, but builds the environment only once.
 class TaskPaths {
  public:
   explicit TaskPaths(const TaskPlace& place);
   std::optional<std::string> in_alloc(std::string_view written, bool is_source) const;
 
  private:
-  TaskEnv env_;  // the folders' names in it mean the host's, whatever the task itself sees
+  TaskEnv env_;  // its directory variables are always host paths
   std::string task_;
   std::string root_;
   bool has_own_root_;

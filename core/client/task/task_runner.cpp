@@ -25,8 +25,8 @@ TaskRunner::TaskRunner(Config config, Rng rng, const StoredTask& stored, bool wa
   }
 }
 
-// Without a handle the host takes up whatever its own record tells of: the agent may have died after the process was
-// made and before it could write the handle down.
+// Without a handle, the host recovers the task from its own record. The agent may have crashed after starting the
+// process but before persisting the handle.
 TaskRunner::Effects TaskRunner::first_effects() const {
   Effects effects;
   if (const auto* const recovering = std::get_if<Recovering>(&life_)) effects.push_back(Recover{recovering->handle});
@@ -98,7 +98,7 @@ TaskRunner::Deferred* TaskRunner::deferred() {
 }
 
 void TaskRunner::on(Now, const Begin&, Effects& effects) {
-  check(waiting(), "a task begins once, when it waits to");
+  check(waiting(), "only a waiting task receives Begin");
   launch(effects);
 }
 
@@ -132,7 +132,7 @@ void TaskRunner::on(Now now, const Started& event, Effects& effects) {
   const Deferred wanted = std::move(*deferred());
   life_ = Running{event.handle};
   awaits_turn_ = ordered.restart == StoredRestart::in_turn;
-  // A task that was seen to run before the agent restarted goes on as if nothing had been.
+  // A task that was running before the agent restarted keeps its state unchanged.
   if (state_.state != TaskRunState::running) {
     state_.state = TaskRunState::running;
     state_.started_at = now.wall;
@@ -184,7 +184,7 @@ void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
 void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
   if (!may_have_process()) return;
   if (!is<Recovering>() || being_killed()) return ended(now, {.exit_code = -1, .message = event.error}, false, effects);
-  // What was about to start and left no trace never did.
+  // A task that was only starting and is unknown to the host never ran.
   if (std::get<Recovering>(life_).was_running) {
     state_.state = TaskRunState::pending;
     emit(now, task_event::restore_failed(), effects);
@@ -197,7 +197,7 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
   if (dead() || being_killed()) return;
   emit(now, task_event::killing(config_.kill_timeout), effects);
   if (auto* const stopping = std::get_if<Stopping>(&life_)) {
-    stopping->then = {};  // a restart that is under way becomes the end
+    stopping->then = {};  // turn a pending restart into a permanent stop
     if (event.no_shutdown_delay && stopping->stage == Stopping::Stage::delayed) signal(now, effects);
   } else if (is<Running>()) {
     begin_stop(now, {}, event.no_shutdown_delay, effects);
@@ -209,14 +209,14 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
   }
 }
 
-// A task that is in none of these states will start with whatever has changed.
+// In other states no restart is needed, because the next start picks up the change.
 void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
   if (const auto* const ended_as = std::get_if<Dead>(&life_)) {
     if (!event.in_turn || ended_as->was_killed) return;
     emit(now, event.event, effects);
     wait_for_turn(now, effects);
   } else if (deferred() != nullptr) {
-    deferred()->restart = event;  // the host may have been told already what it starts with
+    deferred()->restart = event;  // the start may already use the old inputs
   } else if (is<Running>()) {
     emit(now, event.event, effects);
     awaits_turn_ = event.in_turn;
@@ -225,7 +225,7 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
                                                     : StoredRestart::at_once;
     begin_stop(now, {restart, event.with_group}, event.no_shutdown_delay, effects);
   } else if (auto* const stopping = std::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
-    // It would otherwise start again before the prestart tasks, which run again too.
+    // Otherwise the task would start before the prestart tasks, which also run again.
     emit(now, event.event, effects);
     awaits_turn_ = true;
     stopping->then = {StoredRestart::in_turn, event.with_group};
@@ -263,7 +263,7 @@ void TaskRunner::on(Now now, const Woken&, Effects& effects) {
 }
 
 void TaskRunner::launch(Effects& effects) {
-  check(is<Waiting>() || is<Resting>(), "a run begins only when there is no other");
+  check(is<Waiting>() || is<Resting>(), "a run begins only after the previous run has ended");
   life_ = Preparing{};
   effects.push_back(Prepare{});
 }
@@ -303,7 +303,7 @@ void TaskRunner::start_again(Now now, const std::string& reason, Duration delay,
   emit(now, task_event::restarting(delay, reason), effects);
 }
 
-// An operator has asked for it, so it does not wait for the servers.
+// An operator requested this restart, so do not wait for the servers.
 void TaskRunner::wait_for_turn(Now now, Effects& effects) {
   awaits_turn_ = true;
   waits_for_servers_ = false;

@@ -1,15 +1,14 @@
-// One task's life, from its turn to start to its end: starts, restarts by policy, kills.
+// The state machine of one task: starts, restarts under the restart policy, and kills.
 //
 //   Waiting -> Preparing -> Storing -> Starting -> Running -> Stopping -> Dead
 //      ^           ^                               ^     |        |
 //      |           +------------ Resting <---------|-----+--------+
 //      +------------------------------------ Recovering (after a restart of the agent)
 //
-// It owns no process and no disk: its effects say what is to be prepared, started, signalled and kept, in order, and
-// what came of it is told as events. Invariants:
-// - Each run is prepared first: Start comes after Prepared, never before.
-// - Start is asked for only once a record that says so is on the disk (Persisted), and only while no process of the
-//   task can be running: none is ever run twice, whenever the agent dies.
+// It does no I/O: the caller executes the effects in order and reports the results as events. Invariants:
+// - Each run is prepared first: Start always follows Prepared.
+// - Start is emitted only after the intent is on disk (Persisted), and only if no process of the task can be running. A
+//   task therefore never runs twice, even if the agent crashes.
 // - A task is dead only when its process has ended. It stays dead unless its whole group is restarted.
 #pragma once
 
@@ -32,21 +31,21 @@ class TaskRunner {
   struct Config {
     model::RestartPolicy restart;
     bool restart_on_success = true;
-    Duration kill_timeout = 5s;  // capped already
+    Duration kill_timeout = 5s;  // already capped at max_kill_timeout
     std::string kill_signal = "SIGINT";
     Duration shutdown_delay{};
-    Duration group_shutdown_delay{};  // comes before its own, at a restart of the whole group
+    Duration group_shutdown_delay{};  // precedes the task's delay when the whole group restarts
   };
 
-  /// Its directory is there, and all that has to run before it has.
+  /// The task directory exists and the task's lifecycle dependencies are met.
   struct Begin {};
-  /// Everything that the task wants to find when it starts is there.
+  /// All preparation steps have finished.
   struct Prepared {};
   struct PrepareFailed {
     model::TaskEvent event;
     bool recoverable = false;
   };
-  /// What the last Persist asked for is on the disk.
+  /// The last Persist has completed.
   struct Persisted {};
   struct PersistFailed {
     std::string error;
@@ -57,26 +56,26 @@ class TaskRunner {
   struct StartFailed {
     std::string error;
     bool recoverable = false;
-    bool invalid = false;  // the job's fault: its configuration is not what the driver wants
+    bool invalid = false;  // the driver rejected the task's configuration
   };
   struct Exited {
     std::int32_t exit_code = 0;
     std::int32_t signal = 0;
     bool oom_killed = false;
-    bool interrupted = false;  // by a shutdown: the task starts again, and its restart policy does not count that
+    bool interrupted = false;  // a shutdown caused the exit; the restart does not count against the policy
   };
-  /// In answer to Start: nothing was started, and the task is prepared again.
+  /// Response to Start if nothing was started. The task is prepared again.
   struct Postponed {};
   struct Lost {
     std::string error;
   };
-  /// It shall end, and not start again.
+  /// Stop the task permanently.
   struct KillRequested {
     bool no_shutdown_delay = false;
   };
-  /// It shall end and start again: at once, or, `by_policy`, as if it had ended by itself. `event` says why.
-  /// `in_turn`: with all others of its group, even if it has ended; it waits for Begin, as at first.
-  /// The signal comes after the shutdown delay, in which its services are withdrawn; `with_group`: the group's too.
+  /// Restart the task, for the reason in `event`. The restart is immediate unless `by_policy` is set, which treats it
+  /// like an exit. With `in_turn`, the task restarts with its group, even if it is dead, and waits for Begin again. The
+  /// signal follows the shutdown delay, during which services are deregistered; `with_group` adds the group's delay.
   struct RestartRequested {
     model::TaskEvent event;
     bool by_policy = false;
@@ -84,19 +83,19 @@ class TaskRunner {
     bool with_group = false;
     bool no_shutdown_delay = false;
   };
-  /// Something that it cannot go on without has failed: it shall end, and has failed. `event` says what.
+  /// Stop the task and mark it as failed, for the reason in `event`.
   struct FailRequested {
     model::TaskEvent event;
   };
-  /// Its allocation could not be set up.
+  /// The allocation's setup failed.
   struct SetupFailed {
     std::string reason;
   };
-  /// Something that happened around it, to be told among its events.
+  /// Add an event to the task's history.
   struct Noted {
     model::TaskEvent event;
   };
-  /// The servers have said what the node is to run, so that a restored task may start.
+  /// The servers have sent the node's allocation list, so a restored task may start.
   struct ServersContacted {};
   struct Woken {};
   struct EventKinds : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost,
@@ -104,9 +103,9 @@ class TaskRunner {
                                          PrepareFailed, RestartRequested, FailRequested, Postponed> {};
   using Event = base::Variant<EventKinds, base::Copies::yes>;
 
-  /// Write stored() to the disk; Persisted comes back.
+  /// Write stored() to disk, then send Persisted.
   struct Persist {};
-  /// Make ready what the task wants to find. Answered by Prepared or PrepareFailed, unless StopPreparing comes first.
+  /// Run the preparation steps, then send Prepared or PrepareFailed, unless StopPreparing comes first.
   struct Prepare {};
   struct StopPreparing {};
   struct Start {};
@@ -133,15 +132,15 @@ class TaskRunner {
   using Effect = base::Variant<EffectKinds, base::Copies::yes>;
   using Effects = std::vector<Effect>;
 
-  /// `stored` is what stored() has said in an earlier life of the agent, and empty for a new task. With
-  /// `waits_for_servers` it takes no Begin before ServersContacted.
+  /// `stored` is the value of stored() from before an agent restart, or empty for a new task. With `waits_for_servers`,
+  /// Begin is not accepted before ServersContacted.
   TaskRunner(Config config, Rng rng, const StoredTask& stored, bool waits_for_servers);
 
-  /// To be carried out once, before any event: they ask for what may still run.
+  /// Returns the effects that recover a task that may still be running. Execute them once, before any event.
   Effects first_effects() const;
   void handle(Now now, const Event& event, Effects& effects);
   Instant deadline() const;
-  /// A newer version of the job that changes no process.
+  /// Applies an in-place job update.
   void update(Config config);
 
   const Config& config() const { return config_; }
@@ -150,54 +149,54 @@ class TaskRunner {
   StoredTask stored() const;
   bool dead() const { return is<Dead>(); }
   bool has_process() const { return is<Running>() || is<Stopping>(); }
-  /// It is ready for Begin.
+  /// True if the task is ready for Begin.
   bool waiting() const { return is<Waiting>() && !waits_for_servers(); }
   bool waits_for_servers() const { return waits_for_servers_; }
-  /// Since its group began, or began again.
+  /// True if the task has started since its group last started or restarted.
   bool has_started() const { return state_.started_at.is_set() && !awaits_turn_; }
-  /// The delay before a restart is not over.
+  /// True during the restart delay.
   bool rests() const { return is<Resting>(); }
-  /// It has not ended yet, and will not start again.
+  /// True if the task is being stopped permanently but has not exited yet.
   bool being_killed() const;
-  /// Its process is about to end, for good or for a restart.
+  /// True if the process is being stopped, permanently or for a restart.
   bool is_ending() const;
-  /// ... for a restart of its whole group.
+  /// True if the process is being stopped for a restart of the whole group.
   bool restarts_with_group() const;
-  /// What only its driver can tell, and for which no timeout is safe.
+  /// The driver event that the task is waiting for. These waits cannot safely time out.
   enum class Awaited { nothing, start, recovery, exit };
   Awaited awaited() const;
 
  private:
-  /// What was requested while it was not known whether there is a process. It is done once the host has answered.
+  /// Requests received while it is unknown whether a process exists. They are applied when the host responds.
   struct Deferred {
     std::optional<KillRequested> kill;
     std::optional<RestartRequested> restart;
   };
   /// Why a process is stopped.
   struct Ending {
-    StoredRestart restart = StoredRestart::none;  // none: the task dies
+    StoredRestart restart = StoredRestart::none;  // `none` for a permanent stop
     bool with_group = false;
   };
 
-  struct Waiting {};    // for Begin
-  struct Preparing {};  // the steps are under way
-  struct Storing {};    // the record that it starts is on its way to the disk
-  struct Starting {     // the host has been asked
+  struct Waiting {};    // waits for Begin
+  struct Preparing {};  // runs the preparation steps
+  struct Storing {};    // persists the intent to start
+  struct Starting {     // waits for the host to start the process
     Deferred deferred;
   };
-  struct Recovering {  // the host has been asked whether it still runs
+  struct Recovering {  // waits for the host to report whether the task still runs
     world::TaskHandle handle;
-    bool was_running;  // an earlier life of the agent saw it run
+    bool was_running;  // the task was running before the agent restarted
     Deferred deferred;
-    Ending ordered;  // a restart that the earlier life did not finish
+    Ending ordered;  // a task restart that the agent restart interrupted
   };
   struct Running {
     world::TaskHandle handle;
   };
   struct Stopping {
     enum class Stage {
-      delayed,    // the shutdown delay runs
-      signalled,  // the kill timeout runs
+      delayed,    // waiting for the shutdown delay
+      signalled,  // waiting for the kill timeout
       forced,
     };
     world::TaskHandle handle;
@@ -205,7 +204,7 @@ class TaskRunner {
     Stage stage = Stage::delayed;
     Instant next_stage_at = Instant::never();
   };
-  struct Resting {  // before a restart
+  struct Resting {  // waits for the restart delay
     Instant until;
   };
   struct Dead {
@@ -217,7 +216,7 @@ class TaskRunner {
     return std::holds_alternative<State>(life_);
   }
   bool may_have_process() const { return is<Starting>() || is<Recovering>() || is<Running>() || is<Stopping>(); }
-  /// Null unless it is Starting or Recovering.
+  /// Returns null unless the state is Starting or Recovering.
   Deferred* deferred();
   /// The restart that is under way, if any.
   Ending ordered_restart() const;
@@ -257,9 +256,9 @@ class TaskRunner {
   model::TaskState state_;
   TaskCounts counts_;
   std::variant<Waiting, Preparing, Storing, Starting, Recovering, Running, Stopping, Resting, Dead> life_;
-  // These two last over several states.
+  // These two flags span several states.
   bool waits_for_servers_;
-  bool awaits_turn_ = false;  // its group begins again, and it has not started since
+  bool awaits_turn_ = false;  // the group restarted and this task has not started since
 };
 
 }  // namespace core::client

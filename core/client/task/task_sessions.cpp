@@ -8,7 +8,7 @@ void TaskSessions::on(Turn& turn, const world::OpenSession& session) {
                    [&](drivers::Driver& driver, drivers::Out& out) { driver.open_session(turn.now, session, out); }))
     open_[session.session] = name;
   else
-    turn.effects.of_tasks.emplace_back(world::SessionEnded{session.session, 0, "the task does not run"});
+    turn.effects.of_tasks.emplace_back(world::SessionEnded{session.session, 0, "the task is not running"});
 }
 
 void TaskSessions::pass_on(Turn& turn, world::SessionId session, const drivers::SessionWord& word) {
@@ -30,7 +30,7 @@ void TaskSessions::on(Turn& turn, const world::SessionEnded& ended) {
 void TaskSessions::on(Turn& turn, const world::MeasureTask& request) {
   if (!drivers_.use(turn, allocs_.driver_of(request.key),
                     [&](drivers::Driver& driver, drivers::Out& out) { driver.measure(turn.now, request, out); }))
-    turn.effects.of_tasks.emplace_back(world::TaskMeasured{.token = request.token, .error = "the task does not run"});
+    turn.effects.of_tasks.emplace_back(world::TaskMeasured{.token = request.token, .error = "the task is not running"});
 }
 
 }  // namespace core::client

@@ -1,5 +1,5 @@
-// What operators want of running tasks: to talk to a command inside, and to know what a task uses. The task's driver
-// does it, and what it tells goes to the agent in Effects::of_tasks.
+// Forwards exec sessions and resource usage requests to the task's driver. Results go to the agent in
+// Effects::of_tasks.
 #pragma once
 
 #include <map>
@@ -29,7 +29,7 @@ class TaskSessions {
 
   Drivers& drivers_;
   const Allocations& allocs_;
-  std::map<world::SessionId, std::string> open_;  // the driver of each
+  std::map<world::SessionId, std::string> open_;  // driver name by session
 };
 
 }  // namespace core::client

@@ -11,15 +11,15 @@ constexpr Duration first_mount_backoff = 50ms;
 constexpr Duration longest_claim_wait = 5s;
 constexpr Duration longest_unmount_wait = 1min;
 constexpr Duration claim_timeout = 30s;
-constexpr std::int32_t quiet_failures = 5;  // about three seconds' worth; the next one is told, and fails a mount
-constexpr std::int32_t max_counted_failures = 20;  // over a minute's worth; fails a mount whose plugin stays busy
+constexpr std::int32_t quiet_failures = 5;         // about 3 seconds; the next failure is reported and fails a mount
+constexpr std::int32_t max_counted_failures = 20;  // over a minute; the limit while the plugin is busy
 
 std::string staging_path(const std::string& root, const StoredMount& mount) {
   return fmt::format("{}/staging/{}/{}/{}", root, path_segment(mount.namespace_), path_segment(mount.volume_id),
                      mount.usage);
 }
 
-// The plugin makes the target itself, in this folder.
+// Returns the parent of the target path. The plugin creates the target itself.
 std::string target_folder(const std::string& root, const StoredMount& mount) {
   return fmt::format("{}/per-alloc/{}-{}", root, mount.alloc_id, path_segment(mount.volume_id));
 }
@@ -32,7 +32,7 @@ std::string staged_at(const RunningPlugin& plugin, const StoredMount& mount) {
   return plugin.info.node_info->requires_node_stage_volume ? staging_path(plugin.mount_root, mount) : "";
 }
 
-// What the job says about mounting takes the place of what the volume says.
+// The job's mount options override the volume's.
 wire::csi::Access access_for(const model::CsiVolume& volume, const model::VolumeRequest& request) {
   auto options = volume.mount_options.value_or(model::VolumeMountOptions{});
   if (const auto& own = request.mount_options) {
@@ -51,7 +51,7 @@ void CsiMounts::restore(const std::vector<StoredMount>& stored) {
 CsiMounts::Status CsiMounts::want(const model::Allocation& alloc, const std::string& volume_id,
                                   const model::VolumeRequest& request) {
   Mount& mount = mounts_[{alloc.id, volume_id}];
-  // A restored mount is made again, too: the machine may have been rebooted, and the claim given to another.
+  // Redo a restored mount too, because the machine may have rebooted and the claim may have been reassigned.
   if (mount.phase == Phase::restored) {
     mount.stored.alloc_id = alloc.id;
     mount.stored.namespace_ = alloc.namespace_;
@@ -179,11 +179,11 @@ world::RunProgram CsiMounts::program_of(const Mount& mount, const RunningPlugin&
 }
 
 void CsiMounts::claim_answered(Turn& turn, Mount& mount, const wire::rpc::Body& body) {
-  check(mount.phase == Phase::claim, "the call for a claim is cancelled when its phase is left");
+  check(mount.phase == Phase::claim, "the claim call completes only in the claim phase");
   const auto* const granted = std::get_if<wire::rpc::CsiClaimGranted>(&body);
   if (granted == nullptr || granted->volume == nullptr || !granted->volume->claims.contains(mount.stored.alloc_id)) {
     const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
-    return note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected answer");
+    return note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected response");
   }
   mount.volume = granted->volume;
   mount.stored.remote_id = mount.volume->remote_id();
@@ -199,8 +199,7 @@ void CsiMounts::ran(Turn& turn, Mount& mount, const world::ProgramRan& answer) {
   if (is_mounting ? result.has_value() : wire::csi::is_undone(result))
     return enter(mount, static_cast<Phase>(std::to_underlying(mount.phase) + 1));
   note_failure(turn, mount, result.error());
-  // ABORTED says that another operation on the volume is under way, and that the caller is to try again (CSI, "Error
-  // Scheme").
+  // ABORTED means that another operation on the volume is pending and the caller should retry (CSI, "Error Scheme").
   const bool is_busy = result.error().starts_with("rpc error: code = Aborted ");
   if (is_mounting && mount.failures >= (is_busy ? max_counted_failures : quiet_failures + 1))
     mount.phase = Phase::failed;

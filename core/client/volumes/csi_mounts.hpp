@@ -1,8 +1,8 @@
-// The CSI volumes of this node's allocations: claimed, staged and published when a task first needs one, unpublished
-// and unstaged when the allocation has ended.
+// Manages the CSI volume mounts of this node's allocations. A volume is claimed, staged and published when a task first
+// needs it, and unpublished and unstaged when the allocation ends.
 //
-// Invariants: a mount is on the disk before a plugin is asked for it, so a later life of the agent undoes it; a plugin
-// gets one call at a time for a volume; a staging path is unstaged by the last mount that uses it.
+// Invariants: a mount is persisted before the plugin is called, so a restarted agent can undo it; a plugin gets one
+// call at a time per volume; the last mount that uses a staging path unstages it.
 #pragma once
 
 #include <cstdint>
@@ -25,20 +25,20 @@ namespace core::client {
 
 class CsiMounts {
  public:
-  /// How far a mount is.
+  /// The progress of a mount.
   struct Status {
-    std::string path;     // on the host; empty: it is not mounted
-    std::string problem;  // what has held it up for a while
-    bool failed = false;  // for good
+    std::string path;     // host path; empty until the volume is mounted
+    std::string problem;  // the error, if the mount keeps failing
+    bool failed = false;  // the mount has failed permanently
   };
 
   CsiMounts(const VolumeSettings& settings, Calls& calls, const ServerLink& link, VolumeRecords& records)
       : settings_(settings), link_(link), records_(records), calls_(calls) {}
 
   void restore(const std::vector<StoredMount>& stored);
-  /// A task needs the volume. Ask again when take_changed() names its allocation.
+  /// Requests the mount and returns its status. Call again when take_changed() lists the allocation.
   Status want(const model::Allocation& alloc, const std::string& volume_id, const model::VolumeRequest& request);
-  /// Undoes the mounts of the allocations of which no task runs any more.
+  /// Unmounts the volumes of allocations whose tasks have all ended.
   void release(base::FunctionRef<bool(const std::string& alloc_id)> has_ended);
   /// Starts the work that is due.
   void advance(Turn& turn, const CsiPlugins& plugins);
@@ -46,16 +46,16 @@ class CsiMounts {
 
   /// Why the allocation's claims cannot be released yet; empty when they can.
   std::string still_mounted(const std::string& alloc_id) const;
-  /// The allocations that will need the plugin to unmount, but for those for which it has failed already.
+  /// Returns the allocations that still need the plugin for unmounting, except those whose unmount has already failed.
   std::vector<std::string> users_of(const std::string& plugin_id) const;
-  /// The encoded NodeExpandVolume request for an allocation's mount. Nothing: the volume is not mounted for it.
+  /// Returns the encoded NodeExpandVolume request, or nullopt if the allocation has not mounted the volume.
   std::optional<std::string> expand_request(const std::string& alloc_id, const model::CsiVolume& volume,
                                             const RunningPlugin& plugin) const;
   std::vector<StoredMount> stored() const;
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
 
  private:
-  /// What is done next, in this order. Nothing is done for a mount that is `restored`, `mounted` or `failed`.
+  /// The phases of a mount, in order. `restored`, `mounted` and `failed` are idle.
   enum class Phase {
     restored,
     claim,
@@ -73,13 +73,13 @@ class CsiMounts {
     StoredMount stored;  // `plugin_id` is empty until the claim is granted
     Phase phase = Phase::restored;
     model::VolumeRequest request;
-    std::shared_ptr<const model::CsiVolume> volume;  // as granted
+    std::shared_ptr<const model::CsiVolume> volume;  // from the claim response
     std::uint64_t record = 0;                        // the change that has to be saved first
-    parts::Ticket claim;                             // the last call for it
-    bool has_work = false;                           // a program runs for it
+    parts::Ticket claim;                             // the last claim call
+    bool has_work = false;                           // a helper program is running
     bool is_released = false;                        // its allocation has ended
     std::optional<Instant> retry_at;
-    std::int32_t failures = 0;  // in this phase
+    std::int32_t failures = 0;  // failures in the current phase
     std::string problem;
   };
   void enter(Mount& mount, Phase phase);
@@ -90,14 +90,14 @@ class CsiMounts {
   void run(Turn& turn, Mount& mount, world::RunProgram program);
   void ran(Turn& turn, Mount& mount, const world::ProgramRan& answer);
   static world::RunProgram program_of(const Mount& mount, const RunningPlugin& plugin);
-  /// Whether another mount of the same volume is like that.
+  /// True if another mount of the same volume satisfies `is`.
   bool any_other(const Mount& mount, const std::function<bool(const Mount&)>& is) const;
 
   const VolumeSettings& settings_;
   const ServerLink& link_;
   VolumeRecords& records_;
   Calls::Owner calls_;
-  /// One is erased only when no call is open for it.
+  /// A mount is erased only when it has no pending call.
   std::map<std::pair<std::string, std::string>, Mount> mounts_;  // by allocation ID and volume ID
   std::set<std::string> changed_;                                // allocation IDs
 };

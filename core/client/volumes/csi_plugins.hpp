@@ -1,4 +1,4 @@
-// The CSI plugins that run on this node, as their tasks (task/steps/csi_plugin.hpp) have found them.
+// The CSI plugins running on this node, as registered by their tasks (task/steps/csi_plugin.hpp).
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ struct RunningPlugin {
   model::CsiInfo info;  // a monolith has both `controller_info` and `node_info`
   std::string socket;
   std::string mount_root;          // csi_mount_root(), as the plugin sees it
-  std::uint64_t create_index = 0;  // of its allocation
+  std::uint64_t create_index = 0;  // the allocation's create index
 };
 
 class CsiPlugins {
@@ -23,7 +23,8 @@ class CsiPlugins {
 
   void put(const world::TaskKey& task, RunningPlugin plugin);
   void remove(const world::TaskKey& task) { has_news_ |= plugins_.erase(task) > 0; }
-  /// Of several instances, as during an update, a healthy one and then the newest. Null: there is none.
+  /// Returns null if the plugin is not running. Among several instances, as during an update, prefers healthy ones,
+  /// then the newest.
   const RunningPlugin* find(const std::string& plugin_id, Service service) const;
   void describe(model::Node& node) const;
 

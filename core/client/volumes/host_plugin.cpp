@@ -8,7 +8,7 @@
 
 namespace core::client {
 
-/// What a plugin prints, whatever it was asked.
+/// The output of any plugin operation.
 struct PluginOutput {
   std::string version;
   std::string path;
@@ -71,7 +71,7 @@ world::RunProgram fingerprint_program(const VolumeSettings& settings, const std:
 std::expected<std::string, std::string> read_fingerprint(const world::ProgramRan& ran) {
   const auto output = plugin_output(ran);
   if (!output) return std::unexpected(output.error());
-  if (output->version.empty()) return std::unexpected("the plugin printed no version");
+  if (output->version.empty()) return std::unexpected("the plugin did not report a version");
   return output->version;
 }
 
@@ -121,7 +121,8 @@ std::string read_outcome(const VolumeSettings& settings, VolumeOperation operati
   }
   const auto output = plugin_output(ran);
   if (!output) return failure(output.error());
-  if (!output->path.starts_with('/')) return failure(fmt::format("its path \"{}\" is not absolute", output->path));
+  if (!output->path.starts_with('/'))
+    return failure(fmt::format("the returned path \"{}\" is not absolute", output->path));
   volume.host_path = output->path;
   volume.capacity_bytes = output->bytes;
   return {};

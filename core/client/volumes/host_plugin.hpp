@@ -1,5 +1,5 @@
-// How host volume plugins are run, and what their output means: the built-in `mkdir`, and executable files that follow
-// Nomad's plugin specification.
+// Builds the commands for host volume plugins and parses their output. Supports the built-in `mkdir` and executables
+// that follow Nomad's plugin specification.
 #pragma once
 
 #include <expected>
@@ -16,11 +16,11 @@ world::RunProgram fingerprint_program(const VolumeSettings& settings, const std:
 /// The plugin's version.
 std::expected<std::string, std::string> read_fingerprint(const world::ProgramRan& ran);
 
-/// The program that creates, checks or deletes the volume, without a token.
+/// Returns the command that creates, checks or deletes the volume. It has no call token yet.
 std::expected<world::RunProgram, std::string> host_volume_program(const VolumeSettings& settings,
                                                                   wire::rpc::VolumeOperation operation,
                                                                   const model::DynamicHostVolume& volume);
-/// Notes path and capacity in `volume`. Returns the error; empty when there is none.
+/// Sets the path and capacity in `volume`. Returns the error, or "" on success.
 std::string read_outcome(const VolumeSettings& settings, wire::rpc::VolumeOperation operation,
                          const world::ProgramRan& ran, model::DynamicHostVolume& volume);
 

@@ -88,7 +88,7 @@ void HostVolumes::advance(Turn& turn) {
 
 void HostVolumes::start(Turn& turn, Operation& operation) {
   operation.started = true;
-  // A path that was only registered is forgotten, and left as it is.
+  // A volume that was only registered is deregistered without touching its path.
   if (operation.kind == VolumeOperation::delete_host_volume && operation.volume.plugin_id.empty())
     return finish(operation, "");
   auto program = host_volume_program(settings_, operation.kind, operation.volume);
@@ -111,7 +111,7 @@ void HostVolumes::finish(Operation& operation, std::string error) {
   operation.record = ++records_.changed;
   volumes_.erase(volume.id);
   if (operation.kind == VolumeOperation::delete_host_volume) return;
-  // The servers give a name to one volume of a node. Another of that name was deleted there while this node was away.
+  // Volume names are unique per node, so an older volume with this name was deleted while the node was disconnected.
   std::erase_if(volumes_, [&](const auto& other) { return other.second.volume.name == volume.name; });
   Known& known = volumes_[volume.id] = {volume};
   if (operation.kind == VolumeOperation::register_host_volume) known.volume.plugin_id.clear();

@@ -1,6 +1,7 @@
-// The dynamic host volumes of this node, and the plugins that make them.
+// Manages this node's dynamic host volumes and their plugins.
 //
-// Invariants: one operation at a time for a volume; a call is answered when its result is on the disk.
+// Invariants: each volume has at most one running operation; a call gets its response only after the result is
+// persisted.
 #pragma once
 
 #include <cstdint>
@@ -21,35 +22,35 @@ class HostVolumes {
   HostVolumes(const VolumeSettings& settings, Calls& calls, VolumeRecords& records)
       : settings_(settings), records_(records), calls_(calls) {}
 
-  /// Creates each stored volume again, which plugins must bear: a mount may be gone after a reboot. Meanwhile the node
-  /// goes on offering it, or the servers would stop the system jobs that use it.
+  /// Creates each stored volume again, because a reboot may have removed its mount. Plugins must be idempotent. The
+  /// node keeps advertising the volume meanwhile, so that the servers do not stop system jobs that use it.
   void restore(const std::vector<model::DynamicHostVolume>& stored);
   /// Looks for plugins again.
   void fingerprint(Turn& turn);
   void call(world::HostToken token, wire::rpc::VolumeOperation operation, const model::DynamicHostVolume& volume);
-  /// Starts and answers what can be.
+  /// Starts queued operations and responds to finished ones.
   void advance(Turn& turn);
 
-  /// No task may mount the volume now.
+  /// True while an operation is pending. Tasks must not mount the volume then.
   bool is_busy(const std::string& volume_id) const { return queues_.contains(volume_id); }
   /// Adds volumes and plugin attributes to the node.
   void describe(model::Node& node) const;
   std::vector<model::DynamicHostVolume> stored() const;
-  /// Whether describe() or is_busy() may say something else than at the last call.
+  /// True if the result of describe() or is_busy() may have changed since the last call.
   bool take_news() { return std::exchange(has_news_, false); }
 
  private:
   struct Operation {
-    std::optional<world::HostToken> call;  // nothing: a restore
+    std::optional<world::HostToken> call;  // unset for a restore
     wire::rpc::VolumeOperation kind;
     model::DynamicHostVolume volume;
     bool started = false;
-    std::optional<std::uint64_t> record{};  // it has ended, and waits for this change to be saved
+    std::optional<std::uint64_t> record{};  // set when finished: the change to persist before responding
     std::string error{};
   };
   struct Known {
     model::DynamicHostVolume volume;
-    bool usable = true;  // false: it could not be restored
+    bool usable = true;  // false if the restore failed
   };
   void start(Turn& turn, Operation& operation);
   void finish(Operation& operation, std::string error);
@@ -62,7 +63,7 @@ class HostVolumes {
   Calls::Owner calls_;
   std::map<std::string, Known> volumes_;                 // by ID
   std::map<std::string, std::deque<Operation>> queues_;  // by volume ID
-  std::size_t running_ = 0;                              // programs of operations
+  std::size_t running_ = 0;                              // number of running operations
   parts::Ticket listing_;                                // the last search for plugins
   std::map<std::string, std::string> versions_;          // by plugin ID
   bool has_news_ = false;

@@ -1,4 +1,4 @@
-// What the two kinds of volumes share: the count of changes to the file "volumes", and their lines in the log.
+// Shared by host and CSI volumes: the change counter of the "volumes" state file, and logging.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace core::client {
 
-/// Counts the changes, so that whoever made one can wait until it is on the disk.
+/// Numbers the changes, so that a caller can wait until its change is persisted.
 struct VolumeRecords {
   std::uint64_t changed = 0;
   std::uint64_t saved = 0;

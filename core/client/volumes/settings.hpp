@@ -7,8 +7,8 @@
 namespace core::client {
 
 struct VolumeSettings {
-  std::string host_volumes_dir;  // empty: this client creates no host volumes
-  std::string plugin_dir;        // of host volume plugins; empty: only `mkdir` is there
+  std::string host_volumes_dir;  // if empty, this client cannot create host volumes
+  std::string plugin_dir;        // host volume plugins; if empty, only `mkdir` is available
   std::string csi_dir;           // sockets of CSI plugins and mount points
   bool gc_on_node_gc = false;
 };

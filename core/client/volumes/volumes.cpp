@@ -30,7 +30,7 @@ Volumes::Volumes(const Config& config, Calls& calls, const Store& store, LocalNo
 
 bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc,
                               const std::function<bool(const std::string&)>& is_ending) const {
-  // In a drain, the word that stops the plugin may come before the one that stops its users.
+  // During a drain, the plugin may be told to stop before the allocations that use it.
   const auto will_unmount = [&](const std::string& user) {
     return alloc.desired_transition.migrate.value_or(false) || is_ending(user);
   };
@@ -90,13 +90,13 @@ void Volumes::relay(Turn& turn, world::HostToken token, const wire::rpc::VolumeC
         turn, token,
         std::unexpected(fmt::format("CSI plugin {} is not running on node {}", call.plugin_id, node_.get().id)));
   if (relayed_ >= max_relayed_calls)
-    return answer_leader(turn, token, std::unexpected("too many calls of CSI plugins are under way"));
+    return answer_leader(turn, token, std::unexpected("too many concurrent CSI plugin calls"));
   auto request = expands ? mounts_.expand_request(call.alloc_id, *call.csi_volume, *plugin) : call.request.data;
   if (!request) return answer_leader(turn, token, {});
   const std::string method = expands ? "Node/NodeExpandVolume" : call.method;
   ++relayed_;
   send<world::ProgramRan>(turn, calls_, csi_call(plugin->socket, method, std::move(*request)),
-                          fmt::format("the CSI plugin {} to answer {}", call.plugin_id, method),
+                          fmt::format("the CSI plugin {} to respond to {}", call.plugin_id, method),
                           [this, token](Turn& next, const world::ProgramRan& ran) {
                             --relayed_;
                             answer_leader(next, token, helper_result(ran));
@@ -131,8 +131,7 @@ void Volumes::write(Turn& turn) {
                    records_.saved = written;
                    return;
                  }
-                 next.log(world::LogLevel::error, "could not store the state of volumes, trying again",
-                          {{"error", error}});
+                 next.log(world::LogLevel::error, "failed to persist volume state, retrying", {{"error", error}});
                  write_again_at_ = next.now.instant + volumes_write_retry;
                });
 }

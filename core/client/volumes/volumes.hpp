@@ -1,6 +1,5 @@
-// All that a client knows of volumes: dynamic host volumes, CSI plugins and CSI mounts. It stores them in one file,
-// describes them in the node, and answers the leader's calls about them. When a task may find something else than
-// before, it tells VolumesChanged.
+// The client part for dynamic host volumes, CSI plugins and CSI mounts. Persists them in one file, adds them to the
+// node, and serves the leader's volume RPCs. Emits VolumesChanged when a change may affect tasks.
 #pragma once
 
 #include <functional>
@@ -23,14 +22,14 @@ class Volumes {
   void wake(Turn& turn);
   Instant deadline() const;
 
-  // For the steps of tasks.
+  // Accessors for task steps.
   const HostVolumes& host() const { return host_; }
   CsiPlugins& plugins() { return plugins_; }
   CsiMounts& mounts() { return mounts_; }
-  /// Removes the socket of a plugin that has ended, even if its allocation is forgotten meanwhile.
+  /// Removes the socket of a stopped plugin, even if its allocation is removed in the meantime.
   void remove_plugin_socket(Turn& turn, const std::string& socket);
 
-  /// Undoes the mounts of the allocations of which no task runs any more.
+  /// Unmounts the volumes of allocations whose tasks have all ended.
   void release_mounts(base::FunctionRef<bool(const std::string& alloc_id)> has_ended) { mounts_.release(has_ended); }
   /// A plugin that is stopped together with its users, as in a drain, has to unmount their volumes first.
   bool needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc,
@@ -50,7 +49,7 @@ class Volumes {
   HostVolumes host_;
   CsiPlugins plugins_;
   CsiMounts mounts_;
-  std::size_t relayed_ = 0;  // open calls of plugins whose results go to the leader
+  std::size_t relayed_ = 0;  // pending plugin calls made for the leader
   Instant write_again_at_ = Instant::never();
   bool has_started_ = false;
 };

@@ -1,4 +1,4 @@
-// What a task's `config` and `plugin "docker" { config { } }` may hold, with Nomad's names and defaults.
+// The schemas of a task's `config` and of `plugin "docker" { config { } }`, with Nomad's names and defaults.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(Healthchecks, (), (disable))
 
 struct Logging {
   std::string type;
-  std::string driver;  // the same, in older job files
+  std::string driver;  // legacy alias of `type`
   Pairs config;
 };
 BOOST_DESCRIBE_STRUCT(Logging, (), (type, driver, config))
@@ -80,7 +80,7 @@ struct ProgramConfig {
   engine::RegistryLogin auth;
   bool auth_soft_fail = false;
   std::string command;
-  std::uint32_t container_exists_attempts = 0;  // 0: as the plugin has it
+  std::uint32_t container_exists_attempts = 0;  // 0 uses the plugin's setting
   Words dns_search_domains;
   Words dns_options;
   Words dns_servers;
@@ -111,12 +111,12 @@ BOOST_DESCRIBE_STRUCT(ProgramConfig, (),
                        hostname, init, interactive, ipv4_address, ipv6_address, labels, load, logging, mac_address,
                        network_aliases, network_mode, ports, port_map, image_pull_timeout, tty, work_dir))
 
-/// What it sees and may use of its host.
+/// The container's access to host resources.
 struct HostAccessConfig {
   Words cap_add;
   Words cap_drop;
   std::string cgroupns;
-  std::string cpuset_cpus;  // accepted: Nomad has ignored it since 0.12
+  std::string cpuset_cpus;  // accepted but ignored, as in Nomad since 0.12
   bool cpu_hard_limit = false;
   std::int64_t cpu_cfs_period = 100'000;
   std::vector<Device> devices;
@@ -148,7 +148,7 @@ BOOST_DESCRIBE_STRUCT(HostAccessConfig, (),
                        pid_mode, privileged, readonly_rootfs, security_opt, shm_size, storage_opt, sysctl, ulimit,
                        uts_mode, userns_mode, volumes, volume_driver))
 
-/// All that a task's `config` may hold; described by its two parts, as there is a limit to what one description holds.
+/// A task's complete `config`. It is split into two structs because Boost.Describe limits the number of members.
 struct TaskConfig : ProgramConfig, HostAccessConfig {};
 BOOST_DESCRIBE_STRUCT(TaskConfig, (), ())
 
@@ -174,26 +174,26 @@ struct AllowedModes {
 BOOST_DESCRIBE_STRUCT(AllowedModes, (), (pid, ipc, userns, uts))
 
 struct PluginConfig {
-  std::string endpoint;  // nothing: the agent's DOCKER_HOST, else Docker's usual socket
+  std::string endpoint;  // defaults to the agent's DOCKER_HOST, then to Docker's standard socket
   engine::AuthConfig auth;
   TlsConfig tls;
   Words extra_labels;
-  std::optional<Logging> logging;  // nothing: json-file, two files of 2 MB
+  std::optional<Logging> logging;  // defaults to json-file with two files of 2 MB
   engine::GcConfig gc;
   VolumesConfig volumes;
   bool allow_privileged = false;
-  std::optional<Words> allow_caps;  // nothing: Docker's own but for net_raw
+  std::optional<Words> allow_caps;  // defaults to Docker's capabilities without net_raw
   std::string nvidia_runtime = "nvidia";
-  std::optional<Words> allow_runtimes;  // nothing: runc, nvidia
+  std::optional<Words> allow_runtimes;  // defaults to runc and nvidia
   std::string infra_image;
   Duration infra_image_pull_timeout = 5min;
   Duration image_pull_timeout = 5min;
   std::uint32_t container_exists_attempts = 5;
-  std::int32_t oom_score_adj = 0;  // accepted: Nomad reads it and uses the task's only
+  std::int32_t oom_score_adj = 0;  // accepted but ignored; as in Nomad, only the task's value applies
   Duration pull_activity_timeout = 2min;
   std::int64_t pids_limit = 0;
   bool disable_log_collection = false;
-  bool windows_allow_insecure_container_admin = false;  // accepted, for Windows only
+  bool windows_allow_insecure_container_admin = false;  // accepted but ignored; applies only to Windows
   AllowedModes allowed_modes;
 };
 BOOST_DESCRIBE_STRUCT(PluginConfig, (),

@@ -45,7 +45,7 @@ std::string set_plain(Parts& parts) {
   body["OpenStdin"] = config.interactive;
   if (!config.work_dir.empty()) body["WorkingDir"] = config.work_dir;
   if (config.healthchecks.disable) body["Healthcheck"] = {{"Test", {"NONE"}}};
-  // For the engine's own shutdown.
+  // The engine uses these settings when it shuts down.
   if (!parts.order.stop.signal.empty()) body["StopSignal"] = parts.order.stop.signal;
   body["StopTimeout"] = engine::stop_seconds(parts.order);
 
@@ -56,7 +56,7 @@ std::string set_plain(Parts& parts) {
   host["GroupAdd"] = as_list(config.group_add);
   host["ReadonlyRootfs"] = config.readonly_rootfs;
   host["Sysctls"] = as_object(config.sysctl);
-  // The client restarts tasks, by its own rules.
+  // The client restarts tasks itself, under the job's restart policy.
   host["RestartPolicy"] = {{"Name", "no"}};
   if (config.init) host["Init"] = true;
   if (config.shm_size != 0) host["ShmSize"] = config.shm_size;
@@ -189,14 +189,14 @@ std::string set_network(Parts& parts) {
     addresses[field] = *address;
   }
   if (!addresses.empty()) endpoint["IPAMConfig"] = std::move(addresses);
-  // Engines of before 2024 take it from the container's own field, later ones from the network's.
+  // Engines released before 2024 read the MAC address from the container, and newer ones from the network endpoint.
   if (!config.mac_address.empty()) endpoint["MacAddress"] = config.mac_address;
   if (!config.mac_address.empty()) parts.creation.body["MacAddress"] = config.mac_address;
   if (!endpoint.empty()) parts.creation.body["NetworkingConfig"] = {{"EndpointsConfig", {{mode, std::move(endpoint)}}}};
   return "";
 }
 
-// Where the client has made the files, they hold all that the job says.
+// If the client generated /etc/hosts and resolv.conf, those files already contain the job's settings.
 std::string set_names(Parts& parts) {
   const TaskConfig& config = parts.config;
   parts.host_config["ExtraHosts"] =
@@ -213,7 +213,8 @@ std::string set_names(Parts& parts) {
   return "";
 }
 
-// Names and addresses are the network's, so they go to the container that has it: the engine refuses them elsewhere.
+// Name and address settings go to the container that holds the network. The engine rejects them on containers that join
+// it.
 std::string set_group_network(Parts& parts) {
   if (!parts.creation.group_network) return "";
   const model::NetworkResource& group = *group_network(parts.order);

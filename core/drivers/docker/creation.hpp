@@ -1,5 +1,5 @@
-// From a task's order to what the engine is asked to create. Refuses what the job says wrongly and what the agent's
-// configuration forbids, in Nomad's words.
+// Builds the container create request from a TaskOrder. Rejects settings that are invalid or that the plugin
+// configuration forbids, with Nomad's error messages.
 #pragma once
 
 #include <expected>
@@ -18,13 +18,13 @@ using engine::as_object;
 using engine::Creation;
 using engine::HostFacts;
 
-/// Of the container that holds a network namespace.
+/// Returns the configuration of the container that holds a network namespace.
 boost::json::object network_holder(const NetworkOrder& order);
 
 std::expected<Creation, std::string> make_creation(const TaskOrder& order, const TaskConfig& config,
                                                    const PluginConfig& plugin, const HostFacts& host);
 
-// The parts of a container's configuration that have rules of their own. Each gives "" or why it is refused.
+// Each of these builds one part of the container configuration and returns an error, or "" on success.
 
 struct Parts {
   const TaskOrder& order;

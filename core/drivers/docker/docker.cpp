@@ -60,11 +60,12 @@ class DockerDialect final : public engine::Dialect {
   world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
                            const engine::Image& image) const override {
     body["Image"] = image.name;
-    // Told to later lives of the agent, which remove the image in the end.
+    // The label lets a restarted agent garbage collect the image.
     if (image.fetched) body["Labels"].get_object()[engine::fetched_label] = "true";
     return api.request("POST", "/containers/create?name=" + escaped(name), body);
   }
-  // Docker creates its default network again at each start. With live restore it stops no container.
+  // Docker recreates its default network on each start, so the network ID identifies the run. With live restore, a
+  // restart stops no containers.
   std::string engine_run(const std::vector<boost::json::value>& facts) const override {
     constexpr std::size_t id_length = 12;
     const bool is_podman = text_at(facts[0], "/Components/0/Name").starts_with("Podman");
@@ -80,10 +81,10 @@ class DockerDialect final : public engine::Dialect {
   Duration pull_activity_timeout_;
 };
 
-// "latest" may have become another one.
+// The "latest" tag may point to a newer image by now.
 bool may_change(const ImageName& name) { return name.tag == "latest"; }
 
-// By its answer to /info.
+// `info` is the engine's /info response.
 bool is_rootless(const boost::json::value& info) {
   const boost::json::value* const options = engine::value_at(info, "/SecurityOptions");
   return options != nullptr && options->is_array() &&
@@ -202,7 +203,7 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
   if (!config->load.empty()) {
     plan.image.archive = engine::clean_path(fmt::format("{}/local/{}", order.task.name, config->load));
     if (!plan.image.archive.starts_with(order.task.name + '/'))
-      return refuse(fmt::format("unable to open image archive: \"{}\" leads out of the task's folder", config->load));
+      return refuse(fmt::format("unable to open image archive: \"{}\" is outside the task directory", config->load));
   }
   if (creation->group_network) {
     const auto network = network_image();
@@ -221,7 +222,7 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
 
 std::expected<ImageWish, std::string> Docker::network_image() const {
   const auto name = ImageName::parse(infra_image_);
-  if (!name) return std::unexpected(fmt::format("infra_image \"{}\" names no image", infra_image_));
+  if (!name) return std::unexpected(fmt::format("infra_image \"{}\" is not a valid image name", infra_image_));
   return ImageWish{.name = *name, .fresh = may_change(*name), .pull_timeout = config_.infra_image_pull_timeout};
 }
 

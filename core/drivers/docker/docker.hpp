@@ -1,4 +1,4 @@
-// docker: tasks are containers of an engine that speaks Docker's HTTP API, Docker's own or Podman's.
+// The docker driver runs tasks as containers through Docker's HTTP API, served by Docker or Podman.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,8 @@
 namespace core::drivers::docker {
 
 std::unique_ptr<Driver> make(const Setup& setup);
-/// Row::network_options. Empty for a `config` that cannot be read: the start refuses that.
+/// Implements Row::network_options. Returns empty options for an invalid `config`, which is rejected when the task
+/// starts.
 NetworkOptions network_options(const boost::json::value& config);
 
 }  // namespace core::drivers::docker

@@ -1,4 +1,4 @@
-// What a container may use, and which rights of root it has.
+// Sets a container's resource limits and capabilities.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -24,8 +24,8 @@ std::string set_memory(Parts& parts) {
   json::object& host = parts.host_config;
   host["Memory"] = memory;
   host["MemoryReservation"] = unlimited || hard > 0 ? limits.memory_mb * mib : 0;
-  host["MemorySwap"] = memory;                             // memory and swap together: no swap
-  if (parts.host.cgroup_v1) host["MemorySwappiness"] = 0;  // v2 has no such thing
+  host["MemorySwap"] = memory;                             // the limit covers memory plus swap, so this disables swap
+  if (parts.host.cgroup_v1) host["MemorySwappiness"] = 0;  // not supported by cgroups v2
   return "";
 }
 

@@ -1,4 +1,4 @@
-// Which folders a container sees, and where.
+// Sets a container's mounts and volumes.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -61,7 +61,7 @@ std::string add_binds(Parts& parts) {
     bind.add_selinux_label(parts.plugin.volumes.selinuxlabel);
     binds.emplace_back(text_of(bind));
   };
-  // A colon would end the source early, and so name another folder.
+  // A colon would end the bind source early and select a different directory.
   if (parts.paths.task_folder().contains(':'))
     return fmt::format("the path of the task's directory contains a colon: \"{}\"", parts.paths.task_folder());
   for (const engine::Bind& bind : parts.paths.task_binds()) add(bind);

@@ -10,7 +10,7 @@ namespace {
 
 struct Option {
   std::string_view name;
-  std::string_view block;  // nothing: it stands at the top
+  std::string_view block;  // empty for a top-level setting
   std::string_view key;
 };
 constexpr std::array<Option, 13> known_options{{{"docker.endpoint", "", "endpoint"},

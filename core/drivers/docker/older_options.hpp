@@ -1,4 +1,4 @@
-// The client's `options` of before `plugin "docker"` existed: "docker.endpoint", "docker.volumes.enabled", ...
+// Legacy client `options` that predate `plugin "docker"`, such as "docker.endpoint" and "docker.volumes.enabled".
 #pragma once
 
 #include <map>
@@ -8,7 +8,7 @@
 
 namespace core::drivers::docker {
 
-/// The same as a plugin's configuration; empty when none of them is set.
+/// Converts the options to a plugin configuration, which is empty if none of them is set.
 boost::json::object from_options(const std::map<std::string, std::string>& options);
 
 }  // namespace core::drivers::docker

@@ -1,4 +1,4 @@
-// Which of the host's ports lead into a container.
+// Maps host ports to container ports.
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 

@@ -14,11 +14,11 @@ namespace {
 
 namespace json = boost::json;
 
-// The level whose documentation the driver was written from. Engines of before 2020 know less, those of after 2025
-// more.
+// The API version that the driver was written against. Engines from before 2020 need an older one, and engines from
+// after 2025 a newer one.
 constexpr int known_level = 41;
 
-// 41 of "1.41".
+// Returns the minor version: 41 for "1.41".
 int level_of(std::string_view version) {
   int level = known_level;
   if (version.starts_with("1.")) std::from_chars(version.data() + 2, version.data() + version.size(), level);
@@ -54,7 +54,7 @@ world::CallEngine Api::libpod_request(std::string method, std::string_view targe
   return call;
 }
 
-// Through Docker's API, Podman 4.3 looks at the container without a pause and keeps a processor busy.
+// Use the libpod API for Podman, because Podman 4.3 implements Docker's wait endpoint with a busy loop.
 world::CallEngine Api::wait_request(std::string_view container) const {
   const std::string target = fmt::format("/containers/{}/wait", container);
   world::CallEngine call = is_podman_ ? libpod_request("POST", target) : request("POST", target);
@@ -62,7 +62,8 @@ world::CallEngine Api::wait_request(std::string_view container) const {
   return call;
 }
 
-// Without `timeout`, Podman sends the stop signal and waits ten seconds. The dependents are tasks, and get that time.
+// Without `timeout`, Podman sends the stop signal and waits ten seconds. Dependent containers are tasks, so they get
+// that grace period.
 world::CallEngine Api::remove_request(std::string_view container, bool with_dependents) const {
   if (!is_podman_) return request("DELETE", fmt::format("/containers/{}?force=1&v=1", container));
   return libpod_request("DELETE", fmt::format("/containers/{}?force=true&volumes=true&{}", container,
@@ -151,7 +152,7 @@ std::string escaped(std::string_view text) {
 Duration backoff(unsigned attempts) {
   constexpr Duration first = 50ms;
   constexpr Duration longest = 1min;
-  constexpr unsigned enough = 11;  // from here on it is the longest
+  constexpr unsigned enough = 11;  // the delay is at its maximum from this attempt on
   return std::min<Duration>(first * (std::int64_t{1} << std::min(attempts, enough)), longest);
 }
 

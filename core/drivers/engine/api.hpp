@@ -1,4 +1,4 @@
-// How the driver words requests to the engine, and what its answers mean.
+// Builds requests to the container engine and interprets its responses.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace core::drivers::engine {
 
-/// What every step is given: when, and where its effects and news go.
+/// The context passed to every step: the current time and the outputs for effects and news.
 struct Turn {
   Now now;
   Out& out;
@@ -22,18 +22,18 @@ struct Turn {
 
 using Answer = world::EngineAnswered;
 
-/// The number of an engine is in the highest bits of the IDs of its calls and programs.
+/// The high bits of call and program IDs hold the engine's number.
 inline constexpr int id_bits = 48;
 constexpr std::uint64_t first_id(std::size_t engine) { return std::uint64_t{engine} << id_bits; }
 constexpr std::size_t engine_of(std::uint64_t id) { return id >> id_bits; }
 
 class Api {
  public:
-  /// `number` tells the calls to this engine from those to the other engines of one driver.
+  /// `number` distinguishes this engine's calls from those of the driver's other engines.
   Api(std::size_t number, Duration call_timeout) : last_call_{first_id(number)}, call_timeout_(call_timeout) {}
 
   void set_endpoint(std::string endpoint) { endpoint_ = std::move(endpoint); }
-  /// The newest level of the API that both sides know; `engine` and `least` are "1.41" as the engine says.
+  /// Negotiates the API version. `engine` and `least` are the engine's newest and oldest versions, such as "1.41".
   void agree(std::string_view engine, std::string_view least);
 
   void set_podman(bool is_podman) { is_podman_ = is_podman; }
@@ -42,60 +42,61 @@ class Api {
   /// A request that may be changed before it is sent. `target` begins with '/'.
   world::CallEngine request(std::string method, std::string_view target) const;
   world::CallEngine request(std::string method, std::string_view target, const boost::json::value& body) const;
-  /// A request of Podman's own API. `target` is what follows "/libpod".
+  /// Builds a request for Podman's libpod API. `target` is the path after "/libpod".
   world::CallEngine libpod_request(std::string method, std::string_view target) const;
-  /// Answered when the container has ended: see exit_code_of.
+  /// Builds a request that completes when the container exits. See exit_code_of.
   world::CallEngine wait_request(std::string_view container) const;
-  /// Ends the container first, and removes the volumes that were made for it alone. Podman keeps a container while
-  /// others share its namespaces: `with_dependents` removes those, too.
+  /// Builds a request that force-removes a container and its anonymous volumes. Podman refuses while other containers
+  /// share its namespaces; `with_dependents` removes those too.
   world::CallEngine remove_request(std::string_view container, bool with_dependents) const;
   world::EngineCallId send(world::CallEngine call, Turn& turn);
-  /// A number for another effect that the engine's side answers.
+  /// Allocates a call ID for another kind of engine effect.
   world::EngineCallId next_call() { return ++last_call_; }
-  /// The engine has answered, or has begun to.
+  /// Records that a response, or its first part, has arrived.
   void heard(const Answer& answer) { unanswered_.erase(answer.call); }
-  /// When the oldest call was sent that has a time limit and no answer yet. Never: there is none.
+  /// Returns the send time of the oldest unanswered call that has a timeout, or never() if there is none.
   Instant waits_since() const { return unanswered_.empty() ? Instant::never() : unanswered_.begin()->second; }
-  /// The calls so far count for waits_since() no more. Some of them may have been given up.
+  /// Excludes all earlier calls from waits_since(), because some of them may have been cancelled.
   void forget_waits() { unanswered_.clear(); }
   const std::string& endpoint() const { return endpoint_; }
 
  private:
   std::string endpoint_;
-  std::string version_;  // "/v1.41", or nothing before it is known
+  std::string version_;  // such as "/v1.41"; empty before negotiation
   world::EngineCallId last_call_;
   Duration call_timeout_;
   bool is_podman_ = false;
   std::map<world::EngineCallId, Instant> unanswered_;
 };
 
-/// The engine did what it was asked to.
+/// True if the request succeeded.
 bool succeeded(const Answer& answer);
-/// It said nothing, or not all: nobody knows whether it did.
+/// True if the response is missing or incomplete, so the request's outcome is unknown.
 bool broke(const Answer& answer);
-/// Why the engine has refused, where its status does not tell.
+/// Error causes that the HTTP status does not distinguish.
 enum class Cause { other, transient, name_in_use, duplicate_mount, no_such_image, image_gone };
-/// The engine says these in words alone. This is the only function that reads them.
+/// Classifies an error by its message, because the engine has no error codes. All such string matching is in this
+/// function.
 Cause cause_of(std::string_view message);
-/// Another try may go well: the connection broke, or what the engine ran into passes.
+/// True if a retry may succeed, because the connection broke or the error is transient.
 bool passes(const Answer& answer);
-/// What went wrong, in the words of Docker's own client.
+/// Returns the error message, formatted as by the Docker client.
 std::string reason(const Answer& answer);
-/// The answer's JSON; null when it is none.
+/// Parses the response body. Returns null if it is not JSON.
 boost::json::value body_of(const Answer& answer);
-/// Of the answer to a wait_request.
+/// Returns the exit code from the response to a wait_request.
 std::int32_t exit_code_of(const Answer& answer);
 
-/// What is at "/State/Running" of `value`; null, or as good as nothing, when there is none.
+/// These look up a JSON pointer such as "/State/Running". They return null or an empty value if it is missing.
 const boost::json::value* value_at(const boost::json::value& value, std::string_view pointer);
 bool flag_at(const boost::json::value& value, std::string_view pointer);
 std::string text_at(const boost::json::value& value, std::string_view pointer);
 std::int64_t number_at(const boost::json::value& value, std::string_view pointer);
 
-/// For a query's value: everything but letters, digits and "-._~" is escaped.
+/// Percent-encodes a query value, except for letters, digits and "-._~".
 std::string escaped(std::string_view text);
 
-/// Waits 100 ms before the second try, then twice as long each time, a minute at the most.
+/// Returns the retry delay, which starts at 100 ms and doubles up to one minute.
 Duration backoff(unsigned attempts);
 
 }  // namespace core::drivers::engine

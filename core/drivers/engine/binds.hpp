@@ -1,4 +1,4 @@
-// Which paths of the host a container may mount, and how jobs write them.
+// Parses bind mounts and checks which host paths a container may mount.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace core::drivers::engine {
 
-/// "a/../b" and "./b" are "b"; an absolute path stays one.
+/// Normalizes "a/../b" and "./b" to "b". An absolute path stays absolute.
 std::string clean_path(std::string_view path);
 
 struct Bind {
@@ -19,36 +19,37 @@ struct Bind {
   std::string target;
   std::string options;  // "ro,z"
 
-  /// "source:target" or "source:target:options"
+  /// Parses "source:target" or "source:target:options".
   static std::optional<Bind> parse(std::string_view written);
-  /// Unless `label` is empty, or the options have a label already.
+  /// Does nothing if `label` is empty or the options already contain a label.
   void add_selinux_label(const std::string& label);
 };
 
-/// What the client has mounted for the task, with the label of its `volume_mount`.
+/// Converts a task mount to a bind, with the SELinux label of its `volume_mount`.
 Bind bind_of(const TaskOrder& order, const world::TaskMount& mount, bool with_label = true);
-/// "rprivate", "rslave" or "rshared"
+/// Returns "rprivate", "rslave" or "rshared".
 std::string propagation_of(const world::TaskMount& mount);
-/// The client's own /etc/hosts or /etc/resolv.conf. A job may mount its own there, and engines refuse two mounts.
+/// True for the /etc/hosts or /etc/resolv.conf that the client generates. A job may mount its own file there, and
+/// engines reject duplicate mounts.
 bool is_name_file(const world::TaskMount& mount);
 bool binds_to(const Words& volumes, const std::string& target);
 
-/// Notes in `checks` what the host has to look at before the engine is given a path.
+/// Collects in `checks` the paths that the host must verify before they are passed to the engine.
 class HostPaths {
  public:
   HostPaths(const TaskOrder& order, bool volumes_enabled, std::vector<world::GivenPath>& checks)
       : order_(order), volumes_enabled_(volumes_enabled), checks_(checks) {}
 
   std::string task_folder() const;
-  /// A relative path starts at the task's folder.
+  /// Resolves a relative path against the task directory.
   std::string resolve(const std::string& written) const;
-  /// The path from the allocation's folder; nothing if it lies outside.
+  /// Returns the path relative to the allocation directory, or nullopt if it is outside.
   std::optional<std::string> in_allocation(const std::string& path) const;
-  /// Without volumes, a job reaches its own allocation's folder only.
+  /// Unless volumes are enabled, a job may mount only paths in its own allocation directory.
   bool allow(const std::string& path, const std::string& written);
-  /// What the agent made for the task must still be what it made, also where volumes are enabled.
+  /// Verifies that a path created by the agent has not been replaced by a symlink, even if volumes are enabled.
   void guard_own(const std::string& path);
-  /// /alloc, /local and /secrets
+  /// Returns the binds for /alloc, /local and /secrets.
   std::array<Bind, 3> task_binds();
 
  private:

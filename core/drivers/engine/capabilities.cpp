@@ -48,7 +48,7 @@ std::expected<Capabilities, std::string> capabilities_of(const Words& add, const
     return std::unexpected(
         fmt::format("driver does not allow the following capabilities: {}", fmt::join(missing, ", ")));
 
-  // A container has the engine's own set unless told otherwise: what of it is not allowed has to be dropped.
+  // Containers get the engine's default capabilities, so the disallowed ones must be dropped explicitly.
   std::set<std::string> dropped = capability_names(drop);
   Words given = usual_capabilities();
   given.emplace_back("net_raw");

@@ -1,4 +1,5 @@
-// Which rights of root a container gets: a job's `cap_add` and `cap_drop` within the plugin's `allow_caps`.
+// Computes a container's Linux capabilities from the job's `cap_add` and `cap_drop`, limited by the plugin's
+// `allow_caps`.
 #pragma once
 
 #include <expected>
@@ -8,16 +9,16 @@
 
 namespace core::drivers::engine {
 
-/// Changes to the engine's own set, as sorted names such as "net_raw", or as "all" alone.
+/// Changes to the engine's default set: sorted names such as "net_raw", or just "all".
 struct Capabilities {
   Words added;
   Words dropped;
 };
 
-/// What engines give unless told otherwise, but "net_raw".
+/// Returns the engines' default capabilities without "net_raw".
 Words usual_capabilities();
 
-/// Names may have any letter case, and "CAP_" before them. An error names those of `add` that are not allowed.
+/// Names are case-insensitive and may have a "CAP_" prefix. The error lists the disallowed capabilities in `add`.
 std::expected<Capabilities, std::string> capabilities_of(const Words& add, const Words& drop, const Words& allowed);
 
 }  // namespace core::drivers::engine

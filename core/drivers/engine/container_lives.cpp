@@ -1,4 +1,4 @@
-// From the moment a container runs.
+// The container lifecycle after the start. containers.cpp covers creating and starting.
 #include <algorithm>
 #include <utility>
 
@@ -9,18 +9,18 @@
 namespace core::drivers::engine {
 namespace {
 
-constexpr Duration engine_patience = 5min;  // how long nobody may know how a task is
-constexpr Duration look_pause = 5s;         // while the engine does not answer
+constexpr Duration engine_patience = 5min;  // a task is lost if its state is unknown for this long
+constexpr Duration look_pause = 5s;         // poll interval while the engine is unresponsive
 constexpr Duration wait_pause = 100ms;
 constexpr Duration kill_pause = 1s;
-// A task is told to have ended once its output is in the files, unless that takes longer than this.
+// Maximum time to wait for a task's logs to be written before its exit is reported.
 constexpr Duration output_patience = 5s;
 constexpr Duration removal_patience = 30s;
 constexpr Duration removal_delay = 10s;
 
 }  // namespace
 
-// Of the first network in which it has an address. Podman calls its default bridge "podman".
+// Returns the addresses in the first network that has assigned one. Podman's default bridge is named "podman".
 world::TaskHandle Containers::addresses_of(const boost::json::value& container) const {
   const boost::json::value* const networks = value_at(container, "/NetworkSettings/Networks");
   if (networks == nullptr || !networks->is_object()) return {};
@@ -48,7 +48,7 @@ void Containers::run(Turn& turn, Life& life) {
   wait(turn, life);
   for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
   if (life.killed) kill_now(turn, life);
-  // Tasks may have come while the engine did not say whether their network runs.
+  // Tasks may have started waiting for this network while its state was unknown.
   if (is_network(life)) on_network(turn, life.plan.key.alloc_id);
 }
 
@@ -72,7 +72,7 @@ void Containers::on_waited(Turn& turn, Life& life, const Answer& answer) {
 }
 
 void Containers::look(Turn& turn, Life& life) {
-  // The holder of the group's last network runs until it is removed, and must not be taken for that of the next.
+  // The previous network container runs until it is removed, and must not be mistaken for the new one.
   if (is_network(life) && !life.told && removals_.is_removing(container_name(life.plan.key)))
     return again(turn, life, wait_pause, &Containers::look);
   ask(turn, life, api_.request("GET", target(life, "/json")), &Containers::on_looked);
@@ -81,14 +81,14 @@ void Containers::look(Turn& turn, Life& life) {
 void Containers::on_looked(Turn& turn, Life& life, const Answer& answer) {
   if (succeeded(answer)) return on_found(turn, life, body_of(answer));
   if (answer.status != 404 || broke(answer)) return drift(turn, life, reason(answer));
-  if (!life.exit_code) return lose(turn, life, "the container is gone");
+  if (!life.exit_code) return lose(turn, life, "the container no longer exists");
   end(turn, life, world::TaskExited{life.plan.key, *life.exit_code, 0, false});
 }
 
 void Containers::on_found(Turn& turn, Life& life, const boost::json::value& container) {
-  // Podman calls a container "stopping" from its stop signal to its end.
+  // Podman reports "stopping" between the stop signal and the container's exit.
   const bool runs = flag_at(container, "/State/Running") || text_at(container, "/State/Status") == "stopping";
-  if (!life.told) {  // found again: what a start would have known
+  if (!life.told) {  // a recovered container: fill in the state that a start would have set
     life.id = text_at(container, "/Id");
     life.image.stop_signal = text_at(container, "/Config/StopSignal");
     life.plan.tty = flag_at(container, "/Config/Tty");
@@ -101,7 +101,7 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
   }
   if (text_at(container, "/State/Status") == "created") {
     removals_.remove(turn, std::exchange(life.id, {}));
-    return lose(turn, life, "the agent ended before the container was started");
+    return lose(turn, life, "the agent stopped before the container was started");
   }
   if (!runs && is_network(life) && !life.told) return begin_network(turn, life);
   if (!runs)
@@ -115,13 +115,13 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
   again(turn, life, wait_pause, &Containers::wait);
 }
 
-// It is asked after until somebody knows, and given up at last.
+// Polls the engine until the container's state is known. The task is lost after a timeout.
 void Containers::drift(Turn& turn, Life& life, const std::string& why) {
   life.stage = Stage::adrift;
-  // When the agent starts, Podman's driver asks for a container before it has found the engine.
+  // At startup, the Podman driver inspects containers before it has connected to the engine.
   const bool is_first_look = api_.is_podman() && !life.told && life.lost_at == Instant::never();
   if (!is_network(life) && !is_first_look && !std::exchange(life.said_waiting, true))
-    turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to answer", {{"error", why}}});
+    turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to respond", {{"error", why}}});
   if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_patience;
   again(turn, life, look_pause, &Containers::look);
 }
@@ -129,7 +129,7 @@ void Containers::drift(Turn& turn, Life& life, const std::string& why) {
 void Containers::on_engine_up(Turn& turn) {
   removals_.on_engine_up(turn);
   for (auto& [key, life] : lives_) {
-    if (life.stage == Stage::runs && life.epoch.boot.empty()) life.epoch = epoch();  // release 0.3.0 gave it no label
+    if (life.stage == Stage::runs && life.epoch.boot.empty()) life.epoch = epoch();  // release 0.3.0 set no epoch label
     if (life.stage != Stage::adrift) continue;
     life.due = Instant::never();
     look(turn, life);
@@ -143,14 +143,14 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
   plan.key = key;
   plan.logs = logs;
   Life& life = add(turn, std::move(plan));
-  life.addresses = handle;     // of a container that joins another, the engine tells none
-  life.id = handle.container;  // who was killed before it kept the id finds it by its name
+  life.addresses = handle;     // the engine reports no address for a container in another's network
+  life.id = handle.container;  // if the ID was not saved, the container is found by name
   life.stage = Stage::adrift;
   life.lost_at = turn.now.instant + engine_patience;
   look(turn, life);
 }
 
-// A task whose stop signal came late still has its whole kill_timeout.
+// A task gets its full kill_timeout even if the stop signal was delivered late.
 void Containers::kill_now(Turn& turn, Life& life) {
   life.kill_due = Instant::never();
   if (life.stage != Stage::runs || life.unanswered_signals > 0) return;
@@ -162,7 +162,7 @@ void Containers::kill_now(Turn& turn, Life& life) {
 }
 
 void Containers::on_killed(Turn& turn, Life& life, const Answer& answer) {
-  const bool again_later = broke(answer) || answer.status >= 500;  // else it has ended, or is about to
+  const bool again_later = broke(answer) || answer.status >= 500;  // otherwise it has exited or is exiting
   if (again_later && life.stage == Stage::runs) again(turn, life, kill_pause, &Containers::look);
 }
 
@@ -173,7 +173,7 @@ void Containers::send_signal(Turn& turn, Life& life, const std::string& signal) 
             &Containers::on_signalled);
 }
 
-// An engine that hangs delivers the signal when it goes on, which only its answer tells.
+// A hung engine delivers the signal only when it recovers, so the response marks the time of delivery.
 void Containers::on_signalled(Turn& turn, Life& life, const Answer&) {
   --life.unanswered_signals;
   life.signal_delay = turn.now.instant - life.signalled_at;
@@ -190,7 +190,7 @@ void Containers::on_found_ended(Turn& turn, Life& life, world::TaskExited exit) 
   if (exit.interrupted) return end(turn, life, std::move(exit));
   if (!life.epoch.engine.empty() && !watch_.is_current()) return again(turn, life, wait_pause, &Containers::look);
   if (!api_.is_podman() || !host_.has_systemd) return end(turn, life, std::move(exit));
-  // Each of Podman's containers is a unit, which systemd may stop before it stops the agent.
+  // Each Podman container is a systemd unit, which may be stopped before the agent during a shutdown.
   programs_.run(turn, {"systemctl", "is-system-running"}, "",
                 [this, exit, number = life.number](Turn& now, const world::ProgramRan& ran) mutable {
                   Life* const found = find(exit.key);
@@ -205,7 +205,7 @@ void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
   life.due = life.lost_at = Instant::never();
   life.exit = std::move(exit);
   removals_.stir(turn);
-  // Found ended: what it said at last may not have been written yet.
+  // The container had already exited when it was found, so its last output may not be collected yet.
   collect(turn, life);
   if (life.collecting.value == 0) return tell_end(turn, life);
   again(turn, life, output_patience, &Containers::tell_end);
@@ -213,16 +213,17 @@ void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
 
 void Containers::tell_end(Turn& turn, Life& life) {
   if (std::exchange(life.exit_told, true)) return;
-  // By then the client has written down how it ended, and need not ask the engine should it be killed.
+  // Delay the removal until the client has persisted the exit. If the agent crashes earlier, it must query the engine
+  // again.
   again(turn, life, removal_delay, &Containers::remove);
-  not_held(turn, life, "its container ended");
+  not_held(turn, life, "the network container exited");
   tell(turn, *life.exit);
 }
 
 void Containers::lose(Turn& turn, Life& life, const std::string& why) {
-  if (is_network(life) && !life.told) return begin_network(turn, life);  // there was none yet
+  if (is_network(life) && !life.told) return begin_network(turn, life);  // no network container exists yet
   const world::TaskKey key = life.plan.key;
-  // Should it run after all, it must not go on beside the next one.
+  // Remove the container in case it is still running, so that it cannot run beside its replacement.
   if (!life.id.empty()) removals_.remove(turn, life.id);
   const bool joined = life.joins_network;
   not_held(turn, life, why);
@@ -256,7 +257,7 @@ void Containers::remove(Turn& turn, Life& life) {
   if (life.collecting.value != 0) turn.out.world.emplace_back(world::EndEngineCall{life.collecting});
   const bool runs = life.stage != Stage::ended;
   const bool may_exist = runs && life.stage != Stage::prepares;
-  if (may_exist && life.id.empty())  // a create may be on its way: its name is known in any case
+  if (may_exist && life.id.empty())  // a create request may be in flight, so remove by name
     removals_.remove_pending(turn, container_name(key));
   else if (may_exist || (!life.id.empty() && settings_.gc.container))
     removals_.remove(turn, life.id, container_name(key));

@@ -1,4 +1,4 @@
-// Up to the moment a container runs. What comes then is in container_lives.cpp.
+// Creates and starts containers. The rest of the lifecycle is in container_lives.cpp.
 #include "core/drivers/engine/containers.hpp"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ Containers::Life& Containers::add(Turn& turn, Plan plan) {
   removals_.reuse(container_name(key));
   Life& life = lives_[key];
   const std::string predecessor = life.id;
-  // Podman may never end the output of a container that ended just as it was asked for it.
+  // Podman may never close the log stream of a container that exited just as the stream was requested.
   if (api_.is_podman() && life.collecting.value != 0)
     turn.out.world.emplace_back(world::EndEngineCall{life.collecting});
   life = Life{};
@@ -63,7 +63,7 @@ void Containers::prepare(Turn& turn, Life& life) {
   images_.want(turn, life.plan.key, life.plan.image);
 }
 
-// The engine looks at the paths when it creates the container, and again when it starts it.
+// The engine resolves mount paths both when it creates the container and when it starts it.
 world::CallEngine Containers::with_paths(world::CallEngine call, const Life& life) {
   call.task = life.plan.key;
   call.paths = life.plan.creation.paths;
@@ -109,7 +109,7 @@ void Containers::create(Turn& turn, Life& life) {
   ask(turn, life, with_paths(std::move(call), life), &Containers::on_created);
 }
 
-// Whether or not it went: if its name is still taken, that is told next.
+// Ignore the result. If the name is still in use, the create request reports that.
 void Containers::on_predecessor_gone(Turn& turn, Life& life, const Answer&) { create(turn, life); }
 
 void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
@@ -122,7 +122,7 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
   if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   const std::string why = reason(answer);
-  // Podman says it as an error of its own.
+  // Podman reports a name conflict as an internal error.
   if (answer.status == 409 || cause_of(why) == Cause::name_in_use)
     return ask(turn, life, api_.request("GET", fmt::format("/containers/{}/json", container_name(life.plan.key))),
                &Containers::on_name_taken);
@@ -143,12 +143,13 @@ void Containers::on_name_taken(Turn& turn, Life& life, const Answer& answer) {
   const boost::json::value container = body_of(answer);
   const std::string alloc = text_at(container, fmt::format("/Config/Labels/{}", alloc_label));
   if (succeeded(answer) && alloc != life.plan.key.alloc_id)
-    return refuse(turn, life,
-                  fmt::format("failed to create container: the name \"{}\" is taken by a container that is not Nomad's",
-                              container_name(life.plan.key)),
-                  false);
+    return refuse(
+        turn, life,
+        fmt::format("failed to create container: the name \"{}\" is used by a container that Nomad does not manage",
+                    container_name(life.plan.key)),
+        false);
   if (life.attempts >= life.plan.exists_attempts)
-    return refuse(turn, life, "failed to create container: its name stays in use by an earlier one", true);
+    return refuse(turn, life, "failed to create container: the name is still in use by a previous container", true);
   if (succeeded(answer)) life.predecessor = text_at(container, "/Id");
   again(turn, life, life.attempts == 0 ? Duration{} : backoff(life.attempts), &Containers::create);
   ++life.attempts;
@@ -168,7 +169,7 @@ void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
   if (answer.status == world::path_refused) return refuse(turn, life, answer.body, false);
   if (life.attempts < max_attempts && (answer.status == 409 || answer.status == 404)) {
-    // The engine is about to remove it, or has: another one usually works.
+    // The engine is removing or has removed the container. Creating a new one usually works.
     life.predecessor = std::exchange(life.id, {});
     return again(turn, life, backoff(++life.attempts), &Containers::create);
   }
@@ -177,13 +178,13 @@ void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   refuse(turn, life, fmt::format("Failed to start container {}: {}", life.id, reason(answer)), passes(answer));
 }
 
-// A container has its address from its start on. One in the network of the host or of another container has none.
+// A container gets its address when it starts, unless it uses the network of the host or of another container.
 void Containers::find_address(Turn& turn, Life& life) {
   if (life.killed || !dialect_.has_address(life.plan.creation.body)) return run(turn, life);
   ask(turn, life, api_.request("GET", target(life, "/json")), &Containers::on_address);
 }
 
-// It runs whatever the answer is. Without an address, its services are listed at the host's ports.
+// The task counts as running even if the inspection fails. Without an address, its services use the host's ports.
 void Containers::on_address(Turn& turn, Life& life, const Answer& answer) {
   if (succeeded(answer))
     life.addresses = addresses_of(body_of(answer));
@@ -220,7 +221,7 @@ void Containers::kill(Turn& turn, const world::TaskKey& key) {
   life->killed = true;
   if (life->stage == Stage::runs) return kill_now(turn, *life);
   const bool is_answered = life->stage == Stage::prepares || life->waits_for_network;
-  if (!is_answered) return;  // the answer that is on its way has to be known first
+  if (!is_answered) return;  // wait for the pending response first
   images_.cancel(turn, key);
   refuse(turn, *life, "the task was killed before it started", false);
 }

@@ -1,7 +1,7 @@
-// The lives of containers: created, started, waited for, found again, ended, removed.
+// The container lifecycle: create, start, wait, recover, stop and remove.
 //
-// Of one task there is never more than one: a container has the name of its task, and what of that name is left from an
-// earlier try is removed before another is created. Whatever the engine did not answer, it may have done.
+// A task has at most one container. Containers are named after their task, and a leftover with the same name is removed
+// before a new one is created. A request that got no response may still have taken effect.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ namespace core::drivers::engine {
 
 class Containers {
  public:
-  /// What a start needs, taken out of its order.
+  /// The data from a TaskOrder that is needed to start a container.
   struct Plan {
     world::TaskKey key;
     ImageWish image;
@@ -29,9 +29,9 @@ class Containers {
     LogLimits logs;
     bool tty = false;
     unsigned exists_attempts = 5;
-    std::optional<ImageWish> network_image;  // of the container that has the group's network, where there is one
-    bool holds_network = false;              // it is that one, and stays until it is released
-    std::string cores;                       // that it is created on; empty: all
+    std::optional<ImageWish> network_image;  // image of the group's network container, if any
+    bool holds_network = false;              // this is the network container; it stays until released
+    std::string cores;                       // the initial cpuset; empty for all cores
   };
 
   Containers(Api& api, const Dialect& dialect, const Settings& settings, const HostFacts& host,
@@ -50,35 +50,35 @@ class Containers {
   void signal(Turn& turn, const world::TaskKey& key, const std::string& signal);
   void kill(Turn& turn, const world::TaskKey& key);
   void forget(Turn& turn, const world::TaskKey& key);
-  /// A task that is being recovered has been found in another engine. Nothing is removed or told.
+  /// Stops recovering a task that was found in another engine. Removes nothing and emits no events.
   void abandon(Turn& turn, const world::TaskKey& key);
   void hold_network(Turn& turn, Plan plan);
   void release_network(Turn& turn, const std::string& alloc_id);
 
   void on_image(Turn& turn, const Images::Result& result);
-  /// The engine is there, perhaps again: what became of the containers meanwhile?
+  /// Call when the engine becomes reachable. Refreshes the state of the containers.
   void on_engine_up(Turn& turn);
   bool handle(Turn& turn, const Answer& answer);
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// The container of a task that runs; "" where none does.
+  /// Returns the container ID of a running task, or "" if the task is not running.
   std::string running(const world::TaskKey& key) const;
   struct Started {
     std::string container;
-    std::string cores;  // Plan::cores
+    std::string cores;  // see Plan::cores
   };
-  /// Of a task that runs, or ran when the engine last answered.
+  /// Returns nullopt unless the task is running or was running when the engine last responded.
   std::optional<Started> started(const world::TaskKey& key) const;
-  /// The ids, or names, of all that are known.
+  /// Returns the IDs or names of all tracked containers.
   std::set<std::string> known() const;
 
  private:
   enum class Stage {
-    prepares,  // its seccomp profiles are read, and its image brought
+    prepares,  // reading seccomp profiles and fetching the image
     creates,
     runs,
-    adrift,  // it ran, or may have: the engine has to say
+    adrift,  // may be running; the state is unknown until the engine responds
     ended,
   };
   struct Life;
@@ -86,32 +86,32 @@ class Containers {
   using Step = void (Containers::*)(Turn&, Life&, const Answer&);
   struct Life {
     Plan plan;
-    std::uint64_t number = 0;  // tells it from another of the same task
+    std::uint64_t number = 0;  // distinguishes runs of the same task
     Stage stage = Stage::prepares;
     std::string id;
     std::string predecessor;      // the container of the task's last run
-    world::TaskHandle addresses;  // as the engine has told them
+    world::TaskHandle addresses;  // as reported by the engine
     Image image;
-    Epoch epoch;        // in which it was last known to run
-    bool told = false;  // that it runs
+    Epoch epoch;        // the epoch in which the container was last seen running
+    bool told = false;  // the start has been reported
     bool killed = false;
     Instant killed_at;
     Instant kill_due = Instant::never();
-    Instant signalled_at;     // when the last signal was asked for
-    Duration signal_delay{};  // how long it took to reach the engine; a kill is held back as long
+    Instant signalled_at;     // when the last signal was requested
+    Duration signal_delay{};  // the signal's delivery time, by which a kill is postponed
     std::size_t unanswered_signals = 0;
     bool image_again = false;
     unsigned attempts = 0;
-    Instant joins_until = Instant::never();  // how long it waits for the tasks whose namespaces it joins
-    std::vector<std::string> signals;        // that came before it ran
-    world::EngineCallId call;                // whose answer leads on
-    world::EngineCallId collecting;          // 0: nobody collects its output
+    Instant joins_until = Instant::never();  // deadline for the tasks whose namespaces it joins to start
+    std::vector<std::string> signals;        // signals queued before the container was running
+    world::EngineCallId call;                // the pending request
+    world::EngineCallId collecting;          // the log collection call, or 0 if there is none
     bool collected = false;
     Instant due = Instant::never();
     Next next = nullptr;
     Instant lost_at = Instant::never();
     bool said_waiting = false;              // the task has an event for this outage of the engine
-    std::optional<std::int32_t> exit_code;  // as `wait` said
+    std::optional<std::int32_t> exit_code;  // from the `wait` response
     std::optional<world::TaskExited> exit;
     bool exit_told = false;
     bool forgotten = false;
@@ -122,13 +122,13 @@ class Containers {
 
   Life* find(const world::TaskKey& key);
   Life& add(Turn& turn, Plan plan);
-  /// The life goes on with the answer; an earlier question is dropped.
+  /// Sends `call` and continues with `then` on the response. Drops any earlier pending request.
   void ask(Turn& turn, Life& life, world::CallEngine call, Step then);
   void ask_aside(Turn& turn, Life& life, world::CallEngine call, Step then);
   void again(Turn& turn, Life& life, Duration in, Next next);
   std::string target(const Life& life, std::string_view what) const;
 
-  // before it runs
+  // Steps before the container runs.
   void prepare(Turn& turn, Life& life);
   static world::CallEngine with_paths(world::CallEngine call, const Life& life);
   void read_profile(Turn& turn, Life& life);
@@ -142,7 +142,7 @@ class Containers {
   void on_address(Turn& turn, Life& life, const Answer& answer);
   void refuse(Turn& turn, Life& life, std::string why, bool recoverable);
 
-  // group_networks.cpp
+  // Group networks; see group_networks.cpp.
   static bool is_network(const Life& life) { return life.plan.key.task.empty(); }
   bool has_joined_tasks(Turn& turn, Life& life);
   bool has_network(Turn& turn, Life& life);
@@ -154,7 +154,7 @@ class Containers {
   static void not_held(Turn& turn, const Life& life, const std::string& why);
   void tell(Turn& turn, News news);
 
-  // while it runs
+  // Steps while the container runs.
   world::TaskHandle addresses_of(const boost::json::value& container) const;
   void run(Turn& turn, Life& life);
   void collect(Turn& turn, Life& life);
@@ -169,7 +169,7 @@ class Containers {
   void send_signal(Turn& turn, Life& life, const std::string& signal);
   void on_signalled(Turn& turn, Life& life, const Answer& answer);
 
-  // after it
+  // Steps after the container has exited.
   Epoch epoch() const;
   void on_found_ended(Turn& turn, Life& life, world::TaskExited exit);
   void end(Turn& turn, Life& life, world::TaskExited exit);

@@ -12,7 +12,7 @@ void CorePins::pin(Turn& turn, const world::TaskKey& key, const std::string& con
   if (!is_known && had == wanted) return;
   Pin& pin = is_known ? found->second : pins_[key] = {container, had};
   pin.wanted = std::move(wanted);
-  // One at a time, so that an older request cannot overtake a newer one.
+  // Send one request at a time, so that updates cannot be applied out of order.
   if (pin.call.value == 0 && pin.wanted != pin.asked) ask(turn, pin);
 }
 

@@ -1,4 +1,4 @@
-// Moves running containers to other cores, when an allocation has reserved some or given them back.
+// Updates the cpuset of running containers when an allocation reserves or releases cores.
 #pragma once
 
 #include <map>
@@ -13,8 +13,8 @@ class CorePins {
  public:
   CorePins(Api& api, const Dialect& dialect) : api_(api), dialect_(dialect) {}
 
-  /// `had` is what the container was started or found with, and `wanted` what it is to have: "0-3". The request is
-  /// repeated while the engine does not answer. A refusal is told among the task's events.
+  /// `had` is the container's cpuset at start or recovery, and `wanted` is the new one, such as "0-3". The request is
+  /// retried while the engine is unresponsive. A rejection is reported as a task event.
   void pin(Turn& turn, const world::TaskKey& key, const std::string& container, const std::string& had,
            std::string wanted);
   void forget(const world::TaskKey& key) { pins_.erase(key); }
@@ -25,9 +25,9 @@ class CorePins {
  private:
   struct Pin {
     std::string container;
-    std::string asked;  // the last that the engine has, or was asked for
+    std::string asked;  // the cpuset last applied or requested
     std::string wanted{};
-    world::EngineCallId call{};  // 0: none is open
+    world::EngineCallId call{};  // 0 if no request is pending
     unsigned attempts = 0;
     Instant retry_at = Instant::never();
   };

@@ -48,7 +48,7 @@ json::array as_list(const Words& words) {
 }
 
 void insert_profile(json::object& body, const std::string& path, const std::string& profile) {
-  // Its line ends and blanks are left out, as Docker's own client does.
+  // Compact the JSON, as the Docker client does.
   boost::system::error_code error;
   const json::value parsed = json::parse(profile, error);
   const std::string compact = error ? profile : json::serialize(parsed);
@@ -111,7 +111,7 @@ std::expected<std::vector<PublishedPort>, std::string> published_ports(const Tas
       out.push_back(published(*port));
     }
   } else if (task != had.tasks.end() && !task->second.networks.empty()) {
-    // Networks of tasks, as jobs had them before 0.12.
+    // Task-level networks, used by jobs from before Nomad 0.12.
     const model::NetworkResource& network = task->second.networks.front();
     for (const auto* list : {&network.reserved_ports, &network.dynamic_ports})
       for (const model::Port& port : *list) {
@@ -136,7 +136,7 @@ std::int64_t stop_seconds(const TaskOrder& order) {
   return std::chrono::ceil<std::chrono::seconds>(order.stop.timeout).count();
 }
 
-// All of the node's MHz fit into the kernel's range, scaled down if need be.
+// Shares are scaled down if the node's total MHz exceed the kernel's range.
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host) {
   constexpr std::int64_t least = 2;
   constexpr std::int64_t most = 262'144;

@@ -1,4 +1,4 @@
-// What an engine is asked to create, and those parts of it that all container drivers make of a task's order alike.
+// The container create request, and the helpers that all container drivers use to build it.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +18,16 @@
 
 namespace core::drivers::engine {
 
-/// Marks a container as Nomad's, and says whose.
+/// Marks a container as managed by Nomad and identifies its allocation.
 inline constexpr std::string_view alloc_label = "com.hashicorp.nomad.alloc_id";
-/// The allocation's folder on the host: tells this agent's containers from those of another on the same engine.
+/// Holds the allocation directory, which distinguishes this agent's containers from another agent's on the same engine.
 inline constexpr std::string_view folder_label = "com.hashicorp.nomad.alloc_dir";
-/// On a container whose image was brought by the driver, and is its to remove.
+/// Set if the driver fetched the container's image and may garbage collect it.
 inline constexpr std::string_view fetched_label = "com.hashicorp.nomad.image_fetched";
-/// The driver that made a container. Those of the docker driver do not have it.
+/// Names the driver that created a container. The docker driver does not set it.
 inline constexpr std::string_view driver_label = "com.hashicorp.nomad.driver";
 
-/// What of the host bears on a container.
+/// Host properties that affect a container's configuration.
 struct HostFacts {
   std::uint64_t cpu_mhz = 0;
   std::uint32_t cpu_cores = 1;
@@ -40,55 +40,56 @@ HostFacts facts_of(const world::HostFingerprinted& host);
 
 struct Creation {
   boost::json::object body;             // in the driver's Dialect
-  std::vector<world::GivenPath> paths;  // of the allocation's folder that the engine is to mount
-  bool rootless = false;                // CallEngine::rootless
-  std::vector<std::string> profiles;    // seccomp profiles: files whose text takes the place of their path
-  /// What the container that has the group's network is made of, where the task joins one.
+  std::vector<world::GivenPath> paths;  // paths in the allocation directory that the engine will mount
+  bool rootless = false;                // see CallEngine::rootless
+  std::vector<std::string> profiles;    // paths of seccomp profiles, to be replaced by their contents
+  /// The configuration of the group's network container, if the task joins one.
   std::optional<boost::json::object> group_network;
-  bool network_is_held = false;           // that container is there already, for tasks of other drivers, too
-  std::vector<std::string> joined_tasks;  // of the same group, whose namespaces it shares
+  bool network_is_held = false;           // that container already exists and is shared with other drivers
+  std::vector<std::string> joined_tasks;  // tasks in the group whose namespaces the container joins
 };
 
-/// A group's network belongs to a container of its own that does nothing: its key has no task.
+/// A key without a task name refers to the pause container that holds the group's network.
 std::string container_name(const world::TaskKey& key);
 
-/// Puts the text of a seccomp profile where its path stands in a body of Docker's.
+/// Replaces the path of a seccomp profile with its contents in a Docker create request.
 void insert_profile(boost::json::object& body, const std::string& path, const std::string& profile);
 
 using PortMap = std::map<std::string, std::int32_t>;
 
-/// The job's `own` labels, those by which the driver knows its containers, and the plugin's `extra_labels`.
+/// Combines the job's labels (`own`), the driver's tracking labels and the plugin's `extra_labels`.
 boost::json::object labels_of(const TaskOrder& order, const Pairs& own, const Words& extra);
 Pairs environment_of(const TaskOrder& order, const PortMap& port_map);
 
-/// The host's `port` leads to the container's `to`, TCP and UDP: a job does not say which it is.
+/// Maps the host's `port` to the container's `to` for both TCP and UDP, because jobs do not specify the protocol.
 struct PublishedPort {
   std::string host_ip;
   std::int32_t port = 0;
   std::int32_t to = 0;
 };
 PublishedPort published(const model::AllocatedPort& port);
-/// Of the job's `ports` and `port_map`. `shares_network`: the group's ports lead into a network that it joins.
+/// Resolves the job's `ports` and `port_map`. `shares_network` is true if the container joins a group network, which
+/// already maps the group's ports.
 std::expected<std::vector<PublishedPort>, std::string> published_ports(const TaskOrder& order, const Words& labels,
                                                                        const PortMap& port_map, bool shares_network);
 
-/// Its own cores, or the shared ones. Empty: all.
+/// Returns the task's reserved cores, or else the shared ones. Empty means all cores.
 const std::string& cores_of(const world::TaskLimits& limits);
 /// TaskStop::timeout in whole seconds, rounded up.
 std::int64_t stop_seconds(const TaskOrder& order);
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host);
-/// The microseconds of each `period` that the task may compute.
+/// Returns the task's CPU time per `period`, in microseconds.
 std::int64_t cpu_quota(const TaskOrder& order, const HostFacts& host, std::int64_t period);
 
 struct Ulimit {
   std::int64_t soft = 0;
   std::int64_t hard = 0;
 };
-/// "1024" or "1024:2048"
+/// Parses "1024" or "1024:2048".
 std::expected<Ulimit, std::string> parse_ulimit(std::string_view name, std::string_view written);
 
 bool is_address(const std::string& text);
-/// Whether the client mounts a file there, such as "/etc/hosts". That file then holds all that the job says.
+/// True if the client mounts a file at `target`, such as "/etc/hosts". That file already contains the job's settings.
 bool is_mounted(const TaskOrder& order, std::string_view target);
 
 boost::json::object as_object(const Pairs& pairs);

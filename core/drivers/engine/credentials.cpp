@@ -25,7 +25,7 @@ std::string encoded(const json::object& auth) {
   return text;
 }
 
-// What a helper or a file calls "<token>" is no user: the word beside it stands for one.
+// The user name "<token>" means that the secret is an identity token.
 std::string header_of(const std::string& user, const std::string& secret, const std::string& registry) {
   if (user.empty() && secret.empty()) return "";
   if (user == "<token>") return encoded({{"identitytoken", secret}, {"serveraddress", registry}});
@@ -63,13 +63,13 @@ std::expected<FileEntry, std::string> read_login_file(const std::string& text, c
                                                       bool hub_by_host) {
   boost::system::error_code error;
   const json::value file = json::parse(text, error);
-  if (error || !file.is_object()) return std::unexpected("Failed to parse auth config file: it is no JSON object");
+  if (error || !file.is_object()) return std::unexpected("Failed to parse auth config file: not a JSON object");
   const std::string key = registry == "docker.io" ? std::string(hub_key) : registry;
   FileEntry found;
   if (const auto* auths = file.get_object().if_contains("auths"); auths != nullptr && auths->is_object())
     for (const auto& [name, entry] : auths->get_object()) {
       const bool exact = std::string_view(name) == key;
-      // Older files have URLs.
+      // Older files use URLs as keys.
       const bool by_host = (hub_by_host || registry != "docker.io") && host_of(name) == registry;
       if (!entry.is_object() || !(exact || (by_host && found.header.empty()))) continue;
       if (std::string header = header_of(entry.get_object(), key); !header.empty()) found.header = std::move(header);
@@ -107,7 +107,7 @@ void Credentials::ask_helpers(Turn& turn, const std::string& registry, std::vect
   programs_.run(turn, {program, "get"}, registry,
                 [this, program, registry, helpers = std::move(helpers), then = std::move(then)](
                     Turn& now, const world::ProgramRan& ran) mutable {
-                  // Helpers say on their standard output that they know nobody, and fail.
+                  // A helper without credentials for the registry prints this message to stdout and fails.
                   if (ran.output.find("credentials not found") != std::string::npos)
                     return ask_helpers(now, registry, std::move(helpers), std::move(then));
                   if (const std::string why = failure(ran); !why.empty())
@@ -115,7 +115,7 @@ void Credentials::ask_helpers(Turn& turn, const std::string& registry, std::vect
                                                                  registry, why)));
                   boost::system::error_code error;
                   const json::value login = json::parse(ran.output, error);
-                  if (error) return then(now, std::unexpected(program + " answered no JSON"));
+                  if (error) return then(now, std::unexpected(program + " did not print valid JSON"));
                   std::string header = header_of(text_at(login, "/Username"), text_at(login, "/Secret"), registry);
                   if (!header.empty()) return then(now, std::move(header));
                   ask_helpers(now, registry, std::move(helpers), std::move(then));

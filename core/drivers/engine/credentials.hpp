@@ -1,5 +1,5 @@
-// Who the registry is told that asks: of the task itself, else of the file that `docker login` writes, else of a helper
-// program (docker-credential-NAME).
+// Finds registry credentials. Tries the task's `auth`, then the `docker login` file, then a credential helper
+// (docker-credential-NAME).
 #pragma once
 
 #include <expected>
@@ -17,13 +17,13 @@ namespace core::drivers::engine {
 
 class Credentials {
  public:
-  /// The value of X-Registry-Auth ("": nobody in particular), or why what is configured cannot tell.
+  /// Receives the X-Registry-Auth value ("" for anonymous access) or the lookup error.
   using Then = std::function<void(Turn&, std::expected<std::string, std::string>)>;
 
   Credentials(const Settings& settings, Programs& programs)
       : config_(settings.auth), hub_by_host_(settings.hub_login_by_host), programs_(programs) {}
 
-  /// `then` is called at once where no program has to be asked.
+  /// `then` is called immediately if no program has to run.
   void find(Turn& turn, const ImageName& image, const RegistryLogin& own, Then then);
 
  private:
@@ -36,7 +36,7 @@ class Credentials {
 
 std::string auth_header(const RegistryLogin& login);
 
-/// What a file of `docker login` has for a registry: a login, or helpers to be asked in turn.
+/// A registry's entry in a `docker login` file: credentials, or helpers to try in order.
 struct FileEntry {
   std::string header;
   std::vector<std::string> helpers;

@@ -1,4 +1,4 @@
-// The requests that a driver words in its own way. All others are those of Docker's API, which Podman answers, too.
+// The engine requests that differ between drivers. All other requests use Docker's API, which Podman also serves.
 #pragma once
 
 #include <string>
@@ -13,39 +13,39 @@
 
 namespace core::drivers::engine {
 
-/// The image that a task wants.
+/// The image that a task needs and how to fetch it.
 struct ImageWish {
-  ImageName name{};       // empty beside `archive`: whichever image that holds
-  bool fresh = false;     // it is pulled or loaded though it is there
-  std::string archive{};  // a file that has it: an absolute path of the host, or a path in the allocation's folder
+  ImageName name{};       // may be empty with `archive`, to use the image in the archive
+  bool fresh = false;     // pull or load even if the image exists locally
+  std::string archive{};  // image archive: an absolute host path or a path in the allocation directory
   RegistryLogin login{};
   bool login_may_fail = false;
   Duration pull_timeout{};
-  std::string pull_options{};  // for the query of the pull: "&Arch=arm64"
+  std::string pull_options{};  // appended to the pull query, such as "&Arch=arm64"
 };
 
 /// An image that the engine has.
 struct Image {
   std::string name;
   std::string id;
-  std::string stop_signal;  // the image's own word for how its program is asked to end
-  bool fetched = false;     // by us, so it is ours to remove
+  std::string stop_signal;  // the image's STOPSIGNAL
+  bool fetched = false;     // the driver fetched the image and may remove it
 };
 
 class Dialect {
  public:
   struct Question {
     world::CallEngine call;
-    bool is_required = false;  // an engine that refuses it counts as down
+    bool is_required = false;  // if this request fails, the engine is considered down
   };
 
   virtual ~Dialect() = default;
 
-  /// What the engine is asked after its version, each time that it has come up.
+  /// Returns the fingerprint requests that follow the version request each time the engine comes up.
   virtual std::vector<Question> questions(const Api& api) const = 0;
   virtual world::CallEngine inspect_image(const Api& api, std::string_view name) const = 0;
   virtual world::CallEngine pull(const Api& api, const ImageWish& wish) const = 0;
-  /// Without its body, which is the archive.
+  /// Builds the image load request without its body, the archive.
   virtual world::CallEngine load(const Api& api, const ImageWish& wish) const = 0;
   /// `body` is Creation::body.
   virtual world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
@@ -55,10 +55,10 @@ class Dialect {
   virtual world::CallEngine set_cores(const Api& api, const std::string& container, const std::string& cores) const {
     return api.request("POST", "/containers/" + container + "/update", boost::json::object{{"CpusetCpus", cores}});
   }
-  /// From the engine's version and the answers to questions(): something that changes whenever the engine has restarted
-  /// and stopped its containers. Empty: it does not stop them, or does not tell.
+  /// Returns a value that changes whenever the engine restarts and stops its containers. `facts` holds the version and
+  /// the responses to questions(). Returns "" if restarts keep containers running or cannot be detected.
   virtual std::string engine_run(const std::vector<boost::json::value>& /*facts*/) const { return ""; }
-  /// Whether such a container gets an address of its own when it starts.
+  /// True if a container created from `body` gets its own address when it starts.
   virtual bool has_address(const boost::json::object& body) const = 0;
 };
 

@@ -52,7 +52,7 @@ void EngineDriver::kill(Now now, const world::TaskKey& key, Out& out) {
   containers_.kill(turn, key);
 }
 
-// The engine keeps the other limits itself. It takes an empty list of cores for no change.
+// Only the cpuset is updated; the engine maintains the other limits. It treats an empty cpuset as "no change".
 void EngineDriver::adjust(Now now, world::AdjustTask wanted, Out& out) {
   Turn turn{now, out};
   const auto started = containers_.started(wanted.key);
@@ -65,7 +65,7 @@ void EngineDriver::run(Now now, world::RunProgram program, Out& out) {
   Turn turn{now, out};
   const std::string container = program.inside ? containers_.running(*program.inside) : "";
   if (container.empty())
-    out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the task does not run"});
+    out.news.emplace_back(world::ProgramRan{.token = program.token, .error = "the task is not running"});
   else
     execs_.run(turn, container, std::move(program));
 }
@@ -74,7 +74,7 @@ void EngineDriver::open_session(Now now, const world::OpenSession& session, Out&
   Turn turn{now, out};
   const std::string container = containers_.running(session.inside);
   if (container.empty())
-    out.news.emplace_back(world::SessionEnded{session.session, 0, "the task does not run"});
+    out.news.emplace_back(world::SessionEnded{session.session, 0, "the task is not running"});
   else
     sessions_.open(turn, container, session);
 }
@@ -88,7 +88,7 @@ void EngineDriver::measure(Now now, const world::MeasureTask& what, Out& out) {
   Turn turn{now, out};
   const std::string container = containers_.running(what.key);
   if (container.empty())
-    out.news.emplace_back(world::TaskMeasured{.token = what.token, .error = "the task does not run"});
+    out.news.emplace_back(world::TaskMeasured{.token = what.token, .error = "the task is not running"});
   else
     sessions_.measure(turn, container, what);
 }

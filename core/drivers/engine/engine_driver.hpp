@@ -1,7 +1,7 @@
-// A driver whose tasks are containers of one engine. It joins the parts of this folder.
+// Base class for drivers that run tasks as containers in one engine. Connects the components in this directory.
 //
-// A class that derives from it gives three things: `begin` calls connect(), `start` makes a plan of the job's words and
-// calls launch(), and `found` says what the engine can do.
+// A subclass implements three functions: `begin` calls connect(), `start` builds a plan from the task's configuration
+// and calls launch(), and `found` returns the fingerprint.
 #pragma once
 
 #include <expected>
@@ -42,23 +42,23 @@ class EngineDriver : public Driver {
   std::set<std::string> own_containers() const { return containers_.known(); }
 
  protected:
-  /// `number` tells the engines of one driver apart: see engine_of.
+  /// `number` distinguishes the engines of one driver. See engine_of.
   EngineDriver(std::unique_ptr<Dialect> dialect, Settings settings, std::size_t number);
 
-  /// `is_podman` is the guess until the engine has told.
+  /// `is_podman` is an initial guess, used until the engine identifies itself.
   void connect(Now now, const world::HostFingerprinted& host, std::string endpoint, bool is_podman, Out& out);
-  /// A plan whose key has no task is that of a group's network.
+  /// A plan whose key has no task name launches the group's network container.
   void launch(Now now, Containers::Plan plan, Out& out);
   const EngineWatch& watch() const { return watch_; }
   const HostFacts& host_facts() const { return host_; }
 
-  /// Asked whenever the engine has come up or gone.
+  /// Returns the fingerprint. Called whenever the engine comes up or goes down.
   virtual Found found() const = 0;
-  /// The containers that are never removed as untracked.
+  /// Returns the containers to exclude from dangling container cleanup.
   virtual std::set<std::string> tracked_containers() const { return own_containers(); }
 
  private:
-  /// Passes on what one part has learnt and another waits for.
+  /// Forwards pending results between the components.
   void settle(Turn& turn);
 
   std::unique_ptr<Dialect> dialect_;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr Duration answer_patience = 1min;
 constexpr Duration shortest_stream = 1s;
-constexpr Duration longest_pause = 30s;  // Nomad looks this often
+constexpr Duration longest_pause = 30s;  // Nomad's fingerprint interval
 
 }  // namespace
 
@@ -22,7 +22,7 @@ void EngineWatch::ask(Turn& turn, world::CallEngine call, Step then) {
 void EngineWatch::look(Turn& turn, bool when_there) {
   look_at_ = Instant::never();
   api_.forget_waits();
-  // Without a level of the API: which ones there are is what is asked.
+  // Omit the API version prefix, because this request discovers the supported versions.
   world::CallEngine call = api_.request("GET", "/version");
   call.target = "/version";
   call.patience = answer_patience;
@@ -64,7 +64,7 @@ void EngineWatch::on_answered(Turn& turn, const Answer& answer) {
 }
 
 void EngineWatch::watch(Turn& turn) {
-  // Docker tells that its configuration was read again, which may have changed its runtimes; Podman has no such event.
+  // Docker emits an event on a configuration reload, which may change its runtimes. Podman has no such event.
   const std::string filters = api_.is_podman() ? R"({"type":["system"]})" : R"({"type":["daemon"],"event":["reload"]})";
   world::CallEngine call = api_.request("GET", "/events?filters=" + escaped(filters));
   call.in_pieces = true;
@@ -80,14 +80,15 @@ void EngineWatch::on_event(Turn& turn, const Answer& answer) {
   // Podman accepts the request even if it keeps no events, and ends the stream at once.
   const bool is_stream = accepted && (!api_.is_podman() || turn.now.instant - watches_since_ >= shortest_stream);
   if (is_stream || broke(answer)) return look(turn, false);
-  // It has no such stream: then it is looked at as often as Nomad does.
+  // The engine has no event stream, so poll at Nomad's interval.
   look_at_ = turn.now.instant + longest_pause;
 }
 
 void EngineWatch::gone(Turn& turn, const Answer& answer) {
   changed_ = changed_ || state_ != State::down;
   state_ = State::down;
-  // Nobody listens: the shell waits for that to change. Who listens and does not answer is asked again, ever later.
+  // If nothing is listening, the I/O layer waits for the socket. An engine that listens but fails is retried with
+  // backoff.
   if (answer.code == world::ErrorCode::not_connected) return look(turn, true);
   look_at_ = turn.now.instant + std::min(backoff(++failures_ + 3), longest_pause);
 }

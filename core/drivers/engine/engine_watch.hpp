@@ -1,8 +1,8 @@
-// Whether there is an engine, what it can do, and when it goes and comes back.
+// Fingerprints the container engine and tracks its availability.
 //
-// Nothing is asked again and again: a stream of events that do not happen is held open, and breaks when the engine
-// goes; then the shell is asked to wait until somebody listens again. An engine that hangs keeps that stream open, so
-// it is also asked when another call has waited long for its answer.
+// Instead of polling, it holds an idle event stream open, which breaks when the engine stops. The I/O layer then waits
+// for the socket to accept connections again. A hung engine keeps the stream open, so the engine is also probed when
+// another call is slow.
 #pragma once
 
 #include <utility>
@@ -23,11 +23,12 @@ class EngineWatch {
   Instant deadline() const;
 
   bool is_up() const { return state_ == State::up; }
-  /// What it said when it last came up: its version, then the answers to Dialect::questions. Empty: it never was up.
+  /// Returns the last fingerprint: the version, then the responses to Dialect::questions. Empty if the engine was never
+  /// up.
   const std::vector<boost::json::value>& facts() const { return facts_; }
-  /// Whether facts() are those of the engine that answers now.
+  /// True if facts() describes the currently running engine.
   bool is_current() const { return is_up() && then_ == &EngineWatch::on_event; }
-  /// Whether it has gone, or has told its facts, since the last call.
+  /// True if the engine went down or was fingerprinted since the last call.
   bool take_change() { return std::exchange(changed_, false); }
 
  private:
@@ -53,7 +54,7 @@ class EngineWatch {
   Instant look_at_ = Instant::never();
   Instant watches_since_;
   std::vector<boost::json::value> facts_;
-  std::vector<boost::json::value> answers_;  // so far, while it is being asked
+  std::vector<boost::json::value> answers_;  // responses so far in the current fingerprint
 };
 
 }  // namespace core::drivers::engine

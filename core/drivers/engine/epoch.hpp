@@ -1,9 +1,9 @@
-// The time within which a container's exit code is its own result.
+// An epoch is a period in which neither the machine nor the container engine restarts.
 //
-// An engine that shuts down asks its containers to end, and keeps their exit codes like any others. So does a machine.
-// A program that ends with 0 when it is asked to would count as done. Neither engine records the cause, so an end that
-// is first seen in a later epoch than the start counts as an interruption. The price: a container that has finished
-// while no agent ran is started again if its engine or its machine restarts before the agent does.
+// When an engine or machine shuts down, it stops containers and records their exit codes without the cause. A program
+// that exits with 0 on the stop signal would look complete. An exit first seen in a later epoch than the start is
+// therefore treated as an interruption. As a trade-off, a container that finishes while the agent is down runs again if
+// the engine or machine restarts before the agent does.
 #pragma once
 
 #include <string>
@@ -11,13 +11,13 @@
 
 namespace core::drivers::engine {
 
-/// Holds Epoch::text() of the container's creation.
+/// Holds the Epoch::text() at the time the container was created.
 inline constexpr std::string_view epoch_label = "com.hashicorp.nomad.epoch";
 
-/// A part that is empty is not known.
+/// An empty field means unknown.
 struct Epoch {
   std::string boot;
-  std::string engine;  // Dialect::engine_run
+  std::string engine;  // see Dialect::engine_run
 
   static Epoch parse(std::string_view text) {
     const auto slash = text.find('/');

@@ -10,7 +10,7 @@
 namespace core::drivers::engine {
 
 Outputs outputs_of(std::string_view frames) {
-  // Which output, three zeros, the length with its highest byte first.
+  // A frame header has the stream type, three zero bytes and a big-endian length.
   constexpr std::size_t head_bytes = 8;
   constexpr char to_errors = 2;
   Outputs out;

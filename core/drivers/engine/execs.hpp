@@ -1,4 +1,4 @@
-// Programs that run within a task's container: checks, and what templates run when they change.
+// Runs script checks and template change scripts inside a task's container.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@ class Execs {
  public:
   explicit Execs(Api& api) : api_(api) {}
 
-  /// Ends in ProgramRan.
+  /// Results in ProgramRan.
   void run(Turn& turn, const std::string& container, world::RunProgram program);
   bool handle(Turn& turn, const Answer& answer);
   void wake(Turn& turn);
@@ -33,10 +33,10 @@ class Execs {
   void finish(Turn& turn, world::EngineCallId call, std::string error);
 
   Api& api_;
-  std::map<world::EngineCallId, Exec> execs_;  // by the call that each waits for
+  std::map<world::EngineCallId, Exec> execs_;  // keyed by pending call
 };
 
-/// Docker's frames taken apart: what went to the standard output, and what to the errors.
+/// The stdout and stderr of a demultiplexed Docker stream.
 struct Outputs {
   std::string output;
   std::string errors;

@@ -1,5 +1,5 @@
-// Tasks of a group that has a network of its own (modes bridge and none) share the one of a container that does
-// nothing. It publishes the group's ports, is made for the first of them and removed after the last.
+// In network modes bridge and none, a group's tasks share the network of a pause container. That container publishes
+// the group's ports, is created for the first task, and is removed after the last.
 #include <algorithm>
 #include <utility>
 
@@ -9,8 +9,8 @@
 
 namespace core::drivers::engine {
 
-// Whether the tasks run whose namespaces it is to join. The tasks of a group start side by side, so it waits for one
-// that is being started, and for a minute for one that is not.
+// True if all tasks whose namespaces this container joins are running. Tasks start concurrently, so it waits for a task
+// that is starting, and up to a minute for one that is not.
 bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   constexpr Duration pause = 250ms;
   constexpr Duration patience = 1min;
@@ -22,7 +22,7 @@ bool Containers::has_joined_tasks(Turn& turn, Life& life) {
     if (life.killed)
       refuse(turn, life, "the task was killed before it started", false);
     else if (life.joins_until <= turn.now.instant)
-      refuse(turn, life, fmt::format("cannot join task \"{}\": it does not run", task), true);
+      refuse(turn, life, fmt::format("cannot join task \"{}\": the task is not running", task), true);
     else
       again(turn, life, pause, &Containers::create);
     return false;
@@ -30,7 +30,7 @@ bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   return true;
 }
 
-// Whether the task's container may be made. Where not, it is made when the network is there.
+// True if the task's container can be created now. Otherwise it is created once the network is ready.
 bool Containers::has_network(Turn& turn, Life& life) {
   if (!life.plan.network_image) return true;
   life.joins_network = true;
@@ -38,7 +38,7 @@ bool Containers::has_network(Turn& turn, Life& life) {
   Life* const network = find(key);
   if (network != nullptr && network->stage == Stage::runs) return true;
   if (life.plan.creation.network_is_held && (network == nullptr || network->stage == Stage::ended)) {
-    refuse(turn, life, "the container that holds the network of the group has ended", true);
+    refuse(turn, life, "the group's network container has exited", true);
     return false;
   }
   if (life.killed) {
@@ -52,14 +52,14 @@ bool Containers::has_network(Turn& turn, Life& life) {
   plan.image = *life.plan.network_image;
   plan.creation.body = *life.plan.creation.group_network;
   plan.logs.disabled = true;
-  // An earlier life of the agent may have made it, and tasks of the group may be in it.
+  // The container may exist from before an agent restart, with tasks still using it.
   Life& made = add(turn, std::move(plan));
   made.stage = Stage::adrift;
   look(turn, made);
   return false;
 }
 
-// An earlier life of the agent may have it already.
+// The network container may exist from before an agent restart.
 void Containers::hold_network(Turn& turn, Plan plan) {
   plan.holds_network = true;
   Life& life = add(turn, std::move(plan));
@@ -75,10 +75,11 @@ void Containers::release_network(Turn& turn, const std::string& alloc_id) {
 
 void Containers::on_held(Turn& turn, Life& life, const Answer& answer) {
   const std::int64_t pid = succeeded(answer) ? number_at(body_of(answer), "/State/Pid") : 0;
-  turn.out.news.emplace_back(NetworkHeld{.alloc_id = life.plan.key.alloc_id,
-                                         .pid = pid,
-                                         .is_new = life.is_new_network,
-                                         .error = pid == 0 ? "its container does not run: " + reason(answer) : ""});
+  turn.out.news.emplace_back(
+      NetworkHeld{.alloc_id = life.plan.key.alloc_id,
+                  .pid = pid,
+                  .is_new = life.is_new_network,
+                  .error = pid == 0 ? "the network container is not running: " + reason(answer) : ""});
 }
 
 void Containers::not_held(Turn& turn, const Life& life, const std::string& why) {
@@ -111,10 +112,10 @@ void Containers::on_no_network(Turn& turn, const std::string& alloc_id, const Re
     if (key.alloc_id == alloc_id && life.waits_for_network) waiting.push_back(key);
   for (const world::TaskKey& key : waiting)
     if (Life* const life = find(key); life != nullptr)
-      refuse(turn, *life, "failed to create the network of the group: " + why.error, why.recoverable);
+      refuse(turn, *life, "failed to create the group network: " + why.error, why.recoverable);
 }
 
-// After the last task that was in it.
+// Removes the network container after its last task has left.
 void Containers::leave_network(Turn& turn, const world::TaskKey& key, bool joined) {
   if (!joined || key.task.empty()) return;
   if (const Life* const network = find({key.alloc_id, ""}); network != nullptr && network->plan.holds_network) return;
@@ -129,7 +130,7 @@ void Containers::leave_network(Turn& turn, const world::TaskKey& key, bool joine
     removals_.remove_pending(turn, container_name(network));
 }
 
-// The client hears of tasks; what becomes of a network concerns those that wait for it.
+// Task events go to the client. Events of a network container go to the tasks that wait for it.
 void Containers::tell(Turn& turn, News news) {
   const auto network_of = [](const auto& what) -> std::optional<std::string> {
     if constexpr (requires { what.key; })
@@ -147,7 +148,7 @@ void Containers::tell(Turn& turn, News news) {
   } else if (const auto* refused = std::get_if<NotStarted>(&news)) {
     on_no_network(turn, *alloc_id, refused->why);
   } else {
-    on_no_network(turn, *alloc_id, Refused{.error = "its container ended", .recoverable = true});
+    on_no_network(turn, *alloc_id, Refused{.error = "the network container exited", .recoverable = true});
   }
 }
 

@@ -14,7 +14,7 @@ bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 bool is_letter(char c) { return is_lower(c) || (c >= 'A' && c <= 'Z'); }
 bool is_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
 
-// A host names itself by a dot or a port, or is localhost; "team/app" is of Docker Hub.
+// The first component is a host if it has a dot or a port, or is "localhost". "team/app" is on Docker Hub.
 bool is_host(std::string_view first) {
   return first == "localhost" || first.find_first_of(".:") != std::string_view::npos ||
          std::ranges::any_of(first, [](char c) { return c >= 'A' && c <= 'Z'; });

@@ -1,4 +1,4 @@
-// Names of images as Docker reads them: "redis", "redis:7", "ghcr.io/a/b@sha256:...".
+// Parses image references by Docker's rules: "redis", "redis:7", "ghcr.io/a/b@sha256:...".
 #pragma once
 
 #include <optional>
@@ -9,15 +9,15 @@ namespace core::drivers::engine {
 
 struct ImageName {
   std::string repository;  // as written: "redis", "localhost:5000/team/app"
-  std::string tag;         // "latest" where none is written; nothing beside a digest
+  std::string tag;         // defaults to "latest"; empty if there is a digest
   std::string digest;      // "sha256:..."
 
-  /// "redis:7", "redis@sha256:...": what the engine is asked for.
+  /// Returns the reference to send to the engine: "redis:7" or "redis@sha256:...".
   std::string text() const;
-  /// Where it comes from: "docker.io" for names without a host.
+  /// Returns the registry host, or "docker.io" if the name has none.
   std::string registry() const;
 
-  /// Nothing for text that names no image.
+  /// Returns nullopt if `text` is not a valid image reference.
   static std::optional<ImageName> parse(std::string_view text);
 };
 

@@ -8,7 +8,7 @@
 namespace core::drivers::engine {
 namespace {
 
-constexpr Duration report_interval = 2min;  // Nomad's for pulls that take long
+constexpr Duration report_interval = 2min;  // Nomad's progress interval for slow pulls
 constexpr Duration removal_pause = 3s;
 constexpr unsigned max_removals = 3;
 
@@ -57,7 +57,7 @@ void Images::bring(Turn& turn, const world::TaskKey& key) {
 }
 
 void Images::on_loaded(Turn& turn, const world::TaskKey& key, const Answer& answer) {
-  // What goes wrong with the archive itself is told within an answer that is a success.
+  // Archive errors are reported in the body of a successful response.
   PullProgress told{turn.now.instant};
   told.take(answer.body + '\n');
   if (!succeeded(answer)) return refuse(key, reason(answer), broke(answer));
@@ -76,7 +76,7 @@ void Images::fetch(Turn& turn, const world::TaskKey& key) {
   const std::uint64_t number = login_lookups_[key] = ++last_login_lookup_;
   credentials_.find(turn, name, wish.login,
                     [this, key, name, number](Turn& now, std::expected<std::string, std::string> header) {
-                      // A helper may answer after the task was killed and started again.
+                      // A credential helper may respond after the task was killed and restarted.
                       const auto lookup = login_lookups_.find(key);
                       if (lookup == login_lookups_.end() || lookup->second != number) return;
                       login_lookups_.erase(lookup);
@@ -167,7 +167,7 @@ void Images::cancel(Turn& turn, const world::TaskKey& key) {
   for (auto each = pulls_.begin(); each != pulls_.end();) {
     Pull& pull = each->second;
     const bool last = pull.waiting.erase(key) > 0 && pull.waiting.empty();
-    if (last) turn.out.world.emplace_back(world::EndEngineCall{pull.call});  // the engine stops pulling then
+    if (last) turn.out.world.emplace_back(world::EndEngineCall{pull.call});  // this makes the engine abort the pull
     each = last ? pulls_.erase(each) : std::next(each);
   }
 }
@@ -185,12 +185,12 @@ void Images::release(Turn& turn, const world::TaskKey& key) {
     auto& [id, held] = *each;
     const bool last = held.by.erase(key) > 0 && held.by.empty();
     if (last && held.fetched && settings_.gc.image) held.removed_at = turn.now.instant + settings_.gc.image_delay;
-    // Another image without holders may be waiting for the answer to its removal.
+    // Keep other unused images, which may have a removal request in flight.
     each = last && held.removed_at == Instant::never() ? held_.erase(each) : std::next(each);
   }
 }
 
-// Without force: an image that a container uses, or that somebody has named otherwise, too, stays.
+// The removal is not forced, so an image that is in use or has additional tags is kept.
 void Images::remove(Turn& turn, const std::string& id, Held& held) {
   held.removed_at = Instant::never();
   ++held.attempts;
@@ -199,7 +199,7 @@ void Images::remove(Turn& turn, const std::string& id, Held& held) {
 
 void Images::on_removed(Turn& turn, const std::string& id, const Answer& answer) {
   const auto held = held_.find(id);
-  // Somebody may want it again by now.
+  // A task may have requested the image again in the meantime.
   if (held == held_.end() || !held->second.by.empty()) return;
   constexpr int conflict = 409;
   if (answer.status == conflict && held->second.names.size() > 1)
@@ -210,7 +210,7 @@ void Images::on_removed(Turn& turn, const std::string& id, const Answer& answer)
     held_.erase(held);
 }
 
-// The engine removes an image with its last name. A name may have moved to another image since it was fetched.
+// The engine deletes an image when its last tag is removed. A tag may have moved to another image since the pull.
 void Images::remove_names(Turn& turn, const std::string& id, const Answer& image) {
   const auto held = held_.find(id);
   if (held == held_.end() || !held->second.by.empty()) return;

@@ -1,5 +1,5 @@
-// Images: there already, loaded from an archive, or pulled, once for all tasks that want the same one; and removed some
-// time after the last task that used them has gone, if it was us who brought them.
+// Finds images locally, loads them from archives or pulls them. Tasks that need the same image share one pull. Images
+// that the driver fetched are removed some time after their last task ends.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ namespace core::drivers::engine {
 
 class Images {
  public:
-  /// What a wish ended in.
+  /// The outcome of an image request.
   struct Result {
     world::TaskKey key;
     Image image;
@@ -29,11 +29,11 @@ class Images {
   Images(Api& api, const Dialect& dialect, const Settings& settings, Programs& programs)
       : api_(api), dialect_(dialect), settings_(settings), credentials_(settings, programs) {}
 
-  /// Ends in one Result. The image is then held for the task.
+  /// Requests an image and produces one Result. The task then holds a reference to the image.
   void want(Turn& turn, const world::TaskKey& key, ImageWish wish);
-  /// The task is not started any more.
+  /// Cancels the task's image request.
   void cancel(Turn& turn, const world::TaskKey& key);
-  /// A task that an earlier life of the agent started has it.
+  /// Adds an image reference for a task recovered after an agent restart.
   void hold(const world::TaskKey& key, const std::string& id, bool fetched);
   void release(Turn& turn, const world::TaskKey& key);
 
@@ -48,21 +48,21 @@ class Images {
     world::EngineCallId call;
     std::set<world::TaskKey> waiting;
     PullProgress progress;
-    std::string refusal;  // the engine's, as far as it has come
+    std::string refusal;  // the part of the engine's error received so far
     Instant gives_up;
     Instant reports;
   };
   struct Held {
     std::set<world::TaskKey> by;
     bool fetched = false;
-    std::set<std::string> names;  // by which this life of the agent has fetched it
+    std::set<std::string> names;  // names under which this agent process fetched the image
     Instant removed_at = Instant::never();
     unsigned attempts = 0;
   };
   using Step = void (Images::*)(Turn&, const world::TaskKey&, const Answer&);
 
   void ask(Turn& turn, const world::TaskKey& key, world::CallEngine call, Step then);
-  /// `told` is what the engine has called the image, where it has.
+  /// `told` is the image's name or ID as reported by the engine, or empty.
   void look(Turn& turn, const world::TaskKey& key, const std::string& told, Step then);
   void on_looked(Turn& turn, const world::TaskKey& key, const Answer& answer);
   void bring(Turn& turn, const world::TaskKey& key);
@@ -83,13 +83,13 @@ class Images {
   const Settings& settings_;
   Credentials credentials_;
   std::map<world::TaskKey, ImageWish> wishes_;
-  std::map<world::TaskKey, std::uint64_t> login_lookups_;  // the number of the one that each wish waits for
+  std::map<world::TaskKey, std::uint64_t> login_lookups_;  // the ID of each task's pending credential lookup
   std::uint64_t last_login_lookup_ = 0;
   std::map<world::EngineCallId, std::pair<world::TaskKey, Step>> asked_;
   std::map<std::string, Pull> pulls_;  // by the image's name and the options of the pull
   std::map<std::string, Held> held_;   // by the image's id
   std::map<world::EngineCallId, std::string> removals_;
-  std::map<world::EngineCallId, std::string> name_lookups_;  // of images that could not be removed by their id
+  std::map<world::EngineCallId, std::string> name_lookups_;  // for images that could not be removed by ID
   std::vector<Result> results_;
 };
 

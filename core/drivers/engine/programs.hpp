@@ -1,4 +1,4 @@
-// Short programs that the driver has run on the host: credential helpers, and reads of files outside any allocation.
+// Runs short host programs for the driver: credential helpers, and reads of files outside allocations.
 #pragma once
 
 #include <functional>
@@ -38,7 +38,7 @@ class Programs {
   std::map<world::WorkToken, Then> under_way_;
 };
 
-/// Why it did not do what it was run for; "" when it did.
+/// Returns the program's error, or "" on success.
 inline std::string failure(const world::ProgramRan& ran) {
   if (!ran.error.empty()) return ran.error;
   if (ran.exit_code == 0) return "";

@@ -15,7 +15,7 @@ namespace json = boost::json;
 
 constexpr std::size_t longest_line = 1024 * 1024;
 
-// "12.5MiB", with four digits that count.
+// Formats a size with up to four significant digits, such as "12.5MiB".
 std::string size_text(std::int64_t bytes) {
   static constexpr std::array<std::string_view, 5> units{"B", "KiB", "MiB", "GiB", "TiB"};
   double size = static_cast<double>(bytes);
@@ -55,7 +55,7 @@ void PullProgress::take_line(std::string_view line) {
   // Docker keeps `error` only for older clients.
   for (const char* const field : {"/error", "/errorDetail/message"})
     if (std::string why = text_at(message, field); !why.empty()) error_ = std::move(why);
-  // Podman tells its steps in words, and at last which image it has pulled.
+  // Podman reports progress as plain text, followed by the ID of the pulled image.
   if (const std::string step = text_at(message, "/stream"); !step.empty()) last_step_ = step.substr(0, step.find('\n'));
   if (value_at(message, "/images") != nullptr) image_id_ = text_at(message, "/id");
   const std::string status = text_at(message, "/status");

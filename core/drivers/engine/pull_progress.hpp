@@ -1,4 +1,4 @@
-// What the engine tells while it pulls an image: lines of JSON, one for each change of a layer.
+// Parses the engine's image pull progress, which has one JSON line per layer update.
 #pragma once
 
 #include <map>
@@ -14,11 +14,11 @@ class PullProgress {
  public:
   explicit PullProgress(Instant begun) : begun_(begun) {}
   void take(std::string_view bytes);
-  /// What went wrong, if the engine said so. Its answer is a success all the same.
+  /// The error in the stream, if any. The HTTP status indicates success even then.
   const std::string& error() const { return error_; }
-  /// "Pulled 1/3 (12.5MiB/40MiB) layers: 1 waiting/1 pulling - est 12.0s remaining"
+  /// Returns text such as "Pulled 1/3 (12.5MiB/40MiB) layers: 1 waiting/1 pulling - est 12.0s remaining".
   std::string text(Instant now) const;
-  /// Empty unless the engine has told it.
+  /// Empty unless the engine reported the image ID.
   const std::string& image_id() const { return image_id_; }
 
  private:

@@ -16,8 +16,8 @@ constexpr Duration pending_pause = 10s;
 
 std::int64_t seconds(WallTime at) { return at.is_set() ? at.unix_ns / 1'000'000'000 : 0; }
 
-// Its allocation's folder lies where this agent has its own: another agent's containers on the same engine are not
-// ours. Neither are those of another driver: Docker's socket may be a link to Podman's.
+// True if the container belongs to this agent, judging by its allocation directory, and to this driver. Several agents
+// may share an engine, and Docker's socket may be a link to Podman's.
 bool is_of(const boost::json::value& container, const Settings& settings) {
   const std::string alloc = text_at(container, fmt::format("/Labels/{}", alloc_label));
   return !alloc.empty() && text_at(container, fmt::format("/Labels/{}", driver_label)) == settings.mark &&
@@ -116,7 +116,7 @@ void Removals::wake(Turn& turn, bool engine_is_up) {
     if (removal.again <= now) send(turn, container, removal);
   if (look_at_ > now) return;
   look_at_ = Instant::never();
-  if (!engine_is_up) return;  // it is looked when the engine is back
+  if (!engine_is_up) return;  // the scan runs when the engine is back
   const std::string filters = fmt::format(R"({{"label":["{}"]}})", alloc_label);
   listing_ = api_.send(api_.request("GET", "/containers/json?all=1&filters=" + escaped(filters)), turn);
 }

@@ -1,5 +1,5 @@
-// Containers that have to go, whether the engine listens at the moment or not; and those that nobody knows any more:
-// left by a crash between two steps, or by an engine that did not answer.
+// Removes containers, retrying while the engine is down. Also removes dangling containers left by an agent crash or an
+// unresponsive engine.
 #pragma once
 
 #include <functional>
@@ -16,19 +16,19 @@ class Removals {
  public:
   Removals(Api& api, const Settings& settings) : api_(api), settings_(settings), config_(settings.gc) {}
 
-  /// `container` is an id or a name. It is ended first where it runs. `name` is for is_removing().
+  /// Removes `container`, an ID or a name, and kills it first if it is running. `name` is used by is_removing().
   void remove(Turn& turn, const std::string& container, const std::string& name = "");
-  /// The engine has been asked to remove the container of this name, and has not answered yet.
+  /// True if a removal request for the container with this name is in flight.
   bool is_removing(const std::string& name) const;
-  /// The same for a container that the engine may still be creating: if it is not there, it is tried again later.
+  /// Like remove(), for a container that may still be being created. Retries later if it does not exist yet.
   void remove_pending(Turn& turn, const std::string& name);
-  /// A new container is to have this name, and no such later try may hit it.
+  /// Cancels pending retries for `name`, so that they cannot remove a new container with that name.
   void reuse(const std::string& name);
-  /// Something was started or ended: some time later it is looked whether anything was left behind.
+  /// Schedules a scan for dangling containers. Call after a container starts or exits.
   void stir(Turn& turn);
   void on_engine_up(Turn& turn);
 
-  /// Given the containers that are known, removes those of this agent that are not.
+  /// Returns the tracked containers. This agent's other containers are removed as dangling.
   using Known = std::function<std::set<std::string>()>;
   bool handle(Turn& turn, const Answer& answer, const Known& known);
   void wake(Turn& turn, bool engine_is_up);
@@ -39,8 +39,8 @@ class Removals {
     world::EngineCallId call;
     std::string name;
     unsigned attempts = 0;
-    unsigned later_tries = 0;  // that are left, after the engine has said that there is no such container
-    bool was_absent = false;   // at the last try
+    unsigned later_tries = 0;  // retries left after a "no such container" response
+    bool was_absent = false;   // the container did not exist at the last attempt
     Instant again = Instant::never();
   };
   void send(Turn& turn, const std::string& container, Removal& removal);

@@ -10,7 +10,7 @@
 namespace core::drivers::engine {
 namespace {
 
-// Which output, three zeros, the length with its highest byte first.
+// A frame header has the stream type, three zero bytes and a big-endian length.
 constexpr std::size_t frame_head_bytes = 8;
 constexpr char frame_of_errors = 2;
 
@@ -52,7 +52,7 @@ void Sessions::tell(Turn& turn, const SessionWord& word) {
 void Sessions::on(Turn& turn, Session& session, const world::SendToSession& word) {
   if (!session.connected) return session.waiting.push_back(word);
   if (!word.bytes.empty() || word.ends) {
-    // A terminal has no end: ^D says it.
+    // On a terminal, end of input is sent as ^D.
     const bool as_key = word.ends && session.wanted.tty;
     turn.out.world.emplace_back(
         world::SendToEngine{session.call, as_key ? word.bytes + '\x04' : word.bytes, word.ends && !as_key});
@@ -91,10 +91,10 @@ bool Sessions::handle(Turn& turn, const Answer& answer) {
     out.throttled_periods = number("/cpu_stats/throttling_data/throttled_periods");
     out.throttled_ns = number("/cpu_stats/throttling_data/throttled_time");
     out.memory["Usage"] = number("/memory_stats/usage");
-    // Control groups of the first version say "rss" and "cache".
+    // cgroups v1 names these fields "rss" and "cache".
     const std::uint64_t rss = number("/memory_stats/stats/rss");
     out.memory["RSS"] = rss != 0 ? rss : number("/memory_stats/stats/anon");
-    // Podman tells the sum alone.
+    // Podman reports only the total usage.
     if (api_.is_podman() && out.memory["RSS"] == 0) out.memory["RSS"] = out.memory["Usage"];
     const std::uint64_t cache = number("/memory_stats/stats/cache");
     out.memory["Cache"] = cache != 0 ? cache : number("/memory_stats/stats/file");

@@ -1,7 +1,7 @@
-// Commands in a task's container that operators talk to, and what a container uses.
+// Interactive exec sessions and resource statistics for a task's container.
 //
-// The engine's stream is paced like the session (io-real/host/programs/sessions.hpp): an empty piece of it says that
-// one of ours has been taken, and each of its pieces is answered by an empty one when all that came of it was taken.
+// The engine stream has the same flow control as the session (io-real/host/programs/sessions.hpp): an empty chunk
+// acknowledges one chunk from the other side. We acknowledge a chunk once all of its output is consumed.
 #pragma once
 
 #include <deque>
@@ -26,19 +26,19 @@ class Sessions {
   struct Session {
     world::OpenSession wanted;
     Stage stage = Stage::makes;
-    world::EngineCallId call;  // that it waits for
-    std::string exec;          // the engine's id of it
+    world::EngineCallId call;  // the pending call
+    std::string exec;          // the engine's exec ID
     bool connected = false;
-    std::vector<world::SendToSession> waiting;  // that came before it was
+    std::vector<world::SendToSession> waiting;  // input received before the session was attached
     world::ResizeSession size;
-    std::string unread;           // of a frame
-    std::deque<int> taken_later;  // of each piece that was told: how many parts of it are not taken yet
+    std::string unread;           // an incomplete frame
+    std::deque<int> taken_later;  // number of unacknowledged outputs for each forwarded chunk
   };
 
   void on_made(Turn& turn, Session& session, const Answer& answer);
   void on_talk(Turn& turn, Session& session, const Answer& answer);
   void on_ended(Turn& turn, const Session& session, const Answer& answer);
-  /// How many outputs came of it.
+  /// Forwards a chunk and returns the number of output events that it produced.
   int say(Turn& turn, Session& session, std::string_view piece);
   void on(Turn& turn, Session& session, const world::SendToSession& word);
   void on(Turn& turn, Session& session, const world::ResizeSession& word);

@@ -1,4 +1,4 @@
-// What a driver's configuration says to the code that all container drivers share.
+// Driver settings used by the shared container code.
 #pragma once
 
 #include <map>
@@ -20,13 +20,13 @@ struct RegistryLogin {
   std::string password;
   std::string email;
   std::string server_address;
-  /// An address alone is no login.
+  /// A server address alone does not count as credentials.
   bool empty() const { return username.empty() && password.empty(); }
 };
 BOOST_DESCRIBE_STRUCT(RegistryLogin, (), (username, password, email, server_address))
 
 struct AuthConfig {
-  std::string config;  // a file as `docker login` writes it
+  std::string config;  // path of a file in the `docker login` format
   std::string helper;  // "ecr-login" runs docker-credential-ecr-login
 };
 BOOST_DESCRIBE_STRUCT(AuthConfig, (), (config, helper))
@@ -53,13 +53,13 @@ struct Settings {
   std::string_view service;  // in messages: "docker daemon"
   /// The `driver_label` of its containers. Two drivers may use one engine, and each removes only its own.
   std::string_view mark;
-  std::string alloc_dir;  // of all allocations: containers that have a folder below it are this agent's
+  std::string alloc_dir;  // parent of all allocation directories; identifies this agent's containers
   AuthConfig auth;
   GcConfig gc;
   bool hub_login_by_host = false;  // `auth.config` may call Docker Hub "docker.io", as `podman login` does
   bool collects_logs = true;
-  bool advertises_all_addresses = false;  // not only those in networks that an operator has made
-  Duration call_timeout = 5min;           // Nomad's limit for all but waiting
+  bool advertises_all_addresses = false;  // if false, only addresses in user-defined networks
+  Duration call_timeout = 5min;           // Nomad's timeout for all calls except wait
 };
 
 }  // namespace core::drivers::engine

@@ -54,7 +54,7 @@ class Exec final : public ProcessDriver {
   std::map<std::string, std::string> chroot_env_;
   PluginConfig plugin_;
   IsolationDefaults defaults_;
-  std::string trouble_;  // what is wrong with the agent's configuration of the driver
+  std::string trouble_;  // the plugin configuration error, if any
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// exec: a program of the host in a root folder, namespaces and limits of its own.
+// The exec driver runs a host program in a chroot, with its own namespaces and resource limits.
 #pragma once
 
 #include <memory>
@@ -24,7 +24,7 @@ struct TaskConfig {
 BOOST_DESCRIBE_STRUCT(TaskConfig, (), (command, args, pid_mode, ipc_mode, cap_add, cap_drop, work_dir))
 
 struct PluginConfig {
-  bool no_pivot_root = false;  // accepted: the host itself sees when its root cannot be exchanged
+  bool no_pivot_root = false;  // accepted but ignored; the host detects when pivot_root is unavailable
   std::string default_pid_mode = "private";
   std::string default_ipc_mode = "private";
   std::optional<std::vector<std::string>> allow_caps;

@@ -1,4 +1,4 @@
-// The lists of user and group numbers that an operator denies to tasks: "0,1000-1999".
+// Lists of UID and GID ranges that tasks may not use, such as "0,1000-1999".
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace core::drivers::exec {
 
-/// "" or what is wrong with the list; `name` is what the message calls it.
+/// Returns an error that refers to the list as `name`, or "" if the list is valid.
 std::string check_id_ranges(std::string_view name, std::string_view list);
 
 }  // namespace core::drivers::exec

@@ -31,7 +31,7 @@ constexpr std::array<std::string_view, 41> known_capabilities{"audit_control",  
                                                               "sys_resource",    "sys_time",     "sys_tty_config",
                                                               "syslog",          "wake_alarm"};
 
-// As jobs write them: "CAP_CHOWN", "chown", " all".
+// Normalizes a capability name from a job, such as "CAP_CHOWN", "chown" or " all".
 std::string plain_name(std::string_view written) {
   std::string name(written);
   std::erase_if(name, [](unsigned char byte) { return std::isspace(byte) != 0; });

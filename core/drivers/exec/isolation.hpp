@@ -1,4 +1,4 @@
-// What the drivers have in common whose tasks have a root folder, namespaces and capabilities of their own.
+// Shared code for drivers that isolate tasks with a chroot, namespaces and capabilities.
 #pragma once
 
 #include <expected>
@@ -10,13 +10,13 @@
 
 namespace core::drivers::exec {
 
-/// The choices of the agent's configuration. A `mode` is "private" or "host".
+/// Defaults from the plugin configuration. A mode is "private" or "host".
 struct IsolationDefaults {
   std::string pid_mode = "private";
   std::string ipc_mode = "private";
-  std::optional<std::vector<std::string>> allow_caps;  // nothing: default_capabilities()
+  std::optional<std::vector<std::string>> allow_caps;  // defaults to default_capabilities()
 };
-/// Those of a task; an empty mode is the agent's.
+/// A task's isolation settings. An empty mode selects the plugin's default.
 struct IsolationWish {
   std::string pid_mode;
   std::string ipc_mode;
@@ -24,22 +24,22 @@ struct IsolationWish {
   std::vector<std::string> cap_drop;
 };
 
-/// What tasks may do that name nothing else. In small letters, without "cap_".
+/// Returns the default capabilities of tasks, in lowercase and without "cap_".
 const std::vector<std::string>& default_capabilities();
 
-/// "" or what is wrong with the agent's configuration.
+/// Returns an error if the plugin configuration is invalid, or "" otherwise.
 std::string check(const IsolationDefaults& defaults);
 
-/// The isolation of a task, but for its root.
+/// Computes a task's isolation settings, except for its chroot.
 std::expected<world::TaskIsolation, Refused> isolate(const IsolationDefaults& defaults, const IsolationWish& wish);
 
-/// What of the host a task finds in its root, unless the agent's `chroot_env` says otherwise.
+/// Returns the host paths to include in a task's chroot: `chroot_env` if set, or else the defaults.
 std::map<std::string, std::string> root_of(const std::map<std::string, std::string>& chroot_env);
 
-/// What a driver that needs root and control groups can do on this host.
+/// Fingerprints a driver that requires root and cgroups.
 Found judge_isolation(const world::HostFingerprinted& host, std::string driver);
 
-/// What is wrong with a task's `work_dir`: it has to be absolute.
+/// Checks that a task's `work_dir`, if set, is an absolute path.
 std::expected<void, Refused> check_work_dir(const std::string& work_dir);
 
 }  // namespace core::drivers::exec

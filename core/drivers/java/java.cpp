@@ -78,7 +78,7 @@ class Java final : public ProcessDriver {
 
   std::map<std::string, std::string> chroot_env_;
   exec::IsolationDefaults defaults_;
-  std::string trouble_;  // what is wrong with the agent's configuration of the driver
+  std::string trouble_;  // the plugin configuration error, if any
   std::string program_ = "java";
 };
 
@@ -89,7 +89,7 @@ Version parse_version(std::string_view output) {
   output = trimmed(output);
   while (!output.empty() && lines.size() < 4) {
     const auto end = std::min(output.find('\n'), output.size());
-    // Java itself tells which options it takes from the environment.
+    // Skip the lines in which Java reports options picked up from the environment.
     if (const auto line = trimmed(output.substr(0, end)); !line.starts_with("Picked up ")) lines.emplace_back(line);
     output.remove_prefix(std::min(end + 1, output.size()));
   }

@@ -1,4 +1,4 @@
-// java: a class or a JAR file, run by the host's Java in a root of the task's own, as exec runs programs.
+// The java driver runs a class or JAR file with the host's Java, isolated in the same way as exec tasks.
 #pragma once
 
 #include <memory>
@@ -35,7 +35,7 @@ struct PluginConfig {
 };
 BOOST_DESCRIBE_STRUCT(PluginConfig, (), (default_pid_mode, default_ipc_mode, allow_caps))
 
-/// What `java -version` says.
+/// The parsed output of `java -version`.
 struct Version {
   std::string version;  // "17.0.15"
   std::string runtime;

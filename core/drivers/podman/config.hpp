@@ -1,4 +1,4 @@
-// What a task's `config` and `plugin "nomad-driver-podman" { config { } }` may hold, with the names and defaults of
+// The schemas of a task's `config` and of `plugin "nomad-driver-podman" { config { } }`, with the names and defaults of
 // HashiCorp's plugin.
 #pragma once
 
@@ -22,7 +22,7 @@ using engine::Words;
 struct TaskAuth {
   std::string username;
   std::string password;
-  std::optional<bool> tls_verify;  // nothing: as Podman's registries.conf says
+  std::optional<bool> tls_verify;  // defaults to the setting in Podman's registries.conf
 };
 BOOST_DESCRIBE_STRUCT(TaskAuth, (), (username, password, tls_verify))
 
@@ -114,7 +114,7 @@ struct GcConfig {
 BOOST_DESCRIBE_STRUCT(GcConfig, (), (container))
 
 struct NetworkingConfig {
-  std::string default_rootless_mode;  // nothing: pasta from Podman 5 on, slirp4netns before
+  std::string default_rootless_mode;  // defaults to pasta since Podman 5, and slirp4netns before
 };
 BOOST_DESCRIBE_STRUCT(NetworkingConfig, (), (default_rootless_mode))
 
@@ -125,7 +125,7 @@ struct PluginConfig {
   engine::AuthConfig auth;
   VolumesConfig volumes;
   GcConfig gc;
-  bool recover_stopped = false;  // `true` is told to have no effect
+  bool recover_stopped = false;  // has no effect; `true` logs a warning
   Words extra_labels;
   Logging logging;
   bool disable_log_collection = false;
@@ -133,7 +133,7 @@ struct PluginConfig {
   Words dns_servers;
   // HashiCorp's plugin has neither of these, and allows everything.
   bool allow_privileged = true;
-  std::optional<Words> allow_caps;  // nothing: all
+  std::optional<Words> allow_caps;  // defaults to all capabilities
 };
 BOOST_DESCRIBE_STRUCT(PluginConfig, (),
                       (socket_path, socket, client_http_timeout, auth, volumes, gc, recover_stopped, extra_labels,

@@ -9,7 +9,7 @@
 namespace core::drivers::podman {
 namespace {
 
-// After "docker://" there are no short names: "redis" is "docker.io/library/redis".
+// Names after "docker://" are always fully qualified: "redis" becomes "docker.io/library/redis".
 void qualify(engine::ImageName& name) {
   if (name.registry() != "docker.io") return;
   std::string_view path = name.repository;
@@ -18,19 +18,20 @@ void qualify(engine::ImageName& name) {
   name.repository = fmt::format("docker.io/{}{}", path.contains('/') ? "" : "library/", path);
 }
 
-// `written` follows the transport: "PATH" or "PATH:NAME".
+// `written` is the text after the transport: "PATH" or "PATH:NAME".
 std::expected<std::string, std::string> archive_path(const std::string& written, const PluginConfig& plugin,
                                                      const engine::HostPaths& paths) {
   if (written.starts_with("http://") || written.starts_with("https://"))
     return std::unexpected(
-        "image archives are not downloaded by the driver: fetch the file with an artifact block, and name its path");
+        "the driver does not download image archives: fetch the file with an artifact block and use its local path");
   const std::string file = written.substr(0, written.find(':'));
   if (file.empty()) return std::unexpected("the path of the archive is missing");
   std::string path = paths.resolve(file);
   if (const auto within = paths.in_allocation(path); within && !within->empty()) return *within;
-  if (!plugin.volumes.enabled) return std::unexpected("volumes are not enabled; cannot read an archive of the host");
+  if (!plugin.volumes.enabled)
+    return std::unexpected("volumes are not enabled; cannot read an image archive from a host path");
   if (!allows_host_paths(plugin))
-    return std::unexpected(fmt::format("{}; cannot read an archive of the host", why_unprivileged(plugin)));
+    return std::unexpected(fmt::format("{}; cannot read an image archive from a host path", why_unprivileged(plugin)));
   return path;
 }
 
@@ -69,7 +70,7 @@ std::expected<engine::ImageWish, std::string> image_wish(const TaskConfig& confi
   if (!name) return invalid("does not match registry specification");
   wish.name = *name;
   if (is_qualified) qualify(wish.name);
-  // The image that has the name here may be for another platform.
+  // Always pull if a platform is specified, because the local image may be for a different one.
   wish.fresh = config.force_pull || !config.arch.empty() || !config.os.empty() || !config.variant.empty();
   wish.login = {.username = config.auth.username, .password = config.auth.password, .email = "", .server_address = ""};
   wish.login_may_fail = config.auth_soft_fail;

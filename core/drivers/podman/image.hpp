@@ -1,4 +1,4 @@
-// A job's `image`, with its transport: "redis:7", "docker://redis", "oci-archive:local/app.tar".
+// Parses a job's `image` and its transport: "redis:7", "docker://redis", "oci-archive:local/app.tar".
 #pragma once
 
 #include <expected>
@@ -10,7 +10,7 @@
 
 namespace core::drivers::podman {
 
-/// `config.image` is set. A short name stays as it is written, and Podman resolves it by its registries.conf.
+/// Requires `config.image` to be set. Short names are left for Podman to resolve with its registries.conf.
 std::expected<engine::ImageWish, std::string> image_wish(const TaskConfig& config, const PluginConfig& plugin,
                                                          const engine::HostPaths& paths);
 

@@ -16,7 +16,7 @@ json::object namespace_of(std::string_view mode, std::string_view value = "") {
   return {{"nsmode", mode}, {"value", value}};
 }
 
-// For "container:ID", "ns:PATH" and "task:NAME".
+// Handles the modes "container:ID", "ns:PATH" and "task:NAME".
 std::expected<json::object, std::string> joined_namespace(Spec& spec, std::string_view key,
                                                           const std::string& written) {
   const auto wrong = [&](std::string_view why) {
@@ -25,7 +25,7 @@ std::expected<json::object, std::string> joined_namespace(Spec& spec, std::strin
   const std::string kind = written.substr(0, written.find(':'));
   const std::string name = written.substr(std::min(kind.size() + 1, written.size()));
   if (name.empty() || (kind != "container" && kind != "ns" && kind != "task"))
-    return wrong("another namespace is named by container:ID, ns:PATH or task:NAME");
+    return wrong("expected container:ID, ns:PATH or task:NAME");
   if (kind != "task") return namespace_of(kind == "ns" ? "path" : "container", name);
   const model::Task* const other = spec.order.group.find_task(name);
   if (other == nullptr || other->driver != "podman" || name == spec.order.task.name)
@@ -55,7 +55,7 @@ bool is_mac_address(std::string_view text) {
   return text.size() == length;
 }
 
-// Empty where the job leaves them to Podman.
+// Returns an empty object if the job sets no static addresses.
 std::expected<json::object, std::string> static_addresses(const TaskConfig& config) {
   Words addresses{config.ipv4_address, config.ipv6_address};
   addresses.insert(addresses.end(), config.static_ips.begin(), config.static_ips.end());
@@ -70,7 +70,7 @@ std::expected<json::object, std::string> static_addresses(const TaskConfig& conf
   return out;
 }
 
-// The group's network counts more than `network_mode`, as with HashiCorp's plugin.
+// The group network takes precedence over `network_mode`, as in HashiCorp's plugin.
 std::string set_network_namespace(Spec& spec) {
   const auto addresses = static_addresses(spec.config);
   if (!addresses) return addresses.error();
@@ -79,7 +79,7 @@ std::string set_network_namespace(Spec& spec) {
     if (spec.service.rootless)
       return "a rootless container cannot join the network of its group: use network mode \"host\" for the group, and "
              "network_mode = \"task:NAME\" to share a network";
-    if (spec.order.network_namespace.empty()) return "the network of the group needs the CNI plugins on this client";
+    if (spec.order.network_namespace.empty()) return "the group network requires CNI plugins on this client";
     spec.body["netns"] = namespace_of("path", spec.order.network_namespace);
   } else if (mode.contains(':')) {
     auto joined = joined_namespace(spec, "network_mode", mode);
@@ -92,9 +92,9 @@ std::string set_network_namespace(Spec& spec) {
     spec.body["Networks"] = json::object{{mode == "bridge" ? "default" : mode, *addresses}};
     return "";
   }
-  return addresses->empty()
-             ? ""
-             : "static addresses need network_mode \"bridge\" or a named network, and no network of the group";
+  return addresses->empty() ? ""
+                            : "static addresses require network_mode \"bridge\" or a named network, and cannot be used "
+                              "with a group network";
 }
 
 std::string set_ports(Spec& spec) {

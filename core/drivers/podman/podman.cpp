@@ -1,4 +1,4 @@
-// The driver: passes each task to the Socket that its job names, and joins what the sockets tell.
+// Routes each task to the Socket that its job selects, and merges the events of all sockets.
 #include "core/drivers/podman/podman.hpp"
 
 #include <algorithm>
@@ -18,7 +18,8 @@
 namespace core::drivers::podman {
 namespace {
 
-// With at least one socket, and the default one first. A socket without a path is the usual one of the agent's user.
+// The result has at least one socket, with the default first. An empty path means the standard socket of the agent's
+// user.
 std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   auto config = read_config<PluginConfig>(setup.plugin);
   if (!config) return config;
@@ -42,7 +43,7 @@ std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   return config;
 }
 
-// A `config` that cannot be read is refused by the default socket.
+// An invalid `config` goes to the default socket, which rejects it.
 std::string socket_name(const boost::json::value& config) {
   return read_config<TaskConfig>(config).value_or(TaskConfig{}).socket;
 }
@@ -112,7 +113,7 @@ class Podman final : public Driver {
   }
 
  private:
-  using Places = std::set<std::size_t>;  // in `sockets_`
+  using Places = std::set<std::size_t>;  // indexes into `sockets_`
   using Use = base::FunctionRef<void(Socket&, Out&)>;
 
   bool needs_usual_path() const { return config_ && config_->socket.front().socket_path.empty(); }
@@ -122,14 +123,14 @@ class Podman final : public Driver {
   Socket& socket_of(const world::TaskKey& key) { return *sockets_[*places_of(key).begin()]; }
   void use(Now now, std::size_t place, Out& out, Use what);
   void use_each(Now now, const Places& places, Out& out, Use what);
-  /// Whether the client is to hear of it.
+  /// Returns true if `news` should be forwarded to the client.
   bool sift(Now now, std::size_t place, const News& news, Out& out);
   void tell_found(Out& out) const;
 
   std::expected<PluginConfig, std::string> config_;
-  Socket::All sockets_;                      // none if the configuration is wrong
-  std::vector<std::optional<Found>> found_;  // the last of each socket
-  /// Where each task may be. A task's handle does not name its socket, so a recovered one is looked for in all.
+  Socket::All sockets_;                      // empty if the configuration is invalid
+  std::vector<std::optional<Found>> found_;  // the last fingerprint of each socket
+  /// The candidate sockets of each task. Handles do not record the socket, so recovery searches all of them.
   std::map<world::TaskKey, Places> places_;
 };
 
@@ -144,13 +145,13 @@ void Podman::begin(Now now, const world::HostFingerprinted& host, Out& out) {
         .level = level, .module = "client.driver_mgr.podman", .message = std::move(message), .fields = {}});
   };
   if (!config_) {
-    log(world::LogLevel::error, "the driver is off: " + config_.error());
+    log(world::LogLevel::error, "the driver is disabled: " + config_.error());
     out.news.emplace_back(Found{.driver = "podman", .health_description = config_.error(), .attributes = {}});
     return;
   }
   if (config_->recover_stopped)
     log(world::LogLevel::warn,
-        "recover_stopped has no effect: a task whose container has stopped restarts by its restart policy");
+        "recover_stopped has no effect: tasks with stopped containers are restarted according to their restart policy");
   if (needs_usual_path()) {
     const auto probe = host.probes.find("podman_user");
     const std::string user = probe == host.probes.end() ? "" : probe->second.output;
@@ -225,7 +226,7 @@ bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
   const auto search = key == nullptr ? places_.end() : places_.find(*key);
   if (search == places_.end() || search->second.size() == 1) return true;
   Places& left = search->second;
-  if (std::holds_alternative<Said>(news)) return false;  // that this socket does not answer
+  if (std::holds_alternative<Said>(news)) return false;  // drop the message that this socket is unresponsive
   left.erase(place);
   if (std::holds_alternative<world::TaskLost>(news)) return false;
   for (const std::size_t other : std::exchange(left, {place})) sockets_[other]->abandon(now, *key, out);

@@ -1,4 +1,4 @@
-// podman: tasks are containers of one or more Podman services, rootful or rootless.
+// The podman driver runs tasks as containers in one or more Podman services, rootful or rootless.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,8 @@
 namespace core::drivers::podman {
 
 std::unique_ptr<Driver> make(const Setup& setup);
-/// Row::network_options. Empty for a `config` that cannot be read: the start refuses that.
+/// Implements Row::network_options. Returns empty options for an invalid `config`, which is rejected when the task
+/// starts.
 NetworkOptions network_options(const boost::json::value& config);
 
 }  // namespace core::drivers::podman

@@ -1,4 +1,4 @@
-// What a container may do, and which users of the host its own are.
+// Sets a container's privileges, security options and user namespace.
 #include <algorithm>
 #include <charconv>
 #include <optional>
@@ -20,7 +20,7 @@ void append(json::object& object, std::string_view key, json::value item) {
   (list.is_array() ? list.get_array() : list.emplace_array()).push_back(std::move(item));
 }
 
-// As for `podman run --security-opt`: "NAME=VALUE", or "NAME:VALUE" in older job files.
+// Accepts the `podman run --security-opt` format: "NAME=VALUE", or "NAME:VALUE" in older job files.
 bool add_security_option(json::object& body, const std::string& option) {
   const std::string name = option.substr(0, option.find(option.contains('=') ? '=' : ':'));
   const std::string value = option.substr(std::min(name.size() + 1, option.size()));
@@ -54,7 +54,7 @@ std::optional<std::uint32_t> id_of(std::string_view text) {
   return read.ec == std::errc{} && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 
-// "size=65536", "uidmapping=CONTAINER:HOST:COUNT" or the same for "gidmapping".
+// Parses "size=65536", "uidmapping=CONTAINER:HOST:COUNT" or the equivalent "gidmapping".
 bool add_auto_option(json::object& options, const std::string& option) {
   const Words sides = split(option, '=');
   if (sides.size() != 2) return false;
@@ -74,8 +74,8 @@ bool add_auto_option(json::object& options, const std::string& option) {
 
 Words allowed_capabilities(const PluginConfig& plugin) { return plugin.allow_caps.value_or(Words{"all"}); }
 
-// The first key by which the job would reach beyond its container and its allocation's folder; empty if there is none.
-// Paths in `volumes` and `image` are judged where they are read.
+// Returns the first config key that grants access beyond the container and its allocation directory, or "" if there is
+// none. Paths in `volumes` and `image` are checked where they are parsed.
 std::string_view privileged_key(const TaskConfig& config) {
   const auto joins_other = [](const std::string& mode) {
     return mode.starts_with("ns:") || mode.starts_with("container:");
@@ -145,7 +145,7 @@ std::string add_user_namespace(Spec& spec) {
   } else if (mode != "host" && mode != "keep-id" && mode != "nomap" && mode != "ns") {
     return fmt::format("failed to parse userns configuration: unknown userns mode \"{}\"", mode);
   }
-  // The API has other names for two of the modes than the command line.
+  // Two modes have different names in the API than on the command line.
   const std::string api_mode = mode == "nomap" ? "no-map" : mode == "ns" ? "path" : mode;
   spec.body["userns"] = json::object{{"nsmode", api_mode}, {"value", value}};
   return "";

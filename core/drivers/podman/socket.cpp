@@ -25,7 +25,7 @@ world::CallEngine posted(const Api& api, std::string_view target, const boost::j
   return call;
 }
 
-// Through Docker's API, Podman takes every short name for one of Docker Hub, and lacks several options of containers.
+// Podman's Docker-compatible API resolves all short names to Docker Hub and lacks several container options.
 class LibpodDialect final : public engine::Dialect {
  public:
   std::vector<Question> questions(const Api& api) const override {
@@ -34,7 +34,7 @@ class LibpodDialect final : public engine::Dialect {
   world::CallEngine inspect_image(const Api& api, std::string_view name) const override {
     return api.libpod_request("GET", fmt::format("/images/{}/json", name));
   }
-  // Podman is silent while it copies a layer.
+  // Podman sends no progress while it copies a layer.
   world::CallEngine pull(const Api& api, const engine::ImageWish& wish) const override {
     world::CallEngine call = api.libpod_request(
         "POST", fmt::format("/images/pull?reference={}{}", engine::escaped(wish.name.text()), wish.pull_options));
@@ -74,7 +74,7 @@ engine::Settings settings_of(const PluginConfig& plugin, std::string alloc_dir) 
           .call_timeout = plugin.client_http_timeout};
 }
 
-// The plugin takes "unix:/path", too.
+// HashiCorp's plugin also accepts "unix:/path".
 std::string endpoint_of(const std::string& path) {
   constexpr std::string_view scheme = "unix:";
   return path.starts_with(scheme) && !path.starts_with("unix://") ? "unix://" + path.substr(scheme.size()) : path;
@@ -120,7 +120,7 @@ Found Socket::found() const {
   return out;
 }
 
-// Two sockets may lead to one service.
+// Two sockets may connect to the same service.
 std::set<std::string> Socket::tracked_containers() const {
   std::set<std::string> out;
   for (const auto& socket : all_) out.merge(socket->own_containers());
@@ -146,7 +146,7 @@ std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& o
   if (!image) return std::unexpected(Refused{.error = image.error()});
   if (watch().facts().empty())
     return std::unexpected(
-        Refused{.error = "the podman service at " + config_.socket_path + " has not answered", .recoverable = true});
+        Refused{.error = "the podman service at " + config_.socket_path + " has not responded", .recoverable = true});
   auto creation = make_spec(order, *config, plugin_, host_facts(), service());
   if (!creation) return std::unexpected(Refused{.error = creation.error()});
   plan.key = order.key;
@@ -158,7 +158,7 @@ std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& o
   return plan;
 }
 
-// Users are seldom allowed to choose cores, so a rootless service's containers are not kept off the reserved ones.
+// Unprivileged users can rarely set a cpuset, so rootless containers are not excluded from reserved cores.
 bool Socket::is_rootless() const { return !watch().facts().empty() && service().rootless; }
 
 void Socket::adjust(Now now, world::AdjustTask wanted, Out& out) {

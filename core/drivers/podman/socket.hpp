@@ -18,11 +18,12 @@ class Socket final : public engine::EngineDriver {
  public:
   using All = std::vector<std::unique_ptr<Socket>>;
 
-  /// It is about to become the next of `all`. The first of them is the default. `plugin` and `all` outlive it.
+  /// The caller must append the new socket to `all`, whose first entry is the default. `plugin` and `all` must outlive
+  /// the socket.
   Socket(SocketConfig config, const PluginConfig& plugin, std::string alloc_dir, const All& all);
 
   const std::string& name() const { return config_.name; }
-  /// For a socket whose path is not in the configuration, before `begin`.
+  /// Sets the path of a socket that has none configured. Call before `begin`.
   void set_path(std::string path) { config_.socket_path = std::move(path); }
 
   void begin(Now now, const world::HostFingerprinted& host, Out& out) override;

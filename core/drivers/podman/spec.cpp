@@ -46,7 +46,7 @@ std::string add_program(Spec& spec) {
   return "";
 }
 
-// The task's log files are written from what Podman keeps, as they are for Docker.
+// As with Docker, the task's log files are copied from the engine's container logs.
 std::string add_logging(Spec& spec) {
   constexpr std::uint64_t least_log_bytes = std::uint64_t{100} << 20;
   const Logging& own = spec.config.logging;
@@ -59,9 +59,10 @@ std::string add_logging(Spec& spec) {
     return fmt::format("invalid logging driver \"{}\": use \"nomad\" or \"journald\"", logging.driver);
   } else if (!spec.plugin.disable_log_collection) {
     log["driver"] = limits.disabled ? "none" : "k8s-file";
-    // Podman does not rotate. At this size it truncates the file, and what was not read yet is lost.
+    // Podman does not rotate logs. At this size it truncates the file, and unread output is lost.
     log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, least_log_bytes);
-    log["options"].get_object().erase("tag");  // conmon takes it only for the journal, and would fail without a reason
+    // conmon accepts a tag only for journald and otherwise fails with no message
+    log["options"].get_object().erase("tag");
   }
   spec.body["log_configuration"] = std::move(log);
   return "";
@@ -94,7 +95,7 @@ std::string add_mounts(Spec& spec) {
   for (const world::TaskMount& mount : spec.order.mounts) {
     if (engine::is_name_file(mount) && engine::binds_to(config.volumes, mount.target)) continue;
     paths.guard_own(mount.source);
-    // The tasks of a group share the client's name files, and Podman labels its own whatever the settings are.
+    // A group's tasks share the generated hosts and resolv.conf files. Always label them, as Podman does with its own.
     const bool is_shared = engine::is_name_file(mount) && paths.in_allocation(mount.source);
     add("bind", engine::bind_of(spec.order, mount, !config.privileged), is_shared ? "z" : label);
   }
@@ -110,7 +111,7 @@ std::string add_mounts(Spec& spec) {
   return "";
 }
 
-// "512m". Zero for "".
+// Parses a size such as "512m". Returns 0 for "".
 std::expected<std::int64_t, std::string> bytes_of(std::string_view key, const std::string& written) {
   if (written.empty()) return 0;
   const char* const last = &written.back();
@@ -119,7 +120,8 @@ std::expected<std::int64_t, std::string> bytes_of(std::string_view key, const st
   std::int32_t number = 0;
   const auto read = std::from_chars(written.data(), last, number);
   if (unit == std::string_view::npos || read.ec != std::errc{} || read.ptr != last)
-    return std::unexpected(fmt::format("invalid {} \"{}\": write a whole number and one of b, k, m, g", key, written));
+    return std::unexpected(
+        fmt::format("invalid {} \"{}\": expected an integer followed by b, k, m or g", key, written));
   return number * (std::int64_t{1} << (10 * unit));
 }
 
@@ -147,10 +149,10 @@ std::expected<json::object, std::string> memory_limits(const Spec& spec) {
 }
 
 std::expected<json::object, std::string> cpu_limits(const Spec& spec) {
-  constexpr std::int64_t shortest = 1000;  // microseconds: the kernel's bounds
+  constexpr std::int64_t shortest = 1000;  // the kernel's limits, in microseconds
   constexpr std::int64_t longest = 1'000'000;
   json::object out{{"cpus", engine::cores_of(spec.order.limits)}};
-  // Users are seldom allowed to set shares.
+  // Unprivileged users can rarely set CPU shares.
   if (!spec.service.rootless) out["shares"] = engine::cpu_shares(spec.order, spec.host);
   if (!spec.config.cpu_hard_limit) return out;
   const std::int64_t written = spec.config.cpu_cfs_period;

@@ -1,4 +1,4 @@
-// From a task's order to the body of Podman's `POST /libpod/containers/create`, which its source calls SpecGenerator.
+// Builds the body of `POST /libpod/containers/create` (SpecGenerator in Podman's source) from a TaskOrder.
 #pragma once
 
 #include <expected>
@@ -13,7 +13,7 @@
 
 namespace core::drivers::podman {
 
-/// What a service has told of itself that bears on a container.
+/// Properties of the Podman service that affect a container's configuration.
 struct ServiceFacts {
   int major_version = 0;
   bool rootless = false;
@@ -25,15 +25,15 @@ std::expected<engine::Creation, std::string> make_spec(const TaskOrder& order, c
                                                        const PluginConfig& plugin, const engine::HostFacts& host,
                                                        const ServiceFacts& service);
 
-/// Whether jobs may have privileges, devices and the like. Each of these would get a job around a list of capabilities,
-/// so `allow_caps` without "all" forbids them as `allow_privileged = false` does.
+/// True if jobs may use privileged mode, devices and similar features. These bypass capability limits, so `allow_caps`
+/// without "all" forbids them, as `allow_privileged = false` does.
 bool allows_privileged(const PluginConfig& plugin);
-/// For messages: the setting that forbids them.
+/// Describes the setting that forbids privileged features, for error messages.
 std::string_view why_unprivileged(const PluginConfig& plugin);
-/// Whether jobs may name paths outside their allocation's folder.
+/// True if jobs may use paths outside their allocation directory.
 bool allows_host_paths(const PluginConfig& plugin);
 
-// The parts of it that have files of their own. Each gives "" or why it is refused.
+// Builders for the parts of the spec that are in separate files. Each returns an error, or "" on success.
 
 struct Spec {
   const TaskOrder& order;
@@ -42,7 +42,7 @@ struct Spec {
   const engine::HostFacts& host;
   const ServiceFacts& service;
   engine::Creation& creation;
-  boost::json::object& body;  // of `creation`
+  boost::json::object& body;  // refers to `creation.body`
 };
 std::string check_privileges(Spec& spec);
 std::string add_network(Spec& spec);
@@ -50,7 +50,7 @@ std::string add_ipc(Spec& spec);
 std::string add_security(Spec& spec);
 std::string add_user_namespace(Spec& spec);
 
-/// Without empty parts.
+/// Splits `text` and omits empty parts.
 Words split(std::string_view text, char separator);
 
 }  // namespace core::drivers::podman

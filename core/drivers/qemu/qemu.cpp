@@ -14,7 +14,7 @@ namespace core::drivers::qemu {
 namespace {
 
 constexpr const char* probe = "qemu";
-// The emulators in the first folder that has any, by their paths, then what the last of them says of its version.
+// Prints the emulator paths in the first PATH directory that has any, followed by the last emulator's version.
 constexpr const char* find_emulators =
     R"(IFS=:; for folder in $PATH; do for file in "$folder"/qemu-system-*; do )"
     R"([ -x "$file" ] && echo "$file" && found=$file; done; [ -n "$found" ] && break; done; "$found" --version)";
@@ -29,14 +29,14 @@ std::unexpected<Refused> refuse(std::string why) {
   return std::unexpected(Refused{.error = std::move(why), .invalid = true});
 }
 
-// Within an option's value a comma is written twice.
+// Commas in an option value are escaped by doubling.
 std::string option_text(std::string_view text) {
   std::string out;
   for (const char byte : text) out.append(byte == ',' ? 2 : 1, byte);
   return out;
 }
 
-// Of an absolute path, with "." and ".." worked in.
+// Splits an absolute path into components, resolving "." and "..".
 std::vector<std::string_view> parts_of(std::string_view path) {
   std::vector<std::string_view> parts;
   while (!path.empty()) {
@@ -78,7 +78,7 @@ class Qemu final : public ProcessDriver {
   }
   std::vector<world::Probe> probes() const override { return {{probe, {"/bin/sh", "-c", find_emulators}}}; }
 
-  // A machine that has a monitor is asked to shut down; one without ends at the signal, as if its power were cut.
+  // A VM with a monitor socket shuts down gracefully. Without one, the signal stops it like a power cut.
   void signal(Now, const world::TaskKey& key, const std::string& signal, Out& out) override {
     out.world.emplace_back(world::SignalTask{key, signal, std::string(monitor_socket), "system_powerdown\n"});
   }
@@ -94,8 +94,8 @@ class Qemu final : public ProcessDriver {
                                                   std::vector<std::string>& args);
 
   PluginConfig plugin_;
-  std::string trouble_;                           // what is wrong with the agent's configuration of the driver
-  std::map<std::string, std::string> emulators_;  // "x86_64" -> its program
+  std::string trouble_;                           // the plugin configuration error, if any
+  std::map<std::string, std::string> emulators_;  // executable path by architecture, such as "x86_64"
 };
 
 Found Qemu::judge(const world::HostFingerprinted& host) {

@@ -1,4 +1,4 @@
-// qemu: a virtual machine from a disk image.
+// The qemu driver runs a virtual machine from a disk image.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ struct TaskConfig {
   bool graceful_shutdown = false;
   bool guest_agent = false;
   std::vector<std::string> args;
-  std::map<std::string, std::int32_t> port_map;  // label of a port -> the machine's port
+  std::map<std::string, std::int32_t> port_map;  // maps port labels to guest ports
 };
 BOOST_DESCRIBE_STRUCT(TaskConfig, (),
                       (image_path, emulator, machine_type, drive_interface, accelerator, graceful_shutdown, guest_agent,

@@ -55,7 +55,7 @@ class RawExec final : public ProcessDriver {
 
   bool enabled_;
   PluginConfig plugin_;
-  std::string trouble_;  // what is wrong with the agent's configuration of the driver
+  std::string trouble_;  // the plugin configuration error, if any
 };
 
 }  // namespace

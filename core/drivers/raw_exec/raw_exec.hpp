@@ -1,4 +1,4 @@
-// raw_exec: a program of the host, with nothing between the two.
+// The raw_exec driver runs a host program without isolation.
 #pragma once
 
 #include <memory>
@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(TaskConfig, (), (command, args, work_dir, oom_score_adj, d
 
 struct PluginConfig {
   std::optional<bool> enabled;
-  bool no_cgroups = false;  // accepted: Nomad has ignored it since 1.7
+  bool no_cgroups = false;  // accepted but ignored, as in Nomad since 1.7
   std::string denied_host_uids;
   std::string denied_host_gids;
   std::vector<std::string> denied_envvars;

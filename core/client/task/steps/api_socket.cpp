@@ -6,13 +6,13 @@
 namespace core::client {
 namespace {
 
-// Short, because an address of this kind holds 107 bytes, and tasks that share the host's folders have a long way
-// there.
+// The name is short because Unix socket paths are limited to 107 bytes, and task directories on the host have long
+// paths.
 constexpr const char* socket_name = "/secrets/api.sock";
 
 class ApiSocket final : public Step {
  public:
-  // Most tasks never use it: if it fails, they start all the same.
+  // Most tasks never use the socket, so a failure to open it does not block the start.
   void begin(StepTurn& turn) override {
     is_open_ = true;
     turn.out.emplace_back(world::OpenTaskSocket{turn.key(), path(turn)});
@@ -25,7 +25,8 @@ class ApiSocket final : public Step {
  private:
   static std::string path(const StepTurn& turn) { return turn.place.task.name + socket_name; }
 
-  bool is_open_ = false;  // also between two runs of the task; the next one may have removed the file, so gets another
+  // stays true between runs; each run gets a new socket, because the task may have deleted the file
+  bool is_open_ = false;
 };
 
 }  // namespace

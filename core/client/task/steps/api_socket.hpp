@@ -1,4 +1,4 @@
-// The agent's API for the task, at a Unix socket in its folder `secrets`, for as long as it runs.
+// Serves the Task API on a Unix socket in the task's `secrets` directory while the task runs.
 #pragma once
 
 #include <memory>

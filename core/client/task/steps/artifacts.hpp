@@ -1,8 +1,7 @@
-// The artifacts of a task, fetched a few at a time. One that is there is not fetched again, whatever fails after it.
+// Downloads a task's artifacts, a few at a time. An installed artifact is not downloaded again after a later failure.
 //
-// Each is downloaded into a staging area of the host, one attempt at a time. An attempt that broke is resumed after a
-// pause, while retries and time are left. What is staged whole is installed; anything else is discarded, so the
-// destination has all of an artifact or nothing of it.
+// Each artifact is downloaded to a staging area on the host. A failed attempt is resumed after a delay, within the
+// retry and time limits. Only complete downloads are installed, so the destination never has a partial artifact.
 #pragma once
 
 #include <memory>

@@ -9,7 +9,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration default_timeout = 5s;
-constexpr std::uint64_t output_limit = 4096;  // nobody reads it
+constexpr std::uint64_t output_limit = 4096;  // the output is not used
 
 void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const world::ProgramRan& answer) {
   const std::string what = fmt::format("{} with arguments [{}]", script.command, fmt::join(script.args, " "));
@@ -23,7 +23,7 @@ void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const 
           ? fmt::format("Template ran script {} on change but it exited with code: {}", what, answer.exit_code)
           : fmt::format("Template failed to run script {} on change: {}. Exit code: {}", what, answer.error,
                         answer.exit_code))});
-  // A script ends with its task, and the restart policy decides what follows.
+  // If the task has exited, the script died with it, and the restart policy applies instead.
   if (script.fail_on_error && turn.is_running)
     turn.news.emplace_back(FailWanted{task_event::killing_failed("Template script failed, task is being killed")});
 }
@@ -32,7 +32,7 @@ void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const 
 
 void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
   world::RunProgram program;
-  // A copy, so that each run has the same room for its expansions.
+  // Use a copy, so that each run has the same expansion budget.
   const TaskEnv env = turn.prepared.env;
   program.argv.push_back(env.interpolate(script.command));
   for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));

@@ -1,4 +1,4 @@
-// What templates with `change_mode = "script"` run in the task when they change.
+// Runs the script of a template with `change_mode = "script"` inside the task when the template changes.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"
@@ -8,7 +8,7 @@ namespace core::client {
 class ChangeScripts {
  public:
   void run(StepTurn& turn, const model::ChangeScript& script);
-  /// The task is restarted: what becomes of the scripts that run in it no longer counts.
+  /// Call when the task restarts. The results of running scripts are then ignored.
   void cancel() { calls_.cancel_all(); }
 
  private:

@@ -56,7 +56,7 @@ class ConnectNative final : public Step {
   void stop(StepTurn&) override { calls_.cancel_all(); }
 
  private:
-  // They are read for each start: the operator may have replaced them.
+  // Read the certificates on every start, because the operator may have replaced them.
   void copy_from(StepTurn& turn, std::size_t at, std::vector<SecretFile> files) {
     if (at == shared_tls_files.size()) return write_secret_files(turn, calls_, std::move(files), &end);
     const std::string& path = turn.config.consul->tls.*shared_tls_files[at].path;

@@ -1,5 +1,5 @@
-// A task that speaks Connect itself is told where Consul is, and gets its service's token and the agent's certificates.
-// What its job sets in `env` counts more.
+// Gives a Connect native task the Consul address, its service's token and the agent's certificates. Values in the job's
+// `env` block take precedence.
 #pragma once
 
 #include <memory>

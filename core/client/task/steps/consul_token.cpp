@@ -22,7 +22,7 @@ class ConsulTokenStep final : public Step {
   void begin(StepTurn& turn) override {
     stop(turn);
     if (turn.task_runs) return static_cast<void>(share(turn));
-    if (!turn.config.consul) return fail(turn, "this client has no Consul to log in at", false);
+    if (!turn.config.consul) return fail(turn, "cannot log in: Consul is not configured on this client", false);
     waits_ = true;
     look(turn);
   }
@@ -57,7 +57,7 @@ class ConsulTokenStep final : public Step {
     });
   }
 
-  // Returns the files that the task is to have.
+  // Returns the token files to write for the task.
   static std::vector<SecretFile> share(StepTurn& turn) {
     const TaskPlace& place = turn.place;
     std::vector<SecretFile> files;
@@ -83,7 +83,7 @@ class ConsulTokenStep final : public Step {
 
   StepCalls calls_;
   bool waits_ = false;
-  std::string told_;  // the last error among the task's events
+  std::string told_;  // the last error reported as a task event
 };
 
 }  // namespace

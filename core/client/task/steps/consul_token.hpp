@@ -1,6 +1,6 @@
-// A task waits for the Consul tokens of its group's services, of its own services, and of its own identity
-// (services/consul_logins.hpp). It gets its own as CONSUL_TOKEN and `secrets/consul_token`; a task of Connect gets that
-// of its service as `secrets/si_token`.
+// Waits for the Consul tokens of the group's services, the task's services and the task's identity
+// (services/consul_logins.hpp). The task's token is provided as CONSUL_TOKEN and `secrets/consul_token`. A Connect task
+// gets its service's token as `secrets/si_token`.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace core::client {
 
-/// In Prepared::credentials, where the task has such a token.
+/// Keys of the task's tokens, if any, in Prepared::credentials.
 inline constexpr const char* consul_credential = "consul";
 inline constexpr const char* consul_service_credential = "consul service";
 

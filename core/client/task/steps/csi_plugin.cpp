@@ -14,11 +14,11 @@ namespace core::client {
 namespace {
 
 constexpr Duration first_probe_wait = 100ms;
-constexpr Duration longest_probe_wait = 5s;  // while it is not healthy
+constexpr Duration longest_probe_wait = 5s;  // applies while the plugin is unhealthy
 constexpr Duration probe_interval = 30s;
 constexpr Duration probe_timeout = 10s;
 
-/// Notes a response in `info`, and returns what is wrong with it.
+/// Records a response in `info` and returns its error, if any.
 template <class Response, auto note>
 std::string read_into(const wire::rpc::VolumeResult& result, model::CsiInfo& info) {
   const auto response = wire::csi::response_of<Response>(result);
@@ -65,7 +65,7 @@ struct PluginQuestion {
   }
 };
 
-// A plugin that is healthy is asked only the first.
+// A healthy plugin gets only the first of these calls.
 constexpr std::array plugin_questions{
     PluginQuestion{"Identity/Probe", read_probe},
     PluginQuestion{"Identity/GetPluginInfo", read_into<wire::csi::PluginInfo, note_provider>},
@@ -82,7 +82,7 @@ class CsiPluginStep final : public Step {
     const model::CsiPluginConfig& config = *turn.place.task.csi_plugin_config;
     const std::string folder = turn.abilities.mounts ? config.mount_dir : socket_folder(turn);
     turn.prepared.env.provide(turn.place, {{"CSI_ENDPOINT", fmt::format("unix://{}/csi.sock", folder)}});
-    if (turn.task_runs) return;  // it has its folders
+    if (turn.task_runs) return;  // the directories already exist
     const std::string root = csi_mount_root(turn.config.volumes.csi_dir, config.id);
     if (turn.abilities.mounts) {
       turn.prepared.mounts.push_back({.source = socket_folder(turn), .target = config.mount_dir});
@@ -94,7 +94,7 @@ class CsiPluginStep final : public Step {
     }
     calls_.send<world::ProgramRan>(
         turn, volume_helper({"folders", turn.config.volumes.csi_dir, socket_folder(turn), root}),
-        "the folders of the CSI plugin", [](StepTurn& next, const world::ProgramRan& ran) {
+        "the CSI plugin directories to be created", [](StepTurn& next, const world::ProgramRan& ran) {
           if (const auto result = helper_result(ran))
             next.news.emplace_back(StepDone{});
           else
@@ -131,7 +131,7 @@ class CsiPluginStep final : public Step {
   }
 
  private:
-  // Short, since the whole path has to fit a socket address.
+  // The name is short because the whole path must fit in a Unix socket address.
   static std::string socket_folder(const StepTurn& turn) {
     return fmt::format("{}/plugins/{:016x}", turn.config.volumes.csi_dir,
                        describe::hash_of(turn.place.alloc.id + turn.place.task.name));
@@ -146,7 +146,7 @@ class CsiPluginStep final : public Step {
   void ask(StepTurn& turn, std::size_t question) {
     const std::string_view method = plugin_questions[question].method;
     world::RunProgram call = csi_call(plugin_.socket, method, {}, probe_timeout);
-    calls_.send<world::ProgramRan>(turn, std::move(call), fmt::format("the answer to {}", method),
+    calls_.send<world::ProgramRan>(turn, std::move(call), fmt::format("the response to {}", method),
                                    [this, question](StepTurn& next, const world::ProgramRan& ran) {
                                      answered(next, question,
                                               plugin_questions[question].read(helper_result(ran), plugin_.info));
@@ -187,7 +187,7 @@ class CsiPluginStep final : public Step {
   RunningPlugin plugin_;
   StepCalls calls_;
   Instant probe_at_ = Instant::never();
-  Instant healthy_by_ = Instant::never();  // or the task is restarted
+  Instant healthy_by_ = Instant::never();  // the task is restarted if it is not healthy by then
   Duration wait_{};
 };
 

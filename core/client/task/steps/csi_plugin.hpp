@@ -1,5 +1,5 @@
-// A task with a `csi_plugin` block: gives it a place for its socket and its mounts, asks it what it can do once it
-// runs, and probes its health from then on.
+// Sets up the socket and mount directories for a task with a `csi_plugin` block. Once the plugin runs, queries its
+// capabilities and probes its health.
 #pragma once
 
 #include <memory>

@@ -19,7 +19,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration bootstrap_patience = 60s;
-constexpr Duration first_bootstrap_retry = 100ms;  // the service is mostly being registered at this moment
+constexpr Duration first_bootstrap_retry = 100ms;  // the service is usually still being registered
 constexpr Duration longest_bootstrap_retry = 5s;
 constexpr std::size_t longest_bootstrap_error = 500;
 
@@ -39,8 +39,8 @@ class EnvoyBootstrap final : public Step {
     retry_at_ = Instant::never();
     const model::Service* const service = model::service_of(turn.place.group, turn.place.task);
     if (service == nullptr)
-      return fail(turn, "the group has no Connect service for the kind " + turn.place.task.kind, false);
-    if (!turn.config.consul) return fail(turn, "this client has no Consul", false);
+      return fail(turn, "the group has no Connect service for task kind " + turn.place.task.kind, false);
+    if (!turn.config.consul) return fail(turn, "Consul is not configured on this client", false);
     const std::string id = proxy_service_id(turn.place, *service);
     program_ = envoy_command(turn.place, turn.prepared.env, *service, *turn.config.consul);
     calls_.send<world::HttpAnswered>(
@@ -48,7 +48,8 @@ class EnvoyBootstrap final : public Step {
         consul::request(*turn.config.consul, "GET", "/v1/agent/service/" + consul::escaped(id), "", secret_of(turn)),
         "Consul to list the proxy", [this, id](StepTurn& next, const world::HttpAnswered& answer) {
           const std::string why = consul::failure_of(answer);
-          why.empty() ? ask_for_version(next) : try_again(next, fmt::format("Consul does not list {}: {}", id, why));
+          why.empty() ? ask_for_version(next)
+                      : try_again(next, fmt::format("failed to find service {} in Consul: {}", id, why));
         });
   }
 
@@ -73,22 +74,22 @@ class EnvoyBootstrap final : public Step {
              .contains(fmt::format("${{{}}}", envoy_version_variable)))
       return run(turn);
     calls_.send<world::HttpAnswered>(
-        turn, consul::request(*turn.config.consul, "GET", "/v1/agent/self"), "Consul to name a version of Envoy",
-        [this](StepTurn& next, const world::HttpAnswered& answer) {
+        turn, consul::request(*turn.config.consul, "GET", "/v1/agent/self"),
+        "Consul to report its supported Envoy versions", [this](StepTurn& next, const world::HttpAnswered& answer) {
           if (const std::string why = consul::failure_of(answer); !why.empty())
             return try_again(next, "error retrieving supported Envoy versions from Consul: " + why);
           const std::string version = consul::envoy_version_of(answer.body);
           if (version.empty())
             return fail(next,
-                        "Consul did not report any supported envoy versions: name an image with its version in "
-                        "sidecar_task, or in the node's meta connect.sidecar_image",
+                        "Consul did not report any supported envoy versions: set a versioned image in sidecar_task or "
+                        "in the node metadata connect.sidecar_image",
                         false);
           next.prepared.env.provide(next.place, {{envoy_version_variable, version}});
           run(next);
         });
   }
 
-  // Secrets go by the environment, which other users of the host cannot read.
+  // Secrets are passed in the environment, which other users on the host cannot read.
   void run(StepTurn& turn) {
     world::RunProgram program = program_;
     if (const std::string secret = secret_of(turn); !secret.empty()) program.env["CONSUL_HTTP_TOKEN"] = secret;
@@ -99,7 +100,7 @@ class EnvoyBootstrap final : public Step {
 
   void write(StepTurn& turn, const world::ProgramRan& ran) {
     if (ran.code == world::ErrorCode::not_found)
-      return fail(turn, "the program consul is not in the agent's PATH", false);
+      return fail(turn, "the consul executable was not found in the agent's PATH", false);
     std::string why = ran.error;
     if (why.empty() && ran.exit_code != 0)
       why = fmt::format("exit status {}: {}", ran.exit_code,
@@ -131,7 +132,7 @@ class EnvoyBootstrap final : public Step {
   }
 
   StepCalls calls_;
-  world::RunProgram program_;  // of this attempt
+  world::RunProgram program_;  // the command of the current attempt
   Instant give_up_at_;
   Instant retry_at_ = Instant::never();
   Duration gap_{};

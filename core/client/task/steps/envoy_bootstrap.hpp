@@ -1,6 +1,6 @@
-// Before each start of a sidecar or a gateway, whatever its driver: waits until Consul has its service, asks which
-// version of Envoy to run where the image leaves that open, and has the host's `consul` program write
-// `secrets/envoy_bootstrap.json`. What fails is tried again for a minute; then the restart policy applies.
+// Runs before each start of a sidecar or gateway, with any driver. Waits until the service is registered, gets the
+// Envoy version from Consul if the image needs it, and runs the host's `consul` binary to generate
+// `secrets/envoy_bootstrap.json`. Failures are retried for a minute; then the restart policy applies.
 #pragma once
 
 #include <memory>

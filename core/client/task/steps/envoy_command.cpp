@@ -16,7 +16,7 @@ namespace {
 constexpr Duration bootstrap_program_timeout = 30s;
 constexpr std::uint64_t largest_bootstrap = 512 * 1024;  // `secrets` holds 1 MiB
 
-// Proxies of one group share its namespace. On the host's network the service's port keeps them apart.
+// Proxies in one group share a network namespace. With host networking, the service's port makes the address unique.
 std::string envoy_address(const TaskPlace& place, const model::Service& service, const char* ip,
                           std::int64_t first_port) {
   std::int64_t port = first_port + (&place.task - place.group.tasks.data());
@@ -43,7 +43,7 @@ bool grpc_port_has_tls(const std::string& address, const consul::Config& consul,
 
 // The socket's path is relative to the task's working folder, which is `/` in a container.
 std::string grpc_address_for(const TaskPlace& place, const TaskEnv& env, const consul::Config& consul) {
-  // A task that sees the host has the agent's own variable, too, which means the host's network.
+  // A task without isolation also inherits the agent's CONSUL_GRPC_ADDR, which refers to the host network.
   const auto own = env.variables().find("CONSUL_GRPC_ADDR");
   const bool is_of_job =
       place.task.env.contains("CONSUL_GRPC_ADDR") || env.added().overriding.contains("CONSUL_GRPC_ADDR");
@@ -97,8 +97,8 @@ world::RunProgram envoy_command(const TaskPlace& place, const TaskEnv& env, cons
   add_flag("-client-key", consul.tls.key_file);
   add_flag("-tls-server-name", consul.tls.server_name);
   add_flag("-namespace", consul.name_space);
-  // Templates of Consul's own bootstrap settings may name these. They are the group's: the task's `env` block does not
-  // reach a program of the host.
+  // Consul's bootstrap templates may refer to these variables. Use the group's values, because the task's `env` block
+  // must not affect a program on the host.
   const TaskEnv of_group(group_place(place));
   for (const char* const name : {"NOMAD_ALLOC_ID", "NOMAD_SHORT_ALLOC_ID", "NOMAD_ALLOC_NAME", "NOMAD_GROUP_NAME",
                                  "NOMAD_JOB_NAME", "NOMAD_JOB_ID", "NOMAD_NAMESPACE", "NOMAD_REGION"})

@@ -1,4 +1,4 @@
-// The call of `consul connect envoy -bootstrap` for a proxy's task.
+// Builds the `consul connect envoy -bootstrap` command for a proxy task.
 #pragma once
 
 #include <string>
@@ -9,13 +9,14 @@
 
 namespace core::client {
 
-// In all of these, `service` is the one of the group that the task's kind names, as the job has it.
+// In these functions, `service` is the uninterpolated group service that the task's kind refers to.
 
-/// Under which Consul lists the proxy.
+/// Returns the proxy's service ID in Consul.
 std::string proxy_service_id(const TaskPlace& place, const model::Service& service);
-/// NOMAD_ENVOY_ADMIN_ADDR_NAME and NOMAD_ENVOY_READY_ADDR_NAME.
+/// Returns NOMAD_ENVOY_ADMIN_ADDR_NAME and NOMAD_ENVOY_READY_ADDR_NAME.
 Variables envoy_variables(const TaskPlace& place, const model::Service& service);
-/// It has no token: arguments and environment are kept for people to read. `env` is the task's.
+/// The command contains no ACL token, because its arguments and environment are saved for debugging. `env` is the
+/// task's environment.
 world::RunProgram envoy_command(const TaskPlace& place, const TaskEnv& env, const model::Service& service,
                                 const consul::Config& consul);
 

@@ -16,7 +16,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_tokens_told_after = 3s;
-constexpr std::string_view renewal_mark = "renewal ";  // before a time in nanoseconds; 0: the tokens have no end
+constexpr std::string_view renewal_mark = "renewal ";  // prefix of a time in nanoseconds, or 0 for no expiry
 
 void for_each_identity(const model::Task& task, const std::function<void(const model::WorkloadIdentity&)>& visit) {
   if (task.identity) visit(*task.identity);
@@ -29,8 +29,8 @@ std::string name_of(const model::WorkloadIdentity& identity) {
 
 class Identities final : public Step {
  public:
-  // What is stored is what the task has in its environment, because templates that read it must not change with the
-  // agent, and when its tokens are to be renewed.
+  // The stored state holds the renewal time and the tokens in the task's environment, so that templates that read those
+  // tokens do not change when the agent restarts.
   explicit Identities(const StoredStep& stored) {
     for (const std::string& entry : stored)
       if (entry.starts_with(renewal_mark))
@@ -50,7 +50,7 @@ class Identities final : public Step {
     if (turn.task_runs) turn.prepared.env.provide(turn.place, variables_);
     for (const auto& [name, token] : variables_) turn.secrets.add(token);
     waits_ = !turn.task_runs;
-    tokens_.clear();  // of the run before
+    tokens_.clear();  // discard the previous run's tokens
     changed_.clear();
     if (waits_) tell_at_ = turn.now.instant + missing_tokens_told_after;
     look(turn);
@@ -90,8 +90,8 @@ class Identities final : public Step {
     const auto before = std::exchange(tokens_, std::move(tokens));
     const boost::json::value* const after = answer->get_object().if_contains("RenewAfter");
     const Duration renew_after{after != nullptr && after->is_int64() ? after->get_int64() : 0};
-    // A task that runs keeps its tokens until they would have been renewed without the agent's restart. If an earlier
-    // release has started it, that is not known: its files are replaced, and it does not hear of that.
+    // After an agent restart, a running task keeps its tokens until their original renewal time. Earlier releases did
+    // not store that time; in that case the files are replaced without notifying the task.
     if (!waits_ && before.empty() && renew_at_) {
       if (renew_after > Duration{})
         turn.catalogue.renew_identities_by(turn.key(),
@@ -114,7 +114,7 @@ class Identities final : public Step {
     const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
     const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
     if (!path) return;
-    // The folder `secrets` is open to the task's user alone, but `filepath` may name another.
+    // Only the task's user can access `secrets`, but `filepath` may point to a different directory.
     writes_.send<world::TaskFileWritten>(
         turn,
         world::WriteTaskFile{.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},
@@ -158,12 +158,12 @@ class Identities final : public Step {
     changed_.clear();
   }
 
-  bool waits_ = false;  // the task does, for its start
+  bool waits_ = false;  // the task's start is waiting for this step
   std::map<std::string, std::string> tokens_;
-  Variables variables_;               // that the run was started with
-  std::set<std::string> changed_;     // identities whose token is another since the task's start
-  std::optional<WallTime> renew_at_;  // of the tokens that the task has been given
-  WallTime next_renewal_;             // of `tokens_`
+  Variables variables_;               // the variables that the current run started with
+  std::set<std::string> changed_;     // identities whose token has changed since the task started
+  std::optional<WallTime> renew_at_;  // renewal time of the tokens given to the task
+  WallTime next_renewal_;             // renewal time of `tokens_`
   StepCalls writes_;
   Instant tell_at_ = Instant::never();
 };

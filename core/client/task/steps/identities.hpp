@@ -1,5 +1,5 @@
-// The identities of a task: tokens that the servers have signed, in its environment and in files. They are renewed
-// while it runs, and it hears of that as their `change_mode` says.
+// Provides a task's workload identities, which are server-signed tokens, in environment variables and files. Renews
+// them while the task runs and applies their `change_mode`.
 #pragma once
 
 #include <memory>

@@ -16,7 +16,8 @@ namespace {
 constexpr Duration lookup_timeout = 10s;
 constexpr std::uint64_t longest_file = std::uint64_t{64} * 1024;
 constexpr const char* host_resolver = "/etc/resolv.conf";
-// systemd-resolved listens on the host's loopback, which other networks do not reach. It lists its own servers here.
+// systemd-resolved listens on the host's loopback address, which other namespaces cannot reach, so use its upstream
+// servers.
 constexpr const char* resolved_address = "127.0.0.53";
 constexpr const char* resolved_upstreams = "/run/systemd/resolve/resolv.conf";
 
@@ -39,8 +40,8 @@ class NameFiles final : public Step {
   void stop(StepTurn&) override { calls_.cancel_all(); }
 
  private:
-  // The file is named by its text. So tasks that want the same text share one file and see what the others add to it,
-  // as under Nomad, and a task never gets the address of a network that has been made again since.
+  // The file name is a hash of the contents. Tasks with identical contents share one file and see each other's edits,
+  // as in Nomad, and a task never gets a stale address after the network is recreated.
   void write_hosts(StepTurn& turn, const std::string& text) {
     const std::string path = fmt::format("hosts-{:016x}", describe::hash_of(text));
     world::ChangeAllocFiles change{.token = {}, .alloc_id = turn.place.alloc.id, .changes = {}};
@@ -49,7 +50,7 @@ class NameFiles final : public Step {
     write(turn, std::move(change), path, {.target = "/etc/hosts", .read_only = false});
   }
 
-  // `stub` is what the host's own file says, when that names systemd-resolved alone.
+  // `stub` is the host's resolv.conf if that lists only systemd-resolved.
   void read_resolver(StepTurn& turn, const model::DnsConfig& wanted, const std::optional<model::DnsConfig>& stub) {
     calls_.send<world::ProgramRan>(
         turn,
@@ -72,7 +73,7 @@ class NameFiles final : public Step {
     calls_.send<world::TaskFileWritten>(
         turn, std::move(effect), "the disk to write " + path,
         [this](StepTurn& next, const world::TaskFileWritten& answer) { written(next, answer.error); });
-    // A volume that the job mounts there counts more.
+    // A volume that the job mounts at the same path takes precedence.
     std::vector<world::TaskMount>& mounts = turn.prepared.mounts;
     if (std::ranges::count(mounts, mount.target, &world::TaskMount::target) > 0) return;
     mount.source = fmt::format("{}/{}/{}", turn.place.alloc_dir, turn.place.alloc.id, path);

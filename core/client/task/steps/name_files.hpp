@@ -1,5 +1,5 @@
-// Writes a task's /etc/hosts and /etc/resolv.conf (network/names.hpp) and has them mounted. Only for tasks with a root
-// of their own: the others see the host's files.
+// Writes and mounts a task's /etc/hosts and /etc/resolv.conf (network/names.hpp). Applies only to tasks with their own
+// root filesystem; other tasks use the host's files.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

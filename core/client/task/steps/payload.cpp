@@ -11,7 +11,7 @@
 namespace core::client {
 namespace {
 
-constexpr std::size_t largest_payload = 16 * 1024 * 1024;  // far above what servers take
+constexpr std::size_t largest_payload = 16 * 1024 * 1024;  // well above the servers' limit
 
 class Payload final : public Step {
  public:
@@ -24,7 +24,7 @@ class Payload final : public Step {
     }
     auto bytes = base::from_snappy_block(job->payload.data, largest_payload);
     if (!bytes) {
-      turn.news.emplace_back(StepFailed{task_event::setup_failure("the payload of the job cannot be read", false)});
+      turn.news.emplace_back(StepFailed{task_event::setup_failure("failed to decode the dispatch payload", false)});
       return;
     }
     const std::string path = fmt::format("{}/local/{}", turn.place.task.name, turn.place.task.dispatch_payload->file);

@@ -1,4 +1,4 @@
-// What a job was dispatched with, as a file of the task that wants it.
+// Writes the job's dispatch payload to a file for a task with `dispatch_payload`.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

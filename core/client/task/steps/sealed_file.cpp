@@ -11,8 +11,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration between_sealed_reads = 2s;
-constexpr std::size_t max_sealed_bytes =
-    std::size_t{128} * 1024;  // the task's folder has 1 MiB, unless it asks for more
+constexpr std::size_t max_sealed_bytes = std::size_t{128} * 1024;  // the secrets directory holds 1 MiB by default
 
 }  // namespace
 
@@ -45,14 +44,14 @@ void SealedFile::wake(StepTurn& turn) {
 }
 
 void SealedFile::save(StepTurn& turn, const boost::json::object& contents, const std::function<void(StepTurn&)>& then) {
-  check(!calls_.has_open(), "a sealed file is written once at a time");
+  check(!calls_.has_open(), "at most one write of a sealed file is in progress");
   std::string text = boost::json::serialize(contents);
   if (text.size() > max_sealed_bytes) text = "{}";
   if (text == "{}" && digest_.empty()) return then(turn);
   std::string digest = crypto::sha256(text);
   if (digest == digest_) return then(turn);
   digest_ = std::move(digest);
-  // Another text has another nonce.
+  // The nonce is derived from the contents, so different contents never share a nonce.
   const std::string nonce = crypto::derive(key(turn), digest_, "nonce", crypto::nonce_bytes);
   calls_.send<world::TaskFileWritten>(
       turn,
@@ -60,7 +59,8 @@ void SealedFile::save(StepTurn& turn, const boost::json::object& contents, const
       "the host to write secrets/" + name_, [then](StepTurn& next, const world::TaskFileWritten& written) {
         if (!written.error.empty())
           next.client.log(
-              world::LogLevel::warn, "a restart of the agent will fetch the task's secrets again",
+              world::LogLevel::warn,
+              "failed to cache the task's secrets; they will be fetched again after an agent restart",
               {{"alloc_id", next.place.alloc.id}, {"task", next.place.task.name}, {"error", written.error}});
         then(next);
       });

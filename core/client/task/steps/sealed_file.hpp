@@ -1,8 +1,8 @@
-// What a step must know again after a restart of the agent, and must not write to the disk.
+// Holds step state that must survive an agent restart but must not be written to disk.
 //
-// It lies in the task's folder `secrets`, which is in memory, and so lasts as long as the task can run. It is sealed
-// with a key that is derived from the node's secret ID, so the task can neither read nor forge it. The task can delete
-// it or fill the folder: then the step finds nothing, and starts again.
+// The file is in the task's memory-backed `secrets` directory, so it lasts as long as the task can run. It is encrypted
+// with a key derived from the node's secret ID, so the task can neither read nor forge it. If the task deletes the file
+// or fills the directory, the step starts over.
 #pragma once
 
 #include <functional>
@@ -20,13 +20,13 @@ class SealedFile {
 
   explicit SealedFile(std::string name) : name_(std::move(name)) {}
 
-  /// `then` gets an empty object if there is none. After an error of the host, the read is repeated at deadline().
+  /// `then` receives an empty object if there is no file. After a host error, the read is retried at deadline().
   void load(StepTurn& turn, Loaded then);
   void wake(StepTurn& turn);
   Instant deadline() const { return retry_at_; }
-  /// Calls `then` when the host has answered, or at once if there is nothing new. One call at a time.
+  /// Calls `then` when the write completes, or immediately if the contents are unchanged. Only one save may be pending.
   void save(StepTurn& turn, const boost::json::object& contents, const std::function<void(StepTurn&)>& then);
-  /// No `then` is called any more.
+  /// Cancels all pending callbacks.
   void cancel() {
     calls_.cancel_all();
     retry_at_ = Instant::never();
@@ -37,7 +37,7 @@ class SealedFile {
   std::string key(const StepTurn& turn) const;
 
   std::string name_;
-  std::string digest_;  // of what was last loaded or saved; empty: nothing was
+  std::string digest_;  // digest of the contents last loaded or saved, or empty
   Loaded loaded_;
   Instant retry_at_ = Instant::never();
   StepCalls calls_;

@@ -1,4 +1,4 @@
-// Files that a step puts into a task's folder `secrets`.
+// Writes files to a task's `secrets` directory.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,8 @@ struct SecretFile {
   std::string bytes;
 };
 
-/// One after another, for the task's user alone where that is known. `then` hears the first error, or "".
+/// Writes the files in order, readable only by the task's user if that user is known. `then` receives the first error,
+/// or "".
 void write_secret_files(StepTurn& turn, StepCalls& calls, std::vector<SecretFile> files,
                         const std::function<void(StepTurn&, const std::string& error)>& then);
 

@@ -25,14 +25,14 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_secrets_told_after = 3s;
-constexpr Duration secrets_retry = 30s;  // for a task that runs
+constexpr Duration secrets_retry = 30s;  // used only if the task is already running
 constexpr std::size_t most_secrets_named = 3;
 
 bool has_built_in_provider(const model::Secret& secret) {
   return secret.provider == "nomad" || secret.provider == "vault";
 }
 
-// Empty: it is not set. As in Nomad, keys match in any case and others are ignored.
+// Returns "" if the setting is absent. As in Nomad, keys are case-insensitive and unknown keys are ignored.
 std::expected<std::string, std::string> secret_setting(const model::Secret& secret, std::string_view key) {
   if (!secret.config.is_object()) return "";
   const auto is_same = [](unsigned char given, char wanted) { return std::tolower(given) == wanted; };
@@ -44,10 +44,10 @@ std::expected<std::string, std::string> secret_setting(const model::Secret& secr
   return "";
 }
 
-// A block of a built-in provider, as the read that a template would make.
+// A built-in provider's `secret` block, expressed as a template dependency.
 struct SecretRead {
   templates::Dependency dependency;
-  bool is_nested = false;  // Vault's engine "kv" of version 2 has the items one level deeper
+  bool is_nested = false;  // Vault KV version 2 nests the items one level deeper
 };
 
 std::expected<SecretRead, std::string> secret_read_of(const model::Secret& secret, const std::string& name_space) {
@@ -55,7 +55,7 @@ std::expected<SecretRead, std::string> secret_read_of(const model::Secret& secre
   const bool is_vault = secret.provider == "vault";
   const auto setting = secret_setting(secret, is_vault ? "engine" : "namespace");
   if (!setting) return std::unexpected(setting.error());
-  // Paths are not interpolated. Without this, "${NOMAD_JOB_ID}" in one would be waited for without end.
+  // Paths are not interpolated. Without this check, a path with "${NOMAD_JOB_ID}" would block the task forever.
   if (secret.path.find_first_of("(){}") != std::string::npos)
     return std::unexpected("path cannot contain template delimiters or parenthesis");
   const std::size_t from = secret.path.find_first_not_of("/ ");
@@ -86,12 +86,12 @@ std::expected<SecretItems, std::string> secret_items_in(const templates::Value& 
     else
       templates::print(text, value, max_secret_bytes);
     bytes += key.text().size() + text.size();
-    if (bytes > max_secret_bytes) return std::unexpected(fmt::format("it has more than {} bytes", max_secret_bytes));
+    if (bytes > max_secret_bytes) return std::unexpected(fmt::format("the secret exceeds {} bytes", max_secret_bytes));
   }
   return items;
 }
 
-// A provider that fails may have printed its secret already, and may repeat it among its errors.
+// A failing provider may already have printed the secret, and may repeat it on stderr.
 std::string errors_without_output(const world::ProgramRan& ran, std::size_t max_bytes) {
   SecretFilter printed;
   boost::system::error_code error;
@@ -132,7 +132,7 @@ class SecretsStep final : public Step {
 
   void stop(StepTurn& turn) override {
     cancel(turn);
-    turn.catalogue.forget(turn.key());  // the identity with which variables were read
+    turn.catalogue.forget(turn.key());  // release the identity used to read variables
   }
 
  private:
@@ -180,7 +180,7 @@ class SecretsStep final : public Step {
     }
     if (!reads_.empty()) return inputs_.ask(turn);
     tell_at_ = Instant::never();
-    // The `env` of a program may name these secrets, and not those of other programs.
+    // An external provider's `env` may refer to secrets from built-in providers only.
     turn.prepared.env.set_secrets(turn.place, values_);
     run_program_from(turn, 0);
   }
@@ -203,7 +203,7 @@ class SecretsStep final : public Step {
       if (!may_set_for_provider(turn.config.options, name))
         return fail_in(
             turn, secret,
-            fmt::format("env cannot set {}, unless the client's option \"secrets.env.allowlist\" names it", name));
+            fmt::format("env cannot set {} unless it is listed in the client option \"secrets.env.allowlist\"", name));
       env[name] = of_task.interpolate(std::string_view(value));
     }
     env["NOMAD_JOB_ID"] = turn.place.alloc.job->id;
@@ -219,7 +219,7 @@ class SecretsStep final : public Step {
     const auto items = read_fetched_secret(ran, secret.provider, secret.name);
     if (!items && !ran.errors.empty()) {
       constexpr std::size_t max_logged = 4096;
-      turn.client.log(world::LogLevel::warn, "a secret provider has failed",
+      turn.client.log(world::LogLevel::warn, "secret provider failed",
                       {{"alloc_id", turn.place.alloc.id},
                        {"task", turn.place.task.name},
                        {"provider", secret.provider},
@@ -250,7 +250,7 @@ class SecretsStep final : public Step {
     if (task_waits_) turn.news.emplace_back(StepDone{});
   }
 
-  // Nomad reads these blocks with templates, and its event says so.
+  // Emits a "Template" event, because Nomad reads these blocks with templates.
   void tell_missing(StepTurn& turn) {
     tell_at_ = Instant::never();
     std::vector<std::string> names;
@@ -280,11 +280,11 @@ class SecretsStep final : public Step {
   Variables values_;  // by "secret.NAME.KEY"
   bool is_complete_ = false;
   bool task_waits_ = false;
-  std::map<std::size_t, SecretRead> reads_;  // without an answer yet, by the block's place in the task
+  std::map<std::size_t, SecretRead> reads_;  // pending reads, by index of the block
   TemplateInputs inputs_{[this](StepTurn& turn) { take_answers(turn); }};
   StepCalls programs_;
   SealedFile file_{".nomad-secrets"};
-  std::string told_;  // the last failure that was told of a task that runs
+  std::string told_;  // the last failure reported for a running task
   Instant tell_at_ = Instant::never();
   Instant retry_at_ = Instant::never();
 };

@@ -1,7 +1,7 @@
-// The step that fetches a task's `secret` blocks: those of Nomad and Vault together, then those of programs in order.
+// Fetches a task's `secret` blocks: Nomad and Vault secrets concurrently, then those of external providers in order.
 //
-// They are fetched once in each life of the agent, and are not watched. The step stores nothing. A task that already
-// runs is never failed by it: the step tries again, and the steps after it wait.
+// Secrets are fetched once per agent process and are not watched or written to disk by this step. An error never fails
+// a task that is already running: the step retries, and later steps wait.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

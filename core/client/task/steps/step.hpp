@@ -1,12 +1,11 @@
-// What a task goes through before its driver starts it: an ordered list of steps, one file each, with a row in
-// client.cpp.
+// The steps that prepare a task before its driver starts it. Each step has its own file and a row in the ordered list
+// in client.cpp.
 //
-// A step asks the host for what it needs through its StepCalls. It ends its part with StepDone or StepFailed, once for
-// each begin(). After that it may go on watching (templates do) and ask for the task's restart. It begins again for
-// each run of the task.
+// A step calls the host through its StepCalls and emits exactly one StepDone or StepFailed per begin(). It may then
+// keep watching, as templates do, and request a task restart. begin() is called for each run of the task.
 //
-// A restart of the agent has no path of its own. The step is made from what stored() last said. If the task still runs
-// and the step lasts for the whole run, it gets begin() with `task_runs` set, and then started().
+// There is no separate code path for agent restarts: the step is constructed from its last stored() value. If the task
+// is still running and the step is long-lived, begin() is called with `task_runs` set, followed by started().
 #pragma once
 
 #include <map>
@@ -38,46 +37,46 @@ struct StepFailed {
   model::TaskEvent event;
   bool recoverable = false;
 };
-/// To be told among the task's events.
+/// Adds a task event.
 struct StepNoted {
   model::TaskEvent event;
 };
-/// What the task was started with has changed.
+/// Requests a restart, because an input of the running task has changed.
 struct RestartWanted {
   model::TaskEvent event;
-  bool by_policy = false;  // it counts as a failure
+  bool by_policy = false;  // the restart counts as a failure
 };
 struct SignalWanted {
   std::string signal;
   model::TaskEvent event;
 };
-/// It cannot go on.
+/// Requests that the task be killed and marked as failed.
 struct FailWanted {
   model::TaskEvent event;
 };
-/// A program is to run in the task. It has its token from StepCalls::open.
+/// Requests that a program run inside the task. Its token comes from StepCalls::open.
 struct RunWanted {
   world::RunProgram program;
 };
-/// The step has put other credentials into Prepared. All steps hear of it as StepInput::credentials.
+/// The step changed the credentials in Prepared. All steps are notified with StepInput::credentials.
 struct CredentialsChanged {};
 using StepNews = std::variant<StepDone, StepFailed, StepNoted, RestartWanted, SignalWanted, FailWanted, RunWanted,
                               CredentialsChanged>;
 
-/// Something that steps read without a call of their own.
+/// An input that steps read without making a call themselves.
 enum class StepInput {
-  queries,      // what the task has asked of the catalogue, or of Consul
-  volumes,      // of its group
-  credentials,  // in Prepared
+  queries,      // the task's queries to the servers or Consul
+  volumes,      // the group's volumes
+  credentials,  // Prepared::credentials
 };
 
-/// What a task has been given by an outside service, for later steps to use there.
+/// A task's credential for an external service, for use by later steps.
 struct Credential {
   std::string token;
-  std::string scope;  // where it is valid: a namespace, an account
+  std::string scope;  // the namespace or account in which it is valid
 };
 
-/// What the steps make of a task: its start is built from it.
+/// The output of the steps, which is used to start the task.
 struct Prepared {
   TaskEnv env;
   std::vector<world::TaskMount> mounts;
@@ -86,11 +85,11 @@ struct Prepared {
 
 struct StepTurn;
 
-/// The task, as far as the answers to its steps need it.
+/// The interface through which step callbacks reach their task.
 class StepHost {
  public:
   using Work = base::FunctionRef<void(StepTurn&)>;
-  /// Runs `work`, and acts on its news.
+  /// Runs `work` and handles the StepNews that it emits.
   virtual void enter(Turn& turn, Work work) = 0;
 
  protected:
@@ -107,15 +106,16 @@ struct StepTurn {
   Prepared& prepared;
   std::vector<StepNews>& news;
   Catalogue& catalogue;
-  consul::Questions* consul;  // null: there is no Consul
+  consul::Questions* consul;  // null if Consul is not configured
   const ConsulTokens& consul_tokens;
   Volumes& volumes;
   StepCounts& counts;
-  /// A step adds each secret as soon as it has it. Events pass through it by themselves; a step's log lines do not.
+  /// A step adds each secret as soon as it is fetched. Task events are filtered automatically; a step must filter its
+  /// own log lines.
   SecretFilter& secrets;
-  /// The task has started, and has not been seen to end since.
+  /// True if the task has started and no exit has been observed since.
   bool is_running = false;
-  /// In begin(): an earlier life of the agent has started the task. Nothing waits for the step.
+  /// Set in begin() if the task was started before the agent restarted, so the task is not waiting for the step.
   bool task_runs = false;
   Now now = client.now;
   Rng& rng = client.rng;
@@ -124,8 +124,8 @@ struct StepTurn {
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }
 };
 
-/// The calls of a step, as in calls.hpp. Files get their owner by set_owner (placement.hpp). `then(StepTurn&, const
-/// Answer&)` hears the answer; `what` need not name the task. Destroying it cancels them.
+/// A step's outgoing calls (see calls.hpp). `then(StepTurn&, const Answer&)` receives the response, and the task name
+/// is appended to `what`. File owners are set by set_owner (placement.hpp). Destroying the object cancels the calls.
 class StepCalls {
  public:
   template <class Answer, class Effect, class Then>
@@ -134,7 +134,7 @@ class StepCalls {
     turn.out.emplace_back(std::move(effect));
     return ticket;
   }
-  /// Gives the effect its token, and leaves it to the caller to send it.
+  /// Assigns a token to the effect. The caller must send it.
   template <class Answer, class Effect, class Then>
   parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then) {
     if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place.task);
@@ -151,7 +151,7 @@ class StepCalls {
   std::optional<Calls::Owner> owner_;
 };
 
-/// All that a step keeps over a restart of the agent.
+/// The state that a step persists across agent restarts.
 using StoredStep = std::set<std::string>;
 
 class Step {
@@ -161,27 +161,27 @@ class Step {
   virtual void input_changed(StepTurn& /*turn*/, StepInput /*input*/) {}
   virtual void wake(StepTurn& /*turn*/) {}
   virtual Instant deadline() const { return Instant::never(); }
-  /// The task runs.
+  /// Called when the task is running.
   virtual void started(StepTurn& /*turn*/) {}
-  /// The task ends, or is not to start after all: open work is ended, and nothing is watched any more.
+  /// Called when the task ends or its start is cancelled. Must cancel pending work and stop all watches.
   virtual void stop(StepTurn& /*turn*/) {}
   virtual StoredStep stored() const { return {}; }
-  /// After begin() with `task_runs`: the steps after this one cannot begin yet, because they read what it provides.
+  /// After begin() with `task_runs`, returns true while later steps must wait for this step's output.
   virtual bool holds_later_steps() const { return false; }
 };
 
 enum class StepSpan {
-  before_start,  // its work is done when the task starts
-  whole_run,     // it serves or watches the task while that runs
+  before_start,  // the step is finished when the task starts
+  whole_run,     // the step stays active while the task runs
 };
 
 struct StepRow {
-  std::string_view name;  // in metrics and on the disk
+  std::string_view name;  // used in metrics and persisted state
   StepSpan span;
   bool (*wanted)(const model::TaskGroup& group, const model::Task& task);
   std::unique_ptr<Step> (*make)(const StoredStep& stored);
 };
-/// In the order in which they are gone through.
+/// Returns the steps in execution order.
 std::span<const StepRow> step_rows();
 
 }  // namespace core::client

@@ -40,7 +40,7 @@ class AddressesSource final : public TemplateSource {
   }
   std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency&) override {
     if (rows_ == nullptr && !call_.has_open())
-      call_.send<world::HostFingerprinted>(turn, world::FingerprintHost{}, "the addresses of the host",
+      call_.send<world::HostFingerprinted>(turn, world::FingerprintHost{}, "the host's network addresses",
                                            [this](StepTurn& next, const world::HostFingerprinted& host) {
                                              rows_ = std::make_shared<const boost::json::value>(address_rows(host));
                                              changed_(next);

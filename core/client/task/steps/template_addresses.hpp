@@ -1,4 +1,4 @@
-// The addresses of the host's interfaces, for the function `sockaddr`. They are read once, when a template first asks.
+// Provides the host's interface addresses to the `sockaddr` template function. They are read once, on first use.
 #pragma once
 
 #include "core/client/task/steps/template_sources.hpp"

@@ -15,12 +15,12 @@ namespace {
 
 namespace json = boost::json;
 
-/// What the argument of a function can hold: `TAG.NAME?ns=x@DC~NEAR|FILTER`.
+/// The parts of a function argument: `TAG.NAME?ns=x@DC~NEAR|FILTER`.
 struct ConsulArgument {
   std::string tag, subject, query, datacenter, near, filter;
 };
 
-// Each form has one group for each member of ConsulArgument.
+// Each form's pattern has one capture group per member of ConsulArgument.
 enum class ConsulForm { key, service, node, nodes, place, name };
 
 const re2::RE2& pattern_of(ConsulForm form) {
@@ -38,7 +38,7 @@ const re2::RE2& pattern_of(ConsulForm form) {
 struct ConsulFunction {
   std::string_view name;
   ConsulForm form;
-  std::string_view path;  // the subject follows where it ends with a slash or an equals sign
+  std::string_view path;  // the subject is appended if this ends in "/" or "="
   templates::Value (*value_of)(const json::value& answer, const ConsulArgument& argument);
 };
 
@@ -81,7 +81,7 @@ constexpr ConsulFunction consul_functions[] = {
     {"importedServices", ConsulForm::name, "/v1/imported-services?partition=", whole_answer<templates::consul_imports>},
 };
 
-// In consul-template's words, where it has some.
+// Errors match consul-template's wording where possible.
 std::expected<ConsulArgument, std::string> argument_of(const ConsulFunction& function,
                                                        const templates::Dependency& wanted) {
   const std::string text = wanted.arguments.empty() ? "" : wanted.arguments.front();
@@ -94,7 +94,7 @@ std::expected<ConsulArgument, std::string> argument_of(const ConsulFunction& fun
   for (const std::string& filter : templates::split(out.filter, ","))
     if (std::ranges::find(filters, filter) == std::end(filters))
       return std::unexpected(fmt::format("{}: invalid filter: \"{}\" in \"{}\"", label, filter, text));
-  // Any other parameter could make Consul answer in another form, or act for the template.
+  // Other parameters could change the response format or have side effects in Consul.
   constexpr std::string_view parameters[] = {"", "ns", "peer", "partition", "sameness-group"};
   for (const std::string& pair : templates::split(out.query, "&"))
     if (const std::string name = pair.substr(0, pair.find('='));
@@ -130,7 +130,7 @@ bool is_same_at(const json::value& left, const json::value& right, std::string_v
   const json::value* const other = right.find_pointer(pointer, ignored);
   return one != nullptr && other != nullptr && *one == *other;
 }
-// A key that is set to the value that it has gets another index.
+// Compare values, because rewriting a key with the same value still changes its index.
 bool has_same_value(const json::value& left, const json::value& right) { return is_same_at(left, right, "/0/Value"); }
 bool has_same_name(const json::value& left, const json::value& right) {
   return is_same_at(left, right, "/Config/NodeName");
@@ -152,7 +152,7 @@ class ConsulSource final : public TemplateSource {
     check(function != std::end(consul_functions), "each of Consul's template functions has a row");
     const auto argument = argument_of(*function, wanted);
     if (!argument) return std::unexpected(argument.error());
-    // The agent's token reads for a task that has none. Consul tells its own name only to that one.
+    // Use the agent's token if the task has none, and for `nodeName`, which needs the agent's permissions.
     const auto own = turn.prepared.credentials.find(consul_credential);
     const bool has_own = own != turn.prepared.credentials.end() && function->name != "nodeName";
     Query out{consul::Questions::with_token(consul_question(*function, *argument), has_own ? own->second.token : ""),

@@ -1,4 +1,4 @@
-// Consul as templates see it: keys, services, nodes, by the functions of consul-template.
+// The template source for consul-template's Consul functions: keys, services and nodes.
 #pragma once
 
 #include "core/client/task/steps/template_sources.hpp"

@@ -25,7 +25,7 @@ class FilesSource final : public TemplateSource {
     if (!path) return std::unexpected("'" + wanted.subject + "' is outside of sandbox");
     if (const auto [file, is_new] = files_.try_emplace(*path); is_new) read(turn, file->first, file->second);
     if (look_at_ == Instant::never()) look_at_ = turn.now.instant + look_period;
-    // One that is not there may come: a sidecar writes it, or another template.
+    // Wait for a missing file, because a sidecar or another template may create it.
     return Query{*path,
                  [](const boost::json::value& text) { return templates::Value(std::string_view(text.as_string())); },
                  wanted.function != "destination", [](const auto& left, const auto& right) { return left == right; }};
@@ -58,7 +58,7 @@ class FilesSource final : public TemplateSource {
     return file.text != nullptr && file.text->is_string() ? file.text->get_string().size() : 0;
   }
 
-  // Within the allocation's folder, or an absolute path of the host where the operator has switched the sandbox off.
+  // Returns a path relative to the allocation directory, or an absolute host path if the file sandbox is disabled.
   std::optional<std::string> path_of(const StepTurn& turn, const templates::Dependency& wanted) {
     if (wanted.function == "destination") return wanted.subject;
     if (turn.config.templates.reads_host_files && wanted.subject.starts_with('/'))
@@ -76,10 +76,10 @@ class FilesSource final : public TemplateSource {
   }
 
   void take(StepTurn& turn, File& file, const world::TaskFileRead& got) {
-    if (got.may_pass) return;  // the next look may tell
+    if (got.may_pass) return;  // transient error; retry at the next poll
     const std::size_t of_others = held_bytes_ - size_of(file);
     boost::json::value text;
-    // One that does not fit beside the others counts as missing, like one that is too large by itself.
+    // A file that exceeds the total size limit is treated as missing, like one that exceeds the per-file limit.
     if (got.error.empty() && of_others + got.bytes.size() <= most_of_all_files) text = got.bytes;
     if (file.text != nullptr && *file.text == text) return;
     file.text = std::make_shared<const boost::json::value>(std::move(text));

@@ -1,6 +1,6 @@
-// The files that a task's templates read: their sources, their destinations, and what the function `file` names.
+// The template source for files: template sources, destinations and the `file` function.
 //
-// An answer is the file's text, or JSON's null where it cannot be read. Files are read again every two seconds.
+// A result is the file's contents, or JSON null if the file is unreadable. Files are polled every two seconds.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace core::client {
 
-/// The file with a template's text, as the job names it.
+/// Returns the dependency on a template's source file. `written` is the path from the job.
 templates::Dependency source_file(std::string written);
-/// A file that a template was written to, by its path within the allocation's folder.
+/// Returns the dependency on a template's destination. `path` is relative to the allocation directory.
 templates::Dependency destination_file(std::string path);
 
 std::unique_ptr<TemplateSource> make_files_source(const TemplateSource::Changed& changed);

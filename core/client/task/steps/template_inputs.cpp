@@ -21,7 +21,7 @@ TemplateInputs::Entry TemplateInputs::open(StepTurn& turn, const templates::Depe
   return {{std::unexpected(templates::Source().find(wanted).error()), nullptr}};
 }
 
-// True: it is another one.
+// Returns true if the result changed.
 bool TemplateInputs::take_answer(StepTurn& turn, Entry& entry) {
   if (!entry.input.query) return false;
   const TemplateSource::Query& query = *entry.input.query;
@@ -55,7 +55,7 @@ bool TemplateInputs::use(StepTurn& turn, User user, const std::vector<templates:
     if (found == entries_.end()) found = entries_.emplace(key, open(turn, dependency)).first;
     if (found->second.users.insert(user).second && found->second.input.is_known()) knows_more = true;
   }
-  // After the new ones, so that a query that both share stays open.
+  // Release old inputs after adding the new ones, so that shared queries stay open.
   for (const std::string& key : keys_[user])
     if (!keys.contains(key)) release(turn, user, key);
   keys_[user] = std::move(keys);

@@ -1,4 +1,4 @@
-// What the templates of one task read, and which template reads what.
+// Tracks the inputs of a task's templates and which templates use each input.
 //
 // Invariant: a query is open at its source exactly while a template uses it.
 #pragma once
@@ -16,7 +16,7 @@
 
 namespace core::client {
 
-/// A dependency with what is known of it. A copy can be read on another thread.
+/// A dependency and its latest result. A copy is safe to read on another thread.
 struct TemplateInput {
   std::expected<TemplateSource::Query, std::string> query;
   TemplateSource::Answer answer;
@@ -24,34 +24,34 @@ struct TemplateInput {
   bool is_known() const { return !query || answer != nullptr; }
 };
 
-/// Functions that read the same thing may give it in different forms, so the function is part of the key.
+/// The key includes the function name, because different functions may return the same data in different forms.
 std::string input_key(const templates::Dependency& dependency);
 
 class TemplateInputs {
  public:
-  /// The index of a template among those of the task.
+  /// The index of a template in the task.
   using User = std::size_t;
 
   explicit TemplateInputs(const TemplateSource::Changed& changed);
 
-  /// From now on `user` reads these and nothing else. True: one of them is new to it, and is known already.
+  /// Replaces the dependencies of `user`. Returns true if a newly added dependency already has a result.
   bool use(StepTurn& turn, User user, const std::vector<templates::Dependency>& dependencies);
-  /// All that `user` reads, by input_key().
+  /// Returns the inputs of `user`, keyed by input_key().
   std::map<std::string, TemplateInput> used_by(User user) const;
-  /// Takes the newest answers of all sources, and returns those who read something that has changed.
+  /// Collects the latest results from all sources and returns the templates whose inputs changed.
   std::set<User> refresh(StepTurn& turn);
   /// "NAME: error" for each input whose last read has failed.
   std::set<std::string> failures(const StepTurn& turn) const;
-  /// The same for the first that has no answer and is not worth waiting for. Empty: there is none.
+  /// Returns "NAME: error" for the first input that has no result and has failed permanently, or "" if there is none.
   std::string given_up(const StepTurn& turn) const;
   std::size_t size() const { return entries_.size(); }
 
   void ask(StepTurn& turn);
   Instant deadline() const;
-  /// Nobody reads anything any more.
+  /// Closes all queries.
   void clear(StepTurn& turn);
 
-  /// These three are those of TemplateSource.
+  /// These three forward to the TemplateSource functions of the same name.
   boost::json::object save() const;
   void restore(Now now, const boost::json::object& saved);
   void forget_restored();
@@ -59,8 +59,8 @@ class TemplateInputs {
  private:
   struct Entry {
     TemplateInput input;
-    std::size_t source = 0;  // only with a query
-    std::string name{};      // as operators are told
+    std::size_t source = 0;  // valid only if the input has a query
+    std::string name{};      // the name shown in events and logs
     std::set<User> users{};
   };
 
@@ -71,7 +71,7 @@ class TemplateInputs {
   std::vector<std::unique_ptr<TemplateSource>> sources_;
   std::map<std::string, Entry> entries_;
   std::map<User, std::set<std::string>> keys_;
-  std::map<std::pair<std::size_t, std::string>, std::size_t> shares_;  // entries, by source and query ID
+  std::map<std::pair<std::size_t, std::string>, std::size_t> shares_;  // reference counts, by source and query ID
 };
 
 }  // namespace core::client

@@ -13,7 +13,7 @@ namespace {
 
 std::string digest_of(std::string_view text) { return templates::hex_digest(templates::Digest::sha256, text); }
 
-// consul-template's words: where the template is from, and at which stage it failed.
+// Formats the error as consul-template does, with the template's source and the stage that failed.
 std::string failure_text(const model::Template& spec, const templates::Error& error) {
   return fmt::format("{}: {}: {}", spec.source_path.empty() ? "(dynamic)" : spec.source_path,
                      error.stage == templates::Error::Stage::parse ? "parse" : "execute", error.message);
@@ -21,7 +21,7 @@ std::string failure_text(const model::Template& spec, const templates::Error& er
 
 }  // namespace
 
-// Each template has values of its own, because it may change the maps among them.
+// Each template gets its own copy of the values, because it may modify maps.
 class TemplateRendering::Given final : public templates::Source {
  public:
   using Found = std::expected<std::optional<templates::Value>, std::string>;
@@ -37,7 +37,7 @@ class TemplateRendering::Given final : public templates::Source {
     if (!is_given && ++dependencies_ > max_template_dependencies) {
       result_.asked_for_more = false;
       return std::unexpected(
-          fmt::format("the templates of a task may read {} things at the most", max_template_dependencies));
+          fmt::format("the templates of a task may have at most {} dependencies", max_template_dependencies));
     }
     result_.asked.push_back(wanted);
     result_.asked_for_more = result_.asked_for_more || !is_given;
@@ -117,7 +117,7 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime
   left.steps -= steps;
   if (!outcome) {
     out.error = failure_text(spec, outcome.error());
-    // A function whose result would not fit fails before the last step is spent.
+    // A function whose result would exceed the budget fails while some steps are still left.
     if (left.steps > 0 && !outcome.error().is_over_budget) return out;
     out.error += fmt::format(" (the limit is {} steps for all templates of a task)", templates::Limits{}.steps);
     if (left.steps == 0) out.asked_for_more = false;

@@ -1,7 +1,7 @@
-// One pass over templates of a task, off the event loop: a job decides how much work that is.
+// One rendering pass over a task's templates. It runs off the event loop, because a job can make it expensive.
 //
-// A template reads nothing but what its order gives it. What it asks for beyond that reads as missing, and is listed in
-// its result, so that a later pass can be given it. All templates of the pass share one budget.
+// A template reads only the inputs in its Order. Any other dependency is treated as missing and listed in the result,
+// so that a later pass can supply it. All templates in a pass share one budget.
 #pragma once
 
 #include <atomic>
@@ -19,10 +19,10 @@
 
 namespace core::client {
 
-/// Files, keys, services and secrets that the templates of one task may read.
+/// Maximum number of files, keys, services and secrets that the templates of one task may read.
 inline constexpr std::size_t max_template_dependencies = 10'000;
 
-/// Of a template that may read the clock: when it was last rendered, and to what.
+/// The time and digest of the last rendering of a template that may read the clock.
 struct TimedText {
   WallTime time;
   std::string digest;
@@ -31,33 +31,33 @@ struct TimedText {
 class TemplateRendering final : public world::Work {
  public:
   struct Order {
-    std::size_t index = 0;  // among the task's templates
+    std::size_t index = 0;  // index of the template in the task
     model::Template spec;
     std::map<std::string, TemplateInput> inputs;  // by input_key()
-    TemplateSource::Answer source{};              // the text, if it is in a file
-    TemplateSource::Answer destination{};         // what the file holds, if its digest is wanted
-    bool keeps_destination = false;               // if that is a text, it is the result
-    std::optional<TimedText> earlier{};           // if that time gives the same text again, it is the result
+    TemplateSource::Answer source{};              // the template text, if it comes from a file
+    TemplateSource::Answer destination{};         // the destination's contents, if their digest is needed
+    bool keeps_destination = false;               // use an existing destination as the result
+    std::optional<TimedText> earlier{};           // reuse this time if it reproduces the same output
   };
   struct Setting {
     std::shared_ptr<const std::map<std::string, std::string>> environment;
     std::vector<std::string> denied;
     std::string name_space;
     WallTime now;
-    std::string secret;            // of this task: see templates::Request
-    std::size_t dependencies = 0;  // that all templates of the task have so far
+    std::string secret;            // per-task secret; see templates::Request
+    std::size_t dependencies = 0;  // current total for all templates of the task
   };
   struct Result {
     std::size_t index = 0;
-    std::vector<templates::Dependency> asked;  // all that it read or tried to
-    bool asked_for_more = false;               // than it was given: an error means nothing then
-    std::string error;                         // for the task's event
-    std::optional<std::string> text;           // nothing: something is missing
-    std::string digest;                        // of `text`
-    std::optional<std::string> found;          // the digest of the order's `destination`; empty: there is no file
-    std::vector<std::string> missing;          // as operators are told
+    std::vector<templates::Dependency> asked;  // every dependency that the template requested
+    bool asked_for_more = false;               // some inputs were not supplied, so ignore any error
+    std::string error;                         // message for the task event
+    std::optional<std::string> text;           // unset if an input is missing
+    std::string digest;                        // digest of `text`
+    std::optional<std::string> found;          // digest of Order::destination; empty if the file does not exist
+    std::vector<std::string> missing;          // display names of the missing inputs
     std::map<std::string, std::string> variables;
-    std::optional<TimedText> timed;  // nothing: it can use neither the clock nor the setting's `secret`
+    std::optional<TimedText> timed;  // unset if the template uses neither the clock nor Setting::secret
   };
 
   explicit TemplateRendering(Setting setting) : setting_(std::move(setting)) {}
@@ -67,9 +67,9 @@ class TemplateRendering final : public world::Work {
 
   void run() override;
   std::uint64_t steps() const override { return steps_; }
-  /// From any thread: run() ends after the template at hand.
+  /// Makes run() stop after the current template. Thread-safe.
   void cancel() { cancelled_.store(true, std::memory_order_relaxed); }
-  /// In the order of add(). They end with the first error.
+  /// Returns the results in the order of add(), up to and including the first error.
   const std::vector<Result>& results() const { return results_; }
   std::vector<Result> take() { return std::move(results_); }
 

@@ -1,4 +1,4 @@
-// Nomad's services as templates see them: `nomadService`, `nomadServices`.
+// The template source for Nomad services: `nomadService` and `nomadServices`.
 #pragma once
 
 #include "core/client/task/steps/template_sources.hpp"

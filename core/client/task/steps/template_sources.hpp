@@ -1,4 +1,4 @@
-// Where a task's templates read from: one class, and one row in client.cpp, for each source.
+// Data sources for templates. Each source has a class and a row in client.cpp.
 #pragma once
 
 #include <expected>
@@ -19,21 +19,21 @@ namespace core::client {
 /// One source, for one task. A query is watched from open() until close().
 class TemplateSource {
  public:
-  /// It never changes: another answer is another object. Null: there is none yet.
+  /// An immutable result; a new result is a new object. Null until the first result arrives.
   using Answer = std::shared_ptr<const boost::json::value>;
-  /// For a source with calls of its own: a query may have another answer now.
+  /// Invoked by a source that makes its own calls when a query result may have changed.
   using Changed = std::function<void(StepTurn&)>;
 
   struct Query {
     /// Dependencies with the same ID share one watch.
     std::string id;
-    /// It runs off the event loop, so it owns all that it uses.
+    /// Runs off the event loop, so it must own everything that it captures.
     std::function<templates::Value(const boost::json::value&)> value_of;
-    /// JSON's null counts as no answer: templates wait for the first value, and keep the last one after it is deleted.
+    /// If true, JSON null is not a result: templates wait for the first value and keep the last value after a deletion.
     bool waits_for_value = false;
-    /// Whether two answers differ only in what templates cannot see. May be null.
+    /// Returns true if two results look the same to templates. May be null.
     bool (*is_same)(const boost::json::value&, const boost::json::value&) = nullptr;
-    /// Adds what is secret in an answer. May be null.
+    /// Adds the secrets in a result to the filter. May be null.
     void (*add_secrets)(const boost::json::value&, SecretFilter&) = nullptr;
   };
 
@@ -41,7 +41,7 @@ class TemplateSource {
   virtual bool serves(const StepTurn& turn, const templates::Dependency& wanted) const = 0;
   /// An error fails the template. The same ID may be opened many times before it is closed once.
   virtual std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) = 0;
-  /// Of an open query.
+  /// Returns the latest result of an open query.
   virtual Answer answer(StepTurn& turn, const std::string& id) = 0;
   virtual base::Failures failures(const StepTurn& /*turn*/, const std::string& /*id*/) const { return {}; }
   virtual void close(StepTurn& turn, const std::string& id) = 0;
@@ -49,11 +49,11 @@ class TemplateSource {
   virtual void ask(StepTurn& /*turn*/) {}
   virtual Instant deadline() const { return Instant::never(); }
 
-  /// Adds the answers that the source would not give a second time, under a name of its own.
+  /// Saves results that cannot be fetched again, under a key unique to this source.
   virtual void save(boost::json::object& /*to*/) const {}
-  /// Before the first open(): what save() has added in an earlier life of the agent.
+  /// Restores the output of save() after an agent restart. Called before the first open().
   virtual void restore(Now /*now*/, const boost::json::object& /*from*/) {}
-  /// All templates have been rendered, so what has not been opened since restore() is not needed.
+  /// Drops restored results that have not been opened. Called once all templates are rendered.
   virtual void forget_restored() {}
 };
 

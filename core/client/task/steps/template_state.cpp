@@ -26,7 +26,7 @@ TemplateState::TemplateState(Config config, const std::string& stored, Instant n
 }
 
 void TemplateState::leave_alone() {
-  check(keeps_file_ && stage_ == Stage::idle, "only a template that has had its one text is left alone");
+  check(keeps_file_ && stage_ == Stage::idle, "only an idle `once` template with a kept file skips rendering");
   needs_its_file_ = lacks_inputs_ = false;
   has_rendered_ = true;
   render_at_ = Instant::never();
@@ -39,17 +39,17 @@ void TemplateState::input_changed(Instant now, bool at_once) {
 }
 
 void TemplateState::begin_rendering() {
-  check(stage_ == Stage::idle, "a template is rendered only when its last text is written");
+  check(stage_ == Stage::idle, "a template is rendered only after its previous output is written");
   stage_ = Stage::rendering;
   render_at_ = latest_render_at_ = Instant::never();
 }
 
-// The agent may have ended after it wrote the file and before it stored that an action is pending.
+// The agent may have stopped after writing the file but before persisting the pending action.
 void TemplateState::found(const std::string& digest, Instant now, Rng& rng) {
   needs_its_file_ = false;
   file_digest_ = digest;
   if (digest.empty() || is_pending_) return;
-  if (known_digest_.empty()) known_digest_ = digest;  // an earlier release has stored none
+  if (known_digest_.empty()) known_digest_ = digest;  // earlier releases stored no digest
   if (known_digest_ != digest) set_pending(now, rng);
 }
 
@@ -57,11 +57,12 @@ void TemplateState::lacks_inputs(Instant now) {
   check(stage_ == Stage::rendering, "only a template that is being rendered lacks inputs");
   stage_ = Stage::idle;
   lacks_inputs_ = true;
-  if (render_at_ != Instant::never()) input_changed(now, true);  // one has come meanwhile
+  if (render_at_ != Instant::never()) input_changed(now, true);  // an input arrived during rendering
 }
 
 bool TemplateState::rendered(const std::string& digest) {
-  check(stage_ == Stage::rendering && !needs_its_file_, "a text is compared with a file that is known");
+  check(stage_ == Stage::rendering && !needs_its_file_,
+        "rendered() requires the rendering stage and a known file digest");
   has_rendered_ = true;
   lacks_inputs_ = false;
   if (config_.once) render_at_ = Instant::never();
@@ -71,7 +72,7 @@ bool TemplateState::rendered(const std::string& digest) {
 }
 
 void TemplateState::written(Instant now, Rng& rng) {
-  check(stage_ == Stage::writing, "only a template that is being written hears that it was");
+  check(stage_ == Stage::writing, "written() requires the writing stage");
   stage_ = Stage::idle;
   if (!restores_file_) set_pending(now, rng);
 }
@@ -82,7 +83,7 @@ void TemplateState::set_pending(Instant now, Rng& rng) {
 }
 
 void TemplateState::acted() {
-  check(stage_ != Stage::writing, "a task is told only of a file that is written");
+  check(stage_ != Stage::writing, "a task is notified only after the file is written");
   is_pending_ = false;
   act_at_ = Instant::never();
   known_digest_ = file_digest_;

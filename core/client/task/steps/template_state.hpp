@@ -1,11 +1,11 @@
-// One template of a task over time: when it is rendered and written, and when its change mode is due.
+// The state machine of one template: when to render it, write it and apply its change mode.
 //
-//   idle ──is_due()──► rendering ──rendered(), another text──► writing ──written()──► idle, with a pending action
+//   idle ──is_due()──► rendering ──rendered(), new text──► writing ──written()──► idle, with a pending action
 //                          └──lacks_inputs(), or the same text──► idle
 //
-// Invariant: once its file differs from what the task was started with or last told of, an action is pending until
-// acted() or task_starts(). stored() carries that over a restart of the agent. So a change is acted on once, or twice
-// if the agent ends between the action and the write of its state; it is never lost.
+// Invariant: once the file differs from the version that the task started with or was last notified of, an action is
+// pending until acted() or task_starts(). stored() preserves this across agent restarts, so a change is never lost. The
+// action runs once, or twice if the agent stops between the action and the state write.
 #pragma once
 
 #include <string>
@@ -18,51 +18,51 @@ namespace core::client {
 class TemplateState {
  public:
   struct Config {
-    Duration min_wait{};  // without a further change, before it is rendered again
-    Duration max_wait{};  // since the first change, however many follow
+    Duration min_wait{};  // quiet period after a change before rendering
+    Duration max_wait{};  // maximum delay from the first change to rendering
     Duration splay{};     // the longest time from a write to its action
     bool acts = true;     // its change mode is not "noop"
-    bool once = false;    // its first text is its last
+    bool once = false;    // the template is rendered only once
   };
 
-  /// For a task that waits for it. It is due at once, and is written whatever the file holds, unless it keeps_file().
-  /// `stored` is what stored() said in an earlier life of the agent, or empty.
+  /// For a task that has not started. The template is due immediately and overwrites its file, unless keeps_file() is
+  /// true. `stored` is the value of stored() from before an agent restart, or empty.
   explicit TemplateState(Config config, const std::string& stored = "");
-  /// For a task that an earlier life of the agent has started. `stored` is what stored() said then, or empty.
+  /// For a running task restored after an agent restart. `stored` is the earlier value of stored(), or empty.
   TemplateState(Config config, const std::string& stored, Instant now, Rng& rng);
 
-  /// Something that it reads has come or changed. `at_once`: without its waits.
+  /// Call when an input arrives or changes. `at_once` skips the wait times.
   void input_changed(Instant now, bool at_once);
   bool is_due(Instant now) const { return render_at() <= now; }
   void begin_rendering();
-  /// The digest of what its file held when the agent restarted; empty: there is no file.
+  /// Records the digest of the file found after an agent restart. An empty digest means that the file does not exist.
   void found(const std::string& digest, Instant now, Rng& rng);
-  /// The rendering has ended without a text. The next input that comes or changes makes it due.
+  /// Call when rendering produced no output. The template becomes due when the next input arrives or changes.
   void lacks_inputs(Instant now);
-  /// The rendering has ended with a text of this digest. True: write it, and call written().
+  /// Call with the digest of the rendered output. If this returns true, write the file and call written().
   bool rendered(const std::string& digest);
   void written(Instant now, Rng& rng);
 
-  /// Its restart is requested. The action stays pending until task_starts().
+  /// Call after requesting a task restart. The action stays pending until task_starts().
   void acting() { act_at_ = Instant::never(); }
-  /// The task has had its signal or script.
+  /// Call after sending the signal or running the script.
   void acted();
   /// The task is about to start with the file as it is.
   void task_starts() { acted(); }
 
-  /// It needs found() before its first text can be judged.
+  /// True if found() must be called before the first rendered().
   bool needs_its_file() const { return needs_its_file_; }
-  /// It has had its one text in an earlier life of the agent. If its file is still there, that is its text.
+  /// True for a `once` template that was rendered before the agent restarted. Its file is kept if it still exists.
   bool keeps_file() const { return keeps_file_; }
-  /// For one that keeps_file(), if nothing has to be read from that: it counts as rendered.
+  /// Marks the template as rendered without reading its file. Requires keeps_file().
   void leave_alone();
-  /// In this life of the agent.
+  /// True if the template has been rendered since the agent started.
   bool has_rendered() const { return has_rendered_; }
   bool is_writing() const { return stage_ == Stage::writing; }
   bool is_pending() const { return is_pending_; }
   Instant render_at() const { return stage_ == Stage::idle ? render_at_ : Instant::never(); }
   Instant act_at() const { return act_at_; }
-  /// Empty: there is nothing to keep.
+  /// Returns "" if there is nothing to persist.
   std::string stored() const;
 
  private:
@@ -77,9 +77,9 @@ class TemplateState {
   bool has_rendered_ = false;
   bool lacks_inputs_ = true;
   bool is_pending_ = false;
-  bool restores_file_ = false;  // it could not be read, and gets the text that the task knows
-  std::string file_digest_;     // of what is in the file, or on its way there; empty: not known
-  std::string known_digest_;    // of what the task was started with or last told of; empty: not known
+  bool restores_file_ = false;  // the file was unreadable and is rewritten with the contents that the task last saw
+  std::string file_digest_;     // digest of the file, including a pending write; empty if unknown
+  std::string known_digest_;    // digest that the task started with or was last notified of; empty if unknown
   Instant render_at_{};
   Instant latest_render_at_ = Instant::never();
   Instant act_at_ = Instant::never();

@@ -52,7 +52,7 @@ templates::Value variables_in(const json::value& answer) {
   return templates::variable_list(list);
 }
 
-// Nil where there is none.
+// Returns nil if the variable does not exist.
 templates::Value variable_in(const json::value& answer) {
   if (!answer.is_object()) return {};
   std::map<std::string, std::string> items;

@@ -1,4 +1,4 @@
-// Nomad's variables as templates see them, as far as the task may read them: `nomadVar`, `nomadVarList`,
+// The template source for Nomad variables, read with the task's permissions: `nomadVar`, `nomadVarList` and
 // `nomadVarExists`.
 #pragma once
 

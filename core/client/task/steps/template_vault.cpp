@@ -25,7 +25,7 @@ std::string trimmed(std::string text, std::string_view what) {
   return text;
 }
 
-// In consul-template's words.
+// Errors match consul-template's wording.
 std::expected<Question, std::string> question_of(const templates::Dependency& wanted) {
   Question out;
   const std::string written = wanted.arguments.empty() ? "" : wanted.arguments.front();
@@ -55,19 +55,19 @@ std::expected<Question, std::string> question_of(const templates::Dependency& wa
   return out;
 }
 
-// What is written may be a secret: only the path is told.
+// The name includes only the path, because the written data may be secret.
 std::string name_of(const Question& question) {
   constexpr const char* kinds[] = {"read", "list", "write"};
   return fmt::format("vault.{}({})", kinds[static_cast<std::size_t>(question.kind)], question.path);
 }
 
-// A task without a vault block asks the default cluster without a token: a proxy there may add one.
+// A task without a vault block uses the default cluster without a token, because a Vault proxy may add one.
 const vault::Config* vault_of(const StepTurn& turn) {
   const auto found = turn.config.vaults.find(turn.place.task.vault ? turn.place.task.vault->cluster : "default");
   return found == turn.config.vaults.end() ? nullptr : &found->second;
 }
 
-// The data of "kv" version 2 lies beside metadata, whose times are no secrets.
+// KV version 2 returns metadata next to the data. Its timestamps are not secret.
 void add_vault_secrets(const json::value& text, SecretFilter& secrets) {
   json::error_code ignored;
   const json::value answer = json::parse(text.as_string(), ignored);
@@ -107,8 +107,8 @@ class VaultSource final : public TemplateSource {
   Changed changed_;
   StepCalls calls_;
   vault::Secrets secrets_;
-  std::map<std::string, Question> questions_;  // the open ones, by ID
-  world::WorkToken last_request_;              // the numbers by which `secrets_` knows its requests
+  std::map<std::string, Question> questions_;  // open queries, by ID
+  world::WorkToken last_request_;              // the last request ID given to `secrets_`
   bool can_ask_ = false;
 };
 

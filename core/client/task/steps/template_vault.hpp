@@ -1,4 +1,4 @@
-// Vault as templates see it: secrets, lists of them and certificates, by the functions of consul-template.
+// The template source for consul-template's Vault functions: secrets, secret lists and certificates.
 #pragma once
 
 #include "core/client/task/steps/template_sources.hpp"

@@ -25,16 +25,16 @@ constexpr std::uint32_t default_mode = 0644;
 constexpr std::uint32_t set_id_bits = 06000;
 constexpr Duration missing_told_after = 3s;
 constexpr std::size_t most_missing_named = 3;
-constexpr int most_passes_to_settle = 3;  // what changes all the time must not keep a task from starting
+constexpr int most_passes_to_settle = 3;  // constantly changing inputs must not block the task's start
 
-// "0644", "644": octal, as chmod takes it.
+// Parses an octal mode such as "0644" or "644".
 std::expected<std::uint32_t, std::string> mode_of(const std::string& perms) {
   if (perms.empty()) return default_mode;
   std::uint32_t mode = 0;
   const auto read = std::from_chars(perms.data(), perms.data() + perms.size(), mode, 8);
   constexpr std::uint32_t highest = 07777;
   if (read.ec != std::errc{} || read.ptr != perms.data() + perms.size() || mode > highest)
-    return std::unexpected(fmt::format("\"{}\" is no file mode", perms));
+    return std::unexpected(fmt::format("\"{}\" is not a valid file mode", perms));
   if ((mode & set_id_bits) != 0)
     return std::unexpected(fmt::format("perms \"{}\": a template cannot be a setuid or setgid file", perms));
   return mode;
@@ -55,7 +55,7 @@ TemplateState::Config timing_of(const model::Template& spec, const TemplateSetti
 
 bool runs_script(const model::Template& spec) { return spec.change_mode == "script" && spec.change_script; }
 
-// Empty: it sends none.
+// Returns "" if the template sends no signal.
 std::string signal_of(const model::Template& spec) {
   if (spec.change_mode != "signal") return "";
   return spec.change_signal.empty() ? "SIGHUP" : spec.change_signal;
@@ -74,7 +74,7 @@ std::string missing_text(const std::set<std::string>& missing) {
 
 class Templates final : public Step {
  public:
-  // Each entry is the index of a template, a space, and what its state has stored.
+  // Each entry is a template index, a space, and the template's stored state.
   explicit Templates(StoredStep stored) : stored_(std::move(stored)) {}
 
   void begin(StepTurn& turn) override {
@@ -87,7 +87,7 @@ class Templates final : public Step {
   }
 
   void input_changed(StepTurn& turn, StepInput input) override {
-    if (all_.empty()) return;  // it was for a step before this one
+    if (all_.empty()) return;  // this step has not started yet
     if (input == StepInput::queries) refresh(turn);
     if (input == StepInput::credentials) inputs_.ask(turn);
   }
@@ -119,7 +119,7 @@ class Templates final : public Step {
 
   void stop(StepTurn& turn) override {
     clear(turn);
-    turn.catalogue.forget(turn.key());  // also the identity with which variables were read
+    turn.catalogue.forget(turn.key());  // also releases the identity used to read variables
     task_waits_ = false;
   }
 
@@ -133,15 +133,15 @@ class Templates final : public Step {
  private:
   struct One {
     std::size_t index = 0;
-    std::string destination;  // within the allocation's folder
+    std::string destination;  // relative to the allocation directory
     std::uint32_t mode = default_mode;
     TemplateState state;
-    bool overwrites_source = false;  // so the source is read once
+    bool overwrites_source = false;  // if set, the source is read only once
     bool restarts = false;           // its action is neither a signal nor a script
     TemplateSource::Answer source{};
-    std::vector<templates::Dependency> used{};       // for its last text
-    std::vector<std::string> missing{};              // in its last rendering
-    std::map<std::string, std::string> variables{};  // that it gives the task, with `env`
+    std::vector<templates::Dependency> used{};       // dependencies of the last output
+    std::vector<std::string> missing{};              // inputs missing in the last rendering
+    std::map<std::string, std::string> variables{};  // environment variables, if `env` is set
 
     const model::Template& spec(const StepTurn& turn) const { return turn.place.task.templates[index]; }
   };
@@ -153,14 +153,14 @@ class Templates final : public Step {
     return std::ranges::any_of(all_, [](const One& one) { return one.state.is_writing(); });
   }
   bool may_render() const { return pass_ == nullptr && !(task_waits_ && passes_to_settle_ >= most_passes_to_settle); }
-  // Files that change together, such as a certificate and its key, are all written before the task hears of one.
+  // Files that change together, such as a certificate and its key, are all written before the task is notified.
   bool may_act() const { return !holds_actions_ && !any_is_writing(); }
 
   void open(StepTurn& turn) {
     const bool renders_anew =
         task_waits_ && turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates;
     if (renders_anew) stored_.clear();
-    // In another run of the task in this life of the agent, the files are up to date.
+    // If only the task has restarted, the files are already up to date.
     if (all_.empty() || renders_anew)
       if (const auto made = make_all(turn); !made) return fail(turn, made.error());
     advance(turn);
@@ -203,7 +203,7 @@ class Templates final : public Step {
     return {};
   }
 
-  // While a template lacks inputs it also keeps those of its last text: a lease is not given up for a moment.
+  // While inputs are missing, the template keeps its previous inputs too, so that their leases are not dropped.
   bool use(StepTurn& turn, const One& one, std::vector<templates::Dependency> all) {
     const model::Template& spec = one.spec(turn);
     if (spec.once && one.state.has_rendered()) return inputs_.use(turn, one.index, {});
@@ -217,7 +217,7 @@ class Templates final : public Step {
   void refresh(StepTurn& turn) {
     for (const std::size_t index : inputs_.refresh(turn))
       all_[index].state.input_changed(turn.now.instant, task_waits_);
-    // A task that runs goes on with the files that it has.
+    // A running task continues with its existing files.
     if (const std::string why = task_waits_ ? inputs_.given_up(turn) : ""; !why.empty()) return fail(turn, why);
     log_failures(turn);
     advance(turn);
@@ -226,7 +226,7 @@ class Templates final : public Step {
   void log_failures(StepTurn& turn) {
     std::set<std::string> failures = inputs_.failures(turn);
     for (const std::string& one : failures)
-      if (!logged_failures_.contains(one)) log(turn, "a template cannot read its input", {"error", one});
+      if (!logged_failures_.contains(one)) log(turn, "failed to read a template dependency", {"error", one});
     logged_failures_ = std::move(failures);
   }
 
@@ -236,7 +236,7 @@ class Templates final : public Step {
                     {{"alloc_id", turn.place.alloc.id}, {"task", turn.place.task.name}, std::move(field)});
   }
 
-  // Does all that is due.
+  // Performs any rendering and actions that are due.
   void advance(StepTurn& turn) {
     if (may_render())
       if (const auto begun = begin_pass(turn); !begun) return fail(turn, begun.error());
@@ -274,7 +274,7 @@ class Templates final : public Step {
     if (task_waits_ && all_have_rendered()) ++passes_to_settle_;
     pass_ = work;
     pass_call_.send<world::Computed>(turn, world::Compute{{}, "templates", std::move(work), world::Pool::templates},
-                                     "the rendering of templates",
+                                     "templates to be rendered",
                                      [this](StepTurn& next, const world::Computed&) { remember_pass(next); });
     return {};
   }
@@ -348,23 +348,23 @@ class Templates final : public Step {
   }
 
   void written(StepTurn& turn, One& one, const std::string& error) {
-    // A full disk may pass, so the restart policy decides.
+    // A full disk may be temporary, so apply the restart policy.
     if (!error.empty())
       return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error), true);
     one.state.written(turn.now.instant, turn.rng);
     advance(turn);
   }
 
-  // ---- the task
+  // ---- actions on the task
 
-  // A restart makes signals and scripts needless: the task begins with what is new. It waits for a template that
-  // lacks its inputs since the agent started, because the next start would, with the task down.
+  // A restart replaces pending signals and scripts. It is deferred while a template has been missing inputs since the
+  // agent started, because the task could not start again until they arrive.
   void act(StepTurn& turn) {
     std::set<std::string> signals;
     std::vector<One*> scripted;
     for (One& one : all_) {
       if (one.state.act_at() > turn.now.instant || (one.restarts && !all_have_rendered())) continue;
-      // Between two runs. The next one begins with the file as it is then.
+      // No action is needed between runs, because the next run starts with the current file.
       holds_actions_ = !turn.is_running;
       if (holds_actions_) return;
       if (one.restarts) return restart(turn);
@@ -396,7 +396,7 @@ class Templates final : public Step {
     if (!one.missing.empty()) tell_missing_at_ = std::min(tell_missing_at_, turn.now.instant + missing_told_after);
   }
 
-  // The task's events tell why it does not start. Once it has all its files, the agent's log tells why one stays old.
+  // Missing inputs are reported as task events while they block the start, and in the agent log afterwards.
   void tell_missing(StepTurn& turn) {
     tell_missing_at_ = Instant::never();
     std::set<std::string> missing;
@@ -404,7 +404,7 @@ class Templates final : public Step {
     const std::string text = missing_text(missing);
     if (std::exchange(told_missing_, text) == text || text.empty()) return;
     if (all_have_rendered())
-      log(turn, "a template waits for its inputs", {"missing", text});
+      log(turn, "template is waiting for missing dependencies", {"missing", text});
     else
       turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
   }
@@ -421,21 +421,21 @@ class Templates final : public Step {
       turn.news.emplace_back(FailWanted{std::move(event)});
   }
 
-  StoredStep stored_;     // of an earlier life of the agent, until the step begins
+  StoredStep stored_;     // restored state, kept until begin()
   std::vector<One> all_;  // empty before begin() and after stop()
-  // The task's, without what templates add: they do not see each other.
+  // The task's environment without variables from templates, so that templates cannot see each other's.
   std::shared_ptr<const std::map<std::string, std::string>> environment_;
   TemplateInputs inputs_{[this](StepTurn& turn) { refresh(turn); }};
   TemplateMemory memory_;
-  std::shared_ptr<TemplateRendering> pass_;  // null: none is under way
+  std::shared_ptr<TemplateRendering> pass_;  // null unless a pass is running
   StepCalls pass_call_;
-  StepCalls writes_;              // are never cancelled: a poststop task may read the files
-  std::uint32_t generation_ = 0;  // of `all_`
+  StepCalls writes_;              // never cancelled, because a poststop task may read the files
+  std::uint32_t generation_ = 0;  // the generation of `all_`
   ChangeScripts scripts_;
   bool task_waits_ = false;
-  bool holds_actions_ = true;  // until the task has started
-  bool is_first_run_ = false;  // with these files
-  int passes_to_settle_ = 0;   // since all were rendered, while the task waits
+  bool holds_actions_ = true;  // actions are deferred until the task has started
+  bool is_first_run_ = false;  // this is the first run with these files
+  int passes_to_settle_ = 0;   // extra passes before the start, after all templates were rendered
   std::set<std::string> logged_failures_;
   std::string told_missing_;
   Instant tell_missing_at_ = Instant::never();

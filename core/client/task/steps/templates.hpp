@@ -1,8 +1,8 @@
-// The templates of a task: rendered before it starts, and again when what they read changes while it runs.
+// Renders a task's templates before the task starts, and again whenever their inputs change.
 //
-// Each template has its own waits, missing inputs and pending action (template_state.hpp), so none holds up another.
-// The step joins them where the task is concerned: it starts when all are written, a restart serves all pending
-// changes, and one signal serves all that want the same one.
+// Each template has its own wait times, missing inputs and pending action (template_state.hpp), so templates do not
+// block each other. The task starts when all are written. One restart covers all pending changes, and identical signals
+// are sent only once.
 #pragma once
 
 #include <memory>

@@ -14,11 +14,11 @@ namespace {
 
 constexpr Duration missing_identity_told_after = 3s;
 constexpr std::uint32_t for_its_user = 0600;
-constexpr std::uint32_t for_any_user = 0644;  // of an image: nobody here knows which
+constexpr std::uint32_t for_any_user = 0644;  // for containers, whose user is unknown to the client
 
 class VaultToken final : public Step {
  public:
-  // What is stored is the token that the task has.
+  // The stored state is the task's current token.
   explicit VaultToken(const StoredStep& stored) : stored_token_(stored.empty() ? "" : *stored.begin()) {}
 
   void begin(StepTurn& turn) override {
@@ -32,7 +32,7 @@ class VaultToken final : public Step {
       set_variables(turn);
     } else {
       session_->need(turn.now);
-      // What the task was given before is still there, and renewed from now on.
+      // The task's previous token is still valid, so reuse and renew it.
       if (session_->is_valid(turn.now)) return token_is_there(turn);
       tell_at_ = turn.now.instant + missing_identity_told_after;
     }
@@ -85,7 +85,7 @@ class VaultToken final : public Step {
     if (!stored_token_.empty()) session_->take_up(std::exchange(stored_token_, {}));
   }
 
-  // The newest token that the servers have signed, and what is due by now.
+  // Passes the latest workload identity to the session and sends any due request.
   void go_on(StepTurn& turn) {
     const Catalogue::Answer answer = turn.catalogue.identities(turn.key());
     const boost::json::value* const tokens =
@@ -140,7 +140,7 @@ class VaultToken final : public Step {
                              .bytes = session_->token(),
                              .mode = is_of_image ? for_any_user : for_its_user},
         "the disk to write the Vault token", [this](StepTurn& next, const world::TaskFileWritten& written) {
-          if (written.token.value != last_write_.value) return;  // a newer token is on its way
+          if (written.token.value != last_write_.value) return;  // a newer token is being written
           if (!written.error.empty()) return fail(next, "failed to write Vault token to disk: " + written.error);
           file_is_there(next);
         });
@@ -188,14 +188,14 @@ class VaultToken final : public Step {
   }
 
   bool is_open_ = false;  // the task runs, or is about to
-  bool waits_ = false;    // the task does, for its start
+  bool waits_ = false;    // the task's start is waiting for this step
   bool has_identity_ = false;
-  bool is_replacement_ = false;  // the task is to hear of the token that is being written
+  bool is_replacement_ = false;  // notify the task once the token is written
   std::optional<vault::Session> session_;
-  std::string stored_token_;  // of an earlier life of the agent, until there is a session
+  std::string stored_token_;  // restored token, kept until the session is created
   StepCalls calls_;
   parts::Ticket last_write_;
-  std::string told_;  // the last failure that was told
+  std::string told_;  // the last reported failure
   Instant tell_at_ = Instant::never();
 };
 

@@ -1,5 +1,5 @@
-// A task's token at Vault (core/vault/session.hpp): got before it starts, in its environment and in a file, and
-// replaced while it runs. It hears of a replacement as its `change_mode` says.
+// Obtains a task's Vault token (core/vault/session.hpp) before the start and provides it in the environment and in a
+// file. Applies `change_mode` when the token is replaced.
 #pragma once
 
 #include <memory>

@@ -35,14 +35,14 @@ class VolumesStep final : public Step {
  private:
   std::expected<void, std::string> find_all(StepTurn& turn) {
     const TaskPlace& place = turn.place;
-    // The node may have changed since the servers looked.
+    // The node's volumes may have changed since the allocation was placed.
     for (const auto& [name, request] : model::volume_uses(place.group, place.alloc.name, "host")) {
       const auto volume = place.node.host_volumes.find(name);
       if (volume == place.node.host_volumes.end())
         return std::unexpected(fmt::format("host volume validation error: missing {}", name));
       waits_ = waits_ || turn.volumes.host().is_busy(volume->second.id);
     }
-    // One after the other, by ID: two allocations that want the same volumes must not each hold one of them.
+    // Claim volumes one at a time in ID order, so that two allocations cannot deadlock.
     for (const auto& [id, request] : model::volume_uses(place.group, place.alloc.name, "csi")) {
       const CsiMounts::Status status = turn.volumes.mounts().want(place.alloc, id, *request);
       if (status.failed) return std::unexpected(fmt::format("could not mount CSI volume {}: {}", id, status.problem));
@@ -81,7 +81,7 @@ class VolumesStep final : public Step {
   }
 
   std::map<std::string, std::string> csi_paths_;  // by volume ID
-  std::string told_;                              // what it was last said to wait for
+  std::string told_;                              // the last reported reason for waiting
   bool waits_ = false;
 };
 

@@ -1,4 +1,4 @@
-// The host volumes and CSI volumes that a task mounts. It waits until all volumes of its group are there.
+// Mounts a task's host and CSI volumes. The task waits until all volumes of its group are ready.
 #pragma once
 
 #include <memory>
