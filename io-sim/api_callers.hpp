@@ -1,4 +1,4 @@
-// Those who have sent a request to one agent's HTTP API, until it has answered in full.
+// Tracks the open requests to one agent's HTTP API.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@
 namespace io_sim {
 
 struct ApiCaller {
-  /// Gets the whole answer, or nothing when the agent died first.
+  /// Receives the complete response, or nullopt if the agent died first.
   std::function<void(std::optional<core::world::ApiAnswered>)> done;
-  /// If it is set, it gets each part of a streamed answer or message of a websocket as it comes, and `done` does not.
+  /// If set, receives each streamed chunk or WebSocket message as it arrives, and `done` does not get that data.
   std::function<void(const std::string&)> on_part{};
-  /// The head of a streamed answer has come.
+  /// Called when the headers of a streamed response arrive.
   std::function<void(std::uint16_t status)> on_head{};
 };
 
@@ -24,9 +24,9 @@ class ApiCallers {
  public:
   core::world::RequestId add(ApiCaller caller);
   void on(core::world::ApiAnswered& answered);
-  /// True: the caller took a part, which the agent wants to hear.
+  /// Returns true if the caller consumed a chunk, which must be acknowledged to the agent.
   bool on(const core::world::ApiStreamed& streamed);
-  /// False: it had been answered.
+  /// Returns false if the request was already answered.
   bool remove(core::world::RequestId request) { return open_.erase(request) > 0; }
   void agent_ended();
 

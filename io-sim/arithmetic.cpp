@@ -60,7 +60,7 @@ double exponential(double x) {
 }
 
 double normal_quantile(double p) {
-  core::check(p > 0 && p < 1, "a quantile is of a probability within 0 and 1");
+  core::check(p > 0 && p < 1, "a quantile's probability is between 0 and 1");
   static constexpr std::array middle_top{-3.969683028665376e+01, 2.209460984245205e+02,  -2.759285104469687e+02,
                                          1.383577518672690e+02,  -3.066479806614716e+01, 2.506628277459239e+00};
   static constexpr std::array middle_bottom{-5.447609879822406e+01, 1.615858368580409e+02,  -1.556989798598866e+02,

@@ -54,7 +54,7 @@ class Stream {
 
   /// Uniform in [0, bound); `bound` is at least 1 and at most 2^32. With one thing to choose from nothing is drawn.
   std::uint64_t below(std::uint64_t bound) {
-    core::check(bound - 1 < std::uint64_t{1} << 32, "a draw has 1 to 2^32 things to choose from");
+    core::check(bound - 1 < std::uint64_t{1} << 32, "the bound of a random number is between 1 and 2^32");
     return bound == 1 ? 0 : taken(bound, scaled(random(), bound));
   }
   /// True with probability `p`: one choice of 0 or 1. What is impossible or certain draws nothing, so that switching a

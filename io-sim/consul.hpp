@@ -1,5 +1,5 @@
-// A Consul agent in memory: what an agent of ours asks of it about services and checks. Its process ends and comes back
-// on its own, with what it knew or without.
+// An in-memory Consul agent with the service and check endpoints that Nomad uses. It can stop and restart
+// independently, keeping or losing its state.
 #pragma once
 
 #include <functional>
@@ -19,12 +19,12 @@ class Consul {
  public:
   explicit Consul(std::string name) : name_(std::move(name)) {}
 
-  /// Where it listens on each machine.
+  /// Consul's address on each machine.
   static constexpr const char* url = "http://127.0.0.1:8500";
 
-  /// From now on it is a recent release with Connect and ACLs.
+  /// Makes it behave like a recent Consul release, with Connect and ACLs.
   void enable_mesh() { acl_.emplace(name_); }
-  /// Null: it has no ACLs.
+  /// Null if ACLs are disabled.
   const ConsulAcl* acl() const { return acl_ ? &*acl_ : nullptr; }
   /// The names of the configuration entries that were written here.
   const std::set<std::string>& config_entries() const { return config_entries_; }
@@ -39,21 +39,21 @@ class Consul {
   void start(bool has_forgotten);
   void forget();
   bool is_up() const { return up_; }
-  /// Another number is another process: answers of the earlier one never come.
+  /// Changes with each restart. Responses from an earlier process are dropped.
   std::uint64_t life() const { return life_; }
-  /// By id, as `/v1/agent/services` tells of them.
+  /// The services by ID, in the format of `/v1/agent/services`.
   const boost::json::object& services() const { return services_; }
   const boost::json::object& checks() const { return checks_; }
   /// How often its services or their health have changed.
   std::uint64_t changes() const { return changes_; }
-  /// Runs the HTTP and TCP checks that are due. One keeps its initial status for half an interval, and each result for
-  /// a whole one. `passes` gets "10.1.0.1:8080".
+  /// Runs the HTTP and TCP checks that are due. A check keeps its initial status for half an interval, and each result
+  /// for a full interval. `passes` receives an address such as "10.1.0.1:8080".
   void run_checks(core::Instant now, const std::function<bool(const std::string&)>& passes);
 
  private:
   struct Schedule {
     core::Duration interval{};
-    std::optional<core::Instant> due{};  // nothing: it has just been registered
+    std::optional<core::Instant> due{};  // unset for a newly registered check
   };
 
   boost::json::value self() const;
@@ -68,7 +68,7 @@ class Consul {
   boost::json::object services_;
   boost::json::object checks_;
   std::map<std::string, Schedule> schedules_;  // by check
-  std::set<std::string> new_sidecars_;         // registered in this life: only these go with their services
+  std::set<std::string> new_sidecars_;  // registered since the last restart; only these are removed with their service
   std::optional<ConsulAcl> acl_;
   std::set<std::string> config_entries_;
 };

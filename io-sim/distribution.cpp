@@ -54,8 +54,7 @@ Distribution Distribution::pareto(core::Duration least, double alpha) {
 }
 
 Distribution Distribution::samples(std::vector<core::Duration> measured) {
-  core::check(!measured.empty() && measured.size() <= most_samples,
-              "samples are at least one and at most most_samples");
+  core::check(!measured.empty() && measured.size() <= most_samples, "the number of samples is between 1 and the limit");
   std::sort(measured.begin(), measured.end());
   Distribution out;
   out.kind_ = Kind::samples;
@@ -74,10 +73,10 @@ std::expected<Distribution, std::string> Distribution::parse_samples(std::string
     if (!duration) return std::unexpected("line " + std::to_string(line) + ": " + duration.error());
     if (measured.size() == most_samples)
       return std::unexpected("line " + std::to_string(line) + ": found more than " + std::to_string(most_samples) +
-                             " durations, wanted at most so many");
+                             " durations, which is the limit");
     measured.push_back(*duration);
   }
-  if (measured.empty()) return std::unexpected("found no duration, wanted one a line, as 350us");
+  if (measured.empty()) return std::unexpected("found no durations, expected one per line, such as 350us");
   return samples(std::move(measured));
 }
 
@@ -124,7 +123,8 @@ core::Duration Distribution::draw(Stream& chance) const {
 
 std::expected<core::Duration, std::string> parse_duration(std::string_view text) {
   const auto wrong = [&] {
-    return std::unexpected("found \"" + std::string(text.substr(0, 40)) + "\", wanted a duration, as 350us or 1.5ms");
+    return std::unexpected("found \"" + std::string(text.substr(0, 40)) +
+                           "\", expected a duration such as 350us or 1.5ms");
   };
   double number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);

@@ -1,4 +1,4 @@
-// Where each effect goes. There is no default: one that has no overload here, and none in Host, does not compile.
+// Dispatches effects. There is no default case, so an effect without an overload here or in Host is a compile error.
 #include <utility>
 #include <variant>
 
@@ -44,9 +44,9 @@ class World::Carrier {
   void operator()(world::ApiStreamed& streamed) const {
     if (node_.callers.on(streamed)) link().tell(world::ApiReceived{streamed.request, ""});
   }
-  /// Watchers have seen it.
+  /// Nothing to do, because watchers have already seen the log line.
   void operator()(world::Logged& /*line*/) const {}
-  /// Its settings change by World::reload() alone.
+  /// A simulated agent's settings change only through World::reload().
   void operator()(world::ReloadConfig& reload) const { link().tell(world::ReloadEnded{reload.token, ""}); }
   void operator()(world::Exited& exited) const {
     world_.kill(id_);
@@ -64,7 +64,7 @@ class World::Carrier {
   }
 
  private:
-  // The C library asks three servers twice, five seconds each.
+  // The C library tries three servers twice, for five seconds each.
   static constexpr core::Duration resolver_timeout{30'000'000'000};
 
   AgentLink& link() const { return node_.host.link(); }

@@ -1,5 +1,5 @@
-// A container engine in memory: enough of Docker's HTTP API for an agent to live with. Its containers live as scripts
-// say and outlive the agent. They end with the engine, unless it has live restore.
+// An in-memory container engine with the subset of Docker's HTTP API that the agent uses. Containers follow scripts and
+// outlive the agent. They stop with the engine unless live restore is enabled.
 #pragma once
 
 #include <cstdint>
@@ -25,38 +25,38 @@ class Engine {
     core::Duration pulls_in{2'000'000'000};
     bool registry_is_up = true;
     bool live_restore = false;
-    core::Duration starts_in{};  // after the machine has
+    core::Duration starts_in{};  // delay after boot
   };
   using Container = engine::Container;
-  /// The life of a container that starts.
+  /// Decides how a starting container behaves.
   using Script = std::function<TaskLife(const Launch&)>;
-  /// What the engine learns from its host, and tells it. Each may be empty.
+  /// Optional callbacks between the engine and its host.
   struct Hooks {
     std::function<ImageLife(const std::string& name)> image{};
     std::function<bool()> is_disk_full{};
     std::function<void(const std::string& id, const Container&)> started{};
     std::function<void(const Container&, std::int32_t signal)> signalled{};
     std::function<void(const Container&)> ended{};
-    std::function<void(const Container&)> moved{};  // to other cores
+    std::function<void(const Container&)> moved{};  // the container's CPU cores changed
   };
-  /// What becomes of the containers when the engine's process ends. Those of Podman end only with the machine. In a
-  /// shutdown, a container that its stop signal ends does so in good order, with 0.
+  /// What happens to containers when the engine stops. Podman containers stop only with the machine. In a shutdown, a
+  /// container that obeys its stop signal exits with 0.
   enum class Ending { live_restore, killed, shut_down, power_loss, machine_shut_down };
 
   Engine(Traits traits, Script script) : traits_(traits), script_(std::move(script)) {}
 
-  /// What is asked is done at once, and answered a little later.
+  /// Executes the request immediately and responds after a short delay.
   void call(TrueTime now, const core::world::CallEngine& call);
   void send(TrueTime now, const core::world::SendToEngine& input);
   void collect(TrueTime now, const core::world::CollectContainerLogs& collect);
   void end_call(core::world::EngineCallId call);
-  /// When it has something to say or to do next.
+  /// The time of the engine's next response or action.
   TrueTime next() const;
   std::vector<core::world::EngineAnswered> advance(TrueTime now);
 
-  /// The agent's process ended: nobody waits for answers.
+  /// Drops all open calls because the agent has exited.
   void hang_up();
-  /// The engine's process ends, and comes back.
+  /// These stop and restart the engine's process.
   void stop(TrueTime now, Ending how = Ending::killed);
   void start(TrueTime now);
   bool is_up() const { return up_; }
@@ -81,7 +81,7 @@ class Engine {
   Reply kill_container(const Request& request, Container& container) const;
   void end_container(TrueTime now, Container& container, std::int32_t exit_code, bool oom_killed);
   void say(TrueTime now, core::world::EngineCallId call, Reply reply);
-  std::string find(const std::string& name) const;  // its id, or nothing
+  std::string find(const std::string& name) const;  // returns the container ID, or ""
 
   Traits traits_;
   Script script_;

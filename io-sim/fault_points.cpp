@@ -8,7 +8,7 @@
 namespace io_sim {
 
 TrapId FaultPoints::arm(Trap trap) {
-  core::check(trap.strike != nullptr && trap.times > 0, "a trap strikes at least once");
+  core::check(trap.strike != nullptr && trap.times > 0, "a trap has an action and fires at least once");
   traps_.emplace(++last_trap_, std::move(trap));
   return last_trap_;
 }

@@ -1,5 +1,5 @@
-// The bytes of one simulated file, in blocks. What was never written reads as zero and takes no memory. Blocks can be
-// packed: the servers' logs and snapshots are most of what a large simulated cluster holds, and they repeat themselves.
+// The contents of a simulated file, stored in blocks. Unwritten ranges read as zeros and use no memory. Blocks can be
+// compressed, because repetitive Raft logs and snapshots dominate the memory of a large simulation.
 #pragma once
 
 #include <cstddef>
@@ -15,9 +15,9 @@ namespace io_sim {
 class FileContent {
  public:
   std::uint64_t size() const { return size_; }
-  /// Up to the end of the last write. The rest of the size is zeros.
+  /// The end of the written data. The rest of the file is zeros.
   std::uint64_t written_size() const { return written_size_; }
-  /// The range may reach beyond the file, where it is zeros, too.
+  /// Bytes beyond the end of the file read as zeros.
   std::string read(std::uint64_t offset, std::size_t length) const;
   std::string whole() const { return read(0, size_); }
 
@@ -25,16 +25,16 @@ class FileContent {
   void apply(const core::world::DiskOp& op);
   void write(std::uint64_t offset, std::string_view bytes);
   void grow_to(std::uint64_t size);
-  /// The bit is within written_size().
+  /// `bit` must be within written_size().
   void flip(std::uint64_t bit);
 
-  /// Changes nothing that can be read. A block is unpacked when it is changed again.
+  /// Compresses the blocks without changing their contents. A write decompresses the affected block.
   void pack();
 
  private:
   struct Block {
-    std::string bytes;            // fewer than a block's: the rest is zeros
-    std::size_t packed_from = 0;  // so many bytes; 0: they are not packed
+    std::string bytes;            // may be shorter than a block; the rest is zeros
+    std::size_t packed_from = 0;  // uncompressed size, or 0 if not compressed
   };
   static std::string unpacked(const Block& block);
   std::string& bytes_to_change(std::size_t block);

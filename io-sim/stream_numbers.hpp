@@ -1,5 +1,5 @@
-// From the stream IDs of one life of an agent to the world's numbers of those connections. Agents count their IDs up
-// from 1, so most are found in an array.
+// Maps the stream IDs of one agent process to the world's connection numbers. IDs count up from 1, so most are stored
+// in an array.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +10,11 @@ namespace io_sim {
 
 class StreamNumbers {
  public:
-  /// 0: there is none.
+  /// Returns 0 if the ID is unknown.
   std::uint64_t find(std::uint64_t id) const;
-  /// `number` is not 0.
+  /// `number` must not be 0.
   void add(std::uint64_t id, std::uint64_t number);
-  /// False: there was none.
+  /// Returns false if the ID is unknown.
   bool erase(std::uint64_t id);
   /// The numbers, in ascending order.
   std::vector<std::uint64_t> all() const;

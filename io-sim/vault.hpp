@@ -1,5 +1,5 @@
-// A Vault that all machines reach: what clients ask of it about tokens and secrets. Its servers go away and come back,
-// sealed or not, and may take long to answer.
+// A simulated Vault, shared by all machines, with the token and secret endpoints that clients use. It can be down,
+// sealed or slow.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ class Vault {
   static constexpr const char* url = "http://vault.test:8200";
   enum class Trouble { none, away, sealed, slow };
 
-  /// What it answers at `now`, whenever that arrives.
+  /// Computes the response as of `now`. Delivery may be delayed.
   core::world::HttpAnswered answer(const core::world::CallHttp& call, TrueTime now);
   void set(Trouble trouble) { trouble_ = trouble; }
   Trouble trouble() const { return trouble_; }

@@ -1,5 +1,5 @@
-// When each node is to be woken. A node has one wake at most, and moves it with nearly every event, so this is a heap
-// in which an entry is moved rather than added again.
+// The wake-up times of nodes. Each node has at most one and changes it on nearly every event, so this heap updates
+// entries in place.
 #pragma once
 
 #include <cstddef>
@@ -11,10 +11,10 @@
 
 namespace io_sim {
 
-/// A place in the order of all that happens.
+/// A position in the global event order.
 struct Due {
   TrueTime when;
-  std::uint64_t order = 0;  // among those of one moment
+  std::uint64_t order = 0;  // breaks ties between equal times
   bool is_before(const Due& other) const { return when != other.when ? when < other.when : order < other.order; }
 };
 
@@ -28,18 +28,18 @@ class Wakes {
   /// Replaces the node's wake, if it has one.
   void set(NodeId node, Due due);
   void cancel(NodeId node);
-  /// Null: nobody is to be woken.
+  /// Returns null if no wake-up is scheduled.
   const Wake* first() const { return heap_.empty() ? nullptr : heap_.data(); }
 
  private:
   static constexpr std::uint32_t nowhere = ~std::uint32_t{0};
 
-  /// Puts `wake` into the free place `at`, or as far above or below it as its time asks.
+  /// Sifts `wake` up or down from the free slot `at`.
   void settle(std::size_t at, Wake wake);
   void put(std::size_t at, const Wake& wake);
 
   std::vector<Wake> heap_;
-  std::vector<std::uint32_t> places_;  // in the heap, by node
+  std::vector<std::uint32_t> places_;  // heap index of each node
 };
 
 }  // namespace io_sim

@@ -1,5 +1,5 @@
-// What one piece of work may still cost: steps of computing, and bytes of memory. Work whose size a caller chooses
-// spends from it as it goes, and stops when it is used up.
+// Limits the CPU steps and memory of one piece of work. Work whose size depends on user input spends from the budget as
+// it runs, and stops when the budget is exhausted.
 //
 // The count depends on the input alone, never on a clock, so the same request always ends in the same way.
 #pragma once
@@ -20,9 +20,10 @@ class Budget {
  public:
   explicit Budget(Cost limit) : limit_(limit) {}
 
-  /// False if the work is to stop: the budget is used up, or the work was cancelled. It stays false.
+  /// Returns false if the work must stop because the budget is exhausted or cancelled. All later calls return false
+  /// too.
   bool spend(std::uint64_t steps, std::uint64_t bytes = 0) {
-    // More than one past the limit says nothing new, and could overflow.
+    // Saturate at one past the limit to avoid overflow.
     spent_.steps = std::min(limit_.steps + 1, spent_.steps + std::min(steps, limit_.steps + 1));
     spent_.bytes = std::min(limit_.bytes + 1, spent_.bytes + std::min(bytes, limit_.bytes + 1));
     return !is_used_up() && !cancelled_.load(std::memory_order_relaxed);
@@ -32,7 +33,7 @@ class Budget {
   const Cost& spent() const { return spent_; }
   const Cost& limit() const { return limit_; }
 
-  /// The only call that another thread may make. Whoever cancels must ignore the result of the work.
+  /// The only method that another thread may call. After cancelling, ignore the result of the work.
   void cancel() { cancelled_.store(true, std::memory_order_relaxed); }
 
  private:

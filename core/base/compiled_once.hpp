@@ -1,5 +1,5 @@
-// What `extern template` does for a template, for a large plain struct: its constructors, assignments and destructor
-// are compiled in one source. Otherwise each source that copies a Job instantiates the containers of all its parts.
+// The equivalent of `extern template` for a large plain struct: its constructors, assignments and destructor are
+// compiled in one source file. Otherwise every file that copies a Job instantiates the containers of all its members.
 //
 //   struct Job {                      // in the header
 //     std::string id;
@@ -7,9 +7,9 @@
 //   };
 //   NOMAD_COMPILE_HERE(Job)           // in one source, in the struct's namespace
 //
-// Within this project such a struct is no aggregate, and `Job{}` does not zero it: give each number, enumeration and
-// Duration a default value. Other projects, which do not define NOMAD_OWN_BUILD, see the plain aggregate. Its layout
-// is the same, and its implicit members do what ours do.
+// Within this project such a struct is not an aggregate, and `Job{}` does not zero it: give each number, enumeration
+// and Duration a default value. Other projects, which do not define NOMAD_OWN_BUILD, see the plain aggregate, with the
+// same layout and behaviour.
 #pragma once
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the argument is the name of a type

@@ -13,7 +13,7 @@ void skip_query_blanks(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(query_blanks), text.size()));
 }
 
-// Nothing: a quote is not closed.
+// Returns nullopt if a quote is not closed.
 std::optional<std::string> take_query_word(std::string_view& text, bool is_key) {
   skip_query_blanks(text);
   const bool quoted = text.starts_with('"');
@@ -38,7 +38,7 @@ std::expected<DiscoveryQuery, std::string> DiscoveryQuery::parse(std::string_vie
   if (text.starts_with(exec_prefix)) {
     text.remove_prefix(exec_prefix.size());
     skip_query_blanks(text);
-    if (text.empty()) return std::unexpected("exec= names no program");
+    if (text.empty()) return std::unexpected("exec= requires a command");
     return DiscoveryQuery{"exec", {{"command", std::string(text)}}};
   }
   DiscoveryQuery out;
@@ -54,7 +54,7 @@ std::expected<DiscoveryQuery, std::string> DiscoveryQuery::parse(std::string_vie
     if (!out.arguments.emplace(*key, *value).second) return std::unexpected(*key + " is given twice");
   }
   out.provider = out.get("provider");
-  if (out.provider.empty()) return std::unexpected("no provider is named");
+  if (out.provider.empty()) return std::unexpected("provider= is required");
   out.arguments.erase("provider");
   return out;
 }

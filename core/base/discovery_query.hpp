@@ -1,5 +1,4 @@
-// Entries of `retry_join` that say whom to ask for the servers: `exec=/usr/bin/servers`, `provider=aws tag_key=role
-// ...`.
+// Parses the auto-join entries of `retry_join`, such as `exec=/usr/bin/servers` or `provider=aws tag_key=role ...`.
 #pragma once
 
 #include <expected>
@@ -9,18 +8,19 @@
 
 namespace core::base {
 
-/// Those that core/agent/discovery/clouds can ask.
+/// The supported providers (see core/agent/discovery/clouds).
 inline constexpr std::string_view discovery_providers[] = {"aws", "azure", "digitalocean", "exec", "gce", "srv"};
 
 bool is_discovery_query(std::string_view text);
 
 struct DiscoveryQuery {
-  std::string provider;                                       // "exec" for a program, which is the argument "command"
+  std::string provider;                                       // for "exec", the program is in the argument "command"
   std::map<std::string, std::string, std::less<>> arguments;  // without `provider`
 
-  /// Pairs of key=value; a value with spaces stands in double quotes. Errors never show a value: it may be a secret.
+  /// Parses key=value pairs. A value with spaces needs double quotes. Errors never include a value, which may be a
+  /// secret.
   static std::expected<DiscoveryQuery, std::string> parse(std::string_view text);
-  /// An argument, or `otherwise` where it is not given.
+  /// Returns the argument `key`, or `otherwise` if it is not set.
   std::string get(std::string_view key, std::string_view otherwise = "") const;
 };
 

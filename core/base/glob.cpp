@@ -18,7 +18,7 @@ bool matches_glob(std::string_view pattern, std::string_view name) {
       ++in_name;
     } else if (star != std::string_view::npos) {
       at = star + 1;
-      in_name = ++tried;  // let the star take one more
+      in_name = ++tried;  // backtrack: the star consumes one more character
     } else {
       return false;
     }

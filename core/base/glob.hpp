@@ -1,4 +1,4 @@
-// Names with `*`, as datacenters, namespaces and policies use them.
+// Glob matching with `*`, for datacenters, namespaces and policies.
 #pragma once
 
 #include <string_view>

@@ -5,7 +5,7 @@
 namespace core::base {
 namespace {
 
-// How many letters were left out, added, replaced or typed in the wrong order.
+// Edit distance, counting deletions, insertions, substitutions and transpositions.
 std::size_t distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
@@ -26,7 +26,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 std::string nearest(std::string_view word, const std::vector<std::string_view>& known) {
-  constexpr std::size_t longest = 64;  // what is longer was no slip of the finger
+  constexpr std::size_t longest = 64;  // longer words get no suggestion
   if (word.size() > longest) return "";
   std::string_view best;
   std::size_t best_distance = std::max<std::size_t>(word.size() / 3, 1) + 1;

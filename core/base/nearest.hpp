@@ -1,4 +1,4 @@
-// What somebody meant who misspelled a word.
+// Suggests a correction for a misspelled word.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace core::base {
 
-/// The word of `known` that is nearest to `word`, when it is near enough to be what was meant; else "".
+/// Returns the word in `known` that is closest to `word`, or "" if none is close enough.
 std::string nearest(std::string_view word, const std::vector<std::string_view>& known);
 
 }  // namespace core::base

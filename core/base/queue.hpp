@@ -1,7 +1,7 @@
-// A first-in, first-out queue that is emptied again and again, such as one that is worked off before a turn ends.
+// A FIFO queue for items that are drained often, for example at the end of each turn.
 //
-// Unlike std::deque it takes no memory before the first item, and allocates nothing once it has grown. The room of
-// items that were taken is free only when the queue is empty, so it does not suit a queue that never runs empty.
+// Unlike std::deque it uses no memory before the first item, and does not allocate once it has grown. Space is
+// reclaimed only when the queue is empty, so do not use it for a queue that never drains.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ class Queue {
  public:
   bool empty() const { return taken_ == items_.size(); }
   void push(T&& item) { items_.push_back(std::move(item)); }
-  /// For code that appends to a vector. It must do nothing else with it.
+  /// Returns the underlying vector. Callers may only append to it.
   std::vector<T>& back_end() { return items_; }
 
   /// The queue must not be empty.
@@ -29,7 +29,7 @@ class Queue {
   }
 
  private:
-  static constexpr std::size_t most_kept = 64;  // items for which an empty queue keeps room
+  static constexpr std::size_t most_kept = 64;  // maximum capacity of an empty queue
 
   std::vector<T> items_;
   std::size_t taken_ = 0;

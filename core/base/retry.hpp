@@ -1,4 +1,4 @@
-// How a read that a task waits for is repeated, and when it is given up.
+// The retry policy for reads that a task waits for.
 #pragma once
 
 #include <algorithm>
@@ -16,9 +16,9 @@
 namespace core::base {
 
 struct Retry {
-  /// Retries after the first failure, of whatever kind; 0: no limit. Nothing: only a lasting refusal is given up.
+  /// Maximum number of retries; 0 means unlimited. If unset, a read gives up only when it is persistently refused.
   std::optional<std::int64_t> attempts{};
-  Duration backoff = std::chrono::seconds(6);  // doubles with each failure; a wait is a half to the whole of it
+  Duration backoff = std::chrono::seconds(6);  // doubles with each failure; jitter waits 50-100 % of it
   Duration max_backoff = std::chrono::seconds(6);
 };
 BOOST_DESCRIBE_STRUCT(Retry, (), (attempts, backoff, max_backoff))
@@ -29,7 +29,7 @@ class Failures {
   /// Longer than a client waits before it replaces a token that the servers refuse.
   static constexpr Duration refusal_timeout = std::chrono::minutes(6);
 
-  /// Returns when to try again. That goes on after is_given_up(), for those who can wait.
+  /// Records a failure and returns the time of the next retry. Callers may keep retrying after is_given_up().
   Instant add(Instant now, std::string text, bool is_refusal, const Retry& retry, Rng& rng) {
     is_news_ = text != text_;
     text_ = std::move(text);
@@ -43,9 +43,9 @@ class Failures {
     return now + rng.between(wait / 2, wait);
   }
   bool any() const { return count_ > 0; }
-  /// Of the last one.
+  /// The message of the last failure.
   const std::string& text() const { return text_; }
-  /// The last one has another text than the one before it.
+  /// Whether the last failure's message differs from the previous one.
   bool is_news() const { return is_news_; }
   bool is_given_up() const { return is_given_up_; }
 

@@ -32,7 +32,7 @@ std::uint64_t Rng::next() {
 }
 
 std::uint64_t Rng::below(std::uint64_t bound) {
-  check(bound > 0, "a draw has something to choose from");
+  check(bound > 0, "the bound of a random number is positive");
   // Lemire's multiply-shift with rejection: no bias, no division in the common case.
   __extension__ using Wide = unsigned __int128;
   Wide product = static_cast<Wide>(next()) * bound;

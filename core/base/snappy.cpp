@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t longest_literal = 65536;
 
-/// Little-endian bytes from the front of `rest`.
+/// Consumes a little-endian number from the front of `rest`.
 std::optional<std::size_t> take_number(std::string_view& rest, std::size_t bytes) {
   if (rest.size() < bytes) return std::nullopt;
   std::size_t out = 0;
@@ -28,7 +28,7 @@ std::string snappy_block(std::string_view bytes) {
   }
   while (!bytes.empty()) {
     const std::size_t length = std::min(bytes.size(), longest_literal);
-    out += static_cast<char>(61 << 2);  // a literal, whose length less one is in the next two bytes
+    out += static_cast<char>(61 << 2);  // a literal; the next two bytes hold its length minus one
     out += static_cast<char>((length - 1) & 0xff);
     out += static_cast<char>((length - 1) >> 8);
     out += bytes.substr(0, length);
@@ -63,7 +63,7 @@ std::optional<std::string> from_snappy_block(std::string_view block, std::size_t
       block.remove_prefix(length + 1);
       continue;
     }
-    // A copy of what is there already, which may overlap with itself.
+    // A back-reference to earlier output. Source and destination may overlap.
     const auto offset = take_number(block, (tag & 3) == 1 ? 1 : (tag & 3) == 2 ? 2 : 4);
     if (!offset) return std::nullopt;
     const std::size_t back = (tag & 3) == 1 ? *offset | static_cast<std::size_t>(tag >> 5) << 8 : *offset;

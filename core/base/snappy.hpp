@@ -1,4 +1,4 @@
-// Snappy's block format, in which Nomad's API has the payloads of dispatched jobs.
+// Snappy's block format, which Nomad's API uses for the payloads of dispatched jobs.
 #pragma once
 
 #include <cstddef>
@@ -8,9 +8,9 @@
 
 namespace core::base {
 
-/// Any decoder reads it; it is not made smaller.
+/// Encodes `bytes` as a valid block, without compressing them.
 std::string snappy_block(std::string_view bytes);
-/// The bytes of a block; nothing for what is none, or holds more than `most`.
+/// Decodes a block. Returns nullopt if it is invalid or the output would exceed the size limit.
 std::optional<std::string> from_snappy_block(std::string_view block, std::size_t most);
 
 }  // namespace core::base

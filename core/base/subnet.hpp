@@ -11,10 +11,10 @@
 namespace core::base {
 
 struct Subnet {
-  Address address;  // the bits behind the prefix stay as they were given; the port is 0
+  Address address;  // host bits are preserved; the port is 0
   std::size_t prefix = 0;
 
-  /// From "10.0.0.0/8" or "fd00::1/64". An address alone is a network of one.
+  /// Parses "10.0.0.0/8" or "fd00::1/64". An address without a prefix length is a single-host network.
   static std::optional<Subnet> parse(std::string_view text);
 
   bool contains(const Address& other) const;
@@ -22,7 +22,7 @@ struct Subnet {
   Address mask() const;
   Address first() const;
   Address last() const;
-  /// As `parse` reads it.
+  /// Returns the format that `parse` accepts.
   std::string text() const;
 };
 

@@ -17,7 +17,7 @@ TextMap::TextMap(const std::map<std::string, std::string>& entries) {
 
 TextMap::operator std::map<std::string, std::string>() const { return {begin(), end()}; }
 
-// Decoders bring their keys in order, so the end is tried first.
+// Decoders insert keys in order, so check the end first.
 TextMap::const_iterator TextMap::lower_bound(std::string_view key) const {
   if (empty() || entries_->back().first < key) return end();
   return std::lower_bound(begin(), end(), key,
@@ -44,9 +44,9 @@ std::vector<TextMap::value_type>& TextMap::own(std::size_t more) {
     entries_ = std::move(copy);
     return *entries_;
   }
-  // Another thread may have read the entries until it let go of them just now.
+  // Synchronize with another thread that may have read the entries just before releasing them.
   std::atomic_thread_fence(std::memory_order_acquire);
-  // Much less than doubling: most maps are filled once and then kept for long.
+  // Grow slowly, because most maps are filled once and then kept for a long time.
   if (entries_->capacity() < needed) entries_->reserve(needed + needed / 8 + 1);
   return *entries_;
 }

@@ -1,8 +1,8 @@
 // A sorted map from strings to strings whose copies share their entries until one of them is changed.
 //
-// It is for maps that are copied with their struct far more often than they change, such as a node's attributes. It is
-// read like a std::map. The entries lie side by side, so any change invalidates iterators and references, and inserting
-// in the middle takes linear time.
+// Use it for maps that are copied far more often than they change, such as a node's attributes. It has the read
+// interface of std::map. Entries are stored contiguously, so any change invalidates iterators and references, and
+// inserting in the middle takes linear time.
 //
 // Threads: any number may read, copy and destroy maps that share entries; one map object has one writer.
 #pragma once
@@ -27,7 +27,7 @@ class TextMap {
   using iterator = const_iterator;
 
   TextMap() = default;
-  /// Of equal keys the first counts.
+  /// If keys repeat, the first entry wins.
   TextMap(std::initializer_list<value_type> entries);
   TextMap(const std::map<std::string, std::string>& entries);
   operator std::map<std::string, std::string>() const;
@@ -44,7 +44,7 @@ class TextMap {
 
   /// Do not copy the map while the reference is in use: the copy would see the change.
   std::string& operator[](std::string_view key);
-  /// Leaves the value of a key that is there.
+  /// Does nothing if the key exists.
   void insert(const value_type& entry);
   std::size_t erase(std::string_view key);
   void erase_if(FunctionRef<bool(const value_type&)> goes);
@@ -55,10 +55,10 @@ class TextMap {
 
  private:
   const_iterator lower_bound(std::string_view key) const;
-  /// The entries, shared with no other map, with room for `more` of them.
+  /// Unshares the entries and reserves space for `more` additional ones.
   std::vector<value_type>& own(std::size_t more);
 
-  std::shared_ptr<std::vector<value_type>> entries_;  // may be null when there are none
+  std::shared_ptr<std::vector<value_type>> entries_;  // may be null if the map is empty
 };
 
 }  // namespace core::base

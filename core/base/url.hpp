@@ -1,4 +1,4 @@
-// Texts as parts of URLs (RFC 3986).
+// URL escaping (RFC 3986).
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace core::base {
 
-/// With everything escaped that may mean something in a path or a query, '/' too.
+/// Escapes every character that is special in a path or a query, including '/'.
 std::string url_escaped(std::string_view text);
 
 }  // namespace core::base

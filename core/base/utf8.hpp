@@ -1,4 +1,4 @@
-// UTF-8: what of a text is valid.
+// UTF-8 validation.
 #pragma once
 
 #include <cstddef>
@@ -7,10 +7,10 @@
 
 namespace core::base {
 
-/// Bytes of the valid code point at the start of `text`; 0 when there is none.
+/// Returns the length in bytes of the code point at the start of `text`, or 0 if it is invalid.
 std::size_t code_point_length(std::string_view text);
 bool is_utf8(std::string_view text);
-/// `text` with U+FFFD for each byte that belongs to no valid code point, as Go's encoder writes JSON.
+/// Replaces each invalid byte with U+FFFD, like Go's JSON encoder.
 std::string valid_utf8(std::string text);
 
 }  // namespace core::base

@@ -1,15 +1,15 @@
 // A variant for long lists of alternatives: events, effects, commands, messages.
 //
-// std::variant is a recursive union. With fifty alternatives, each source that constructs, visits or moves one
-// instantiates thousands of functions. Here an alternative costs one function for each thing that is done with it, and
-// copying, moving and destruction are compiled in one source:
+// std::variant is a recursive union. With fifty alternatives, each source file that constructs, visits or moves one
+// instantiates thousands of functions. Here an alternative costs one function per operation, and copying, moving and
+// destruction are compiled in one source file:
 //
 //   struct EventKinds : base::Alternatives<Begun, Ended> {};
 //   using Event = base::Variant<EventKinds, base::Copies::yes>;
 //   extern template class base::Variant<EventKinds, base::Copies::yes>;   // and without `extern` in one source
 //
-// It is read like std::variant: index(), std::get, std::get_if, std::holds_alternative, std::visit. It differs in two
-// ways: it is constructed only from exactly one of its alternatives, and std::get of another one fails a check.
+// Access it like std::variant: index(), std::get, std::get_if, std::holds_alternative, std::visit. There are two
+// differences: construction needs the exact type of an alternative, and std::get with the wrong type fails a check.
 #pragma once
 
 #include <cstddef>
@@ -73,7 +73,7 @@ struct Alternatives {
   static constexpr std::size_t count = 1 + sizeof...(Others);
   static constexpr std::size_t size = detail::largest({sizeof(First), sizeof(Others)...});
   static constexpr std::size_t alignment = detail::largest({alignof(First), alignof(Others)...});
-  /// `count` if T is not in the list.
+  /// The index of T, or `count` if T is not in the list.
   template <class T>
   static constexpr std::size_t index_of = detail::first_true({__is_same(T, First), __is_same(T, Others)...});
 
@@ -138,7 +138,7 @@ class Variant {
     return *__builtin_launder(static_cast<T*>(address()));
   }
 
-  /// Where the alternative is, for code that knows its type by its index (core/describe).
+  /// The address of the current alternative, for code that derives its type from the index (core/describe).
   void* address() { return storage_; }
   const void* address() const { return storage_; }
   /// Replaces the content by the default value of the alternative at `index`.
@@ -198,9 +198,9 @@ Variant<List, copies>::~Variant() {
 
 }  // namespace core::base
 
-// Programs that link nomad::simulator read events and effects with these names, so they have to go on working. The
-// standard does not promise that overloads may be added to its namespace; tests/core/base/variant_test.cpp checks them
-// with the compilers that we support.
+// Programs that link nomad::simulator access events and effects with these functions, so they must keep working. The
+// standard does not guarantee that overloads may be added to namespace std; tests/core/base/variant_test.cpp checks
+// them with the supported compilers.
 namespace std {
 
 template <class T, class Kinds, core::base::Copies copies>
@@ -226,7 +226,7 @@ const T* get_if(const core::base::Variant<Kinds, copies>* variant) {
 template <class T, class Kinds, core::base::Copies copies>
 T& get(core::base::Variant<Kinds, copies>& variant) {
   T* const held = std::get_if<T>(&variant);
-  core::base::check(held != nullptr, "a variant holds the alternative that is taken from it");
+  core::base::check(held != nullptr, "the variant holds the requested alternative");
   return *held;
 }
 

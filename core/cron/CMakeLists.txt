@@ -1,4 +1,4 @@
-# When periodic jobs are launched: cron expressions, in time zones.
+# Cron expressions and time zones for periodic jobs.
 add_library(core_cron STATIC)
 target_sources(core_cron
   PRIVATE cron.cpp tzif.cpp zone.cpp zones.cpp

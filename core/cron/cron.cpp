@@ -19,7 +19,7 @@ constexpr int last_year = 2099;
 struct Field {
   const char* name;
   int first, last;
-  std::string_view words;  // of three letters each, that stand for numbers from `first` on
+  std::string_view words;  // three-letter names for the values, starting at `first`
 };
 constexpr Field second_field{"second", 0, 59, ""};
 constexpr Field minute_field{"minute", 0, 59, ""};
@@ -63,7 +63,7 @@ std::optional<int> whole_number(std::string_view text) {
   return out;
 }
 
-/// A number of the field, or a word for one.
+/// Parses a number or a three-letter name.
 std::optional<int> value_of(const Field& field, std::string_view text) {
   if (const auto number = whole_number(text))
     return *number >= field.first && *number <= field.last ? number : std::nullopt;
@@ -80,7 +80,7 @@ struct Span {
   bool all;  // "*" alone
 };
 
-/// "*", "5", "5-20", each with "/2" if wanted. Nothing for what is none of these.
+/// Parses "*", "5" or "5-20", with an optional step such as "/2". Returns nullopt for anything else.
 std::optional<Span> span_of(const Field& field, std::string_view text) {
   Span out{field.first, field.last, 1, false};
   const auto slash = text.find('/');
@@ -109,7 +109,7 @@ std::optional<Span> span_of(const Field& field, std::string_view text) {
   return out;
 }
 
-/// Puts the field's numbers into `set`. What is no span `special` may know.
+/// Adds the field's values to `set`. Entries that are not ranges are passed to `special`.
 template <class Set, class Special>
 std::expected<bool, std::string> read(const Field& field, std::string_view text, int shift, Set& set,
                                       const Special& special) {
@@ -197,7 +197,7 @@ Cron::Date Cron::date_of(std::int64_t day) {
           static_cast<int>(static_cast<unsigned>(end.day()))};
 }
 
-/// The working day of the month that is nearest to that day.
+/// Returns the working day of the month that is nearest to `day`.
 int Cron::workday(const Date& date, int day) {
   const int weekday = ((date.weekday + day - date.day) % 7 + 7) % 7;
   if (weekday == 6) return day > 1 ? day - 1 : day + 2;
@@ -258,11 +258,11 @@ std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) con
     if (!matches(date)) continue;
     const std::int64_t midnight = day * seconds_a_day;
     std::optional<std::int64_t> found;
-    // On the day on which clocks change, a time may be there once, twice or not at all.
+    // On the day of a clock change, a local time may occur once, twice or not at all.
     for (const std::int64_t ahead : offsets) {
       const auto holds = [&](std::int64_t second) { return zone.offset_at(midnight + second - ahead) == ahead; };
       auto time = next_of_day(std::max<std::int64_t>(0, least + ahead - midnight));
-      // Clocks change once a day at the most: the offset begins to hold later, or not again.
+      // Clocks change at most once a day, so the offset either takes effect later that day or not at all.
       if (time && !holds(*time)) {
         const auto later = std::views::iota(*time, seconds_a_day);
         const auto from = std::ranges::partition_point(later, [&](std::int64_t second) { return !holds(second); });

@@ -1,8 +1,8 @@
-// When something is to be done again and again: "0 3 * * MON", as Nomad's periodic jobs have it (jobspec.md).
+// Cron expressions for periodic jobs, such as "0 3 * * MON".
 //
-// Five fields: minute, hour, day of the month, month, day of the week. Six: and a year. Seven: seconds come first.
-// Where both days are restricted, either will do. A time that clocks leave out on a day is left out; one that they have
-// twice comes twice.
+// The five fields are minute, hour, day of month, month and day of week. A sixth field adds the year. With seven
+// fields, the first is seconds. If both day fields are restricted, either may match. A time that a daylight saving
+// change skips does not match, and a time that it repeats matches twice.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@
 
 namespace core::cron {
 
-/// Of one job. The leader works out their next time on its event loop.
+/// Maximum number of expressions per job. The leader evaluates them on its event loop.
 inline constexpr std::size_t max_specs = 256;
 inline constexpr std::size_t max_spec_bytes = 1024;
 
@@ -26,12 +26,12 @@ class Cron {
   /// The error says which field is wrong.
   static std::expected<Cron, std::string> parse(std::string_view text);
 
-  /// The first time after that one, in seconds since 1970; nothing when there is none until 2100.
+  /// Returns the first matching Unix time after `after`, or nullopt if there is none before 2100.
   std::optional<std::int64_t> next(std::int64_t after, const Zone& zone) const;
 
  private:
   struct Date {
-    int year = 0, month = 0, day = 0, weekday = 0, last = 0;  // last: day of the month
+    int year = 0, month = 0, day = 0, weekday = 0, last = 0;  // `last` is the last day of the month
   };
   template <std::size_t Size>
   using Set = std::bitset<Size>;
@@ -40,7 +40,7 @@ class Cron {
   static int workday(const Date& date, int day);
   bool matches(const Date& date) const;
   bool may_match_in_month(const Date& date) const;
-  /// The first second of a day that is no earlier than `from` and matches.
+  /// Returns the first matching second of the day at or after `from`.
   std::optional<std::int64_t> next_of_day(std::int64_t from) const;
 
   Set<60> seconds_, minutes_;
@@ -51,7 +51,7 @@ class Cron {
   Set<7> weekdays_, last_weekdays_;
   std::array<Set<7>, 5> weekdays_of_week_;
   bool weekdays_restricted_ = false;
-  Set<130> years_;  // since 1970
+  Set<130> years_;  // bit 0 is 1970
 };
 
 }  // namespace core::cron

@@ -1,4 +1,4 @@
-// Time zones as a machine's tzdata has them, as plain data.
+// Time zones read from the host's tzdata, as plain data.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ BOOST_DESCRIBE_STRUCT(ZonePeriod, (), (until, offset))
 
 struct ZoneData {
   std::vector<ZonePeriod> periods;  // in order of time
-  std::string rule;                 // holds after the last period: "CET-1CEST,M3.5.0,M10.5.0/3"
+  std::string rule;                 // applies after the last period: "CET-1CEST,M3.5.0,M10.5.0/3"
 };
 BOOST_DESCRIBE_STRUCT(ZoneData, (), (periods, rule))
 

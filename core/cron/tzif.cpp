@@ -47,7 +47,7 @@ std::optional<TzifBlock> take_block(std::string_view& bytes, std::uint64_t time_
                    data.substr(times * (time_bytes + 1), types * time_type_bytes)};
 }
 
-// The last one has no end.
+// The last period is open-ended.
 std::optional<std::vector<ZonePeriod>> periods_of(const TzifBlock& block) {
   std::vector<ZonePeriod> out;
   for (std::size_t i = 0; i <= block.type_indexes.size(); ++i) {
@@ -68,8 +68,8 @@ std::string fixed_rule(std::int64_t offset) {
   return fmt::format("LMT{}{}:{}:{}", offset > 0 ? "-" : "", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
-// Whether the rule gives the same from `from` to the period's end: it never changes, or the period is one of its
-// seasons.
+// Whether the rule implies the period's offset from `from` to its end: either the rule's offset is constant, or the
+// period is one of the rule's seasons.
 bool follows_from(const Zone& rule, std::int64_t from, const ZonePeriod& period) {
   if (rule.offsets().size() == 1) return rule.offsets().front() == period.offset;
   if (from <= 0 || period.until > end_of_2100 || period.until - from >= year_seconds) return false;
@@ -80,12 +80,12 @@ bool follows_from(const Zone& rule, std::int64_t from, const ZonePeriod& period)
 }  // namespace
 
 std::optional<ZoneData> parse_tzif(std::string_view bytes, std::int64_t now) {
-  // The first block has times of 32 bits, for older readers.
+  // Skip the first block, which has 32-bit times for older readers.
   const auto block = take_block(bytes, 4) ? take_block(bytes, 8) : std::nullopt;
   auto periods = block ? periods_of(*block) : std::nullopt;
   if (!periods || bytes.size() < 2 || !bytes.starts_with('\n') || !bytes.ends_with('\n')) return std::nullopt;
   ZoneData out{std::move(*periods), std::string(bytes.substr(1, bytes.size() - 2))};
-  // A rule is missing, or has a form that Zone does not read, where the last offset holds all year.
+  // If the rule is missing or in an unsupported form, the last offset applies all year.
   if (!Zone::parse(out.rule)) out.rule = fixed_rule(out.periods.back().offset);
   out.periods.pop_back();
   const Zone rule = *Zone::parse(out.rule);

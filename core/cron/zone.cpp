@@ -19,7 +19,7 @@ class Reader {
     rest_.remove_prefix(1);
     return true;
   }
-  /// "CET", or "<+0330>".
+  /// Skips a zone abbreviation such as "CET" or "<+0330>".
   bool skip_name() {
     const bool quoted = take('<');
     std::size_t length = 0;
@@ -35,7 +35,7 @@ class Reader {
     rest_.remove_prefix(length);
     return length > 0 ? std::optional(out) : std::nullopt;
   }
-  /// "-3:30" in seconds.
+  /// Parses an offset such as "-3:30" into seconds.
   std::optional<std::int64_t> seconds() {
     const bool negative = take('-');
     if (!negative) take('+');
@@ -72,7 +72,7 @@ std::optional<Zone> Zone::find(std::string_view name, const TimeZones* of_machin
 std::optional<Zone> Zone::parse(std::string_view rule) {
   Reader reader(rule);
   Zone zone;
-  // POSIX counts west of Greenwich.
+  // POSIX offsets are positive west of Greenwich.
   if (!reader.skip_name()) return std::nullopt;
   const auto west = reader.seconds();
   if (!west) return std::nullopt;
@@ -132,7 +132,7 @@ std::int64_t Zone::offset_at(std::int64_t unix_seconds) const {
   const int year = static_cast<int>(date.year());
   const std::int64_t begins = summer_->begins.in_year(year) - standard_;
   const std::int64_t ends = summer_->ends.in_year(year) - summer_->offset;
-  // South of the equator, summer goes over the turn of the year.
+  // In the southern hemisphere, summer spans the new year.
   const bool summer =
       begins < ends ? unix_seconds >= begins && unix_seconds < ends : unix_seconds >= begins || unix_seconds < ends;
   return summer ? summer_->offset : standard_;

@@ -1,4 +1,4 @@
-// A time zone: how far its clocks are from UTC at a time.
+// A time zone, which maps a time to its UTC offset.
 #pragma once
 
 #include <cstdint>
@@ -11,24 +11,25 @@
 
 namespace core::cron {
 
-/// The built-in rule of a zone of the tz database, "CET-1CEST,M3.5.0,M10.5.0/3"; empty when there is no such zone. ""
-/// and "Local" are UTC, as core knows of no place.
+/// Returns the built-in rule for a tz database zone, such as "CET-1CEST,M3.5.0,M10.5.0/3", or "" if the zone is
+/// unknown. The names "" and "Local" mean UTC, because core has no local time zone.
 std::string_view rule_of(std::string_view zone);
 
 class Zone {
  public:
-  /// As the machine has it, or else as it is built in. `of_machine` may be null. Nothing when there is no such zone.
+  /// Looks the zone up in `of_machine`, which may be null, and then in the built-in table. Returns nullopt if it is
+  /// unknown.
   static std::optional<Zone> find(std::string_view name, const TimeZones* of_machine = nullptr);
-  /// Of a rule as rule_of has them.
+  /// Parses a rule in the format that rule_of returns.
   static std::optional<Zone> parse(std::string_view rule);
 
-  /// What is to be added to UTC, in seconds. `unix_seconds` is between 1970 and 2100.
+  /// Returns the offset from UTC in seconds. `unix_seconds` must be between 1970 and 2100.
   std::int64_t offset_at(std::int64_t unix_seconds) const;
-  /// All that offset_at gives, from the least on.
+  /// All values that offset_at can return, in ascending order.
   std::vector<std::int64_t> offsets() const;
 
  private:
-  /// "M3.5.0/2": a day of the year, by week, and the second of that day.
+  /// A clock change such as "M3.5.0/2": month, week, weekday and time of day.
   struct Change {
     int month = 1, week = 1, weekday = 0;
     std::int64_t second = 7200;
@@ -38,7 +39,7 @@ class Zone {
     std::int64_t offset = 0;
     Change begins, ends;
   };
-  std::vector<ZonePeriod> periods_;  // before the rule holds
+  std::vector<ZonePeriod> periods_;  // these apply before the rule takes effect
   std::int64_t standard_ = 0;
   std::optional<Summer> summer_;
 };

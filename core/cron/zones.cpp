@@ -1,5 +1,5 @@
-// The tz database's time zones, by the rule that holds in them from now on (POSIX.1 "TZ"): for machines
-// without tzdata. As in tzdata 2025b, which is in the public domain.
+// Built-in time zones for hosts without tzdata, grouped by their current rule (POSIX.1 "TZ"). Taken from tzdata 2025b,
+// which is in the public domain.
 #include "core/cron/zone.hpp"
 
 namespace core::cron {
@@ -7,7 +7,7 @@ namespace {
 
 struct Rule {
   std::string_view rule;
-  std::string_view zones;  // with a space before and behind each
+  std::string_view zones;  // each name is surrounded by spaces
 };
 
 constexpr Rule rules[] = {

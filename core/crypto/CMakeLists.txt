@@ -1,4 +1,4 @@
-# Cryptography by OpenSSL, as pure functions over bytes: seals, wrapped keys, signatures, signed tokens.
+# Pure functions on top of OpenSSL: encryption, key wrapping, signatures and JWTs.
 add_library(core_crypto STATIC)
 target_sources(core_crypto
   PRIVATE rsa_key.cpp seal.cpp signature.cpp token.cpp

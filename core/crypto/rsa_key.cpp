@@ -29,8 +29,8 @@ using BigNumber = std::unique_ptr<BIGNUM, Free>;
 using Scratch = std::unique_ptr<BN_CTX, Free>;
 
 constexpr std::uint32_t exponent = 65537;
-// Of numbers of this size that nobody has chosen, fewer than one in 2^100 passes so many rounds and is no prime (FIPS
-// 186-5, table B.1).
+// For random candidates of this size, the chance that a composite passes this many rounds is below 2^-100 (FIPS 186-5,
+// table B.1).
 constexpr int rounds = 5;
 constexpr std::uint32_t largest_divisor = 10'000;
 
@@ -59,7 +59,7 @@ const std::vector<std::uint32_t>& small_primes() {
   return all;
 }
 
-// Miller and Rabin's test, with bases that come of the secret.
+// The Miller-Rabin test, with bases derived from the secret.
 bool is_prime(const BIGNUM* candidate, std::string_view secret, BN_CTX* scratch) {
   const auto prime_bytes = static_cast<std::size_t>(BN_num_bytes(candidate));
   const BigNumber less_one(BN_dup(candidate));
@@ -83,7 +83,8 @@ bool is_prime(const BIGNUM* candidate, std::string_view secret, BN_CTX* scratch)
   return true;
 }
 
-// The first one from a number that the secret gives, with both upper bits set, so that a product has all its bits.
+// Returns the first prime from a starting point derived from the secret. The top two bits are set so that the modulus
+// has its full length.
 BigNumber prime_of(std::string_view secret, std::size_t prime_bytes, BN_CTX* scratch) {
   std::string start = derive(secret, "prime", "", prime_bytes);
   start.front() = static_cast<char>(start.front() | '\xc0');
@@ -113,7 +114,8 @@ std::string to_der(const std::array<std::pair<const char*, const BIGNUM*>, 8>& p
   const std::unique_ptr<EVP_PKEY_CTX, Free> context(EVP_PKEY_CTX_new_from_name(nullptr, "RSA", nullptr));
   EVP_PKEY* made = nullptr;
   EVP_PKEY_fromdata_init(context.get());
-  check(EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_KEYPAIR, parameters.get()) == 1, "OpenSSL takes the RSA key");
+  check(EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_KEYPAIR, parameters.get()) == 1,
+        "OpenSSL accepts the RSA key");
   const std::unique_ptr<EVP_PKEY, Free> key(made);
   unsigned char* der = nullptr;
   const int size = i2d_PrivateKey(key.get(), &der);

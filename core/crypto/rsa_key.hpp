@@ -1,4 +1,4 @@
-// RSA keys of a secret: the same 32 bytes give the same key. Takes a tenth of a second and more.
+// Derives RSA keys from a secret: the same 32 bytes always give the same key. Takes 100 ms or more.
 #pragma once
 
 #include <cstddef>

@@ -33,7 +33,7 @@ const EVP_CIPHER* wrapping_cipher(std::size_t size) {
   }
 }
 
-// Both ways: nothing when OpenSSL refuses.
+// Wraps or unwraps. Returns nullopt if OpenSSL fails.
 std::optional<std::string> wrapped(std::string_view wrapping_key, std::string_view text, int encrypts) {
   const EVP_CIPHER* const cipher = wrapping_cipher(wrapping_key.size());
   if (cipher == nullptr || text.empty()) return std::nullopt;
@@ -54,7 +54,7 @@ std::optional<std::string> wrapped(std::string_view wrapping_key, std::string_vi
 }  // namespace
 
 std::string seal(std::string_view key, std::string_view nonce, std::string_view text, std::string_view context) {
-  check(key.size() == key_bytes && nonce.size() == nonce_bytes, "AES-256-GCM has a key of 32 bytes, a nonce of 12");
+  check(key.size() == key_bytes && nonce.size() == nonce_bytes, "AES-256-GCM needs a 32-byte key and a 12-byte nonce");
   const CipherContext cipher(EVP_CIPHER_CTX_new());
   std::string out(nonce);
   out.resize(nonce_bytes + text.size() + tag_bytes);
@@ -65,7 +65,7 @@ std::string seal(std::string_view key, std::string_view nonce, std::string_view 
                     EVP_EncryptUpdate(cipher.get(), body, &size, bytes_of(text), size_of(text)) == 1 &&
                     EVP_EncryptFinal_ex(cipher.get(), body + text.size(), &size) == 1 &&
                     EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes, body + text.size()) == 1;
-  check(done, "OpenSSL seals with AES-256-GCM");
+  check(done, "AES-256-GCM encryption succeeds");
   return out;
 }
 
@@ -88,7 +88,7 @@ std::optional<std::string> open(std::string_view key, std::string_view sealed, s
 
 std::string wrap_key(std::string_view wrapping_key, std::string_view key) {
   auto out = wrapped(wrapping_key, key, 1);
-  check(out.has_value(), "OpenSSL wraps keys");
+  check(out.has_value(), "AES key wrapping succeeds");
   return std::move(*out);
 }
 
@@ -113,7 +113,7 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
 
 std::string derive(std::string_view secret, std::string_view salt, std::string_view label, std::size_t size) {
   constexpr std::size_t hash_bytes = 32;
-  check(size <= 255 * hash_bytes, "HKDF gives 255 hashes at most");
+  check(size <= 255 * hash_bytes, "HKDF output is at most 255 hash lengths");
   const std::string pseudo_random_key = hmac_sha256(salt.empty() ? std::string(hash_bytes, '\0') : salt, secret);
   std::string out;
   std::string block;

@@ -55,7 +55,7 @@ const unsigned char* ed25519_after(std::string_view head, std::string_view der) 
   return der.size() == head.size() + ed25519_bytes && der.starts_with(head) ? octets(der) + head.size() : nullptr;
 }
 
-// Empty if the key is of another kind.
+// Returns "" if the key is not Ed25519.
 std::string raw_public_key(const Key& key) {
   std::string raw(ed25519_bytes, '\0');
   std::size_t size = raw.size();
@@ -65,15 +65,14 @@ std::string raw_public_key(const Key& key) {
   return raw;
 }
 
-// OpenSSL 3.0 takes longer to choose among all its decoders than to sign. So the usual kind of key is tried by name
-// first.
+// In OpenSSL 3.0, choosing a decoder takes longer than signing, so try the common key type by name first.
 Key read_rsa(std::string_view der) {
   EVP_PKEY* key = nullptr;
   const std::unique_ptr<OSSL_DECODER_CTX, Release<OSSL_DECODER_CTX_free>> decoder(
       OSSL_DECODER_CTX_new_for_pkey(&key, "DER", nullptr, "RSA", EVP_PKEY_KEYPAIR, nullptr, nullptr));
   const unsigned char* at = octets(der);
   std::size_t size = der.size();
-  ERR_set_mark();  // another kind is no error
+  ERR_set_mark();  // a different key type is not an error
   if (decoder != nullptr) OSSL_DECODER_from_data(decoder.get(), &at, &size);
   ERR_pop_to_mark();
   return Key(key);
@@ -94,7 +93,7 @@ Key read_public(std::string_view der) {
   return Key(d2i_PUBKEY(nullptr, &at, static_cast<long>(der.size())));
 }
 
-// How tokens call what such a key signs with; empty: nothing that they have.
+// Returns the JWT algorithm name for the key, or "" if there is none.
 std::string algorithm_of(const EVP_PKEY* key) {
   switch (key == nullptr ? EVP_PKEY_NONE : EVP_PKEY_get_base_id(key)) {
     case EVP_PKEY_ED25519:
@@ -127,7 +126,7 @@ const EVP_MD* digest_of(std::string_view algorithm) {
   return algorithm.ends_with("384") ? EVP_sha384() : algorithm.ends_with("512") ? EVP_sha512() : EVP_sha256();
 }
 
-// Tokens have two numbers of the curve's size, OpenSSL a sequence of them.
+// Converts a JWT's ECDSA signature (two fixed-size integers) to the DER sequence that OpenSSL expects.
 std::string as_sequence(std::string_view signature, const Key& key) {
   const int half = (EVP_PKEY_get_bits(key.get()) + 7) / 8;
   if (signature.size() != 2 * static_cast<std::size_t>(half)) return "";

@@ -1,5 +1,5 @@
-// Signatures as JSON web tokens have them: EdDSA with Ed25519 (RFC 8037), RS, PS and ES (RFC 7518). Keys are in
-// DER, public ones as SubjectPublicKeyInfo.
+// JWT signature algorithms: EdDSA with Ed25519 (RFC 8037), RS, PS and ES (RFC 7518). Keys are DER-encoded, public keys
+// as SubjectPublicKeyInfo.
 #pragma once
 
 #include <memory>
@@ -19,13 +19,13 @@ struct PublicKey {
   friend bool operator==(const PublicKey&, const PublicKey&) = default;
 };
 
-/// A private key, parsed. That takes as long as a signature.
+/// A parsed private key. Reuse it, because parsing takes as long as signing.
 class SigningKey {
  public:
-  /// Nothing: it is no private key, or of another kind.
+  /// Returns nullopt if the input is not a private key of a supported type.
   static std::optional<SigningKey> read(std::string_view private_key);
   const PublicKey& public_part() const { return public_; }
-  /// As sign() below.
+  /// See the free function sign() below.
   std::string sign(std::string_view text) const;
 
  private:
@@ -33,22 +33,24 @@ class SigningKey {
   PublicKey public_;
 };
 
-/// The private Ed25519 key that these 32 bytes are.
+/// Returns the Ed25519 private key for a 32-byte seed.
 std::string ed25519_key(std::string_view secret);
 
-/// Nothing: it is no private key, or of another kind.
+/// Returns nullopt if the input is not a private key of a supported type.
 std::optional<PublicKey> public_key(std::string_view private_key);
 std::optional<PublicKey> public_key_of_pem(std::string_view pem);
 
-/// Empty: it is no private key that signs. The same text has the same signature, always; so ES256 is only verified.
+/// Returns "" if the key cannot be used for signing. Signatures must be deterministic, so ES256 is supported for
+/// verification only.
 std::string sign(std::string_view private_key, std::string_view text);
 bool is_signature(const PublicKey& key, std::string_view text, std::string_view signature);
-/// For tokens of others, who may use an RSA key with any of its algorithms. False if the key is of another kind.
+/// Verifies a third-party token, which may use an RSA key with any RSA algorithm. Returns false if the key type does
+/// not match the algorithm.
 bool is_signature_by(std::string_view algorithm, const PublicKey& key, std::string_view text,
                      std::string_view signature);
 bool is_known_algorithm(std::string_view algorithm);
 
-/// A key as a member of a JSON web key set (RFC 7517), and back. Nothing: the key is none of these kinds.
+/// Converts a key to and from a JWK (RFC 7517). Returns nullopt for an unsupported key type.
 std::optional<boost::json::object> to_jwk(const PublicKey& key, std::string_view key_id);
 std::optional<PublicKey> from_jwk(const boost::json::object& jwk);
 

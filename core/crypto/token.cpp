@@ -43,7 +43,7 @@ std::optional<Token> parse_token(std::string_view text) {
   if (text.size() > longest_token) return std::nullopt;
   const std::size_t first = text.find('.');
   const std::size_t last = text.rfind('.');
-  if (first == last || text.find('.', first + 1) != last) return std::nullopt;  // also where there is none
+  if (first == last || text.find('.', first + 1) != last) return std::nullopt;  // also rejects text without a dot
   const auto head = object_in(text.substr(0, first));
   auto claims = object_in(text.substr(first + 1, last - first - 1));
   auto signature = base::from_base64url(text.substr(last + 1));

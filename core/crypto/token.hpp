@@ -11,14 +11,14 @@
 
 namespace core::crypto {
 
-/// Longer ones are none.
+/// Longer tokens are rejected.
 inline constexpr std::size_t longest_token = 16 * 1024;
 
-/// Empty: the key does not sign.
+/// Returns "" if the key cannot be used for signing.
 std::string sign_token(std::string_view private_key, std::string_view key_id, const boost::json::object& claims);
 std::string sign_token(const SigningKey& key, std::string_view key_id, const boost::json::object& claims);
 
-/// A token as it was given: who is to believe it asks is_signed_by, and looks at its times and its audience.
+/// A parsed but unverified token. Before trusting it, call is_signed_by and check its validity period and audience.
 struct Token {
   std::string algorithm;
   std::string key_id;
@@ -26,9 +26,9 @@ struct Token {
   std::string signed_text;
   std::string signature;
 };
-/// Nothing: it is none.
+/// Returns nullopt if the text is not a well-formed JWT.
 std::optional<Token> parse_token(std::string_view text);
-/// Of the algorithm that the key is for, whatever the token says of itself.
+/// Verifies with the key's algorithm. The token's header cannot select a different one.
 bool is_signed_by(const Token& token, const PublicKey& key);
 
 }  // namespace core::crypto

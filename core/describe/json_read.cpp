@@ -41,7 +41,7 @@ struct JsonPath {
 };
 
 Read refuse(const JsonPath& path, std::string_view wanted, const json::value& found) {
-  return std::unexpected(JsonError{path.text(), fmt::format("found {}, wanted {}", shown(found), wanted)});
+  return std::unexpected(JsonError{path.text(), fmt::format("found {}, expected {}", shown(found), wanted)});
 }
 
 bool same_word(std::string_view a, std::string_view b) {
@@ -100,7 +100,7 @@ class Reader {
         return {};
       case Kind::bytes: {
         const auto bytes = value.is_string() ? from_base64(value.get_string()) : std::nullopt;
-        if (!bytes) return refuse(path, "base64 text", value);
+        if (!bytes) return refuse(path, "a base64 string", value);
         static_cast<Bytes*>(at)->data = *bytes;
         return {};
       }
@@ -132,7 +132,7 @@ class Reader {
         if (value.is_string() && value.get_string().empty())
           type.reset(at);
         else if (!value.is_string() || !type.own_parse(value.get_string(), at))
-          return refuse(path, "the text of a " + type.name, value);
+          return refuse(path, "a string with a valid " + type.name, value);
         return {};
     }
     return {};
@@ -140,7 +140,7 @@ class Reader {
 
  private:
   Read read_number(const Type& type, const json::value& value, void* at, const JsonPath& path) {
-    const char* const wanted = type.kind == Kind::integer ? "a whole number" : "a whole number, not negative";
+    const char* const wanted = type.kind == Kind::integer ? "a whole number" : "a non-negative whole number";
     if (value.is_double()) {
       // 3.0 is 3; anything with a fraction is refused.
       const double number = value.get_double();
@@ -167,7 +167,7 @@ class Reader {
       *static_cast<Duration*>(at) = *duration;
       return {};
     }
-    if (!value.is_int64()) return refuse(path, "a duration in nanoseconds or as \"30s\"", value);
+    if (!value.is_int64()) return refuse(path, "a duration in nanoseconds or a string such as \"30s\"", value);
     const Duration duration{value.get_int64()};
     // Sums of those that people write must not overflow.
     if (options_.durations_as_text && (duration > longest_duration || duration < -longest_duration))

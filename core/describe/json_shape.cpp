@@ -65,7 +65,7 @@ boost::json::value map_tree(JsonView map, const void* context) {
 JsonShape& JsonShape::member(std::string_view wanted) {
   std::vector<JsonShape>& members = object_within(*this).parts;
   const auto found = std::ranges::find(members, wanted, &JsonShape::name);
-  check(found != members.end(), "a shape is asked only for members that it has");
+  check(found != members.end(), "the shape has the requested member");
   return *found;
 }
 

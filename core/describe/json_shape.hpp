@@ -1,11 +1,11 @@
-// How a described value looks in JSON, as a table that is made once: its members with their names, and those that are
-// added, left out or computed. Text is written, and members are looked up, straight from the value.
+// The JSON layout of a described type, as a table that is built once. Members can be added, removed or computed. JSON
+// is written, and members are looked up, directly from the value.
 //
 //     JsonShape shape = shape_of(type_of<Node>());
 //     shape.remove("ReportLife");
 //     shape.add(computed("Drain", tree_shape(), [](const void* node, JsonScratch& scratch) { ... }));
 //
-// Invariant: an unchanged shape_of(type) shows a value as to_json(type, value) does.
+// Invariant: an unmodified shape_of(type) produces the same JSON as to_json(type, value).
 #pragma once
 
 #include <cstddef>
@@ -20,77 +20,77 @@
 
 namespace core::describe {
 
-/// Room for one computed value. What is computed next in the same scratch replaces it.
+/// Storage for one computed value. The next computed value overwrites it.
 struct JsonScratch {
-  const void* context = nullptr;  // whatever the caller has given for its getters
+  const void* context = nullptr;  // supplied by the caller for its getters
   boost::json::value tree{};
   std::vector<const void*> items{};
 
-  /// For a getter of a tree_shape().
+  /// Stores the result of a tree_shape() getter and returns its address.
   const void* hold(boost::json::value value) {
     tree = std::move(value);
     return &tree;
   }
 };
 
-/// The value of a computed member of `object`. Null is JSON's null, or no member at all where that is `omit_empty`.
+/// Returns the value of a computed member of `object`. A null pointer means JSON null, or omits an `omit_empty` member.
 using JsonGetter = const void* (*)(const void* object, JsonScratch& scratch);
 
 struct JsonShape {
   enum class Form : std::uint8_t {
     text,      // std::string
-    scalar,    // a boolean, a number, an enumerator, a time, bytes: as to_json has it
+    scalar,    // boolean, number, enumerator, time or bytes, encoded as by to_json
     tree,      // boost::json::value
-    held,      // optional or shared
-    list,      // of the type's own kind
+    held,      // an optional or a shared pointer
+    list,      // a list stored in the value itself
     pointers,  // a list that a getter has gathered in JsonScratch::items
-    map,       // with text keys
+    map,       // a map with string keys
     object,
   };
   Form form = Form::object;
   const Type* type = nullptr;
-  std::vector<JsonShape> parts{};  // the members of an object; the one element of what holds others
+  std::vector<JsonShape> parts{};  // an object's members, or a container's element shape
 
-  // As a member of an object.
+  // The following fields apply when the shape is a member of an object.
   std::string name{};
   std::string label{};  // "\"Name\":"
   std::size_t offset = 0;
-  JsonGetter get = nullptr;  // in place of the offset
+  JsonGetter get = nullptr;  // if set, used instead of the offset
   bool omit_empty = false;
   bool null_when_empty = false;
 
-  // These look through optionals, lists and maps to the object within. A name that it does not have is a bug.
+  // These methods descend through optionals, lists and maps to the inner object. An unknown member name is a bug.
   JsonShape& member(std::string_view wanted);
   void remove(std::string_view unwanted);
-  /// As the last member.
+  /// Appends a member.
   void add(JsonShape added);
 };
 
 JsonShape shape_of(const Type& type);
 JsonShape tree_shape();
 JsonShape pointers_to(JsonShape element);
-/// `shape` as a member whose value `get` finds.
+/// Returns a member with the given shape whose value is computed by `get`.
 JsonShape computed(std::string_view name, JsonShape shape, JsonGetter get);
 /// The same member under another name.
 JsonShape renamed(JsonShape member, std::string_view name);
 
-/// A value with its shape. Both have to outlive it.
+/// A value with its shape. Both must outlive the view.
 struct JsonView {
-  const JsonShape* shape = nullptr;  // null: a member that is left out
+  const JsonShape* shape = nullptr;  // null if the member is omitted
   const void* at = nullptr;
 };
 JsonView view_of(const boost::json::value& tree);
-/// A view whose form is not `held`: of what is held, or of a null tree.
+/// Dereferences `held` views. Returns a view of the contained value, or of a null tree if there is none.
 JsonView unwrapped(JsonView view);
-/// A member of an object, unwrapped. It may lie in `scratch`.
+/// Returns an unwrapped view of an object's member. The view may point into `scratch`.
 JsonView member_view(const JsonShape& member, const void* object, JsonScratch& scratch);
-/// Of the forms `list` and `pointers`.
+/// The view's form must be `list` or `pointers`.
 std::size_t list_size(JsonView list);
 JsonView list_item(JsonView list, std::size_t index);
-/// The name of an enumeration's value; null for one that has none, and for other types.
+/// Returns the name of an enum value, or null if the value is unnamed or the type is not an enum.
 const std::string* enumerator_name(const Type& type, const void* at);
 
-/// As a tree, for callers that go on to change it or to put it into another.
+/// Converts the view to a JSON tree, for callers that modify or embed it.
 boost::json::value to_tree(JsonView view, const void* context = nullptr);
 
 }  // namespace core::describe

@@ -17,8 +17,8 @@
 namespace core::describe {
 namespace {
 
-// Whether it is ASCII that JSON does not escape. Eight bytes at a time: subtracting from a byte that is smaller sets
-// its high bit.
+// Whether the text is ASCII that needs no JSON escaping. Tests eight bytes at a time: a byte that underflows in the
+// subtraction gets its high bit set.
 bool needs_no_escape(std::string_view text) {
   constexpr std::uint64_t ones = 0x0101010101010101;
   std::uint64_t found = 0;

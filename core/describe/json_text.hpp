@@ -1,5 +1,4 @@
-// JSON text, written straight from values by their shapes. It is valid UTF-8 whatever the values hold: other bytes
-// become U+FFFD.
+// Writes JSON directly from values, using their shapes. The output is always valid UTF-8: invalid bytes become U+FFFD.
 #pragma once
 
 #include <array>
@@ -13,11 +12,11 @@ namespace core::describe {
 
 class JsonWriter {
  public:
-  /// `pretty`: with four blanks a level and a newline at the end, as Nomad indents. `context` is for the getters.
+  /// `pretty` indents by four spaces and adds a final newline, like Nomad. `context` is passed to the getters.
   explicit JsonWriter(bool pretty, const void* context = nullptr) : context_(context), pretty_(pretty) {}
 
   void write(JsonView view);
-  /// A list whose items come one by one.
+  /// Starts a list whose items are written one at a time.
   void begin_list() { open('['); }
   void add_item(JsonView view);
   void end_list() { close(']'); }
@@ -45,12 +44,12 @@ class JsonWriter {
   void flush();
 
   std::string text_;
-  std::array<char, 2048> buffer_{};  // small pieces gather here, which costs less than appending each to a string
+  std::array<char, 2048> buffer_{};  // batches small writes, which is cheaper than appending each to a string
   std::size_t used_ = 0;
   std::size_t depth_ = 0;
   const void* context_;
   bool pretty_;
-  bool is_empty_ = false;  // the innermost list or object has nothing yet
+  bool is_empty_ = false;  // the innermost list or object is still empty
 };
 
 }  // namespace core::describe

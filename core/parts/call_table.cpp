@@ -6,7 +6,7 @@
 namespace core::parts {
 
 Ticket CallTable::open(OwnerId owner, const Kind& kind, Instant now, Wait wait, Then then) {
-  check(!wait.what.empty() && wait.limit > Duration{}, "a call says what it waits for, and how long");
+  check(!wait.what.empty() && wait.limit > Duration{}, "a call has a description and a positive timeout");
   const Ticket ticket = ++last_ticket_;
   const Instant deadline = wait.limit == Duration::max() ? Instant::never() : now + wait.limit;
   open_.emplace_hint(

@@ -1,4 +1,4 @@
-// The bookkeeping behind Calls, without types, so that it is compiled once. Use calls.hpp.
+// The type-erased implementation of Calls, compiled once. Use calls.hpp instead.
 #pragma once
 
 #include <cstdint>
@@ -14,23 +14,23 @@
 
 namespace core::parts {
 
-/// The number of a call. It is the token of the effect and of its answer, and is never given twice.
+/// Identifies a call. It is the token of the effect and of its answer, and is never reused.
 using Ticket = base::Strong<struct TicketTag>;
 
-/// What a call waits for, and how long.
+/// The description and timeout of a call.
 struct Wait {
   std::string what;  // completes "waiting for ...": "the CNI plugin bridge"
   Duration limit{};
-  bool is_enforced = true;  // false: the limit is only shown
-  bool gives_up = true;     // false: at the limit the call stays open, and is listed as overdue
+  bool is_enforced = true;  // if false, the limit is only displayed
+  bool gives_up = true;     // if false, the call stays open past the limit and is listed as overdue
   bool is_listed = true;    // false: waits() leaves it out, because another table lists the same call
 
-  /// For an answer that may rightly never come, such as the end of a container or the next line of a stream.
+  /// For a call that may wait forever, such as for a container's exit or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
-  /// For a call that whoever carries it out ends after `limit`. The table shows that deadline and does not act on it.
+  /// For a call whose timeout is enforced by the code that executes it. The table only displays the deadline.
   static Wait limited_elsewhere(std::string what, Duration limit) { return {std::move(what), limit, false}; }
-  /// For an answer that must come, and for which neither success nor failure may be assumed: a write to the disk. The
-  /// call is overdue after `warn_after`, and again each time that it has waited twice as long.
+  /// For a call whose outcome must not be assumed, such as a disk write. It never times out. It is reported as overdue
+  /// after `warn_after`, and again each time the wait doubles.
   static Wait until_answered(std::string what, Duration warn_after) {
     return {std::move(what), warn_after, true, false};
   }
@@ -47,7 +47,7 @@ class CallTable {
  public:
   using OwnerId = base::Strong<struct OwnerIdTag>;
   using Then = std::function<void(void* turn, void* answer)>;
-  /// One for each type of answer.
+  /// There is one Kind per answer type.
   struct Kind {
     void (*time_out)(const Then& then, void* turn, Ticket ticket, const std::string& message);
     void (*cancel)(void* turn, Ticket ticket);
@@ -83,8 +83,8 @@ class CallTable {
 
   std::map<Ticket, Call> open_;
   std::set<std::pair<OwnerId, Ticket>> by_owner_;
-  std::set<std::pair<Instant, Ticket>> deadlines_;         // of the calls that have one
-  std::vector<std::pair<Ticket, const Kind*>> cancelled_;  // of which the outside has not heard yet
+  std::set<std::pair<Instant, Ticket>> deadlines_;         // only calls with a deadline
+  std::vector<std::pair<Ticket, const Kind*>> cancelled_;  // cancellations not yet flushed
   std::vector<Waiting> overdue_;
   Ticket last_ticket_;
   OwnerId last_owner_;

@@ -1,4 +1,4 @@
-// The outgoing calls of an agent or a client. Each gets a ticket; its answer goes back to whoever made it.
+// The outgoing calls of an agent or a client. Each call gets a ticket, which routes the answer back to the caller.
 //
 //   Calls<Turn>::Owner calls_;                                          // a field of the part
 //
@@ -6,8 +6,8 @@
 //       [this](Turn& turn, const world::HttpAnswered& answer) { on(turn, answer); });
 //   turn.out.emplace_back(world::CallHttp{.token = {ticket.value}, ...});
 //
-// Invariants: a continuation hears one last answer, unless its call is cancelled. When the deadline passes first, that
-// answer is an error that says what was waited for. No continuation runs after its owner is gone.
+// Invariants: a continuation receives exactly one final answer, unless its call is cancelled. On a timeout, that answer
+// is an error that describes the call. No continuation runs after its owner is destroyed.
 #pragma once
 
 #include <concepts>
@@ -21,8 +21,8 @@
 
 namespace core::parts {
 
-/// How a call with this answer times out and is cancelled. This one fits the world's events that have a `token` and an
-/// `error`, and a Turn whose `out` takes the world's effects. Other answers have a specialisation.
+/// Defines how a call with this answer type times out and is cancelled. The default works for world events that have a
+/// `token` and an `error`, and a Turn whose `out` accepts world effects. Other answer types specialise it.
 template <class Answer>
 struct CallKind {
   static Answer timed_out(Ticket ticket, const std::string& message) {
@@ -45,7 +45,7 @@ struct CallKind {
 template <class Turn>
 class Calls {
  public:
-  /// Whoever makes calls has one. Destroying it cancels them. The table must outlive it.
+  /// Each part that makes calls holds an Owner. Destroying it cancels its calls. The table must outlive it.
   class Owner {
    public:
     explicit Owner(Calls& calls) : table_(&calls.table_), id_(table_->new_owner()) {}
@@ -59,7 +59,7 @@ class Calls {
     Owner& operator=(const Owner&) = delete;
     ~Owner() { cancel_all(); }
 
-    /// `then(Turn&, Answer&)` hears the answer. The caller sends the effect, with the ticket as its token.
+    /// `then(Turn&, Answer&)` receives the answer. The caller sends the effect, with the ticket as its token.
     template <class Answer, class Then>
     Ticket open(Instant now, Wait wait, Then then) {
       return table_->open(id_, kind<Answer>, now, std::move(wait),
@@ -67,13 +67,13 @@ class Calls {
                             then(*static_cast<Turn*>(turn), *static_cast<Answer*>(answer));
                           });
     }
-    /// Nothing more is heard of it. A call that has ended is left alone.
+    /// Cancels the call, so its continuation does not run again. Does nothing if the call has ended.
     void cancel(Ticket ticket) { table_->cancel(ticket); }
-    /// Like cancel(), for a caller that tells the outside itself.
+    /// Like cancel(), but the caller emits the cancellation effect itself.
     void forget(Ticket ticket) { table_->forget(ticket); }
-    /// The answer has begun, and the rest may take as long as it likes.
+    /// Removes the timeout, for example once a streamed answer has started.
     void lift_deadline(Ticket ticket) { table_->lift_deadline(ticket); }
-    /// Whether the call is open and this owner's.
+    /// Whether the call is open and belongs to this owner.
     bool owns(Ticket ticket) const { return table_->owns(id_, ticket); }
     void cancel_all() {
       if (table_ != nullptr) table_->cancel_all(id_);
@@ -86,16 +86,16 @@ class Calls {
     CallTable::OwnerId id_;
   };
 
-  /// Hands an answer to its owner. With `more` the call stays open. False: nobody waits for it, which is ordinary after
-  /// a timeout or a cancellation.
+  /// Delivers an answer to its owner. With `more`, the call stays open. Returns false if the call is not open, which is
+  /// normal after a timeout or a cancellation.
   template <class Answer>
   bool deliver(Turn& turn, Ticket ticket, Answer answer, bool more = false) {
     return table_.deliver(&turn, ticket, kind<Answer>, &answer, more);
   }
-  /// Ends the calls whose deadline has come, and returns what they waited for.
+  /// Times out the calls whose deadline has passed, and returns their descriptions.
   std::vector<Waiting> wake(Turn& turn, Instant now) { return table_.wake(&turn, now); }
   Instant deadline() const { return table_.deadline(); }
-  /// Tells the outside of the calls that were cancelled. Call it at the end of each turn.
+  /// Emits the effects for cancelled calls. Call it at the end of each turn.
   void flush(Turn& turn) { table_.flush(&turn); }
   /// The calls of Wait::until_answered that wake() has found overdue since this was last called.
   std::vector<Waiting> take_overdue() { return table_.take_overdue(); }

@@ -1,11 +1,11 @@
-// A list of parts. A part is a class with its own fields, a constructor from the context that all share, and as many of
-// these as it needs:
+// A list of parts. A part is a class with its own state, a constructor that takes the shared context, and any of these
+// methods:
 //
-//   void on(Turn&, const SomeEvent&);   an event that answers no call; answers go to their owner (calls.hpp)
-//   void wake(Turn&);                   deadline() has come, or that of another part
+//   void on(Turn&, const SomeEvent&);   handles an event; answers to calls go to their owner (calls.hpp)
+//   void wake(Turn&);                   called when the deadline of any part has passed
 //   Instant deadline() const;
 //
-// Parts are constructed, told and woken in the order of the list, and destroyed in the opposite order.
+// Parts are constructed, receive events and are woken in list order. They are destroyed in reverse order.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +24,7 @@ struct Slot {
   Part part;
 };
 
-/// A row of the list for a part whose constructor takes exactly what it uses: `Wired<Joiner, Config, Names>` is a
+/// A list entry for a part whose constructor takes its dependencies directly: `Wired<Joiner, Config, Names>` is a
 /// Joiner constructed from `context.get<Config>()` and `context.get<Names>()`. Parts::find() finds it as a Joiner.
 template <class Part, class... Uses>
 struct Wired : Part {
@@ -32,7 +32,7 @@ struct Wired : Part {
   explicit Wired([[maybe_unused]] Context& context) : Part(context.template get<Uses>()...) {}
 };
 
-// Bases, because std::tuple does not say in which order it constructs.
+// Uses base classes because std::tuple's construction order is unspecified.
 template <class... Each>
 class Parts : Slot<Each>... {
  public:
@@ -48,7 +48,7 @@ class Parts : Slot<Each>... {
     return static_cast<const Slot<Part>&>(*this).part;
   }
 
-  /// The part of a Wired row.
+  /// Returns the part inside a Wired entry.
   template <class Part>
   Part& find() {
     return wired<Part>(*this);
@@ -63,17 +63,17 @@ class Parts : Slot<Each>... {
   void each(Visit visit) {
     (visit(get<Each>()), ...);
   }
-  /// The same, until `visit` returns true. False if it never does.
+  /// Visits the parts until `visit` returns true. Returns false if it never does.
   template <class Visit>
   bool any(Visit visit) {
     return (visit(get<Each>()) || ...);
   }
 
-  /// Whether any part has an `on` for it.
+  /// Whether any part has an on() for the event.
   template <class Turn, class Event>
   static constexpr bool takes = (Takes<Each, Turn, Event> || ...);
 
-  /// Tells every part that has an `on` for the event. An event that no part takes does not compile.
+  /// Passes the event to every part that has an on() for it. An event that no part handles is a compile error.
   template <class Turn, class Event>
   void tell(Turn& turn, const Event& event) {
     static_assert(takes<Turn, Event>, "no part has an on() for this event");

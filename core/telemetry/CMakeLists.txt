@@ -1,4 +1,4 @@
-# Metrics on their way out: names, filters, intervals, and the formats of Prometheus and statsd.
+# Metrics export: names, filters, intervals, and the Prometheus and statsd formats.
 add_library(core_telemetry STATIC)
 target_sources(core_telemetry
   PRIVATE deltas.cpp naming.cpp prometheus.cpp publisher.cpp statsd.cpp summary.cpp

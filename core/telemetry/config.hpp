@@ -1,4 +1,4 @@
-// What the `telemetry` block decides.
+// The settings of the `telemetry` block.
 #pragma once
 
 #include <map>
@@ -23,14 +23,14 @@ struct Sink {
 };
 BOOST_DESCRIBE_STRUCT(Sink, (), (to, dialect, tags))
 
-/// Where a metric names its host.
+/// Where the hostname appears in a metric.
 enum class HostIn { label, gauge_name, nothing };
 BOOST_DESCRIBE_ENUM(HostIn, label, gauge_name, nothing)
 
 struct Config {
-  std::string host;  // empty: the node's name
+  std::string host;  // defaults to the node name
   HostIn host_in = HostIn::label;
-  /// Whether names with a prefix are reported. The longest prefix that fits decides.
+  /// Allows or blocks metrics by name prefix. The longest matching prefix wins.
   std::map<std::string, bool> prefixes;
   bool filter_default = true;
 
@@ -40,12 +40,12 @@ struct Config {
   Duration in_memory_interval{};  // zero: no intervals are kept
   Duration in_memory_retention = 1min;
 
-  bool process = false;  // there is a real process to measure
+  bool process = false;  // whether to report process metrics
   bool dispatched_job_summaries = true;
   bool rpc_identity_labels = true;
   bool hooks = true;
   bool task_metadata = false;
-  std::vector<std::string> metadata_keys;  // empty: all
+  std::vector<std::string> metadata_keys;  // empty means all keys
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (host, host_in, prefixes, filter_default, prometheus, sinks, collection_interval,

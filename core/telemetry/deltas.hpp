@@ -1,4 +1,4 @@
-// What has been counted between two readings.
+// Computes the change in metrics between two readings.
 #pragma once
 
 #include <map>
@@ -12,11 +12,11 @@ namespace core::telemetry {
 
 class Deltas {
  public:
-  /// Gauges as they are; counters and samples reduced to what was added since the last call, and left out if that is
-  /// nothing. One that has gone back has started over.
+  /// Returns gauges unchanged, and the increase in counters and samples since the last call. Unchanged counters and
+  /// samples are omitted. A decrease is treated as a reset.
   ///
-  /// A counter with a sum but no count is the kernel's, and may be older than the agent: its first reading is only the
-  /// baseline. Where single values are not kept, the least and the most of a delta are its mean.
+  /// A counter with a sum but no count comes from the kernel and may predate the agent, so its first reading only sets
+  /// the baseline. If individual values are not kept, a delta's minimum and maximum are set to its mean.
   std::vector<base::Metric> since_last(const std::vector<base::Metric>& metrics);
 
  private:

@@ -1,4 +1,4 @@
-// The names under which metrics leave the agent.
+// The exported names of metrics.
 #pragma once
 
 #include <string>

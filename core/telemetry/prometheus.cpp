@@ -34,7 +34,7 @@ std::string prometheus_value(const std::string& text) {
 std::string label_list(const base::Metric::Labels& labels) {
   base::Metric::Labels valid;
   for (const auto& [name, value] : labels) {
-    // A label that had to be renamed does not replace one that has that name.
+    // A sanitized label name must not overwrite an existing label.
     const std::string renamed = prometheus_name(name);
     if (renamed == name || !labels.contains(renamed)) valid.emplace(renamed, prometheus_value(value));
   }

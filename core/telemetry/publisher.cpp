@@ -8,7 +8,7 @@
 namespace core::telemetry {
 namespace {
 
-// The first tick after `now`, so that the time that a reading takes does not add up.
+// Returns the first tick after `now`. Ticks stay on a fixed schedule, so slow readings cause no drift.
 Instant next_tick(Instant due, Instant now, Duration interval) { return due + ((now - due) / interval + 1) * interval; }
 
 }  // namespace

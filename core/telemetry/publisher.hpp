@@ -1,4 +1,4 @@
-// What is done with metrics at intervals: they are pushed to sinks, and summaries of them are kept in memory.
+// Periodically pushes metrics to sinks and keeps summaries of them in memory.
 #pragma once
 
 #include <cstddef>
@@ -15,16 +15,16 @@ class Publisher {
  public:
   static constexpr std::size_t max_intervals = 360;
 
-  /// Whether the configuration asks for anything to be done at intervals.
+  /// Whether the configuration requires any periodic work.
   static bool is_needed(const Config& config) {
     return !config.sinks.empty() || config.in_memory_interval > Duration{};
   }
 
   Publisher(Config config, Instant now);
 
-  /// When the owner is to call publish().
+  /// When publish() must be called next.
   Instant deadline() const;
-  /// Takes a reading of all metrics (naming.hpp), and does what is due. Intervals that were missed are not made up for.
+  /// Takes a reading of all metrics (naming.hpp), and pushes or summarizes it if due. Missed intervals are skipped.
   std::vector<world::SendMetrics> publish(Now now, const std::vector<base::Metric>& metrics);
   /// The finished intervals within the retention period, the oldest first.
   const std::deque<Summary>& intervals() const { return intervals_; }

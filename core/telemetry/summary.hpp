@@ -1,4 +1,4 @@
-// The metrics of a span of time, in the JSON and the text of go-metrics.
+// The metrics of one interval, in the JSON and text formats of go-metrics.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace core::telemetry {
 
 struct Summary {
   WallTime at;
-  Duration span{};  // in which counters and samples were counted
+  Duration span{};  // the interval that counters and samples cover
   std::vector<base::Metric> metrics;
 };
 
 /// The body of /v1/metrics.
 boost::json::value summary_json(const Summary& summary);
-/// What SIGUSR1 prints: a line for each metric.
+/// The text printed on SIGUSR1, one line per metric.
 std::string summary_text(const Summary& summary);
 
 }  // namespace core::telemetry

@@ -1,4 +1,4 @@
-# Go's text/template with consul-template's functions: text and what is known to text. Pure, and bounded.
+# Go's text/template with consul-template's functions. Rendering is pure and has resource limits.
 add_library(core_template STATIC)
 target_sources(core_template
   PRIVATE base64.cpp certificate.cpp consul_records.cpp containers.cpp digest.cpp env_file.cpp evaluator.cpp format.cpp function.cpp go_time.cpp go_values.cpp json.cpp lexer.cpp

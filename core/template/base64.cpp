@@ -39,7 +39,7 @@ std::expected<std::string, std::string> decode_base64(std::string_view text, Alp
   };
   std::string out;
   std::uint32_t bits = 0;
-  int count = 0;  // of digits in the group of four that is read
+  int count = 0;  // digits read in the current group of four
   std::size_t at = skip(0);
   for (; at < text.size(); at = skip(at + 1)) {
     if (text[at] == '=') break;

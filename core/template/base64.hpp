@@ -1,4 +1,4 @@
-// Base64 as Go reads it: line ends are skipped, and an error tells its place.
+// Go-compatible base64 decoding: newlines are skipped, and errors include the offset.
 #pragma once
 
 #include <expected>

@@ -1,4 +1,4 @@
-// The DER is written here, because OpenSSL would draw the nonce of an ECDSA signature from the machine.
+// DER is encoded by hand, because OpenSSL would take the ECDSA nonce from the system's random source.
 #include "core/template/certificate.hpp"
 
 #include <openssl/bn.h>
@@ -32,7 +32,7 @@ struct Free {
 template <class T>
 using Owned = std::unique_ptr<T, Free>;
 
-constexpr int largest_key_bits = 8192;  // a signature with a larger one takes seconds
+constexpr int largest_key_bits = 8192;  // signing with a larger key takes seconds
 
 // ---- DER (X.690)
 
@@ -100,7 +100,7 @@ std::string to_pem(const std::string& label, const std::string& bytes) {
   return out + "-----END " + label + "-----\n";
 }
 
-// Of the first block; empty: there is none.
+// Decodes the first PEM block. Returns "" if there is none.
 std::string from_pem(std::string_view pem) {
   const std::size_t begin = pem.find('\n', pem.find("-----BEGIN "));
   const std::size_t end = pem.find("-----END ", begin);
@@ -135,14 +135,14 @@ class Curve {
   bool exists() const { return group_ != nullptr; }
   int size() const { return BN_num_bytes(order()); }
 
-  // Eight bytes more than the order has, so that no value is likelier than another.
+  // Derives eight extra bytes to make the modulo bias negligible.
   Owned<BIGNUM> scalar(std::string_view secret, std::string_view salt) const {
     Owned<BIGNUM> out = number(crypto::derive(secret, salt, "scalar", static_cast<std::size_t>(size()) + 8));
     BN_mod(out.get(), out.get(), order(), scratch_.get());
     return out;
   }
 
-  // 4, then both coordinates.
+  // Returns the uncompressed point: 0x04, then both coordinates.
   std::string point(const BIGNUM* factor) const {
     const Owned<EC_POINT> product(EC_POINT_new(group_.get()));
     EC_POINT_mul(group_.get(), product.get(), factor, nullptr, nullptr, scratch_.get());
@@ -152,7 +152,8 @@ class Curve {
     return {reinterpret_cast<const char*>(out.data()), length};
   }
 
-  // ECDSA with SHA-256 (SEC 1, 4.1.3). The nonce comes of the key and the message, so no two messages share one.
+  // ECDSA with SHA-256 (SEC 1, 4.1.3). The nonce is derived from the key and the message, so it is never reused for a
+  // different message.
   std::string sign(const BIGNUM* key, std::string_view message) const {
     const std::string digest = crypto::sha256(message);
     const Owned<BIGNUM> nonce = scalar(bytes_of(key, size()), digest);
@@ -180,14 +181,14 @@ class Curve {
 
 // ---- signatures
 
-// Empty: a key of this kind cannot sign here.
+// Returns "" for an unsupported key type.
 std::string algorithm_of(const EVP_PKEY* key) {
   if (EVP_PKEY_is_a(key, "RSA") == 1) return sequence(oid(NID_sha256WithRSAEncryption) + der(null_tag, ""));
   if (EVP_PKEY_is_a(key, "EC") == 1) return sequence(oid(NID_ecdsa_with_SHA256));
   return EVP_PKEY_is_a(key, "ED25519") == 1 ? sequence(oid(NID_ED25519)) : "";
 }
 
-// Empty: it has failed.
+// Returns "" on failure.
 std::string signature_of(EVP_PKEY* key, std::string_view message) {
   if (EVP_PKEY_is_a(key, "EC") == 1) {
     std::array<char, 64> name{};
@@ -213,7 +214,7 @@ std::string signature_of(EVP_PKEY* key, std::string_view message) {
 std::string extensions_of(const CertificateRequest& request, const std::string& public_key, X509* signer) {
   constexpr std::size_t key_id_size = 20;
   constexpr int dns_name = 2, ip_address = 7;
-  // The unused bits, then: digital signature, key encipherment, and for an authority certificate signing.
+  // Key usage: the count of unused bits, then digitalSignature, keyEncipherment and, for a CA, keyCertSign.
   std::string out = extension(NID_key_usage, true, der(bits_tag, request.is_authority ? "\x02\xa4" : "\x05\xa0"));
   out += extension(NID_ext_key_usage, false, sequence(oid(NID_server_auth) + oid(NID_client_auth)));
   out += extension(NID_basic_constraints, true, sequence(request.is_authority ? der(boolean_tag, "\xff") : ""));
@@ -257,7 +258,7 @@ std::expected<std::string, std::string> issue_certificate(const CertificateReque
   const Owned<EVP_PKEY> key = read_key(request.key);
   const Owned<EVP_PKEY> signer_key = read_key(signs_itself ? request.key : request.signer_key);
   const Owned<X509> signer = signs_itself ? nullptr : read_certificate(request.signer_certificate);
-  if (!key || !signer_key) return std::unexpected("parsing private key: it is not a private key in PEM");
+  if (!key || !signer_key) return std::unexpected("parsing private key: not a PEM-encoded private key");
   if (!signs_itself && !signer) return std::unexpected("unable to decode certificate");
   if (signer && X509_check_private_key(signer.get(), signer_key.get()) != 1)
     return std::unexpected("error creating certificate: the key of the CA does not match its certificate");

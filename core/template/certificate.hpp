@@ -1,4 +1,4 @@
-// Private keys and X.509 certificates in PEM, as Go writes them. The same secret gives the same bytes.
+// Generates private keys and X.509 certificates in PEM, in Go's encoding. The same secret gives the same output.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace core::templates {
 
 enum class KeyKind { rsa_2048, rsa_4096, ecdsa, ed25519 };
 
-/// `secret` has 32 bytes that nobody can guess.
+/// `secret` must be 32 unpredictable bytes.
 std::string generate_key(KeyKind kind, std::string_view secret);
 bool is_private_key(std::string_view pem);
 bool is_certificate(std::string_view pem);
@@ -25,10 +25,10 @@ struct CertificateRequest {
   WallTime not_before, not_after;
   bool is_authority = false;
   std::string key;                             // PEM
-  std::string signer_certificate, signer_key;  // PEM; both empty: it signs itself
-  std::string secret;                          // for its serial number and signature
+  std::string signer_certificate, signer_key;  // PEM; both empty for a self-signed certificate
+  std::string secret;                          // seeds the serial number and the signature
 };
-/// For servers and clients.
+/// Issues a certificate that is valid for both server and client authentication.
 std::expected<std::string, std::string> issue_certificate(const CertificateRequest& request);
 
 }  // namespace core::templates

@@ -45,7 +45,7 @@ constexpr Type consumers = record("dependency.ResolvedConsumers");
 constexpr Type imported = record("dependency.ImportedService");
 constexpr Type imports = list("[]dependency.ImportedService", imported);
 
-// By the text fields `keys`; without any, as they are.
+// Sorts by the string fields in `keys`. With no keys, the order is unchanged.
 Value sorted(const Type& type, std::vector<Value> all, std::initializer_list<std::string_view> keys) {
   std::ranges::stable_sort(all, [&](const Value& left, const Value& right) {
     for (const std::string_view key : keys)
@@ -193,7 +193,7 @@ Value consul_pairs(const boost::json::value& answer, const std::string& prefix, 
     RecordBuilder pair(one);
     pair.text("Path", "Key").value("Key", Value(key)).value("Value", consul_types::value_in(one));
     pair.index("CreateIndex").index("ModifyIndex").index("LockIndex").index("Flags").text("Session");
-    out.push_back(pair.value("Exists", Value(true)).as_method().make(types::pair));  // of earlier releases
+    out.push_back(pair.value("Exists", Value(true)).as_method().make(types::pair));  // kept for compatibility
   }
   return {types::pairs, std::move(out)};
 }

@@ -1,4 +1,4 @@
-// Answers of Consul's HTTP API as the values that consul-template's functions give: the same fields, in the same order.
+// Converts Consul API responses to template values with the same fields and field order as in consul-template.
 #pragma once
 
 #include <string>
@@ -18,14 +18,16 @@ inline constexpr Type health_check{Type::Kind::record, "*api.HealthCheck"};
 inline constexpr Type health_checks{Type::Kind::list, "api.HealthChecks", &health_check};
 }  // namespace types
 
-/// The worst status among a value of the type health_checks; empty if one of them has an unknown status.
+/// Returns the worst status in a health_checks value, or "" if any check has an unknown status.
 std::string aggregated_status(const Value& checks);
 
-/// Its text; nil where there is no such key.
+/// Returns the key's value, or nil if the key does not exist.
 Value consul_key(const boost::json::value& answer);
-/// Named from `prefix` on, without folders. Not `is_recursive`: only those directly below it.
+/// Returns the pairs with keys relative to `prefix`, excluding folders. Without `is_recursive`, returns only direct
+/// children.
 Value consul_pairs(const boost::json::value& answer, const std::string& prefix, bool is_recursive);
-/// Those whose health is among `filters`. `sorts`: by node and ID, and not in Consul's order of nearness.
+/// Returns the instances whose health is in `filters`. With `sorts`, orders them by node and ID instead of by
+/// proximity.
 Value consul_instances(const boost::json::value& answer, const std::vector<std::string>& filters, bool sorts);
 Value consul_nodes(const boost::json::value& answer, bool sorts);
 Value consul_node(const boost::json::value& answer);

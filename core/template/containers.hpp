@@ -1,4 +1,4 @@
-// Copying and merging what lists and maps hold.
+// Deep copy, merge and comparison of lists and maps.
 #pragma once
 
 #include <optional>
@@ -8,14 +8,14 @@
 
 namespace core::templates {
 
-/// A value that shares no map with the one given. Nothing when the context's steps are used up.
+/// Returns a copy that shares no map with `value`, or nullopt if the step budget runs out.
 std::optional<Value> deep_copy(const Value& value, Context& context, std::size_t depth = 0);
 
-/// Fills `into` with what it does not have, or has empty; maps within maps are merged. With `override`, whatever `from`
-/// has and is not empty counts. Nothing of `from` is shared afterwards. False when the steps are used up.
+/// Recursively fills the missing or empty entries of `into` with copies from `from`. With `override`, non-empty entries
+/// of `from` also replace existing ones. Returns false if the step budget runs out.
 bool merge(Map& into, const Map& from, bool override, Context& context, std::size_t depth = 0);
 
-/// Whether both are of one type and hold the same. Nothing when the steps are used up.
+/// Whether both values have the same type and contents. Returns nullopt if the step budget runs out.
 std::optional<bool> deep_equal(const Value& left, const Value& right, Context& context, std::size_t depth = 0);
 
 }  // namespace core::templates

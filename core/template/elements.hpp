@@ -1,4 +1,4 @@
-// What `range` goes through: the elements of lists and maps, the numbers below one, what is left of a loop's.
+// Iteration for `range`: over lists, maps, integers and the remaining numbers of a `loop`.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,8 @@
 
 namespace core::templates {
 
-/// Gives `turn` the key and the element of each, in order, while it returns true. False for what cannot be ranged over.
+/// Calls `turn` with each key and element, in order, until it returns false. Returns false if the value is not
+/// iterable.
 template <typename Turn>
 bool each_element(const Value& value, const Turn& turn) {
   const auto is_any = [&] { return value.type().element == &types::any; };

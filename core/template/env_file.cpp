@@ -60,7 +60,7 @@ class ValueReader {
       kept_ = out_.size();
     } else {
       out_ += c;
-      // Spaces before a comment are no part of the value, unless they are quoted.
+      // Unquoted spaces before a comment are not part of the value.
       if (quote_ != 0 || c != ' ') kept_ = out_.size();
     }
   }
@@ -113,7 +113,7 @@ class ValueReader {
 
   std::string_view text_;
   std::string out_, error_;
-  std::size_t kept_ = 0;  // bytes that a comment does not take away
+  std::size_t kept_ = 0;  // length of the value if a comment starts here
   char quote_ = 0;
 };
 
@@ -124,7 +124,7 @@ std::expected<std::map<std::string, std::string>, EnvFileError> parse_env_file(s
   const auto fail = [](std::size_t line, std::string_view words) {
     return std::unexpected(EnvFileError{line, fmt::format("error on line {}: {}", line, words)});
   };
-  // Editors of Windows begin a file with a mark of its encoding.
+  // Skip the byte order mark that Windows editors add.
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   for (std::size_t number = 1; !text.empty(); ++number) {
     const auto end = std::min(text.find('\n'), text.size());

@@ -16,7 +16,7 @@
 namespace core::templates {
 namespace {
 
-/// A type as messages name it: what came out of a container of anything is anything.
+/// The type name for error messages. A value from an untyped container is reported as `interface {}`.
 std::string_view type_name(const Value& value) { return value.is_boxed() ? types::any.name : value.type().name; }
 
 bool may_be_nil(const Type& type) {
@@ -43,7 +43,7 @@ class Evaluator {
 
   bool failed() const { return error_.has_value(); }
 
-  /// The first failure ends the rendering; whoever loops or calls on looks at failed().
+  /// Records the first failure, which ends the rendering. Loops and callers must check failed().
   Value fail(std::string_view words) {
     if (failed()) return {};
     const auto place = std::visit([](const auto* part) { return part->place; }, at_);
@@ -56,7 +56,7 @@ class Evaluator {
     error_ = {Error::Stage::execute, line, column,
               fmt::format("template: {}:{}:{}: executing {} at <{}>: {}", name, line, column, quote(template_), written,
                           words)};
-    // Functions fail with a text alone. This is the one place where that text becomes a code.
+    // Functions report errors only as strings. This is the only place that classifies them.
     error_->is_over_budget = words.ends_with(Context::too_much().error());
     return {};
   }
@@ -178,7 +178,7 @@ class Evaluator {
     return flow;
   }
 
-  /// A range's variable: the one at `place`, or with `=` the last of that name.
+  /// Sets a range variable: the slot at `place` or, for `=`, the innermost variable with that name.
   void set(const std::string& name, const Value& value, std::size_t place, bool assigns) {
     if (!assigns) {
       variables_[place].second = value;
@@ -253,7 +253,7 @@ class Evaluator {
     return evaluate(first, dot);
   }
 
-  /// An operand on its own.
+  /// Evaluates an operand that has no arguments.
   Value evaluate(const Operand& operand, const Value& dot) {
     switch (operand.kind) {
       case Operand::Kind::dot:
@@ -282,7 +282,7 @@ class Evaluator {
     return {};
   }
 
-  /// A number where nothing says which type is wanted.
+  /// Evaluates a numeric constant when the context requires no particular type.
   Value constant(const Operand& operand) {
     at_ = &operand;
     const auto& number = operand.number;
@@ -352,7 +352,7 @@ class Evaluator {
 
   // Calls.
 
-  /// An operand as an argument of a type.
+  /// Evaluates an operand as an argument of the given type.
   Value argument(const Operand& operand, const Type& type, const Value& dot) {
     at_ = &operand;
     if (!context_.spend(1)) return fail(Context::too_much().error());
@@ -406,7 +406,7 @@ class Evaluator {
     return call(name, found->second, whole, arguments, dot, piped, nullptr);
   }
 
-  /// `and` and `or` look no further than they need to.
+  /// `and` and `or` short-circuit.
   Value call_logic(const std::string& name, std::span<const Operand> arguments, const Value& dot,
                    const std::optional<Value>& piped) {
     if (arguments.empty() && !piped)
@@ -449,14 +449,14 @@ class Evaluator {
     return fail(fmt::format("error calling {}: {}", name, result.error()));
   }
 
-  /// Nothing that a template can hold is a function.
+  /// Always fails, because template values cannot be functions.
   static Result call_value(Arguments values, std::span<const Operand> operands) {
     if (values[0].is_nil()) return Fault("call of nil");
     return Fault(
         fmt::format("non-function {} of type {}", operands.empty() ? "" : write(operands[0]), values[0].type().name));
   }
 
-  /// A template as a function: its text is the value.
+  /// Implements executeTemplate, which returns a template's output as a value.
   Result execute(Arguments arguments) {
     if (arguments.size() > 2) {
       return Fault(
@@ -474,9 +474,9 @@ class Evaluator {
 
   const Definitions& definitions_;
   Context& context_;
-  std::string_view template_;  // the one that is walked
+  std::string_view template_;  // name of the template being executed
   Part at_;
-  Variables variables_;  // the innermost last; "$" is what the template was given
+  Variables variables_;  // innermost last; "$" is the template's argument
   std::size_t depth_ = 0;
   std::string out_;
   std::optional<Error> error_;

@@ -1,4 +1,4 @@
-// Carries a parsed template out.
+// Executes a parsed template.
 #pragma once
 
 #include <expected>
@@ -10,11 +10,11 @@
 
 namespace core::templates {
 
-/// The text that the template `context.request.name` of `definitions` makes.
+/// Renders the template named `context.request.name` in `definitions`.
 std::expected<std::string, Error> evaluate(const Definitions& definitions, Context& context);
 
-/// The functions that values of a type have (`$tags.Contains "x"`). Their first argument is the value, which the table
-/// does not tell.
+/// Returns the methods of a type (`$tags.Contains "x"`). The receiver is an implicit first argument that the table does
+/// not list.
 const Functions& methods_of(const Type& type);
 
 }  // namespace core::templates

@@ -1,4 +1,4 @@
-// printf: what its verbs, flags, widths and precisions make of a value.
+// Go's printf: verbs, flags, widths and precisions.
 #include <algorithm>
 #include <cmath>
 #include <optional>
@@ -14,7 +14,7 @@
 namespace core::templates {
 namespace {
 
-constexpr int max_number = 1'000'000;  // of a width, a precision, an argument's index
+constexpr int max_number = 1'000'000;  // limit for widths, precisions and argument indexes
 struct Directive {
   bool plus = false, minus = false, sharp = false, space = false, zero = false;
   std::optional<int> width, precision;
@@ -90,7 +90,7 @@ class Formatter {
     return out;
   }
 
-  /// `[3]` says which value comes next.
+  /// Parses an explicit argument index such as `[3]`.
   void take_index() {
     if (!format_.starts_with('[')) return;
     reordered_ = true;
@@ -106,7 +106,7 @@ class Formatter {
     if (good_index_) next_ = static_cast<std::size_t>(*index) - 1;
   }
 
-  /// A width or precision that is a value itself.
+  /// Reads a `*` width or precision from the next argument.
   std::optional<int> take_star(std::string_view complaint) {
     if (next_ < values_.size()) {
       const auto& value = values_[next_++];
@@ -191,7 +191,7 @@ class Formatter {
     if (how.minus) out_.append(missing, ' ');
   }
 
-  /// A verb that does not fit: the value as it is, but as wide as was asked for.
+  /// Handles a verb that does not match the type: writes the value in its default format, with the requested width.
   void write_bad(const Value& value, const Directive& how, std::size_t depth = 0) {
     out_ += "%!" + verb_text(how) + "(";
     if (value.is_nil()) {
@@ -362,7 +362,7 @@ class Formatter {
       case 'g':
       case 'G':
         if (how.sharp && !how.precision) {
-          // All digits that it has, and six at least.
+          // Print all significant digits, but at least six.
           const auto all = static_cast<int>(std::isfinite(real) ? digits_of(real).digits.size() : 0);
           digits = fmt::format("{:#.{}g}", magnitude, std::max(all, 6));
           break;
@@ -380,7 +380,7 @@ class Formatter {
         break;
       case 'x':
         digits = fmt::format("{:a}", magnitude);
-        // Two digits at least for the exponent.
+        // Pad the exponent to two digits.
         if (const auto sign = digits.find_last_of("+-"); sign != std::string::npos && digits.size() - sign < 3) {
           digits.insert(sign + 1, "0");
         }

@@ -33,7 +33,8 @@ void replace_all(std::string& words, const std::string& what, std::string_view w
 
 namespace {
 
-// An item of a variable is a record that prints as its value. Vault's texts of a letter or two would hit every word.
+// A variable item is a record that prints as its value. Very short Vault strings are skipped because they would match
+// everywhere.
 void add_secret_texts(const Value& value, std::vector<std::string>& out) {
   constexpr std::size_t shortest = 4;
   if (value.is_text()) {
@@ -63,7 +64,7 @@ std::size_t Context::room() const {
 
 std::expected<std::optional<Value>, std::string> Context::find(const Dependency& wanted) {
   static const Source nothing{};
-  std::size_t bytes = 1024 + wanted.subject.size();  // its name is made and looked up
+  std::size_t bytes = 1024 + wanted.subject.size();  // cost of building and looking up the name
   for (const std::string& argument : wanted.arguments) bytes += argument.size();
   if (!spend(bytes / bytes_a_step)) return too_much();
   auto found = (request.source ? *request.source : nothing).find(wanted);
@@ -99,7 +100,7 @@ void Context::note_missing(const Dependency& wanted) {
 
 std::string Context::redacted(std::string words) const {
   std::vector<std::string> values = secrets_;
-  // The longest first: one value may be part of another.
+  // Redact the longest first, because one value may contain another.
   std::ranges::stable_sort(values, std::ranges::greater(), &std::string::size);
   for (const auto& value : values) {
     if (!value.empty()) replace_all(words, value, "[redacted]");

@@ -1,4 +1,4 @@
-// What templates can call. Each function is one row of a table: the types it takes, and what it does.
+// Template functions. Each is a table entry with its parameter types and implementation.
 #pragma once
 
 #include <cstdint>
@@ -21,35 +21,36 @@ using Arguments = std::span<const Value>;
 using Result = std::expected<Value, std::string>;
 using Fault = std::unexpected<std::string>;
 
-/// One rendering, as functions see it.
+/// The state of one rendering that functions can access.
 class Context {
  public:
   explicit Context(const Request& wanted) : request(wanted), steps_(wanted.limits.steps) {}
 
   const Request& request;
-  std::vector<Dependency> used;  // and found
+  std::vector<Dependency> used;  // dependencies that were read successfully
   std::vector<Dependency> missing;
   Map scratch;
 
-  /// Takes from the steps; false once they are used up. Who makes much of little asks before making it.
+  /// Spends steps and returns false if the budget is exhausted. Call it before building a large result from a small
+  /// input.
   bool spend(std::uint64_t steps);
   bool spend_bytes(std::size_t bytes) { return bytes <= request.limits.output && spend(bytes / bytes_a_step); }
   std::uint64_t steps_left() const { return steps_; }
-  /// The largest text that may be made now.
+  /// The maximum size of a string that may be built now.
   std::size_t room() const;
-  /// Whether another try cannot help, even when more is known.
+  /// Whether a retry would fail even with the missing dependencies.
   bool is_hopeless() const { return hopeless_; }
   static Fault too_much() { return Fault("the template takes too much time or memory"); }
 
-  /// What the source knows. A dependency that is missing is noted, and reads as nothing.
+  /// Looks a dependency up in the source. If it is missing, records that and returns nullopt.
   std::expected<std::optional<Value>, std::string> find(const Dependency& wanted);
-  /// As find(), with `otherwise` for what is missing or does not exist.
+  /// Like find(), but returns `otherwise` if the dependency is missing or does not exist.
   Result read(const Dependency& wanted, const Value& otherwise);
   void note_missing(const Dependency& wanted);
-  /// Bytes that nobody can guess without Request::secret. Each call gives others, and so does another `purpose`.
+  /// Returns pseudorandom bytes derived from Request::secret. They differ for each call and each `purpose`.
   std::string draw(std::size_t size, std::string_view purpose);
-  /// `words` without the values of Nomad's variables and Vault's secrets: messages are read by more people than secrets
-  /// are.
+  /// Removes the values of Nomad variables and Vault secrets from `words`, because error messages have a wider audience
+  /// than secrets.
   std::string redacted(std::string words) const;
 
  private:
@@ -64,16 +65,16 @@ class Context {
 
 struct Function {
   std::vector<const Type*> parameters;
-  const Type* rest = nullptr;  // the type of any further arguments; none may be given without it
+  const Type* rest = nullptr;  // type of the variadic arguments; null if the function has none
   Result (*call)(Arguments arguments, Context& context) = nullptr;
 };
 
 /// All functions but `and`, `or`, `call` and `executeTemplate`, which need the evaluator.
 const Functions& functions();
-/// Those that this request may call.
+/// The functions available to this request.
 const Functions& functions(const Request& request);
 
-// One for each file of functions/.
+// Each file in functions/ defines one of these.
 void add_go_functions(Functions& out);
 void add_comparisons(Functions& out);
 void add_text_functions(Functions& out);

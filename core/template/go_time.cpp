@@ -40,7 +40,7 @@ ClockFields clock_fields(WallTime time) {
           clock.subseconds().count()};
 }
 
-/// What one element of a layout stands for; nothing for plain text. Longer elements come before their beginnings.
+/// Formats one layout element, or returns nullopt for literal text. Longer elements are tried before their prefixes.
 std::optional<std::string> element(std::string_view name, const ClockFields& at) {
   const int half_day = (at.hour + 11) % 12 + 1;
   if (name == "January") return std::string(months[static_cast<std::size_t>(at.month) - 1]);
@@ -80,7 +80,7 @@ constexpr std::array<std::string_view, 33> elements{
     "Jan",       "Mon",       "MST",     "Z07",     "-07",     "002",    "__2",    "_2",     "01",    "02",    "03",
     "04",        "05",        "06",      "15",      "PM",      "pm",     "1",      "2",      "3",     "4",     "5"};
 
-/// `.000` and `.999`: the second's fraction, the latter without zeros at its end.
+/// Matches fractional seconds: `.000`, or `.999`, which drops trailing zeros.
 std::optional<std::size_t> fraction_length(std::string_view layout) {
   if (layout.size() < 2 || (layout[0] != '.' && layout[0] != ',') || (layout[1] != '0' && layout[1] != '9'))
     return std::nullopt;
@@ -95,7 +95,7 @@ std::string fraction(std::string_view format, std::int64_t nanoseconds) {
   return digits.empty() ? digits : format[0] + digits;
 }
 
-/// The element that `layout` begins with; empty: its first character is plain text.
+/// Returns the element at the start of `layout`, or "" if it starts with literal text.
 std::string_view first_element(std::string_view layout) {
   const auto* found = std::ranges::find_if(elements, [&](std::string_view name) { return layout.starts_with(name); });
   if (found == elements.end() || layout.starts_with("_2006")) return "";
@@ -128,7 +128,7 @@ class TimeReader {
     while (!layout.empty() && fits_) {
       const std::string_view name = first_element(layout);
       const std::size_t length = fraction_length(layout).value_or(std::max<std::size_t>(name.size(), 1));
-      // A fraction may follow the seconds whatever the layout says, and has been read with them.
+      // Fractional seconds are accepted with any layout, and were already parsed with the seconds.
       if (!fraction_length(layout)) name.empty() ? expect(layout.substr(0, 1)) : read(name);
       layout.remove_prefix(length);
     }
@@ -173,7 +173,7 @@ class TimeReader {
       at_.nanoseconds += worth * (rest_[0] - '0');
   }
 
-  // "Z07:00", "-0700" and their like.
+  // Parses a zone offset for an element such as "Z07:00" or "-0700".
   void read_offset(std::string_view name) {
     if (name.starts_with('Z') && take("Z")) return;
     const int sign = take("-") ? -1 : 1;

@@ -1,4 +1,4 @@
-// Go's layouts of times: "2006-01-02T15:04:05Z07:00".
+// Go time layouts, such as "2006-01-02T15:04:05Z07:00".
 #pragma once
 
 #include <optional>
@@ -11,11 +11,11 @@ namespace core::templates {
 
 inline constexpr std::string_view rfc3339 = "2006-01-02T15:04:05Z07:00";
 
-/// `time` in UTC, as `layout` shows the reference time.
+/// Formats `time` in UTC with a Go layout.
 std::string format_time(WallTime time, std::string_view layout);
-/// The same for Go's zero time: the first instant of the year 1.
+/// Formats Go's zero time, the start of year 1.
 std::string format_zero_time(std::string_view layout);
-/// The other way. Nothing where the text does not fit the layout, or the year is not between 1678 and 2261.
+/// Returns nullopt if the text does not match the layout, or the year is not between 1678 and 2261.
 std::optional<WallTime> parse_time(std::string_view text, std::string_view layout);
 
 }  // namespace core::templates

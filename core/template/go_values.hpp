@@ -1,5 +1,5 @@
-// Go's own types as templates see them: structs, time.Time and time.Duration. The command line's -t gives them to
-// templates that were written for Nomad's Go structs.
+// Go structs, time.Time and time.Duration as template values. The CLI's -t flag uses them to support templates written
+// for Nomad's Go structs.
 #pragma once
 
 #include <string>
@@ -12,18 +12,18 @@
 namespace core::templates {
 
 namespace types {
-/// A map that stands for a struct: asking for a field that it lacks is an error, whatever `MissingKey` says.
+/// A map that represents a struct. Accessing a missing field is an error regardless of `MissingKey`.
 inline constexpr Type go_struct{Type::Kind::map, "struct", &any, &text};
 /// Nanoseconds that print as "1m30s".
 inline constexpr Type go_duration{Type::Kind::integer, "time.Duration"};
-/// In UTC. It prints as Go's String() does, and is RFC 3339 in JSON.
+/// A UTC time. It prints like Go's String() and is encoded as RFC 3339 in JSON.
 inline constexpr Type go_time{Type::Kind::record, "time.Time"};
 }  // namespace types
 
 /// A time that is not set is Go's zero time.
 Value go_time_of(WallTime time);
 WallTime wall_time_in(const Value& time);
-/// A value of the type go_time, as `layout` shows the reference time.
+/// Formats a go_time value with a Go layout.
 std::string format_go_time(const Value& time, std::string_view layout);
 
 const Functions& go_time_methods();

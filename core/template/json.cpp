@@ -89,7 +89,7 @@ class JsonWriter {
 
   void write_record(const Value& value, std::size_t depth) {
     const auto& record = value.record();
-    // A variable's item is its value, as NomadVarItem says.
+    // A variable item is encoded as its value, like NomadVarItem.
     if (&value.type() == &types::variable_item || &value.type() == &sprig::semver_type)
       return write_text(*record.printed);
     if (&value.type() == &types::nano_time)

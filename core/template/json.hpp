@@ -1,4 +1,4 @@
-// JSON and the templates' values.
+// Conversion between JSON and template values.
 #pragma once
 
 #include <cstddef>
@@ -12,19 +12,19 @@
 
 namespace core::templates {
 
-/// Numbers stay whole where they are.
+/// Integers remain integers.
 Value from_json(const boost::json::value& json);
 
 enum class JsonNumbers { float64, as_written };
 
-/// What Go's encoding/json makes of a text. Errors are in its words.
+/// Parses like Go's encoding/json, with the same error messages.
 std::expected<Value, std::string> parse_json(std::string_view text, JsonNumbers numbers = JsonNumbers::float64);
-/// An int64 or a float64 for a value of the type json_number that fits one; any other value as it is.
+/// Converts a json_number to int64 or float64 if it fits. Other values are returned unchanged.
 Value resolved_number(const Value& value);
 
 struct JsonStyle {
-  std::string_view indent = "";  // empty: all on one line
-  bool escape_html = true;       // <, > and & as \u003c and so on
+  std::string_view indent = "";  // empty for single-line output
+  bool escape_html = true;       // escapes <, > and & as \u003c and so on
 };
 inline constexpr JsonStyle compact_json{};
 inline constexpr JsonStyle pretty_json{"  ", true};

@@ -52,10 +52,10 @@ class Lexer {
  private:
   std::string_view rest() const { return text_.substr(at_); }
   bool ended() const { return at_ == text_.size(); }
-  /// A character of the rest, or 0 past the end.
+  /// Looks ahead without consuming. Returns 0 past the end.
   char peek(std::size_t ahead = 0) const { return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0'; }
 
-  /// Makes a token of what lies between the last one and here.
+  /// Emits the input since the previous token as a new token.
   void emit(TokenKind kind) { emit(kind, std::string(text_.substr(start_, at_ - start_))); }
   void emit(TokenKind kind, std::string words) {
     tokens_.push_back({kind, start_, line_, std::move(words)});
@@ -70,7 +70,7 @@ class Lexer {
     failed_ = true;
   }
 
-  /// Text up to the next action, and the action's beginning. False at the end.
+  /// Reads the text before the next action, and the left delimiter. Returns false at the end of the input.
   bool read_text() {
     const auto found = text_.find(left_, at_);
     if (found == std::string_view::npos) {
@@ -113,7 +113,7 @@ class Lexer {
   bool trims_right() const { return is_blank(peek()) && peek(1) == '-' && rest().substr(2).starts_with(right_); }
   bool at_right_delimiter() const { return rest().starts_with(right_) || (!ended() && trims_right()); }
 
-  /// Past the right delimiter, and the spaces that it trims.
+  /// Skips the right delimiter and any whitespace that it trims.
   void leave_action() {
     const bool trims = !rest().starts_with(right_);
     at_ += right_.size() + (trims ? 2 : 0);
@@ -192,7 +192,7 @@ class Lexer {
     }
   }
 
-  /// What may stand after a name: else `$x+2` would read as something.
+  /// Whether the next character may follow a name. This rejects input such as `$x+2`.
   bool at_terminator() const {
     constexpr std::string_view after = " \t\r\n.,|:)(";
     return ended() || after.find(peek()) != std::string_view::npos || rest().starts_with(right_);
@@ -242,7 +242,7 @@ class Lexer {
     }
   }
 
-  /// Takes what may be a number; whether it is one shows when it is read.
+  /// Consumes a possible number. The parser validates it later.
   bool take_number() {
     accept("+-");
     std::string_view digits = "0123456789_";

@@ -1,4 +1,4 @@
-// A template's text as tokens. Inside an action spaces are tokens, too: `.A .B` are two arguments, `.A.B` is one.
+// The template lexer. Inside an action, spaces are tokens too: `.A .B` is two arguments, `.A.B` is one.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,7 @@
 namespace core::templates {
 
 enum class TokenKind {
-  error,  // `text` says why; nothing follows but the end
+  error,  // `text` is the message; only end_of_file follows
   end_of_file,
   text,  // outside actions, trimmed
   left_delimiter,
@@ -45,12 +45,12 @@ enum class TokenKind {
 
 struct Token {
   TokenKind kind = TokenKind::end_of_file;
-  std::size_t place = 0;  // in bytes from the text's beginning
+  std::size_t place = 0;  // byte offset in the template
   std::size_t line = 1;
   std::string text;
 };
 
-/// As messages name it.
+/// Formats a token for error messages.
 std::string describe(const Token& token);
 
 /// All tokens up to the end of the text or to the first error. Empty delimiters are `{{` and `}}`.

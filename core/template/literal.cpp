@@ -49,7 +49,7 @@ struct Unescaped {
   bool is_byte;  // \x and octal stand for a byte
 };
 
-/// One character of a quoted literal, its escape resolved.
+/// Consumes and unescapes one character of a quoted literal.
 std::optional<Unescaped> next_character(std::string_view& text, char mark) {
   if (text.empty() || text[0] == mark || text[0] == '\n') return std::nullopt;
   if (text[0] != '\\') {
@@ -78,7 +78,7 @@ std::optional<Unescaped> next_character(std::string_view& text, char mark) {
   return Unescaped{*code, letter == 'x'};
 }
 
-/// Takes the prefix off that names a base; 10 without one.
+/// Consumes a base prefix and returns the base, or 10 if there is no prefix.
 int take_base(std::string_view& text) {
   if (text.size() < 2 || text[0] != '0') return 10;
   constexpr std::string_view letters = "xXoObB";
@@ -87,7 +87,7 @@ int take_base(std::string_view& text) {
   return at == std::string_view::npos ? 8 : std::array{16, 8, 2}[at / 2];
 }
 
-/// Takes underscores out that stand between digits; nothing when one stands elsewhere.
+/// Removes underscores between digits. Returns nullopt if an underscore is misplaced.
 std::optional<std::string> without_underscores(std::string_view text) {
   std::string out;
   const auto is_digit_at = [&](std::size_t at) { return at < text.size() && text[at] != '_'; };
@@ -192,7 +192,7 @@ std::expected<double, Unreadable> read_real(std::string_view text) {
   if (word == "inf" || word == "infinity") return sign * HUGE_VAL;
   if (word == "nan") return std::nan("");
   const bool hex = word.starts_with("0x");
-  // A hexadecimal float must have an exponent, and from_chars knows no prefix.
+  // A hexadecimal float must have an exponent, and from_chars does not accept the prefix.
   std::string_view digits = word;
   if (hex) digits.remove_prefix(2);
   if (digits.empty() || (digits[0] != '.' && !std::isxdigit(static_cast<unsigned char>(digits[0]))) ||
@@ -206,7 +206,7 @@ std::expected<double, Unreadable> read_real(std::string_view text) {
     return std::unexpected(Unreadable::syntax);
   }
   if (done.ec != std::errc()) {
-    // Too small is zero; too large is an error.
+    // Underflow yields zero; overflow is an error.
     const auto exponent = digits.find(hex ? 'p' : 'e');
     const bool small = exponent != std::string_view::npos && digits.substr(exponent + 1).starts_with('-');
     if (!small) return std::unexpected(Unreadable::range);

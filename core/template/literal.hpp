@@ -1,4 +1,4 @@
-// Go's literals: quoted texts and numbers, read and written.
+// Parsing and formatting of Go string and number literals.
 #pragma once
 
 #include <cstdint>
@@ -9,42 +9,42 @@
 
 namespace core::templates {
 
-/// As %q writes it: "a\tb". With `ascii`, all above it is escaped.
+/// Quotes like %q: "a\tb". With `ascii`, non-ASCII characters are escaped.
 std::string quote(std::string_view text, bool ascii = false);
 /// A code point in single quotes: 'x'.
 std::string quote_character(std::uint32_t code, bool ascii = false);
-/// The text that a literal in double quotes or backquotes stands for; nothing for one that is broken.
+/// Decodes a double-quoted or backquoted literal. Returns nullopt if it is invalid.
 std::optional<std::string> unquote(std::string_view literal);
 /// The code point of a literal in single quotes.
 std::expected<std::uint32_t, std::string> unquote_character(std::string_view literal);
 
-/// A number of a template: which types it may be, as it has none of its own.
+/// An untyped numeric constant, with its value in each type that can represent it.
 struct Number {
   std::optional<std::int64_t> integer;
   std::optional<std::uint64_t> natural;
   std::optional<double> real;
-  bool is_real = false;  // written with a point or an exponent: float64 where nothing else is wanted
+  bool is_real = false;  // has a decimal point or an exponent, so it defaults to float64
 };
 std::expected<Number, std::string> parse_number(std::string_view literal);
 
-// What strconv.ParseInt and its like say of a text.
+// The errors of strconv.ParseInt and related functions.
 enum class Unreadable { syntax, range };
-/// Base 0 goes by the prefix, and allows underscores between digits.
+/// Base 0 infers the base from the prefix and allows underscores between digits.
 std::expected<std::int64_t, Unreadable> read_integer(std::string_view text, int base);
 std::expected<std::uint64_t, Unreadable> read_natural(std::string_view text, int base);
 std::expected<double, Unreadable> read_real(std::string_view text);
 /// `strconv.ParseInt: parsing "x": invalid syntax`
 std::string unreadable(std::string_view function, std::string_view text, Unreadable why);
 
-/// A float's shortest digits that read back to it, and where the point is: 0.DIGITS * 10^point.
+/// The shortest digits that round-trip a float, and the position of the decimal point: 0.DIGITS * 10^point.
 struct Digits {
   std::string digits;
   int point = 0;
 };
-/// With `precision` at 0 or above, that many digits after the first, rounded. `value` is finite.
+/// If `precision` is not negative, rounds to that many digits after the first. `value` must be finite.
 Digits digits_of(double value, int precision = -1);
-/// As %v prints it: 1.5, 1e+06, +Inf. JSON and others change to an exponent elsewhere: below 10^`low` and from
-/// 10^`high`.
+/// Formats like %v: 1.5, 1e+06, +Inf. An exponent is used below 10^`low` and from 10^`high`; JSON and other formats
+/// pass different thresholds.
 std::string print_real(double value, int low = -4, int high = 6);
 
 }  // namespace core::templates

@@ -1,4 +1,4 @@
-// JSON as Go reads it, and refuses it.
+// A JSON parser that accepts the same input and reports the same errors as Go's.
 #include <array>
 
 #include <fmt/format.h>
@@ -34,14 +34,14 @@ class JsonReader {
     if (ended()) {
       error_ = "unexpected end of JSON input";
     } else {
-      // Go looks at bytes.
+      // Go reports the byte, not the code point.
       const auto byte = static_cast<unsigned char>(peek());
       error_ = fmt::format("invalid character {} {}", byte == '"' ? "'\"'" : quote_character(byte), where);
     }
     return {};
   }
 
-  /// Within words and numbers the end counts as a space.
+  /// Inside a literal or number, the end of the input is reported as a space.
   Value fail_in_word(std::string_view where) {
     if (ended() && error_.empty()) error_ = fmt::format("invalid character ' ' {}", where);
     return fail(where);
@@ -166,7 +166,7 @@ class JsonReader {
     constexpr std::string_view letters = "\"\\/\b\f\n\r\t";
     if (take('u')) {
       auto code = read_hex();
-      // Two halves of one code point.
+      // A UTF-16 surrogate pair.
       if (code >= 0xd800 && code < 0xdc00 && text_.substr(at_).starts_with("\\u")) {
         const auto begin = at_;
         at_ += 2;

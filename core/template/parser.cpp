@@ -12,7 +12,7 @@
 namespace core::templates {
 namespace {
 
-/// Whether there is nothing but spaces: such a definition may be replaced.
+/// Whether a definition contains only whitespace, in which case it may be redefined.
 bool is_empty(const std::vector<Statement>& statements) {
   return std::ranges::all_of(statements, [](const Statement& one) {
     return one.kind == Statement::Kind::text && trim_space(one.text).empty();
@@ -39,12 +39,12 @@ class Parser {
   }
 
  private:
-  /// What closed a list of statements.
+  /// The action that ended a statement list.
   enum class End { none, end, else_ };
   static std::string describe_end(End end) { return end == End::end ? "{{end}}" : "{{else}}"; }
 
   bool failed() const { return error_.has_value(); }
-  /// The line is that of the last token looked at, as operators know it.
+  /// Reports the line of the last token examined, like Go.
   void fail(const std::string& words) {
     if (failed()) return;
     const auto line = tokens_[furthest_].line;
@@ -99,7 +99,7 @@ class Parser {
     return false;
   }
 
-  /// The body of a template of its own: it sees no variables of what surrounds it.
+  /// Parses the body of a named template, which cannot access variables of the enclosing scope.
   void parse_body(std::string name, std::string_view context) {
     auto variables = std::exchange(variables_, {"$"});
     const auto ranges = std::exchange(ranges_, 0);
@@ -169,7 +169,7 @@ class Parser {
         return End::end;
       case TokenKind::else_:
         next();
-        // `else if` and `else with` are left for who reads the branches.
+        // The code that parses the branches handles `else if` and `else with`.
         if (peek_word().kind != TokenKind::if_ && peek().kind != TokenKind::with)
           expect(TokenKind::right_delimiter, "else");
         return End::else_;
@@ -334,7 +334,7 @@ class Parser {
   Operand parse_operand() {
     auto out = parse_term();
     if (failed() || peek().kind != TokenKind::field) return out;
-    // Messages place a chain at its second part, and so does Go.
+    // As in Go, errors report a chain at the position of its second element.
     const auto place = peek().place;
     std::vector<std::string> fields;
     while (peek().kind == TokenKind::field) fields.push_back(next().text.substr(1));

@@ -1,4 +1,4 @@
-// A template's text as a tree.
+// Parses a template into a syntax tree.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace core::templates {
 
-/// Blocks and brackets within each other.
+/// Maximum nesting depth of blocks and parentheses.
 inline constexpr std::size_t max_nesting = 200;
 
 struct ParseError {
@@ -21,12 +21,12 @@ struct ParseError {
 
 struct TemplateText {
   std::string_view text;
-  std::string_view name;  // in messages
+  std::string_view name;  // used in error messages
   std::string_view left_delimiter, right_delimiter;
   std::function<bool(std::string_view name)> has_function;
 };
 
-/// All templates that the text defines, itself under `name`.
+/// Returns all templates that the text defines. The top-level template is stored under `name`.
 std::expected<Definitions, ParseError> parse(const TemplateText& source);
 
 }  // namespace core::templates

@@ -1,8 +1,9 @@
-// Makes a Go struct of a JSON object, field by field, as Go's decoder does: what is absent or of another kind is zero.
+// Builds a Go struct from a JSON object, field by field. As in Go's decoder, a missing or mistyped field gets its zero
+// value.
 //
 //     RecordBuilder(json).text("ID").text("Name", "Service").number("Port").make(type)
 //
-// The second argument, where there is one, is the member's name in JSON.
+// The optional second argument is the member's name in JSON.
 #pragma once
 
 #include <string>
@@ -16,9 +17,9 @@
 
 namespace core::templates {
 
-/// JSON's null where there is no such member.
+/// Returns JSON null if the member does not exist.
 const boost::json::value& json_member(const boost::json::value& object, std::string_view name);
-/// Empty for anything but a string, and but an array.
+/// These return an empty result if the value is not a string or an array, respectively.
 std::string json_text(const boost::json::value& value);
 const boost::json::array& json_elements(const boost::json::value& value);
 /// The strings of an array.
@@ -26,7 +27,7 @@ std::vector<std::string> json_texts(const boost::json::value& value);
 
 class RecordBuilder {
  public:
-  /// `from` must outlive it.
+  /// `from` must outlive the builder.
   explicit RecordBuilder(const boost::json::value& from) : from_(&from) {}
 
   /// The fields that follow are read from this object.
@@ -39,13 +40,13 @@ class RecordBuilder {
   RecordBuilder& sorted_tags(std::string_view field);
   RecordBuilder& text_map(std::string_view field, std::string_view member = "");
   RecordBuilder& time(std::string_view field, std::string_view member = "");
-  /// A nil pointer where it is absent.
+  /// A missing field becomes a nil pointer.
   RecordBuilder& optional_time(std::string_view field);
   RecordBuilder& value(std::string_view field, Value held);
-  /// Of the last field: toJSON leaves it out when it is empty, or writes it under another name ("": never).
+  /// These change how toJSON encodes the last field: omit it if empty, or rename it ("" always omits it).
   RecordBuilder& omit_empty();
   RecordBuilder& in_json_as(std::string_view name);
-  /// Of the last field: templates can ask for it, but it is neither printed nor encoded.
+  /// Turns the last field into a method: templates can access it, but it is neither printed nor encoded.
   RecordBuilder& as_method();
   Value make(const Type& type) { return {type, std::move(record_)}; }
 

@@ -25,7 +25,7 @@ Value metadata_value(const VariableMetadata& from) {
   return {types::variable_metadata, Record{fields_of(from), from.path, {}}};
 }
 
-/// The items as a map, each with the methods given.
+/// Returns the items as a map. Each item has the given methods.
 Map items_map(const std::map<std::string, std::string>& items,
               const std::vector<std::pair<std::string, Value>>& methods) {
   Map out;
@@ -87,7 +87,7 @@ Value variable_list(const std::vector<VariableMetadata>& variables) {
 
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items) {
   const auto about = metadata_value(metadata);
-  // The parent's own items have no parent again: nobody climbs that far.
+  // The items reached through `.Parent` have no `.Parent` of their own.
   auto fields = fields_of(metadata);
   fields.emplace_back("Items", Value(types::variable_items, items_map(items, {{"Metadata", about}})));
   const Value parent(types::variable, Record{std::move(fields), {}, {{"Metadata", about}}});

@@ -1,5 +1,5 @@
-// What a Source gives for Nomad's own things, made of plain data: values with the fields and methods that templates
-// know.
+// Builds the values that a Source returns for Nomad services and variables, with the fields and methods that templates
+// expect.
 #pragma once
 
 #include <cstdint>
@@ -39,10 +39,10 @@ Value variable_list(const std::vector<VariableMetadata>& variables);
 /// For nomad_variable: its items by name, each printing as its value; `.Keys`, `.Values`, `.Tuples`, `.Metadata`,
 /// `.Parent`.
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items);
-/// What a variable gives for an item that it lacks. Like any struct, it counts as true.
+/// The value of a missing variable item. Like any struct, it counts as true.
 Value empty_variable_item();
 
-/// Sorted, with the method `Contains`.
+/// Returns the sorted tags, with a `Contains` method.
 Value service_tags(std::vector<std::string> tags);
 
 namespace types {
@@ -59,7 +59,7 @@ inline constexpr Type variable_items{Type::Kind::map, "dependency.NomadVarItems"
 inline constexpr Type tuple{Type::Kind::record, "struct { K string; V string }"};
 inline constexpr Type tuples{Type::Kind::list, "[]struct { K string; V string }", &tuple};
 inline constexpr Type nano_time{Type::Kind::record, "dependency.nanoTime"};
-/// A pair of Consul's: `Key`, `Value`.
+/// A Consul KV pair, with `Key` and `Value`.
 inline constexpr Type pair{Type::Kind::record, "*dependency.KeyPair"};
 inline constexpr Type pairs{Type::Kind::list, "[]*dependency.KeyPair", &pair};
 }  // namespace types

@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t max_pattern = std::size_t{64} << 10;
 constexpr std::int64_t max_memory = std::int64_t{8} << 20;
 
-/// Go's names for what RE2 finds wrong.
+/// Maps an RE2 error code to Go's message.
 std::string_view complaint(re2::RE2::ErrorCode code) {
   switch (code) {
     case re2::RE2::ErrorBadEscape:
@@ -49,7 +49,7 @@ std::string_view complaint(re2::RE2::ErrorCode code) {
   }
 }
 
-/// Go has taken to `(?<name>...)`, which this RE2 wants as `(?P<name>...)`.
+/// Rewrites Go's newer `(?<name>...)` syntax to `(?P<name>...)`, which this RE2 version requires.
 std::string with_old_names(std::string_view pattern) {
   std::string out;
   bool in_class = false;
@@ -81,8 +81,8 @@ class Pattern {
   }
   const re2::RE2& compiled() const { return compiled_; }
 
-  /// Calls `take` with each match and its groups while it returns true. As in Go, an empty match does not follow
-  /// another.
+  /// Calls `take` with each match and its groups until it returns false. As in Go, an empty match directly after
+  /// another match is skipped.
   template <typename Take>
   void each(std::string_view text, const Take& take) const {
     std::vector<re2::StringPiece> groups(static_cast<std::size_t>(compiled_.NumberOfCapturingGroups()) + 1);
@@ -110,7 +110,7 @@ class Pattern {
   bool too_long_;
 };
 
-/// A group by number or name; one that is not there is empty.
+/// Returns a capture group by number or name, or "" if it does not exist.
 re2::StringPiece group(const re2::RE2& pattern, const std::vector<re2::StringPiece>& groups, std::string_view name) {
   std::size_t number = groups.size();
   const auto done = std::from_chars(name.data(), name.data() + name.size(), number);
@@ -200,7 +200,7 @@ std::expected<std::vector<std::string>, std::string> regex_split(std::string_vie
   compiled.each(text, [&](std::size_t begin, std::size_t end, const auto&) {
     if (count > 0 && out.size() + 1 == static_cast<std::size_t>(count)) return false;
     last = begin;
-    if (end == 0) return true;  // nothing stands before the beginning
+    if (end == 0) return true;  // an empty match at the start yields no piece
     out.emplace_back(text.substr(from, begin - from));
     from = end;
     return true;

@@ -9,7 +9,7 @@
 namespace core::templates {
 namespace {
 
-/// consul-template's names for what its functions ask of Consul and Vault.
+/// consul-template's names for its Consul and Vault dependencies.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 23> labels{
     {{"caLeaf", "connect.caleaf"},
      {"caRoots", "connect.caroots"},
@@ -93,7 +93,7 @@ std::string Dependency::shown() const {
     return fmt::format("{}({}|passing)", label_of(*this), arguments.front());
   if (service != "Vault" || arguments.size() < 2) return name();
   if (function == "pkiCert") return fmt::format("vault.pki({})", arguments.front());
-  // Enough to tell two writes apart, and too little to try passwords against.
+  // The hash is long enough to distinguish two writes, but too short for guessing passwords.
   std::uint32_t hash = 2166136261U;  // FNV-1a
   for (const char c : name()) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619U;
   return fmt::format("vault.write({} -> {:04x})", arguments.front(), hash >> 16U);

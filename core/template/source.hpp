@@ -1,4 +1,4 @@
-// What a template reads that is not in it: files, Nomad's services and variables, Consul, Vault.
+// The external data that templates read: files, Nomad services and variables, Consul and Vault.
 #pragma once
 
 #include <compare>
@@ -12,37 +12,37 @@
 
 namespace core::templates {
 
-/// One thing to read. Two calls that read the same have one dependency.
+/// One piece of external data. Calls that read the same data share a dependency.
 struct Dependency {
   enum class Kind {
     file,             // `subject` is its path
     nomad_service,    // the instances of the service `subject`; with `tag`, `region`, `choose`
     nomad_services,   // the names of all services; with `region`
     nomad_variable,   // the variable at `subject`; with `name_space`, `region`
-    nomad_variables,  // those whose path begins with `subject`; with `name_space`, `region`
-    addresses,        // those of the host's interfaces, as interfaces_value() gives them
-    consul,           // anything of Consul's: `arguments` has the query of `function`, if it takes one
-    outside,          // anything of the outside `service`, in the same way. It counts as a secret.
+    nomad_variables,  // variables with the path prefix `subject`; with `name_space`, `region`
+    addresses,        // the host's interface addresses, from interfaces_value()
+    consul,           // a Consul query; `arguments` holds the arguments of `function`
+    outside,          // a query to the external `service`, in the same form; treated as secret
   };
   Kind kind = Kind::file;
-  /// The function whose call wants it first.
+  /// The first function that requested this dependency.
   std::string function;
   std::string subject, tag, name_space, region;
   /// "COUNT|KEY": that many instances, chosen by rendezvous hashing over the key.
   std::string choose;
-  /// Without it the template waits until it exists; else it renders with nothing there.
+  /// If false, the template waits until the data exists. If true, it renders with an empty value.
   bool may_be_absent = false;
   std::vector<std::string> arguments;
-  std::string_view service{};  // as people call it: "Vault". It is a literal.
+  std::string_view service{};  // display name, such as "Vault"; must be a string literal
 
-  /// Tells dependencies apart. It may hold secrets.
+  /// A unique key for the dependency. It may contain secrets.
   std::string name() const;
-  /// As operators know it from "Missing: nomad.service(web)". What is written to Vault is left out.
+  /// The display name, as in "Missing: nomad.service(web)". Data written to Vault is omitted.
   std::string shown() const;
   friend bool operator==(const Dependency& left, const Dependency& right) { return left.name() == right.name(); }
 };
 
-/// What is known by now of the dependencies. A look-up only: it fetches nothing.
+/// Looks up the dependencies that have been fetched so far. It does not fetch anything.
 class Source {
  public:
   Source() = default;
@@ -50,11 +50,11 @@ class Source {
   Source& operator=(const Source&) = delete;
   virtual ~Source() = default;
 
-  /// The value: of a file its text, of the others what `records.hpp` makes; nil when it is known not to exist. Nothing
-  /// while it is not known yet: it is then among the missing. An error when it cannot be had: the rendering fails with
-  /// it.
+  /// Returns a file's contents or a value built by `records.hpp`, or nil if the data does not exist. Returns nullopt if
+  /// it has not been fetched yet, which marks the dependency as missing. An error fails the rendering.
   ///
-  /// Who overrides this for some kinds hands the others on to it: it refuses them all, naming function and reason.
+  /// Overrides should pass unsupported kinds to the base implementation, which returns an error with the function name
+  /// and the reason.
   virtual std::expected<std::optional<Value>, std::string> find(const Dependency& wanted) const;
 };
 

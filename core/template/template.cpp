@@ -26,7 +26,7 @@ std::vector<std::string> lacking_functions(std::string_view text, std::string_vi
     if (!works && names.size() < most) names.emplace(name);
     return true;
   };
-  // Up to a syntax error, which is the client's to report.
+  // Parsing stops at a syntax error, which the client reports later.
   std::ignore = parse({text, "", left_delimiter, right_delimiter, note});
   return {names.begin(), names.end()};
 }
@@ -42,7 +42,7 @@ std::expected<std::variant<Rendered, Missing>, Error> render(const Request& requ
   Context context(request);
   auto text = evaluate(*definitions, context);
   if (request.steps_taken != nullptr) *request.steps_taken = request.limits.steps - context.steps_left();
-  // What is missing reads as nothing, and a template may well fail over that: it gets another try with it.
+  // A missing dependency evaluates as empty, which may have caused the error. Retry once it has been fetched.
   if (!context.missing.empty() && (text || !context.is_hopeless())) {
     return Missing{std::move(context.missing), std::move(context.used)};
   }

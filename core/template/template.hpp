@@ -1,13 +1,13 @@
-// Go's text/template with the functions of consul-template: what the `template` blocks of job files and the command
-// line's -t are written in. One pure function makes text of a template and of what is known.
+// Go's text/template with the functions of consul-template, used by `template` blocks and the CLI's -t flag. render()
+// is a pure function of the template and the data fetched so far.
 //
-//     const Files files(...);                                   // a Source: what has been read by now
+//     const Files files(...);                                   // a Source with the data fetched so far
 //     auto outcome = render({.text = text, .environment = &environment, .now = now.wall, .source = &files});
-//     if (!outcome) ...;                                        // broken for good: tell `outcome.error().message`
+//     if (!outcome) ...;                                        // permanent: report `outcome.error().message`
 //     else if (auto* missing = std::get_if<Missing>(&*outcome)) // fetch these, then render again
 //     else write(std::get<Rendered>(*outcome).text);
 //
-// A template is rendered again whenever one of `Rendered::used` changes, and for nothing else but the time.
+// Render again whenever a dependency in `Rendered::used` changes. The only other input that changes is the time.
 //
 // The namespace is `core::templates`, since `template` is a keyword.
 #pragma once
@@ -28,21 +28,21 @@
 
 namespace core::templates {
 
-/// What a template may take. The defaults are far above what people write, and are used up within seconds.
+/// Resource limits for one rendering. The defaults far exceed normal use, and stop a runaway template within seconds.
 struct Limits {
   std::size_t output = std::size_t{64} << 20;  // bytes
-  std::uint64_t steps = 20'000'000;            // actions, arguments, and each 16 bytes of text that functions make
-  std::size_t depth = 400;                     // blocks and templates within each other
+  std::uint64_t steps = 20'000'000;            // one per action, argument and 16 bytes of function output
+  std::size_t depth = 400;                     // nesting of blocks and template calls
 };
 
-/// What a map gives for a key that it does not have.
+/// The result of looking up a missing map key.
 enum class MissingKey {
-  nothing,  // `<no value>`, and so do the fields of that: Go's default, and the command line's
+  nothing,  // `<no value>`, also for its fields; the default in Go and the CLI
   zero,     // the zero value of its elements: consul-template's default
   error,    // the rendering fails: `error_on_missing_key`
 };
 
-/// The functions that Nomad's clients refuse unless their `function_denylist` says otherwise.
+/// The default `function_denylist` of Nomad clients.
 std::span<const std::string> default_denylist();
 
 struct Function;
@@ -50,30 +50,30 @@ using Functions = std::map<std::string, Function, std::less<>>;
 
 struct Request {
   std::string_view text;
-  /// How messages call the template. consul-template gives it no name.
+  /// The template's name in error messages. It is empty in consul-template.
   std::string_view name = "";
-  /// Empty: `{{` and `}}`.
+  /// If empty, these default to `{{` and `}}`.
   std::string_view left_delimiter = "", right_delimiter = "";
-  /// What `env` and its like see; none without it.
+  /// The variables for `env` and related functions. Null means none.
   const std::map<std::string, std::string>* environment = nullptr;
-  /// What `timestamp` tells.
+  /// The time that `timestamp` returns.
   WallTime now = {};
   MissingKey missing_key = MissingKey::zero;
-  /// Functions that may not be called. A `*` stands for anything: "sprig_*".
+  /// Functions that may not be called. `*` is a wildcard, as in "sprig_*".
   std::span<const std::string> denied = default_denylist();
-  /// Where variables are looked for that name no namespace.
+  /// The default namespace for Nomad variables.
   std::string_view name_space = "default";
-  /// Without it nothing can be read from outside.
+  /// If null, the template cannot read external data.
   const Source* source = nullptr;
   /// The dot; nil in task templates.
   Value data = {};
   Limits limits = {};
-  /// What can be called in place of consul-template's functions (function.hpp).
+  /// If set, replaces consul-template's functions (function.hpp).
   const Functions* functions = nullptr;
-  /// Gets how many of `limits.steps` were used; may be null.
+  /// If not null, receives the number of steps used.
   std::uint64_t* steps_taken = nullptr;
-  /// Random numbers, salts and keys are derived from it, so they stay the same when the template is rendered again.
-  /// Whoever lets users generate keys has to set it to bytes that nobody can guess.
+  /// The seed for random numbers, salts and keys, so that they stay the same when the template is rendered again. It
+  /// must be unpredictable if templates may generate keys.
   std::string_view secret = "";
 };
 
@@ -82,24 +82,24 @@ struct Rendered {
   std::vector<Dependency> used;  // in the order of their first use
 };
 
-/// Rendering came to its end, but without these its text would be wrong. More may turn up once they are there.
+/// The template needs dependencies that have not been fetched. The next rendering may discover more.
 struct Missing {
   std::vector<Dependency> dependencies;
-  std::vector<Dependency> used;  // those that were there, too
+  std::vector<Dependency> used;  // the dependencies that were available
 };
 
 struct Error {
   enum class Stage { parse, execute };
   Stage stage = Stage::parse;
   std::size_t line = 1;
-  std::size_t column = 0;  // in bytes from the line's beginning; 0 while parsing
-  /// Go's words: `template: :3: function "x" not defined`. consul-template puts "parse: " or "execute: " before them.
+  std::size_t column = 0;  // byte offset in the line; 0 for parse errors
+  /// Go's message, such as `template: :3: function "x" not defined`. consul-template prefixes "parse: " or "execute: ".
   std::string message;
-  bool is_over_budget = false;  // it takes more steps or output than `Limits` allow
+  bool is_over_budget = false;  // the step or output limit was exceeded
 };
 
-/// The functions that `text` calls and that fail whatever a client allows: unknown ones, `plugin` and `writeToFile`.
-/// Sorted, and ten at the most.
+/// Returns up to ten functions, sorted, that `text` calls and that fail on every client: unknown functions, `plugin`
+/// and `writeToFile`.
 std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
                                            std::string_view right_delimiter);
 

@@ -1,4 +1,4 @@
-// What several functions do with texts.
+// String helpers shared by several template functions.
 #pragma once
 
 #include <cstddef>
@@ -8,16 +8,17 @@
 
 namespace core::templates {
 
-/// The first letter of each word as a capital; the others stay.
+/// Capitalizes the first letter of each word and leaves the rest unchanged.
 std::string title(std::string_view text);
-/// Without the characters of `set` at its beginning, its end, or both.
+/// Trims the characters in `set` from the start, the end or both.
 std::string_view trim_any(std::string_view text, std::string_view set, bool left, bool right);
-/// An empty separator splits after each character. `limit` pieces at most, the last being the rest; 0: any number.
+/// Splits into at most `limit` pieces (0 means no limit); the last holds the remainder. An empty separator splits after
+/// each character.
 std::vector<std::string> split(std::string_view text, std::string_view separator, std::size_t limit = 0);
 /// Stops once the result has more than `limit` bytes.
 std::string replace(std::string_view text, std::string_view what, std::string_view with, std::size_t limit);
 
-/// Whether `pattern` stands for the text; its `*` stands for anything.
+/// Whether `text` matches `pattern`, in which `*` is a wildcard.
 bool matches_pattern(std::string_view text, std::string_view pattern);
 
 }  // namespace core::templates

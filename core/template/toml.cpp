@@ -81,7 +81,7 @@ class TomlWriter {
     if (!out_.empty()) out_ += '\n';
   }
 
-  /// The fields that are no nil: the plain ones, then the tables.
+  /// Returns the non-nil fields, with plain values before tables.
   TomlFields fields_of(const Value& value) {
     TomlFields out;
     if (value.is_map()) {

@@ -1,4 +1,4 @@
-// TOML of a map: what is plain first, then its tables.
+// Encodes a map as TOML, with plain values before tables.
 #pragma once
 
 #include <cstddef>

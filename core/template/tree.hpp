@@ -1,4 +1,4 @@
-// A parsed template. Every part can be written as a template again, since messages name what failed by its words.
+// The syntax tree of a template. Every node can be printed as source, because error messages quote the failing node.
 #pragma once
 
 #include <cstddef>
@@ -31,11 +31,11 @@ struct Operand {
   Kind kind = Kind::dot;
   std::size_t place = 0;
   std::string word;                 // as written: a function's or variable's name, a literal
-  std::vector<std::string> fields;  // of a field, variable or chain
-  Value literal;                    // a boolean's or text's
+  std::vector<std::string> fields;  // set for a field, variable or chain
+  Value literal;                    // the value of a boolean or string
   Number number;
-  std::shared_ptr<const Pipeline> pipeline;  // a nested one's
-  std::shared_ptr<const Operand> of;         // what a chain begins with
+  std::shared_ptr<const Pipeline> pipeline;  // set for a nested pipeline
+  std::shared_ptr<const Operand> of;         // the first operand of a chain
 };
 
 struct Command {
@@ -58,18 +58,18 @@ struct Statement {
   };
   Kind kind = Kind::text;
   std::size_t place = 0;
-  std::string text;              // a text's words, a called template's name
-  Pipeline pipeline;             // of an action or a call; without commands: none
-  std::vector<Branch> branches;  // of if and with: one for each condition; of range: one
+  std::string text;              // literal text, or the name of a called template
+  Pipeline pipeline;             // for an action or call; absent if it has no commands
+  std::vector<Branch> branches;  // one per condition for if and with; exactly one for range
   std::vector<Statement> otherwise;
 };
 
-/// What is defined, by name; the text itself has its own.
+/// All templates by name, including the top-level one.
 using Definitions = std::map<std::string, std::vector<Statement>, std::less<>>;
 
 std::string write(const Operand& operand);
 std::string write(const Command& command);
 std::string write(const Pipeline& pipeline);
-std::string write(const Statement& statement);  // of a block only what it is about
+std::string write(const Statement& statement);  // omits the body of a block
 
 }  // namespace core::templates

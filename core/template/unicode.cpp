@@ -9,7 +9,7 @@ namespace {
 
 using Range = std::pair<std::uint32_t, std::uint32_t>;
 
-// What is neither letter nor digit above ASCII: signs, punctuation, symbols, spaces.
+// Non-ASCII ranges that are neither letters nor digits: signs, punctuation, symbols and spaces.
 constexpr std::array<Range, 25> no_letters{
     {{0x80, 0xa9},     {0xab, 0xb4},     {0xb6, 0xb9},     {0xbb, 0xbf},     {0xd7, 0xd7},
      {0xf7, 0xf7},     {0x2c2, 0x2c5},   {0x2d2, 0x2df},   {0x300, 0x36f},   {0x37e, 0x37e},
@@ -36,7 +36,7 @@ bool among(const std::array<Range, count>& ranges, std::uint32_t code) {
   return std::ranges::any_of(ranges, [&](const Range& range) { return range.first <= code && code <= range.second; });
 }
 
-/// Blocks in which small and capital letters alternate, the capital at an even code point.
+/// Blocks in which the cases alternate and uppercase letters have even code points.
 bool capital_is_even(std::uint32_t code) {
   constexpr std::array<Range, 8> blocks{{{0x100, 0x12f},
                                          {0x132, 0x137},
@@ -49,7 +49,7 @@ bool capital_is_even(std::uint32_t code) {
   constexpr std::array<Range, 2> more{{{0x4d0, 0x52f}, {0x1ea0, 0x1eff}}};
   return among(blocks, code) || among(more, code);
 }
-/// The same with the capital at an odd one.
+/// Blocks in which the cases alternate and uppercase letters have odd code points.
 bool capital_is_odd(std::uint32_t code) {
   constexpr std::array<Range, 4> blocks{{{0x139, 0x148}, {0x179, 0x17e}, {0x1cd, 0x1dc}, {0x4c1, 0x4ce}}};
   return among(blocks, code);

@@ -1,5 +1,5 @@
-// Code points: reading and writing UTF-8, and what Go's unicode package says of them, for the scripts of Europe exactly
-// and for the others by block.
+// UTF-8 encoding and the character classes of Go's unicode package. The classes are exact for European scripts and
+// approximated by block for others.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ std::string_view first_code_points(std::string_view text, std::size_t count);
 bool is_letter(std::uint32_t code);
 bool is_digit(std::uint32_t code);
 bool is_space(std::uint32_t code);
-/// Whether Go writes it as it is in a quoted string.
+/// Whether Go leaves the code point unescaped in a quoted string.
 bool is_printable(std::uint32_t code);
 std::uint32_t to_upper(std::uint32_t code);
 std::uint32_t to_lower(std::uint32_t code);

@@ -22,7 +22,7 @@ const Value* find_named(const std::vector<std::pair<std::string, Value>>& all, s
   return found == all.end() ? nullptr : &found->second;
 }
 
-/// Texts before numbers: so do Go's maps of anything print, as far as anybody can tell.
+/// Orders the keys of a mixed-type map. Strings come before numbers, which matches Go's observed output.
 int rank(const Value& value) {
   switch (value.kind()) {
     case Type::Kind::any:
@@ -68,7 +68,7 @@ Value Value::zero(const Type& type) {
       return {type, std::vector<Value>()};
     case Type::Kind::map:
       return {type, Map()};
-    case Type::Kind::record:  // these two are elements of maps, and no pointers
+    case Type::Kind::record:  // these two are stored in maps by value, not as pointers
       if (&type == &types::service_address)
         return {type, Record{{{"Address", Value("")}, {"Port", Value(std::int64_t{0})}}}};
       return &type == &types::variable_item ? empty_variable_item() : Value();
@@ -194,7 +194,7 @@ std::optional<std::size_t> length(const Value& value) {
 }
 
 bool reaches(const Value& value, const Value& inner, std::size_t budget) {
-  check(inner.is_map(), "only maps change, so only they can come to hold themselves");
+  check(inner.is_map(), "only maps are mutable, so only maps can form a cycle");
   std::vector<const Value*> pending{&value};
   for (std::size_t looked = 0; !pending.empty(); ++looked) {
     if (looked == budget) return true;

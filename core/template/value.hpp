@@ -1,5 +1,5 @@
-// The values that templates work on, with as much of Go's types as their authors can see: in messages, in what a
-// missing key of a map gives, and in which functions take what.
+// Template values. Go's types are modelled as far as templates can observe them: in error messages, in the values of
+// missing map keys, and in function signatures.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@
 
 namespace core::templates {
 
-/// A type of Go's. Types are constants that live as long as the program; they are compared by address and element.
+/// A Go type. Types are static constants, compared by address and element type.
 struct Type {
   enum class Kind : std::uint8_t { any, boolean, integer, natural, real, text, list, map, record, channel, scratch };
   Kind kind = Kind::any;
   std::string_view name;
-  const Type* element = nullptr;  // of a list's elements or a map's values
-  const Type* key = nullptr;      // of a map
+  const Type* element = nullptr;  // type of a list's elements or a map's values
+  const Type* key = nullptr;      // type of a map's keys
 };
 
 namespace types {
@@ -33,7 +33,7 @@ inline constexpr Type uint8{Type::Kind::natural, "uint8"};
 inline constexpr Type uint64{Type::Kind::natural, "uint64"};
 inline constexpr Type float64{Type::Kind::real, "float64"};
 inline constexpr Type text{Type::Kind::text, "string"};
-/// A number of JSON's with its digits as written. It is a text, but to encoders a number.
+/// A JSON number with its original digits. It behaves as a string, but is encoded as a number.
 inline constexpr Type json_number{Type::Kind::text, "json.Number"};
 inline constexpr Type list{Type::Kind::list, "[]interface {}", &any};
 inline constexpr Type texts{Type::Kind::list, "[]string", &text};
@@ -50,8 +50,8 @@ struct Map;
 struct Record;
 struct Counter;
 
-/// One value. Copying is cheap: what is large is shared. Lists and texts never change; a map does when a template sets
-/// one of its keys, and all who hold it see that, as in Go.
+/// A template value. Copying is cheap because large contents are shared. Lists and strings are immutable. Maps are
+/// mutable references, as in Go.
 class Value {
  public:
   Value() = default;  // nil
@@ -69,7 +69,8 @@ class Value {
 
   /// The zero value of a type: nil, false, 0, "", an empty list or map.
   static Value zero(const Type& type);
-  /// Go's nil of a list, a map or a pointer to a record. It is empty, and null in JSON; the pointer is also is_nil().
+  /// A typed nil list, map or record pointer. It is empty and encodes as JSON null. For the pointer, is_nil() is also
+  /// true.
   static Value nil_of(const Type& type);
   static Value of_texts(const std::vector<std::string>& texts);
   static Value scratch();
@@ -80,7 +81,7 @@ class Value {
   /// nil has the type `any`.
   const Type& type() const { return type_ ? *type_ : types::any; }
 
-  // Each is for values of its kind alone.
+  // Each accessor requires a value of the matching kind.
   bool boolean() const { return std::get<bool>(held_); }
   std::int64_t integer() const { return std::get<std::int64_t>(held_); }
   std::uint64_t natural() const { return std::get<std::uint64_t>(held_); }
@@ -95,8 +96,8 @@ class Value {
   bool is_list() const { return kind() == Type::Kind::list; }
   bool is_map() const { return kind() == Type::Kind::map; }
 
-  /// Whether it was taken out of a container of anything: Go then names its type `interface {}`, and refuses to look
-  /// into such a nil. The end of a pipeline forgets it.
+  /// Whether the value came from an untyped container. Go then reports its type as `interface {}`, and rejects field
+  /// access if it is nil. The flag is cleared at the end of a pipeline.
   bool is_boxed() const { return boxed_; }
   Value boxed(bool is = true) const {
     Value out = *this;
@@ -104,7 +105,7 @@ class Value {
     return out;
   }
 
-  /// Moves the elements of a container that nobody else holds to `out`.
+  /// Moves the container's elements to `out` if this is the last reference to it.
   void release_into(std::vector<Value>& out);
 
  private:
@@ -124,7 +125,7 @@ struct KeyOrder {
   bool operator()(std::string_view left, const Value& right) const;
 };
 
-// The containers let go of what they hold in a loop: a template may nest them deeper than the stack goes.
+// Containers are destroyed iteratively, because a template can nest them deeply enough to overflow the stack.
 struct List {
   std::vector<Value> elements;
   explicit List(std::vector<Value> from) : elements(std::move(from)) {}
@@ -135,7 +136,7 @@ struct List {
 
 struct Map {
   std::map<Value, Value, KeyOrder> entries;
-  /// What can be asked of it besides its keys, by name.
+  /// The map's methods, by name.
   std::vector<std::pair<std::string, Value>> methods;
 
   Map() = default;
@@ -149,10 +150,10 @@ struct Map {
   void set(std::string_view key, Value value) { entries.insert_or_assign(Value(key), std::move(value)); }
 };
 
-/// A struct of Go's: what services and variables are.
+/// A Go struct, such as a service or a variable.
 struct Record {
   std::vector<std::pair<std::string, Value>> fields{};
-  /// What it prints as; else its fields in braces.
+  /// The printed form. If unset, the fields are printed in braces.
   std::optional<std::string> printed{};
   std::vector<std::pair<std::string, Value>> methods{};
   /// Fields that have another name in JSON; an empty one leaves the field out.
@@ -161,22 +162,22 @@ struct Record {
   const Value* find(std::string_view field) const;
 };
 
-/// What `loop` gives: numbers that are handed out once.
+/// The result of `loop`: a sequence of numbers that can be consumed once.
 struct Counter {
   std::int64_t next = 0;
   std::int64_t end = 0;
 };
 
-/// Maps and lists within each other, for what walks them by calling itself.
+/// Maximum nesting depth for code that traverses maps and lists recursively.
 inline constexpr std::size_t max_value_depth = 300;
 
-/// Whether a value of type `from` may be given where `to` is wanted, without a conversion.
+/// Whether type `from` is assignable to type `to` without a conversion.
 bool assignable(const Type& from, const Type& to);
-/// What `if` goes by: everything but nil, false, 0 and what is empty.
+/// The truth value for `if`: everything is true except nil, false, 0 and empty values.
 bool truth(const Value& value);
-/// How many elements or bytes; nothing for what has no length.
+/// Returns the number of elements or bytes, or nullopt if the value has no length.
 std::optional<std::size_t> length(const Value& value);
-/// Whether `inner`, a map, can be reached from `value`. Looks at no more than `budget` values, and says yes beyond.
+/// Whether the map `inner` is reachable from `value`. Returns true if the search exceeds `budget` values.
 inline constexpr std::size_t max_looked_at = 100'000;
 bool reaches(const Value& value, const Value& inner, std::size_t budget = max_looked_at);
 

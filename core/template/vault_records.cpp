@@ -37,7 +37,7 @@ Value wrap_info(const boost::json::value& from) {
   return out.text("WrappedAccessor", "wrapped_accessor").make(wrap_info_type);
 }
 
-// Each part of a PEM file ends its last line.
+// Each PEM block must end with a newline.
 std::string with_line_end(std::string text) {
   if (!text.empty() && !text.ends_with('\n')) text += '\n';
   return text;
@@ -77,7 +77,7 @@ Value vault_certificate(std::string_view answer) {
                         {"Key", Value(part("private_key"))},
                         {"CA", Value(issuer)},
                         {"CAChain", Value::of_texts(chain)}}};
-  // `.Data.Cert` reads as `.Cert` does.
+  // `.Data.Cert` is an alias of `.Cert`.
   out.methods.emplace_back("Data", Value(pem_encoded_type, Record(out)));
   return {pem_encoded_type, std::move(out)};
 }

@@ -1,4 +1,4 @@
-// Answers of Vault, as it wrote them, as the values that consul-template's functions give.
+// Converts raw Vault responses to the values that consul-template's functions return.
 #pragma once
 
 #include <string_view>
@@ -7,11 +7,11 @@
 
 namespace core::templates {
 
-/// For `secret`. Numbers in its `Data` keep their digits. Nil for the empty answer to a write.
+/// The result of `secret`. Numbers in `Data` keep their original digits. An empty response to a write yields nil.
 Value vault_secret(std::string_view answer);
-/// For `secrets`.
+/// The result of `secrets`.
 Value vault_names(std::string_view answer);
-/// For `pkiCert`.
+/// The result of `pkiCert`.
 Value vault_certificate(std::string_view answer);
 
 }  // namespace core::templates

@@ -12,13 +12,13 @@
 
 namespace core::templates {
 
-/// The first document of a text. Aliases cost steps for what they stand for.
+/// Parses the first document. Each alias costs as many steps as the value that it expands to.
 std::expected<Value, std::string> parse_yaml(std::string_view text, Context& context);
 
-/// What a plain scalar stands for; nothing for a text.
+/// Resolves a plain scalar to a typed value. Returns nullopt if it is a string.
 std::optional<Value> resolve_yaml(std::string_view scalar);
 
-/// Whether others would read a plain scalar as a time. Here it is its text.
+/// Whether other parsers would read a plain scalar as a timestamp. This parser keeps it as a string.
 bool is_yaml_time(std::string_view scalar);
 
 /// Stops once there are more than `limit` bytes.

@@ -119,7 +119,7 @@ class YamlReader {
            text_of(key) == "<<";
   }
 
-  /// `<<: *defaults`, or a list of such.
+  /// Handles a merge key: `<<: *defaults`, or a list of aliases.
   void merge_in(fy_node* from, Map& out, std::size_t depth) {
     if (from && fy_node_is_alias(from)) from = fy_node_resolve_alias(from);
     if (!from || depth > max_value_depth || !context_.spend(1)) {
@@ -127,7 +127,7 @@ class YamlReader {
     } else if (fy_node_get_type(from) == FYNT_MAPPING) {
       read_mapping(from, out, depth);
     } else if (fy_node_get_type(from) == FYNT_SEQUENCE) {
-      // The first of them counts most.
+      // Earlier entries take precedence.
       for (int i = fy_node_sequence_item_count(from); i > 0; --i) {
         merge_in(fy_node_sequence_get_by_index(from, i - 1), out, depth + 1);
       }
@@ -210,7 +210,7 @@ std::expected<Value, std::string> parse_yaml(std::string_view text, Context& con
   config.diag = diagnostics.get();
   const YamlParser parser(fy_parser_create(&config));
   if (!parser || fy_parser_set_string(parser.get(), text.data(), text.size()) != 0) {
-    return std::unexpected("yaml: cannot be read");
+    return std::unexpected("yaml: failed to initialize the parser");
   }
   const Document document(fy_parse_load_document(parser.get()));
   void* at = nullptr;

@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t best_width = 80;  // a longer line is broken at its next space
 constexpr std::size_t longest_simple_key = 128;
 
-/// What a text allows for, apart from its meaning.
+/// The scalar styles that a string's characters permit.
 struct Shape {
   bool plain = true, single_quoted = true, literal = true, has_breaks = false;
 };
@@ -63,7 +63,7 @@ Shape shape_of(std::string_view text) {
   return out;
 }
 
-/// 1:30 would be a number in base 60 for others.
+/// Other parsers would read 1:30 as a base-60 number.
 bool is_base_60(std::string_view text) {
   if (text.empty() || text.find(':') == std::string_view::npos) return false;
   if (text[0] == '+' || text[0] == '-') text.remove_prefix(1);
@@ -71,7 +71,7 @@ bool is_base_60(std::string_view text) {
          text.find_first_not_of("0123456789_:.") == std::string_view::npos;
 }
 
-/// Keys with numbers in them by these: a2 before a10.
+/// Natural sort order: a2 comes before a10.
 bool key_before(std::string_view left, std::string_view right) {
   std::size_t at = 0;
   while (at < left.size() && at < right.size() && left[at] == right[at]) ++at;
@@ -82,7 +82,7 @@ bool key_before(std::string_view left, std::string_view right) {
   if (is_letter(a) && is_letter(b)) return a < b;
   if (is_letter(a) || is_letter(b)) return is_letter(b);
   const auto is_number = [](char c) { return c >= '0' && c <= '9'; };
-  // A difference after a nonzero digit is one within a number, whose length counts.
+  // A difference after a nonzero digit is inside a number, so zeros are significant.
   std::uint64_t left_number = 0, right_number = 0;
   if (left[at] == '0' || right[at] == '0') {
     for (auto i = at; i > 0 && is_number(left[i - 1]); --i) {
@@ -123,7 +123,7 @@ class YamlWriter {
     column_ = indent;
   }
 
-  /// A value after "key:" or "-". `indent` is that of the lines it begins itself.
+  /// Writes a value after "key:" or "-". `indent` applies to any new lines.
   void write(const Value& value, std::size_t indent, std::size_t depth, bool in_map) {
     if (depth > max_value_depth) error_ = "yaml: the value is nested too deeply";
     if (stops()) return;
@@ -155,7 +155,7 @@ class YamlWriter {
 
   void write_list(const std::vector<Value>& list, std::size_t indent, std::size_t depth, bool in_map, bool after_word) {
     if (list.empty()) return put(after_word ? " []" : "[]");
-    // In a map the dashes stand under the key; in a list the first follows the dash before it.
+    // In a map, the dashes align with the key. In a list, the first dash goes on the same line as the parent's.
     bool first = !in_map;
     for (const auto& element : list) {
       if (!std::exchange(first, false)) break_line(indent);

@@ -1,7 +1,7 @@
-// What the agent asks of others over HTTP and TCP: Consul, and the services whose health it checks.
+// Outgoing HTTP requests and TCP connections, for Consul and health checks.
 //
-// These are pieces of work like those of work.hpp: numbered by whoever asks, and answered once, by the event named
-// beside them, unless EndWork came first.
+// As in work.hpp, the caller assigns a token, and each effect is answered once by the event named in its comment,
+// unless EndWork cancels it.
 #pragma once
 
 #include <cstdint>
@@ -17,42 +17,42 @@
 
 namespace core::world {
 
-/// How a server is known by its certificate, and this agent by its own. Paths of PEM files; empty: the system's
-/// authorities, and no certificate.
+/// TLS settings for outgoing connections, as paths of PEM files. By default the system CAs are used, with no client
+/// certificate.
 struct ClientTls {
   std::string ca_file;
   std::string ca_path;
   std::string cert_file;
   std::string key_file;
-  std::string server_name;  // empty: the host of the URL; "*": any name that the authority has signed
+  std::string server_name;  // defaults to the URL's host; "*" accepts any name that the CA has signed
   bool skip_verify = false;
-  std::string ca_pem;  // authorities themselves, beside those of the files
+  std::string ca_pem;  // inline CA certificates, in addition to the files
 };
-/// Effect: one HTTP request over a connection of its own. Redirects are answers like others, unless `to_service`.
-/// Answered by HttpAnswered.
+/// Effect: send one HTTP request on a new connection. Redirects are followed only with `to_service`. Answered by
+/// HttpAnswered.
 struct CallHttp {
   WorkToken token;
   std::string method = "GET";
   std::string url;          // "http://10.0.0.5:8080/health", "https://..."
-  std::string unix_socket;  // a path: dialled in place of the URL's host
+  std::string unix_socket;  // if set, this socket path is dialled instead of the URL's host
   std::map<std::string, std::vector<std::string>> headers;
   std::string body;
   ClientTls tls;
-  Duration timeout{};              // for all of it
-  std::uint64_t answer_limit = 0;  // bytes of the answer's body; the rest is neither waited for nor told
-  /// It goes to Consul, Vault or an identity provider: redirects are followed, and the environment's proxy is used.
+  Duration timeout{};              // covers the whole request
+  std::uint64_t answer_limit = 0;  // the response body is truncated to this many bytes
+  /// Set for Consul, Vault and identity providers. Follows redirects and uses the proxy from the environment.
   bool to_service = false;
 };
-/// Event: the answer, or why there is none.
+/// Event: the response, or an error.
 struct HttpAnswered {
   WorkToken token;
   std::uint16_t status = 0;
   std::map<std::string, std::string> headers;  // names in lower case
   std::string body;
-  std::string error;  // in Go's words: "dial tcp 10.0.0.5:8080: connect: connection refused"
+  std::string error;  // in Go's format: "dial tcp 10.0.0.5:8080: connect: connection refused"
   ErrorCode code{};
 };
-/// Effect: connect, and hang up. Answered by TcpConnected.
+/// Effect: open a TCP connection and close it. Answered by TcpConnected.
 struct ConnectTcp {
   WorkToken token;
   std::string address;  // "10.0.0.5:5432", "db.example:5432"
@@ -60,7 +60,7 @@ struct ConnectTcp {
 };
 struct TcpConnected {
   WorkToken token;
-  std::string error;  // empty: somebody listens there
+  std::string error;  // empty if the connection succeeded
 };
 
 BOOST_DESCRIBE_STRUCT(ClientTls, (), (ca_file, ca_path, cert_file, key_file, server_name, skip_verify, ca_pem))

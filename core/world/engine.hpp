@@ -1,6 +1,6 @@
-// A container engine (Docker's, Podman's) as core sees it: requests of its HTTP API out, answers in. The shell speaks
-// HTTP over the engine's socket and knows nothing of containers, but for one thing: their output, which is written to
-// the task's log files beside core and goes on while no agent runs.
+// Requests to the HTTP API of a container engine (Docker or Podman). The shell only transports HTTP over the engine's
+// socket. The exception is container output, which is written to the task's log files without passing through core,
+// even while the agent is down.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +21,14 @@ using EngineCallId = base::Strong<struct EngineCallIdTag>;
 
 /// A path in an allocation's folder that the engine is to mount.
 struct GivenPath {
-  std::string path;     // from the allocation's folder
-  bool exact = false;   // no link may be on the way; otherwise links may lead into the task's folder and the shared one
-  std::string refusal;  // the message if it is not so
+  std::string path;     // relative to the allocation directory
+  bool exact = false;   // forbids symlinks; otherwise they may point into the task or shared directory
+  std::string refusal;  // the error message if the check fails
 };
-/// The status of an answer that the shell gives in place of the engine, with a GivenPath's refusal as its body.
+/// The status that the shell returns when a GivenPath fails its check. The body is the path's `refusal`.
 inline constexpr std::uint16_t path_refused = 1;
 
-/// Effect: ask the engine. Answered by EngineAnswered, in pieces where `in_pieces` is set: one at least.
+/// Effect: send a request to the engine. Answered by one EngineAnswered, or by one or more if `in_pieces` is set.
 struct CallEngine {
   EngineCallId call;
   std::string endpoint;  // "unix:///var/run/docker.sock"
@@ -36,18 +36,19 @@ struct CallEngine {
   std::string target;  // path and query
   std::map<std::string, std::string> headers;
   std::string body;
-  std::string body_file;  // sent in place of `body`: a path of the host, or with `task` one in its allocation
+  std::string body_file;  // sent instead of `body`; a host path, or an allocation path if `task` is set
   bool in_pieces = false;
-  Duration patience{};      // with silence, before and within the answer; zero: any
-  bool when_there = false;  // waits, for ever, until somebody listens at the endpoint, and asks then
-  bool both_ways = false;   // after the answer's head the connection is a stream of bytes each way (SendToEngine)
+  Duration patience{};      // idle timeout before and during the response; zero disables it
+  bool when_there = false;  // waits indefinitely for the endpoint to accept connections
+  bool both_ways = false;   // becomes a two-way stream after the response headers (SendToEngine)
   TaskKey task{};
-  std::vector<GivenPath> paths{};  // of that task, checked immediately before the call is sent
-  /// The engine is not root, and has to reach these paths. The owner of its socket is let into the allocation's folder;
-  /// if that is root, or there is no socket, all users are.
+  std::vector<GivenPath> paths{};  // the task's mount paths, checked just before the request is sent
+  /// The engine is rootless and needs access to these paths. The owner of its socket gets access to the allocation
+  /// directory. If the owner is root or there is no socket, all users do.
   bool rootless = false;
 };
-/// Event: the answer, or its next piece. With `error` it is the last word, and status and body are what had come.
+/// Event: the response, or its next chunk. With `error`, this is the final event, and status and body hold the data
+/// received so far.
 struct EngineAnswered {
   EngineCallId call;
   std::uint16_t status = 0;
@@ -56,25 +57,25 @@ struct EngineAnswered {
   std::string error;  // "dial unix /var/run/docker.sock: connect: no such file or directory"
   ErrorCode code{};
 };
-/// Effect: bytes for the other side of a call that goes both ways; `ends`: there will be no more.
+/// Effect: send bytes on a two-way call. `ends` closes the sending side.
 struct SendToEngine {
   EngineCallId call;
   std::string bytes;
   bool ends = false;
 };
-/// Effect: hang up. Nothing more is said of the call.
+/// Effect: close the connection. No further events follow for the call.
 struct EndEngineCall {
   EngineCallId call;
 };
-/// Effect: write the container's output to the task's log files, rotated, until it ends. Said again after the agent
-/// restarted it changes nothing, where that still goes on; else it goes on from where the files end. Answered by
-/// EngineAnswered once all of it is in the files, or with the reason why no more will be.
+/// Effect: write the container's output to the task's rotated log files until it exits. After an agent restart, this
+/// reattaches to a running collector or resumes at the end of the files. Answered by EngineAnswered when all output is
+/// written or collection has failed.
 struct CollectContainerLogs {
   EngineCallId call;
   TaskKey key;
   std::string endpoint;
   std::string container;
-  bool tty = false;  // its output comes as it is, not in frames
+  bool tty = false;  // the output is raw instead of framed
   std::uint32_t log_max_files = 10;
   std::uint64_t log_max_file_bytes = 10 * 1024 * 1024;
 };

@@ -1,4 +1,4 @@
-// Why something outside failed, for core to decide by. The text beside a code is for people only.
+// Error codes for external failures. Core acts on the code; the accompanying message is only for display.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -6,9 +6,9 @@
 namespace core::world {
 
 enum class ErrorCode {
-  unspecified,    // there is no error, or none that core tells apart
-  timed_out,      // the deadline passed; what was asked for may have been done
-  not_connected,  // nobody listens there; nothing was sent
+  unspecified,    // no error, or one that needs no special handling
+  timed_out,      // the deadline passed; the operation may still have happened
+  not_connected,  // the connection failed, so nothing was sent
   not_found,      // there is no such file or program
 };
 BOOST_DESCRIBE_ENUM(ErrorCode, unspecified, timed_out, not_connected, not_found)

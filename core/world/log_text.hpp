@@ -7,8 +7,9 @@
 
 namespace core::world {
 
-/// "nomad.raft: entering leader state: leader=n1 term=2": what follows the time and the level, without the line's end.
-/// Values with spaces are quoted. Those with line breaks go below, indented, so users' text never begins a line.
+/// Formats the part of a line after the time and level, without a newline: "nomad.raft: entering leader state:
+/// leader=n1 term=2". Values with spaces are quoted. Multi-line values are indented below, so user input never starts a
+/// line.
 std::string log_text(const Logged& logged);
 
 }  // namespace core::world

@@ -1,7 +1,7 @@
-// Network namespaces of allocations: tasks that have one see its interfaces and ports, and not the host's. What is put
-// into them (interfaces, addresses, rules) comes of CNI plugins, which are programs (RunProgram in work.hpp).
+// Network namespaces of allocations, which isolate tasks from the host's interfaces and ports. CNI plugins set up the
+// interfaces, addresses and rules (RunProgram in work.hpp).
 //
-// A namespace is the allocation's, not the agent's: it goes on while no agent runs, and is found again by its name.
+// A namespace belongs to the allocation. It survives agent restarts and is found again by name.
 #pragma once
 
 #include <string>
@@ -12,18 +12,19 @@
 
 namespace core::world {
 
-/// Effect: a namespace of the allocation's own. One that is there stays as it is. Answered by NetworkNamespaceMade.
+/// Effect: create the allocation's namespace if it does not exist. Answered by NetworkNamespaceMade.
 struct MakeNetworkNamespace {
   WorkToken token;
   std::string alloc_id;
 };
 struct NetworkNamespaceMade {
   WorkToken token;
-  std::string path;  // by which processes join it
+  std::string path;  // processes join the namespace through this path
   bool was_there = false;
   std::string error;
 };
-/// Effect: its name goes, and with the last process that is in it the namespace. Answered by NetworkNamespaceRemoved.
+/// Effect: remove the namespace's name. The namespace is freed when its last process exits. Answered by
+/// NetworkNamespaceRemoved.
 struct RemoveNetworkNamespace {
   WorkToken token;
   std::string alloc_id;

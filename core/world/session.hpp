@@ -1,5 +1,5 @@
-// Commands that an operator runs inside of tasks, with a terminal or without: bytes go in, bytes come out, until the
-// command ends. Whoever opens a session numbers it.
+// Exec sessions: commands that an operator runs inside a task, with or without a terminal. Input and output are
+// streamed until the command exits. The caller assigns the session's token.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ namespace core::world {
 
 using SessionId = base::Strong<struct SessionIdTag>;
 
-/// Effect: run a command where the task runs: in its root, namespaces, limits and folder, as its user. SessionEnded
-/// comes once, also where it could not begin.
+/// Effect: run a command with the task's root, namespaces, limits, directory and user. SessionEnded follows exactly
+/// once, even if the command fails to start.
 struct OpenSession {
   SessionId session;
   TaskKey inside;
@@ -26,7 +26,7 @@ struct OpenSession {
   std::string user;
   bool tty = false;
 };
-/// Event: what the command wrote. With a terminal both outputs come as one.
+/// Event: output of the command. With a terminal, stdout and stderr are merged.
 struct SessionOutput {
   SessionId session;
   std::string bytes;
@@ -35,21 +35,21 @@ struct SessionOutput {
 struct SessionEnded {
   SessionId session;
   std::int32_t exit_code = 0;
-  std::string error;  // why it could not run
+  std::string error;  // set if the command could not run
 };
-/// Effect: bytes for the command's standard input; `ends`: there will be no more.
+/// Effect: write to the command's stdin. `ends` closes it.
 struct SendToSession {
   SessionId session;
   std::string bytes;
   bool ends = false;
 };
-/// Effect: the terminal has another size.
+/// Effect: resize the terminal.
 struct ResizeSession {
   SessionId session;
   std::uint16_t rows = 0;
   std::uint16_t columns = 0;
 };
-/// Effect: end the command. Nothing more is said of the session.
+/// Effect: terminate the command. No further events follow for the session.
 struct CloseSession {
   SessionId session;
 };

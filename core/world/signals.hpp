@@ -1,4 +1,4 @@
-// Signals by the names that job files use, with the numbers that Linux has on amd64 and arm64.
+// Maps the signal names in job files to Linux signal numbers (amd64 and arm64).
 #pragma once
 
 #include <cstdint>
@@ -8,9 +8,9 @@
 
 namespace core::world {
 
-/// Of "SIGHUP"; nothing for a name that Nomad does not know.
+/// Returns the number for a name such as "SIGHUP", or nullopt if Nomad does not support the name.
 std::optional<std::int32_t> signal_number(std::string_view name);
-/// All names, as the attribute `os.signals` has them: in alphabetical order, with commas between.
+/// All names, sorted and comma-separated, for the `os.signals` attribute.
 const std::string& signal_names();
 
 }  // namespace core::world

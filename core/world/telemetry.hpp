@@ -1,4 +1,4 @@
-// What an agent reports about itself: metrics that it pushes to collectors, and inspections of its own process.
+// Effects and events for pushing metrics to collectors and for inspecting the agent's process.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,10 @@ BOOST_DESCRIBE_ENUM(MetricsProtocol, udp, tcp, unix_datagram, console)
 
 struct MetricsDestination {
   MetricsProtocol protocol = MetricsProtocol::udp;
-  std::string host;  // a name or an address; the path of a Unix socket
+  std::string host;  // hostname, IP address or Unix socket path
   std::uint16_t port = 0;
 };
-/// Effect: send metrics. There is no answer: what cannot be sent is dropped, and the shell logs why.
+/// Effect: send metrics. There is no answer. On failure the shell drops the metrics and logs the error.
 struct SendMetrics {
   MetricsDestination to;
   std::vector<std::string> packets;  // whole lines; each fits in a datagram
@@ -33,12 +33,12 @@ struct MetricsDumpRequested {};
 enum class Inspection { usage, command_line, host, cpu, trace, memory, threads, log_file, journal };
 BOOST_DESCRIBE_ENUM(Inspection, usage, command_line, host, cpu, trace, memory, threads, log_file, journal)
 
-/// Effect: look at the agent's own process, its host or its logs. Answered by ProcessInspected.
+/// Effect: inspect the agent's process, host or logs. Answered by ProcessInspected.
 struct InspectProcess {
   HostToken token;
   Inspection what = Inspection::usage;
   Duration duration{};   // cpu, trace: how long to record; journal: how far to go back
-  bool as_text = false;  // memory, threads: instead of pprof's format
+  bool as_text = false;  // memory, threads: return text instead of pprof's format
   std::string unit{};    // journal: the systemd unit
   bool follow = false;   // journal: wait for new lines
 };
@@ -48,12 +48,12 @@ struct ProcessInspected {
   std::string bytes{};
   bool more = false;
   std::string error{};
-  std::map<std::string, double> figures{};  // usage: by the names of Prometheus' process collector
+  std::map<std::string, double> figures{};  // usage: named as in Prometheus' process collector
 };
 struct ContinueInspection {
   HostToken token;
 };
-/// Effect: nobody waits for it any more. An answer that is already on its way may still arrive.
+/// Effect: cancel an inspection. An answer that is already in flight may still arrive.
 struct EndInspection {
   HostToken token;
 };

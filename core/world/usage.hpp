@@ -1,4 +1,5 @@
-// What the host and its tasks use, as the kernel counts it. Shares and rates are made of two such readings in core.
+// The kernel's resource usage counters for the host and its tasks. Core computes percentages and rates from two
+// readings.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ struct CpuTime {
   std::string cpu;         // "cpu0"
   std::uint64_t user = 0;  // nice included
   std::uint64_t system = 0;
-  std::uint64_t idle = 0;  // waiting for disks included
+  std::uint64_t idle = 0;  // includes iowait
   std::uint64_t total = 0;
 };
 struct DiskUse {
@@ -33,7 +34,7 @@ struct DiskUse {
   std::uint64_t inodes = 0;
   std::uint64_t inodes_free = 0;
 };
-/// Event: sizes are in bytes.
+/// Event: the host's counters. Sizes are in bytes.
 struct HostMeasured {
   HostToken token;
   std::uint64_t uptime_seconds = 0;
@@ -51,14 +52,14 @@ struct MeasureTask {
   HostToken token;
   TaskKey key;
 };
-/// Event: what the control groups of the task tell, or where there are none its processes.
+/// Event: the task's usage, read from its cgroups or, without cgroups, from its processes.
 struct TaskMeasured {
   HostToken token;
   std::uint64_t cpu_user_ns = 0;
   std::uint64_t cpu_system_ns = 0;
   std::uint64_t throttled_periods = 0;
   std::uint64_t throttled_ns = 0;
-  std::map<std::string, std::uint64_t> memory;  // by Nomad's name of it: "RSS", "Cache", "Swap", "Usage", ...
+  std::map<std::string, std::uint64_t> memory;  // keyed by Nomad's names: "RSS", "Cache", "Swap", "Usage", ...
   std::string error;
 };
 

@@ -1,17 +1,18 @@
-// What the agent's own program does for volumes when it is run by RunProgram (io-real/volumes).
+// The volume subcommands of the agent binary, run through RunProgram (io-real/volumes).
 #pragma once
 
 namespace core::world {
 
-/// `own_program volume_argument` and one of these. A failure is a line on standard error and exit code 1.
+/// Run `own_program volume_argument` with one of these subcommands. On failure it prints a line to stderr and exits
+/// with 1.
 ///
-///   plugins FOLDER           prints the names of the executable files in it, each followed by a NUL
-///   mkdir PATH MODE UID GID  makes the folder unless it is there; numbers are decimal, -1 keeps the owner
-///   remove PATH              removes it with all that is in it
-///   stat PATH                fails unless it is there
-///   folders TOP PATH...      makes TOP for the agent alone, and the folders below it for any user
-///   prune TOP PATH...        removes the sockets and empty folders from each path up to TOP
-///   grpc SOCKET METHOD       makes one call: the request comes on standard input, the response is printed;
+///   plugins FOLDER           prints the names of the executable files, each followed by a NUL
+///   mkdir PATH MODE UID GID  creates the directory if missing; numbers are decimal, -1 keeps the owner
+///   remove PATH              removes the path recursively
+///   stat PATH                fails if the path does not exist
+///   folders TOP PATH...      creates TOP, private to the agent, and directories below it for any user
+///   prune TOP PATH...        removes sockets and empty directories from each path up to TOP
+///   grpc SOCKET METHOD       makes one call, with the request from stdin, and prints the response;
 ///                            the variable GRPC_TIMEOUT is sent as the header `grpc-timeout`
 inline constexpr const char* volume_argument = "__volume";
 

@@ -1,8 +1,8 @@
-// What a task needs done on its host before it starts and while it runs: files, artifacts, short programs.
+// Host operations for tasks: reading and writing files, fetching artifacts and running short programs.
 //
-// The client numbers each piece of work. It is answered once, by the event named beside it, unless EndWork came first.
-// A path is relative to the allocation's folder ("web/local/app.conf", "alloc/data/x"); nothing outside that folder is
-// reached by it, whatever links lie on the way.
+// The client assigns a token to each operation. It is answered once, by the event named in its comment, unless EndWork
+// cancels it. Paths are relative to the allocation directory ("web/local/app.conf", "alloc/data/x") and cannot escape
+// it, even through symlinks.
 #pragma once
 
 #include <cstdint>
@@ -23,18 +23,18 @@ namespace core::world {
 
 using WorkToken = base::Strong<struct WorkTokenTag>;
 
-/// What fetching may take; zero: no limit. Past a limit it ends with an error that names it.
+/// Limits for fetching an artifact; zero means unlimited. Exceeding a limit fails with an error that names it.
 struct FetchLimits {
   Duration time{};            // in an effect: for this attempt; in the configuration: for all attempts together
-  std::uint64_t bytes = 0;    // that come in, and that an archive unpacks to, each
-  std::uint64_t files = 0;    // that an archive unpacks to
-  std::uint32_t retries = 0;  // of a transfer that broke; core counts them, and the host ignores this
+  std::uint64_t bytes = 0;    // applies separately to the download and to the unpacked size
+  std::uint64_t files = 0;    // number of files unpacked from an archive
+  std::uint32_t retries = 0;  // retries of a failed transfer; used only by core
 };
-/// Effect: make one attempt to download what `source` names, verify it and unpack it, all in a staging area. Nothing
-/// changes at `destination`. Answered by ArtifactFetched.
+/// Effect: make one attempt to download, verify and unpack `source` in a staging area. `destination` is not modified.
+/// Answered by ArtifactFetched.
 ///
-/// Whatever the answer, the staging area stays under this token until InstallArtifact or another FetchArtifact takes
-/// it over. EndWork with the token discards it, also after the answer. So does the end of the agent.
+/// After success or failure, the staging area is kept under this token until InstallArtifact or another FetchArtifact
+/// takes it over. It is discarded by EndWork, even after the answer, and when the agent exits.
 struct FetchArtifact {
   WorkToken token;
   TaskKey key;
@@ -44,31 +44,31 @@ struct FetchArtifact {
   std::string mode;         // any, file, dir
   std::string destination;  // a path
   bool insecure = false;    // certificates are not verified
-  std::string owner;        // the user that the files are given to; empty: the agent's
+  std::string owner;        // owner of the files; defaults to the agent's user
   FetchLimits limits;
-  /// The token of a failed attempt at the same artifact, or zero. Its staging area is taken over, and the download
-  /// continues where it broke off if the server allows that. Without such an area the download starts from nothing.
+  /// The token of a failed attempt at the same artifact, or zero. Its staging area is reused, and the download resumes
+  /// if the server supports that. Otherwise the download starts over.
   WorkToken resumes{};
 };
-/// Event: without `error` the artifact is staged. With one, at most one of `status` and `interrupted` is set; neither
-/// is for a wrong checksum, a bad archive, a limit or a failure of git.
+/// Event: the artifact is staged, unless `error` is set. On error, at most one of `status` and `interrupted` is set.
+/// Neither is set for a wrong checksum, a bad archive, an exceeded limit or a git failure.
 struct ArtifactFetched {
   WorkToken token;
   std::string error;
   bool recoverable = false;  // a restart of the task may succeed; the real host sets it with every error
-  std::uint16_t status = 0;  // the HTTP status with which the server refused: 404, 503
+  std::uint16_t status = 0;  // the HTTP error status, such as 404 or 503
   bool interrupted = false;  // the name lookup or the connection failed, or the transfer broke off
 };
-/// Effect: move a staged artifact to its destination and sync it. It is atomic: after an error the destination is as it
-/// was. The staging area is gone afterwards in both cases; if there is none, that is an error. Answered by
-/// TaskFileWritten. After EndWork the artifact is there whole or not at all.
+/// Effect: atomically move a staged artifact to its destination and sync it. On error the destination is unchanged. The
+/// staging area must exist and is always removed. Answered by TaskFileWritten. After EndWork the artifact is installed
+/// either completely or not at all.
 struct InstallArtifact {
   WorkToken token;
   TaskKey key;
-  WorkToken staged;  // of the FetchArtifact that succeeded
+  WorkToken staged;  // token of the successful FetchArtifact
 };
 
-/// Effect: replace a file as a whole. Folders on the way are made. Answered by TaskFileWritten.
+/// Effect: replace a whole file, creating its parent directories. Answered by TaskFileWritten.
 struct WriteTaskFile {
   WorkToken token;
   TaskKey key;
@@ -77,7 +77,8 @@ struct WriteTaskFile {
   std::uint32_t mode = 0644;
   std::optional<std::int64_t> uid;
   std::optional<std::int64_t> gid;
-  /// A user who gets the file, and alone keeps the rights of `mode`. If the host cannot do that, `mode` holds whole.
+  /// If set, this user owns the file and only the owner bits of `mode` apply. If the owner cannot be changed, all of
+  /// `mode` applies.
   std::string owner{};
 };
 struct TaskFileWritten {
@@ -89,13 +90,13 @@ struct TaskFileWritten {
 struct AllocFileChange {
   enum class Kind {
     make_folder,   // with mode 0700; no error if the folder exists
-    write,         // `bytes` at `offset`; at offset 0 the file is first created with mode 0600, or emptied
+    write,         // writes `bytes` at `offset`; offset 0 first creates (mode 0600) or truncates the file
     make_link,     // a symbolic link to `bytes`; no error if the name exists
-    set_owner,     // `uid` and `gid`, of a link itself; an agent that is not root changes nothing, without an error
-    set_mode,      // `mode`, of a file or a folder
-    empty_folder,  // removes all that is in it; no error if there is no such folder
-    sync,          // all that was written below this folder survives a power loss
-    make_file,     // with `bytes` and `mode`; a file that exists and is not empty stays as it is
+    set_owner,     // sets `uid` and `gid` without following symlinks; a no-op unless the agent is root
+    set_mode,      // sets the `mode` of a file or directory
+    empty_folder,  // removes the directory's contents; no error if it does not exist
+    sync,          // makes all writes below this directory durable
+    make_file,     // creates a file with `bytes` and `mode`, unless a non-empty one exists
   };
   BOOST_DESCRIBE_NESTED_ENUM(Kind, make_folder, write, make_link, set_owner, set_mode, empty_folder, sync, make_file)
   Kind kind = Kind::make_folder;
@@ -114,25 +115,25 @@ struct ChangeAllocFiles {
   std::vector<AllocFileChange> changes;
 };
 
-/// Effect: read a file, `limit` bytes at the most (a larger one is an error). Answered by TaskFileRead.
+/// Effect: read a file. A file larger than `limit` bytes is an error. Answered by TaskFileRead.
 struct ReadTaskFile {
   WorkToken token;
   TaskKey key;
   std::string path;
   std::uint64_t limit = 0;
-  /// `path` is any path of the host, and `key` is not used: only where the operator has allowed that. An agent without
-  /// a client can do this too.
+  /// Treats `path` as a host path and ignores `key`. Set it only if the operator allows host access. This also works on
+  /// an agent without a client.
   bool on_host = false;
 };
 struct TaskFileRead {
   WorkToken token;
   std::string bytes;
   std::string error;
-  bool may_pass = false;  // the error is the host's, and says nothing about the file
+  bool may_pass = false;  // the error is a possibly transient host failure, unrelated to the file
 };
 
-/// Effect: run a program on the host, or within what `inside` runs in: its root, namespaces and user. Answered by
-/// ProgramRan. An agent without a client can run programs on the host too.
+/// Effect: run a program on the host, or with the root, namespaces and user of the task `inside`. Answered by
+/// ProgramRan. An agent without a client can also run programs on the host.
 struct RunProgram {
   WorkToken token;
   std::vector<std::string> argv;
@@ -140,9 +141,9 @@ struct RunProgram {
   std::string input;
   std::optional<TaskKey> inside;
   Duration timeout{};
-  std::uint64_t output_limit = 0;  // of each of its outputs; what is more is dropped
-  bool inherits_env = false;       // it also gets the agent's whole environment
-  bool ends_at_limit = false;      // on the host: it is killed when its standard output has reached that limit
+  std::uint64_t output_limit = 0;  // stdout and stderr are each truncated to this size
+  bool inherits_env = false;       // also passes the agent's whole environment
+  bool ends_at_limit = false;      // host only: kills the program when stdout reaches the limit
 };
 /// The agent's own program, for RunProgram (volume_program.hpp).
 inline constexpr const char* own_program = "/proc/self/exe";
@@ -152,25 +153,25 @@ struct ProgramRan {
   std::int32_t exit_code = 0;
   std::string output;
   std::string errors;
-  std::string error;  // why it could not run, or did not end
+  std::string error;  // set if the program failed to start or did not finish
   ErrorCode code{};
 };
 
-/// A running task that an agent with this state folder started on the host, in this life or an earlier one. Containers
-/// are not among them.
+/// A running task that was started by this or an earlier agent process with the same state directory. Containers are
+/// not included.
 struct FoundTask {
   TaskKey key;
-  TaskHandle supervisor;  // of the process that watches it; tells two tasks with one key apart
-  /// The host's record in the state folder names this very task, or cannot be read. False after an older copy of the
-  /// folder was put back, or the folder was emptied: RecoverTask does not find such a task.
+  TaskHandle supervisor;  // the supervisor process; distinguishes tasks with the same key
+  /// True if the record in the state directory refers to this task or is unreadable. False after the directory was
+  /// emptied or restored from an older copy; RecoverTask cannot find such a task.
   bool recorded = false;
 };
-/// Effect: look through the host's processes for such tasks. Answered by TasksFound.
+/// Effect: scan the host's processes for running tasks. Answered by TasksFound.
 struct FindTasks {
   WorkToken token;
 };
-/// Effect: kill all processes of these tasks, and wait for their end, ten seconds at most for each. No TaskExited
-/// follows. A task that has ended already is skipped. Answered by TasksFound, with all tasks that still run then.
+/// Effect: kill all processes of these tasks, and wait up to ten seconds for each task to exit. No TaskExited follows.
+/// Tasks that have already exited are skipped. Answered by TasksFound, with the tasks that are still running.
 struct KillFoundTasks {
   WorkToken token;
   std::vector<FoundTask> tasks;
@@ -181,14 +182,14 @@ struct TasksFound {
   std::string error;  // the processes could not be listed
 };
 
-/// Effect: nobody waits for it any more. What it has left unfinished is removed.
+/// Effect: cancel an operation and remove its partial results.
 struct EndWork {
   WorkToken token;
 };
 
-/// Effect: take requests to the agent's API at `path`, a Unix socket in the task's folder `secrets`, which nobody but
-/// the task's user can enter. What is there already is replaced. Each request comes as an ApiRequested with `by_task`.
-/// Answered only when it fails, by TaskSocketFailed.
+/// Effect: serve the agent's API at `path`, a Unix socket in the task's `secrets` directory, which only the task's user
+/// can enter. An existing file is replaced. Each request arrives as an ApiRequested with `by_task`. Answered only on
+/// failure, by TaskSocketFailed.
 struct OpenTaskSocket {
   TaskKey key;
   std::string path;
@@ -197,21 +198,21 @@ struct TaskSocketFailed {
   TaskKey key;
   std::string error;
 };
-/// Effect: take no more requests there, and remove the socket.
+/// Effect: stop serving the Task API and remove the socket.
 struct CloseTaskSocket {
   TaskKey key;
   std::string path;
 };
 
-/// Effect: listen at `path`, a Unix socket in a folder that the task can reach, and join each connection to a new one
-/// to `address`: "HOST:PORT" or "unix:///PATH". The bytes are passed on as they are, and core sees none of them. For a
-/// socket that is open already only the address changes. Answered only when it fails, by TaskSocketFailed.
+/// Effect: listen at `path`, a Unix socket that the task can access, and proxy each connection to `address`
+/// ("HOST:PORT" or "unix:///PATH"). The data does not pass through core. If the socket is already open, only the
+/// address changes. Answered only on failure, by TaskSocketFailed.
 struct OpenRelaySocket {
   TaskKey key;
   std::string path;
   std::string address;
 };
-/// Effect: remove that socket, and end its connections.
+/// Effect: remove the relay socket and close its connections.
 struct CloseRelaySocket {
   TaskKey key;
   std::string path;

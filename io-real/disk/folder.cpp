@@ -23,7 +23,7 @@ namespace world = core::world;
 constexpr int max_tries = 50;
 constexpr std::chrono::milliseconds between_tries{100};
 
-/// What went wrong; without a text: nothing did.
+/// An error. An empty text means success.
 struct Failure {
   std::string text;
   bool passes = false;
@@ -35,7 +35,8 @@ Failure failure(const char* operation, const std::string& path, int error) {
   return {error_text(operation, path, error), passes};
 }
 
-/// ENOENT tells of a folder that was never made, and of a link to a volume that is not mounted, on which a log lies.
+/// ENOENT can mean that the directory was never created, or that a symlink points to an unmounted volume that holds the
+/// log.
 Failure missing(int root, const std::string& path) {
   for (std::size_t end = 0; end != std::string::npos && !path.empty();) {
     end = path.find('/', end + 1);
@@ -45,7 +46,7 @@ Failure missing(int root, const std::string& path) {
       return errno == ENOENT ? Failure{} : failure("stat", name, errno);
     if (!S_ISLNK(status.st_mode) || ::fstatat(root, name.c_str(), &status, 0) == 0) continue;
     if (errno != ENOENT) return failure("stat", name, errno);
-    return {"open " + name + ": it is a link, and there is nothing where it leads"};
+    return {"open " + name + ": the symlink's target does not exist"};
   }
   return {};
 }
@@ -61,9 +62,9 @@ class Folder {
     folder_ = opened.get();
     const std::unique_ptr<DIR, int (*)(DIR*)> entries(::fdopendir(folder_), &::closedir);
     if (!entries) return failure("open", path_, errno);
-    opened.release();  // it is closed with the entries
+    opened.release();  // closedir closes the descriptor
     while (true) {
-      errno = 0;  // the end and an error look alike but for it
+      errno = 0;  // only errno distinguishes the end of the directory from an error
       const dirent* const entry = ::readdir(entries.get());
       if (entry == nullptr) return errno == 0 ? Failure{} : failure("list", path_, errno);
       if (Failure failed = take(entry->d_name, files)) return failed;
@@ -87,7 +88,8 @@ class Folder {
       if (count < 0 && errno == EINTR) continue;
       if (count < 0) return failure("read", path, errno);
       if (count == 0)
-        return {"read " + path + ": it ended after " + std::to_string(got) + " of " + std::to_string(size) + " bytes"};
+        return {"read " + path + ": unexpected end of file after " + std::to_string(got) + " of " +
+                std::to_string(size) + " bytes"};
       got += static_cast<std::size_t>(count);
     }
     return {};

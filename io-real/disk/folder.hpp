@@ -1,13 +1,13 @@
-// Reading a folder whole. An agent begins with what it reads here, and takes what is missing for "never written": a new
-// cluster, a new node. So whatever is there and cannot be read is an error, never left out.
+// Reads a whole directory at startup. The agent treats missing files as never written and may start as a new cluster or
+// node, so an unreadable file is always an error and is never skipped.
 #pragma once
 
 #include "core/world/disk.hpp"
 
 namespace io_real::disk {
 
-/// Every file directly in the folder, beneath the open directory `root`, links to files included. Errors that pass
-/// (too few descriptors, too little memory) are given some seconds to do so.
+/// Reads every file directly in the directory, relative to `root`, following symlinks to files. Transient errors (out
+/// of descriptors or memory) are retried for a few seconds.
 core::world::DirectoryRead read_folder(int root, const core::world::ReadDirectory& read);
 
 }  // namespace io_real::disk

@@ -24,7 +24,7 @@ std::string path_error_text(std::string_view path) {
     case PathError::none:
       return {};
     case PathError::leaves_root:
-      return "path " + std::string(path) + ": leaves the data directory";
+      return "path " + std::string(path) + ": escapes the data directory";
     case PathError::malformed:
       return "path " + std::string(path) + ": malformed";
   }

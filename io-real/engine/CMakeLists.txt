@@ -1,4 +1,4 @@
-# A container engine for real: its HTTP API over a socket, and the processes that write its containers' output to files.
+# The container engine client: HTTP over a socket, and the log collector processes.
 add_library(io_real_engine STATIC)
 target_sources(io_real_engine
   PRIVATE call.cpp collect.cpp collector.cpp endpoint.cpp engine.cpp given_paths.cpp journal.cpp output.cpp socket_watch.cpp

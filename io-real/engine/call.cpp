@@ -31,10 +31,10 @@ namespace world = core::world;
 using Error = boost::system::error_code;
 
 constexpr std::size_t max_answer_bytes = std::size_t{64} * 1024 * 1024;
-constexpr std::size_t max_path_bytes = 107;  // of a Unix socket
+constexpr std::size_t max_path_bytes = 107;  // limit for a Unix socket path
 constexpr std::size_t piece_bytes = 64 * 1024;
-// How often who waits for an engine tries again: for a moment after its socket came, because it listens a little later
-// than the file is there; and all the time where nothing tells of a change.
+// Retry intervals while waiting for an engine. Retry quickly after its socket appears, because the engine starts
+// listening slightly later. Poll continuously if the socket cannot be watched.
 constexpr std::chrono::milliseconds soon{100};
 constexpr int tries_soon = 50;
 constexpr std::chrono::seconds now_and_then{30};
@@ -108,7 +108,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   net::http::ResponseReader reader_;
   std::string body_;
   bool ended_ = false;
-  // Of a call that goes both ways, once the engine has agreed.
+  // State of a two-way call, after the engine has accepted the upgrade.
   bool is_stream_ = false;
   int ahead_ = pieces_ahead;
   bool reading_ = false;
@@ -178,7 +178,7 @@ void Call::Impl::watch() {
       const bool idle = std::exchange(tries_left_, tries_soon) == 0;
       if (idle) try_again_in({});
     });
-    // Once more, for what came before the watch was there.
+    // Try again, in case the socket appeared before the watch was set up.
     if (watch_->begin()) return try_again_in({});
     watch_.reset();
   }
@@ -199,11 +199,11 @@ void Call::Impl::send() {
     return tell_({what_.call, world::path_refused, std::move(why), false, ""});
   }
   if (!admit_engine(alloc_dir_, what_))
-    return finish("let the engine's user into the allocation's folder: " + net::go_error(errno));
+    return finish("grant the engine's user access to the allocation directory: " + net::go_error(errno));
   std::uint64_t body_bytes = what_.body.size();
   if (!what_.body_file.empty()) {
     file_ = open_body_file(alloc_dir_, what_);
-    if (!file_ && errno == EXDEV) return finish("open " + what_.body_file + ": a link leads out of the task's folder");
+    if (!file_ && errno == EXDEV) return finish("open " + what_.body_file + ": a symlink escapes the task directory");
     struct stat status{};
     if (!file_ || ::fstat(file_.get(), &status) != 0)
       return finish("open " + what_.body_file + ": " + net::go_error(errno));
@@ -212,7 +212,7 @@ void Call::Impl::send() {
   }
   out_ = request_head(what_, body_bytes) + what_.body;
   what_.body.clear();
-  // An engine may refuse a request before it has read all of it: the answer counts, not whether everything went out.
+  // Ignore write errors: the engine may reject a request before reading all of it, and its response has the reason.
   asio::async_write(socket_, asio::buffer(out_), then([](Impl& self, const Error& error, std::size_t) {
                       self.heard();
                       if (!error && self.file_) self.send_file_piece();
@@ -258,7 +258,7 @@ void Call::Impl::take_in(std::size_t count) {
     return ended_ ? void() : read_stream();
   }
   if (reader_.complete()) return finish("");
-  if (body_.size() > max_answer_bytes) return finish("the engine's answer is too large");
+  if (body_.size() > max_answer_bytes) return finish("the container engine's response is too large");
   if (what_.in_pieces && !body_.empty()) tell_({what_.call, reader_.status(), std::exchange(body_, {}), true, ""});
   if (!ended_) read();
 }
@@ -294,13 +294,13 @@ void Call::Impl::write_stream() {
                       Error ignored;
                       if (self.words_.front().ends) self.socket_.shutdown(asio::socket_base::shutdown_send, ignored);
                       self.words_.pop_front();
-                      // The reading side hears what went wrong.
+                      // Errors are reported by the read side.
                       if (!error && said) self.tell_({self.what_.call, switching_protocols, "", true, ""});
                       if (!self.ended_) self.write_stream();
                     }));
 }
 
-// Something moved: the silence starts again.
+// Resets the idle timeout.
 void Call::Impl::heard() {
   if (what_.patience.count() <= 0) return;
   silence_.expires_after(what_.patience);

@@ -1,4 +1,4 @@
-// One request to a container engine, over a connection of its own.
+// One request to a container engine, on a dedicated connection.
 #pragma once
 
 #include <filesystem>
@@ -19,10 +19,10 @@ class Call {
   using Tell = std::function<void(core::world::EngineAnswered)>;
 
   Call(boost::asio::io_context& loop, std::filesystem::path alloc_dir, core::world::CallEngine what, Tell tell);
-  /// Hangs up. Nothing is told any more.
+  /// Closes the connection. No further callbacks run.
   ~Call();
-  /// For a call that goes both ways. Of what comes, so many pieces are told before the first is answered by an empty
-  /// word; each word that has gone out is answered by an empty piece.
+  /// Sends data on a two-way call. For flow control, an empty SendToEngine acknowledges a received chunk, and only a
+  /// few chunks may be unacknowledged. Each sent message is acknowledged by an empty chunk.
   void give(const core::world::SendToEngine& word);
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;

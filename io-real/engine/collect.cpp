@@ -32,10 +32,10 @@ using namespace std::chrono_literals;
 constexpr std::size_t argument_count = 9;
 constexpr auto first_pause = 200ms;
 constexpr auto longest_pause = 10s;
-// How long the engine may be away. The agent has it begin again when the engine is back later than that.
+// How long to wait for an unreachable engine. If the engine returns later, the agent starts a new collector.
 constexpr auto patience = 10min;
 constexpr auto answer_patience = 60s;
-constexpr auto look_patience = 2s;  // while output waits; a collector that is silent for longer may be killed
+constexpr auto look_patience = 2s;  // short, because output is pending and an idle collector may be killed
 
 template <class Number>
 bool read_number(const std::string& text, Number& number) {
@@ -43,12 +43,12 @@ bool read_number(const std::string& text, Number& number) {
   return read.ec == std::errc{} && read.ptr == text.data() + text.size();
 }
 
-// The seconds of "2024-05-01T10:00:00.5Z" since 1970; 0 for "".
+// Converts "2024-05-01T10:00:00.5Z" to Unix seconds, and "" to 0.
 std::int64_t unix_seconds(const std::string& at) {
   tm when{};
   const char* rest = ::strptime(at.c_str(), "%Y-%m-%dT%H:%M:%S", &when);
   if (rest == nullptr) return 0;
-  // Podman writes the host's own time: "...+02:00". An hour too early asks for more than is missing, never for less.
+  // Podman uses local time ("...+02:00"). Err on the early side, which only requests some output twice.
   constexpr std::int64_t longest_offset = 14 * 3600;
   return ::timegm(&when) - (at.ends_with('Z') ? 0 : longest_offset);
 }
@@ -58,7 +58,8 @@ std::string message_of(const http::HttpAnswer& answer) {
   const auto body = boost::json::parse(answer.body, error);
   const auto* object = error ? nullptr : body.if_object();
   const auto* message = object == nullptr ? nullptr : object->if_contains("message");
-  if (message == nullptr || !message->is_string()) return "the engine answered " + std::to_string(answer.status);
+  if (message == nullptr || !message->is_string())
+    return "the container engine returned HTTP status " + std::to_string(answer.status);
   return std::string(message->as_string());
 }
 
@@ -67,15 +68,15 @@ std::optional<bool> is_running(const std::expected<http::HttpAnswer, std::string
   boost::system::error_code error;
   const auto body = boost::json::parse(inspected->body, error);
   if (error) return std::nullopt;
-  // Podman does not call these running.
+  // Podman does not report these states as running.
   const boost::json::value* const status = body.find_pointer("/State/Status", error);
   if (status != nullptr && (*status == "stopping" || *status == "paused")) return true;
   const boost::json::value* const running = body.find_pointer("/State/Running", error);
   return running != nullptr && running->is_bool() ? std::optional(running->get_bool()) : std::nullopt;
 }
 
-/// Podman skips lines of a followed log that still wait 250 ms after the container's end. So while much output comes,
-/// and before the first, the container is looked at. What is left when it has ended is read without following.
+/// When following a log, Podman drops lines that are still unsent 250 ms after the container exits. So the container is
+/// inspected before the first output and during heavy output. Once it has exited, the rest is read without following.
 class Backlog {
  public:
   bool is_time_to_look(std::size_t received) {
@@ -153,7 +154,7 @@ class Collecting {
     return ask("/json", timeout, {});
   }
 
-  // Whether the engine answered. `journal_.done` is set when there will be no more.
+  // Returns whether the engine responded. Sets `journal_.done` when the output is complete.
   bool follow(bool wait) {
     std::string since = "0";
     const auto& [out, err] = journal_.outputs;
@@ -180,12 +181,12 @@ class Collecting {
     return wait ? look() : finish("");
   }
 
-  // The answer ended, which may mean that the container did, or the engine.
+  // Checks whether the response ended because the container exited or because the engine stopped.
   bool look() {
     const auto answer = inspect(answer_patience);
     if (answer && answer->status == 404) return finish("");
     const std::optional<bool> running = is_running(answer);
-    // Once more without waiting: an engine may end the answer before the last lines are in it.
+    // Read once more without following, because the engine may end the response before the last lines.
     return running && (*running || follow(false));
   }
 
@@ -210,8 +211,8 @@ class Collecting {
   std::array<Output, 2> outputs_;
 };
 
-// The journal, locked; nothing when another process has it for the same container. One that still writes the end of the
-// task's last container is waited for.
+// Opens and locks the journal. Returns an empty Fd if another collector holds it for the same container. Waits if the
+// holder is still finishing the task's previous container.
 host::Fd lock_journal(const CollectSpec& spec) {
   constexpr auto look_again = 50ms;
   host::Fd file(::open(spec.journal.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -246,7 +247,7 @@ std::expected<CollectSpec, std::string> from_arguments(const std::vector<std::st
                    .log_folder = arguments[5],
                    .journal = arguments[8]};
   if (!read_number(arguments[6], spec.max_files) || !read_number(arguments[7], spec.max_file_bytes))
-    return std::unexpected("the limits are no numbers");
+    return std::unexpected("the log limits must be numbers");
   if (const auto endpoint = parse_endpoint(spec.endpoint); !endpoint) return std::unexpected(endpoint.error());
   return spec;
 }
@@ -263,7 +264,7 @@ int collect_main(int argc, char** argv) {
   auto known = read_journal(spec->journal).value_or(Journal{});
   if (known.container == spec->container && known.done) return 0;
   Collecting(std::move(*spec), std::move(file), std::move(known)).run();
-  // Not by way of exit(): nothing of the agent's program was set up, so nothing of it must be torn down.
+  // Skip exit handlers, because the agent's state was never initialized in this process.
   ::_exit(0);
 }
 

@@ -1,9 +1,8 @@
-// The process that writes a container's output to its task's log files. It is the agent's own program executed again
-// with `__collect`, in a session of its own, and outlives the agent; every signal that can be blocked is.
+// The log collector, a process that writes a container's output to its task's log files. It is the agent binary run
+// with `__collect`. It has its own session, blocks all signals and outlives the agent.
 //
-// It follows the output from the engine's API, and goes on where the files end (journal.hpp) when the engine was away
-// or an earlier such process was killed. It ends with the container's output, or when the engine has been away for
-// long.
+// It follows the logs through the engine's API. After an engine outage or a killed collector, it resumes at the end of
+// the files (journal.hpp). It exits when the output ends or the engine stays unreachable.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +15,7 @@ namespace io_real::engine {
 inline constexpr const char* collect_argument = "__collect";
 
 struct CollectSpec {
-  std::string alloc_id;  // these two are for who looks at the list of processes
+  std::string alloc_id;  // these two identify the process in `ps`
   std::string task;
   std::string endpoint;
   std::string container;
@@ -28,12 +27,12 @@ struct CollectSpec {
 
   friend bool operator==(const CollectSpec&, const CollectSpec&) = default;
 };
-/// What stands behind `__collect`, and back.
+/// Converts a spec to and from the arguments after `__collect`.
 std::vector<std::string> to_arguments(const CollectSpec& spec);
 std::expected<CollectSpec, std::string> from_arguments(const std::vector<std::string>& arguments);
 
-/// What a program that makes an Engine must call first thing in main() when argv[1] is `__collect`, and return the
-/// result of.
+/// A program that creates an Engine must call this at the start of main() if argv[1] is `__collect`, and return its
+/// result.
 int collect_main(int argc, char** argv);
 
 }  // namespace io_real::engine

@@ -27,9 +27,9 @@ namespace {
 namespace asio = boost::asio;
 namespace fs = std::filesystem;
 
-// How often one that was killed is started again.
+// Limits the restarts of a collector that gets killed.
 constexpr int max_starts = 5;
-// One that is to stop is killed when it has written nothing for this long.
+// A stopping collector is killed after it has written nothing for this long.
 constexpr std::chrono::seconds longest_silence{3};
 
 CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectContainerLogs& what) {
@@ -44,7 +44,7 @@ CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectConta
           .journal = journal_path(place.state_dir, what.key).string()};
 }
 
-// A process of its own, with all signals blocked: stopping the agent's service must not end it.
+// Starts the collector with all signals blocked, so that stopping the agent's service does not terminate it.
 int spawn(const CollectSpec& spec, pid_t& pid) {
   std::vector<std::string> words{collect_argument};
   for (auto& word : to_arguments(spec)) words.push_back(std::move(word));
@@ -61,7 +61,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   void begin() {
     asio::post(loop_, [self = shared_from_this()] { self->look(); });
   }
-  // The process is still waited for: it is our child.
+  // The process is our child and must still be reaped.
   void end() { ended_ = true; }
   void stop() {
     if (!process_) return;
@@ -80,7 +80,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
     return fs::last_write_time(spec_.journal, ignored);
   }
 
-  // What the journal says: it is done, somebody is at it, or nobody.
+  // Checks the journal to see whether collection is finished, in progress or needs a new process.
   void look() {
     if (ended_) return;
     const auto journal = read_journal(spec_.journal);
@@ -88,7 +88,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
     if (ours && journal->done) return finish(journal->error);
     host::Fd process;
     if (ours) process = host::open_process(static_cast<pid_t>(journal->pid), journal->start_ticks);
-    if (!process && starts_++ == max_starts) return finish("the process that collects the output was killed");
+    if (!process && starts_++ == max_starts) return finish("the log collector was killed");
     if (!process) process = start();
     if (process) watch(std::move(process));
   }
@@ -99,7 +99,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
     if (failed) return finish("mkdir: " + failed.message()), host::Fd{};
     pid_t pid = 0;
     if (const int error = spawn(spec_, pid); error != 0)
-      return finish(host::errno_text("start the process that collects the output", error)), host::Fd{};
+      return finish(host::errno_text("start the log collector", error)), host::Fd{};
     host::Fd process = host::open_child(pid);
     if (!process) finish(host::errno_text("pidfd_open", errno));
     return process;

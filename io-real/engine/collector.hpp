@@ -1,5 +1,4 @@
-// Starts the process that writes a container's output to files (collect.hpp), or finds the one that an earlier life of
-// the agent started, and tells when it is done.
+// Starts a log collector (collect.hpp), or reattaches to one after an agent restart, and reports when it finishes.
 #pragma once
 
 #include <filesystem>
@@ -22,17 +21,17 @@ struct CollectorPlace {
 
 class Collector {
  public:
-  /// Called once, on the loop's thread, never from within the constructor: all of it is in the files, or the error.
+  /// Called once on the loop's thread, never from the constructor. An empty error means that all output was written.
   using Done = std::function<void(std::string error)>;
 
   Collector(boost::asio::io_context& loop, const CollectorPlace& place, const core::world::CollectContainerLogs& what,
             Done done);
-  /// Nothing is told any more. The process goes on.
+  /// Cancels the callback. The process keeps running.
   ~Collector();
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  /// Ends the process, too, once the engine has fallen silent: the last lines may still be on their way.
+  /// Also terminates the process, but only once it is idle, because the last lines may still be in flight.
   void stop();
 
  private:

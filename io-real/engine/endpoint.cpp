@@ -5,7 +5,7 @@
 namespace io_real::engine {
 namespace {
 
-constexpr std::uint16_t usual_port = 2375;  // Docker's, without TLS
+constexpr std::uint16_t usual_port = 2375;  // Docker's default port without TLS
 
 std::unexpected<std::string> refuse(std::string_view text) {
   return std::unexpected("unable to parse docker host `" + std::string(text) + "`");

@@ -1,4 +1,4 @@
-// Where a container engine listens, as operators write it.
+// Parses the address of a container engine.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace io_real::engine {
 
 /// Either `path` is set, or `host` and `port`.
 struct Endpoint {
-  std::string path;  // of a Unix socket
+  std::string path;  // Unix socket path
   std::string host;
   std::uint16_t port = 0;
   std::string text() const;  // "unix /run/docker.sock", "tcp 127.0.0.1:2375"

@@ -21,7 +21,8 @@ class Engine::Impl {
 
   void call(const world::CallEngine& what) {
     calls_[what.call] = std::make_unique<Call>(loop_, config_.alloc_dir, what, [this](world::EngineAnswered answer) {
-      // Freed first: what is told may lead to a call of the same number. Its handler is still on its way out of it.
+      // Release the ID first, because delivering the answer may start a call with the same ID. The old call's handler
+      // is still on the stack.
       if (!answer.more) forget(calls_, answer.call);
       deliver_(std::move(answer));
     });

@@ -1,5 +1,5 @@
-// A container engine for real: carries the requests that core words to it over HTTP, and the answers back. Decides
-// nothing, and knows nothing of containers but how to write their output to files (collect.hpp).
+// Sends core's requests to a container engine over HTTP and delivers the responses. The only container-specific logic
+// here is log collection (collect.hpp).
 #pragma once
 
 #include <filesystem>
@@ -18,12 +18,12 @@ class Engine {
  public:
   struct Config {
     std::filesystem::path alloc_dir;  // holds a folder for each allocation
-    std::filesystem::path state_dir;  // holds what is known of tasks outside the agent, as io_real::host has it
+    std::filesystem::path state_dir;  // holds the task records of io_real::host
   };
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;
 
-  /// `loop` must outlive it; all calls are made on its thread.
+  /// `loop` must outlive the Engine. All calls must be made on the loop's thread.
   Engine(boost::asio::io_context& loop, Config config, Deliver deliver);
   ~Engine();
   Engine(const Engine&) = delete;

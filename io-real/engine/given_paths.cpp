@@ -12,8 +12,8 @@
 namespace io_real::engine {
 namespace {
 
-// The engine creates a source that is missing, so the part of the path that exists decides. A link that leads to
-// nothing may lead anywhere once the engine has created another source.
+// The engine creates missing mount sources, so check the existing part of the path. A dangling symlink is unsafe: it
+// may point anywhere once the engine has created another source.
 bool stays_inside(const host::Folder& folder, std::filesystem::path path) {
   for (;; path = path.parent_path()) {
     if (folder.open(path, O_PATH)) return true;
@@ -27,7 +27,7 @@ bool is_safe(const std::filesystem::path& alloc_dir, const core::world::TaskKey&
   if (!whole) return false;
   if (given.exact) return whole.open_exact(given.path) || errno == ENOENT;
   if (stays_inside(host::Folder::of_task(alloc_dir, key.alloc_id, key.task), given.path)) return true;
-  // The job itself may name the folder of another task, or that of the allocation. No link may lead there.
+  // The job may name another task's directory or the allocation directory directly, but not through a symlink.
   return whole.open_exact(given.path) || errno == ENOENT;
 }
 

@@ -1,4 +1,4 @@
-// Checks the paths that a call gives to the container engine. The engine takes names and follows links in them as root,
+// Checks the paths that a call passes to the container engine. The engine resolves them as root and follows symlinks,
 // so they are checked immediately before the call is sent.
 #pragma once
 
@@ -10,13 +10,14 @@
 
 namespace io_real::engine {
 
-/// Why the call must not be sent; empty if it may be.
+/// Returns the reason to reject the call, or "" if its paths are safe.
 std::string refusal_of_paths(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call);
 
-/// Carries out CallEngine::rootless. False with errno set.
+/// Implements CallEngine::rootless. Returns false and sets errno on failure.
 bool admit_engine(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call);
 
-/// Opens the call's `body_file`, within the folders of its task if it names one. Empty with errno set.
+/// Opens the call's `body_file`, confined to the task's directories if a task is set. Returns an empty Fd and sets
+/// errno on failure.
 host::Fd open_body_file(const std::filesystem::path& alloc_dir, const core::world::CallEngine& call);
 
 }  // namespace io_real::engine

@@ -14,7 +14,7 @@ constexpr std::size_t journal_bytes = 1024;
 constexpr std::size_t max_error_bytes = 300;
 constexpr std::string_view first_word = "output-1";
 
-// A word that may be missing, in a text whose words are parted by white space.
+// Fields are separated by whitespace, so an empty field is written as "-".
 std::string word(const std::string& text) { return text.empty() ? "-" : text; }
 std::string unword(const std::string& text) { return text == "-" ? "" : text; }
 

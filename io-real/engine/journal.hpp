@@ -1,8 +1,8 @@
-// How far the output of a container has come into its task's log files. It stands in a file of its own beside the
-// task's record, whose lock says that a process is at work on it.
+// Records how much of a container's output has been written to the log files. The journal is stored next to the task's
+// record, and a running collector holds its lock.
 //
-// After a kill at any moment, its numbers and the sizes of the log files together say to the byte what is written: the
-// journal is written behind the files, and what they have grown by since is known from their sizes.
+// After a kill at any point, the exact position can be recovered: the journal is updated after the log files, and their
+// sizes show how much was written since.
 #pragma once
 
 #include <array>
@@ -16,10 +16,10 @@
 
 namespace io_real::engine {
 
-/// Of one of the two outputs.
+/// The position in stdout or stderr.
 struct Progress {
-  std::string at;              // the engine's time of the last piece written: "2024-05-01T10:00:00.000000001Z"
-  std::uint64_t bytes_at = 0;  // written of all pieces of that time
+  std::string at;              // timestamp of the last message written: "2024-05-01T10:00:00.000000001Z"
+  std::uint64_t bytes_at = 0;  // bytes written of the messages with that timestamp
   std::uint64_t file = 0;      // the newest log file's number
   std::uint64_t file_bytes = 0;
   friend bool operator==(const Progress&, const Progress&) = default;
@@ -27,20 +27,20 @@ struct Progress {
 
 struct Journal {
   std::string container;
-  std::int64_t pid = 0;  // who writes it
+  std::int64_t pid = 0;  // the collector process
   std::uint64_t start_ticks = 0;
-  bool done = false;  // all there was has been written
-  std::string error;  // why there will be no more, though it is not all
+  bool done = false;  // all output has been written
+  std::string error;  // set if collection stopped early
   std::array<Progress, 2> outputs;
   friend bool operator==(const Journal&, const Journal&) = default;
 };
 
 std::filesystem::path journal_path(const std::filesystem::path& state_dir, const core::world::TaskKey& key);
 
-/// Nothing when there is none, or none that can be read.
+/// Returns nullopt if the journal is missing or unreadable.
 std::optional<Journal> read_journal(const std::filesystem::path& path);
 std::optional<Journal> parse_journal(const std::string& text);
-/// Always of one length, so that one write replaces what is there.
+/// The result has a fixed length, so a single write replaces the previous contents.
 std::string format_journal(const Journal& journal);
 bool write_journal(const host::Fd& file, const Journal& journal);
 

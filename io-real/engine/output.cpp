@@ -8,11 +8,11 @@
 namespace io_real::engine {
 namespace {
 
-// Docker's frame: which output, three zeros, the length with its highest byte first.
+// Docker's frame header: the stream ID, three zero bytes and a big-endian length.
 constexpr std::size_t frame_head_bytes = 8;
 constexpr char stderr_stream = 2;
-constexpr char error_stream = 3;  // the engine's own errors, which have no time
-// A longer line comes from Docker in parts of this size, without line ends and each with a time of its own.
+constexpr char error_stream = 3;  // engine errors, which have no timestamp
+// Docker splits longer lines into parts of this size, each with its own timestamp and no newline.
 constexpr std::size_t part_bytes = 16 * 1024;
 
 std::size_t frame_length(std::string_view head) {
@@ -37,7 +37,7 @@ void Output::go_on(const Progress& progress) {
   known_until_ = progress.at;
   grown_ = grown_since(progress);
   skipped_ = progress.bytes_at + grown_;
-  progress_.bytes_at = 0;  // counted anew, as all of that time comes again
+  progress_.bytes_at = 0;  // recounted, because all messages with that timestamp are resent
 }
 
 std::uint64_t Output::grown_since(const Progress& progress) const {
@@ -57,7 +57,7 @@ void Output::take(std::string_view message) {
   const auto at = message.substr(0, space);
   auto text = message.substr(space + 1);
   if (at < known_until_) return;
-  // The engine keeps its newest output only: that of the known time may be gone.
+  // The engine keeps only recent output, so the messages with the saved timestamp may be gone.
   if (!known_until_.empty() && at > known_until_) skipped_ = grown_;
   known_until_.clear();  // from here on an older time means a clock that was set back
   if (at != progress_.at) progress_.bytes_at = 0;

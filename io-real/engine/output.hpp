@@ -1,5 +1,5 @@
-// From the bytes of an engine's `logs` answer, asked for with timestamps, to log files: frames taken apart, times taken
-// off, and what had been written before left out.
+// Writes an engine's timestamped `logs` response to log files. It splits frames, strips timestamps and skips output
+// that was already written.
 #pragma once
 
 #include <array>
@@ -12,21 +12,20 @@
 
 namespace io_real::engine {
 
-/// One of the two outputs of a container.
+/// A container's stdout or stderr.
 class Output {
  public:
   Output(std::string folder, std::string name, host::RotatedLog::Limits limits);
 
-  /// A container's output begins: nothing of it is in the files.
+  /// Starts on a container whose output has not been written yet.
   void begin_new();
-  /// It goes on from where `progress`, and what has come into the files since, say.
-  /// All from `progress.at` on comes again.
+  /// Resumes from `progress` plus any growth of the files since then. The engine resends everything from `progress.at`.
   void go_on(const Progress& progress);
-  /// What comes has been written before. Until that is over, the progress that it went on from holds.
+  /// Whether the input is still repeating earlier output. Until that ends, the saved progress remains valid.
   bool catches_up() const { return !known_until_.empty() || skipped_ > 0; }
-  /// "2024-05-01T10:00:00.000000001Z text"
+  /// Accepts a message of the form "2024-05-01T10:00:00.000000001Z text".
   void take(std::string_view message);
-  /// What was taken in goes to the files.
+  /// Writes buffered output to the files.
   void flush();
   Progress progress() const;
 
@@ -38,17 +37,17 @@ class Output {
   host::RotatedLog log_;
   Progress progress_;
   std::string unwritten_;
-  std::string known_until_;    // while what has been written comes again: what is older than this
-  std::uint64_t grown_ = 0;    // bytes written of later times than that
-  std::uint64_t skipped_ = 0;  // bytes still to be left out
+  std::string known_until_;    // while catching up, older messages are skipped
+  std::uint64_t grown_ = 0;    // bytes already written with later timestamps
+  std::uint64_t skipped_ = 0;  // bytes still to skip
 };
 
-/// Takes the engine's bytes apart into messages.
+/// Splits the engine's byte stream into messages.
 class Splitter {
  public:
   Splitter(bool tty, std::array<Output, 2>& outputs) : tty_(tty), outputs_(outputs) {}
   void take(std::string_view bytes);
-  /// The answer ended; what had come of a message without frames is one.
+  /// Call when the response ends. Any remaining unframed data becomes the last message.
   void end();
 
  private:

@@ -29,7 +29,7 @@ void SocketWatch::end() {
   events_.close(ignored);
 }
 
-// The folder that holds it and, while that is missing, the nearest above. Where the path is a link, what it names, too.
+// Watches the parent directory, or the nearest existing ancestor. If the path is a symlink, also watches its target.
 void SocketWatch::watch_folders() {
   constexpr std::uint32_t wanted = IN_CREATE | IN_MOVED_TO | IN_ATTRIB | IN_ONLYDIR;
   std::error_code ignored;

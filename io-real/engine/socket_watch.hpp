@@ -1,4 +1,4 @@
-// Tells when something happens to a Unix socket's file, at no cost until then.
+// Watches a Unix socket's path for changes, without polling.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 
 namespace io_real::engine {
 
-/// Calls `changed` each time a file may have come, gone or changed its rights at `path` or on the way to it. False when
-/// the system has no watch left.
+/// Calls `changed` whenever `path` or one of its parents may have been created, removed or had its permissions changed.
+/// begin() returns false if no inotify watch is available.
 class SocketWatch {
  public:
   SocketWatch(boost::asio::io_context& loop, std::string path, std::function<void()> changed);
@@ -25,7 +25,7 @@ class SocketWatch {
   std::string path_;
   std::function<void()> changed_;
   boost::asio::posix::stream_descriptor events_;
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // a handler may be on its way when this goes
+  std::shared_ptr<char> alive_ = std::make_shared<char>();  // lets queued handlers detect destruction
 };
 
 }  // namespace io_real::engine

@@ -1,5 +1,5 @@
-# Artifacts: processes of their own that download, verify and unpack. libcurl and libarchive are not linked but loaded when
-# they are needed; the build needs their headers.
+# Artifact fetching: helper processes that download, verify and unpack. libcurl and libarchive are loaded on demand, so
+# the build needs only their headers.
 pkg_check_modules(curl REQUIRED libcurl)
 pkg_check_modules(archive REQUIRED libarchive)
 add_library(io_real_fetch STATIC)

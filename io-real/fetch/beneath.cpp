@@ -31,14 +31,14 @@ Fd make_folders(int root, const std::vector<std::string>& components) {
     if (!at) return at;
     path += path.empty() ? name : '/' + name;
     if (::mkdirat(at.get(), name.c_str(), 0755) != 0 && errno != EEXIST) return Fd();
-    // From the root each time: a link on the way may go up, as long as it stays below.
+    // Resolve from the root each time, because a symlink may point upwards as long as it stays below the root.
     at = open_below(root, path, folder);
   }
   return at;
 }
 
 std::string walk_error(std::string_view path, int error) {
-  if (error == EXDEV) return std::string(path) + ": a link on the way leads out of the folder";
+  if (error == EXDEV) return std::string(path) + ": a symlink in the path escapes the directory";
   return host::errno_text(path, error);
 }
 

@@ -1,4 +1,5 @@
-// Files below a folder that others may have filled with links: the kernel keeps each walk inside (RESOLVE_BENEATH).
+// File access below a directory that may contain untrusted symlinks. The kernel confines path resolution
+// (RESOLVE_BENEATH).
 #pragma once
 
 #include <optional>
@@ -10,17 +11,17 @@
 
 namespace io_real::fetch {
 
-/// The components of a relative path, without "." and empty ones. Nothing, when it is absolute, goes up by "..", or
-/// holds a NUL.
+/// Splits a relative path, dropping "." and empty components. Returns nullopt if it is absolute or contains ".." or a
+/// NUL.
 std::optional<std::vector<std::string>> components_of(std::string_view path);
 
 using host::open_below;
 
-/// For the confined process, in its own workplace: opens a folder below `root` and makes what of it is not there, with
-/// mode 0755. Empty with errno set.
+/// Opens a directory below `root`, creating missing components with mode 0755. For use by the sandboxed process in its
+/// staging area. Returns an empty Fd and sets errno on failure.
 host::Fd make_folders(int root, const std::vector<std::string>& components);
 
-/// Why a walk failed, in words: EXDEV says that a link leads out.
+/// Formats a path resolution error. EXDEV means that a symlink escapes the directory.
 std::string walk_error(std::string_view path, int error);
 
 }  // namespace io_real::fetch

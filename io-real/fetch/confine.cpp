@@ -31,8 +31,8 @@ std::string_view path_of(std::string_view extra) {
   return extra;
 }
 
-// Allocations often lie below a folder that only the agent's user may pass. In a mount table of our own the one folder
-// we need is found at a place that all may pass. Where that is not allowed, it has to do as it is.
+// Allocations are often below a directory that only the agent's user can traverse. Bind-mount the staging area at an
+// accessible path in a private mount namespace. If that is not permitted, the original path is used.
 std::optional<std::string> bind_where_reachable(const Confinement& what) {
   if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     return std::nullopt;
@@ -55,18 +55,18 @@ void set_limits(std::uint64_t max_file_bytes) {
     ::setrlimit(resource, &limit);
   };
   constexpr rlim_t open_files = 4096;
-  set(RLIMIT_CORE, 0);  // keys would be in it
+  set(RLIMIT_CORE, 0);  // a core dump would contain keys
   set(RLIMIT_NOFILE, open_files);
   set(RLIMIT_FSIZE, max_file_bytes == 0 ? RLIM_INFINITY : max_file_bytes);
-  ::signal(SIGXFSZ, SIG_IGN);                              // writing then fails with EFBIG, which says more
-  host::write_control("/proc/self/oom_score_adj", "500");  // a fetch can be done again
+  ::signal(SIGXFSZ, SIG_IGN);                              // writes then fail with EFBIG, a clearer error
+  host::write_control("/proc/self/oom_score_adj", "500");  // a fetch can be retried
 }
 
 std::string drop_privileges() {
   if (::geteuid() == 0 && (::setgroups(0, nullptr) != 0 || ::setresgid(nobody, nobody, nobody) != 0 ||
                            ::setresuid(nobody, nobody, nobody) != 0))
     return errno_text("setuid", errno);
-  // After setuid, which clears it.
+  // This must follow setuid, which clears the parent-death signal.
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
     return errno_text("prctl", errno);
   return "";
@@ -85,8 +85,8 @@ Confined confine(const Confinement& what) {
   if (what.isolate) rules.emplace(confined.folder, what.extra_paths);
   if (auto error = drop_privileges(); !error.empty()) return fail(std::move(error));
   if (::access(confined.folder.c_str(), X_OK) != 0 && errno == EACCES)
-    return fail("the user nobody cannot enter " + confined.folder +
-                ", and the agent may not mount it elsewhere: run chmod o+x on the folders above it");
+    return fail("user \"nobody\" cannot access " + confined.folder +
+                ", and the agent cannot bind-mount it elsewhere: run chmod o+x on its parent directories");
   if (rules)
     if (auto error = rules->enforce(); !error.empty()) return fail(std::move(error));
   if (auto error = forbid_system_calls(); !error.empty()) return fail(std::move(error));

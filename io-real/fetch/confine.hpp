@@ -1,5 +1,4 @@
-// Takes from the calling process what downloading does not need: the user's rights, the host's files, most of the
-// kernel.
+// Sandboxes the calling process for a download: drops privileges, and restricts file access and system calls.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +8,16 @@
 namespace io_real::fetch {
 
 struct Confinement {
-  std::string folder;   // the only one that can be written to; it belongs to `nobody` when the agent is root
-  bool isolate = true;  // files are kept from it, too, where the kernel has Landlock
-  std::vector<std::string> extra_paths;  // as landlock's users write them: "d:rx:/srv/git"
+  std::string folder;                    // the only writable directory; owned by `nobody` if the agent is root
+  bool isolate = true;                   // also restricts file access if the kernel supports Landlock
+  std::vector<std::string> extra_paths;  // in the form "d:rx:/srv/git"
   std::uint64_t max_file_bytes = 0;      // 0: no limit
 };
 
 inline constexpr unsigned nobody = 65534;
 
 struct Confined {
-  std::string folder;  // where Confinement::folder is found from now on; also the working directory
+  std::string folder;  // the path of Confinement::folder in the sandbox; also the working directory
   std::string error;
 };
 /// Cannot be undone. Children inherit it.

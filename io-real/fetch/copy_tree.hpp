@@ -5,8 +5,8 @@
 
 namespace io_real::fetch {
 
-/// `name` of the open folder `from`, with all that is in it, its owners and rights, into the folder `to`, where it must
-/// not be yet. "" or the error. For trees that take_over has looked through.
+/// Recursively copies `name` from directory `from` to directory `to`, preserving owners and modes. The target must not
+/// exist, and take_over must have checked the tree. Returns an error message, or "" on success.
 std::string copy_tree(int from, int to, const std::string& name);
 
 }  // namespace io_real::fetch

@@ -23,7 +23,7 @@ namespace {
 using host::errno_text;
 using host::Fd;
 
-constexpr long max_redirects = 10;  // as Go's client
+constexpr long max_redirects = 10;  // same as Go's HTTP client
 constexpr long connect_timeout_s = 30;
 
 std::string larger_than(std::uint64_t limit) {
@@ -71,16 +71,16 @@ class Transfer {
   CURL* easy_ = nullptr;
   std::uint64_t& written_;
   std::string& validator_;
-  std::string error_;  // ours, which libcurl knows nothing of
+  std::string error_;  // an error raised by our callbacks, not by libcurl
   std::string next_validator_;
   bool body_began_ = false;
   bool is_gzip_encoded_ = false;
-  bool is_part_ = false;  // the answer begins where we asked it to
+  bool is_part_ = false;  // the response starts at the requested offset
 };
 
 void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   const auto set = [&](CURLoption option, auto value) { curl_.easy_setopt(easy, option, value); };
-  set(CURLOPT_URL, what_.url.text().c_str());  // libcurl keeps copies of texts
+  set(CURLOPT_URL, what_.url.text().c_str());  // libcurl copies string options
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
   set(CURLOPT_FOLLOWLOCATION, 1L);
@@ -97,7 +97,7 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
     set(CURLOPT_SSL_VERIFYPEER, 0L);
     set(CURLOPT_SSL_VERIFYHOST, 0L);
   }
-  // Go's client knows these, so operators set them.
+  // Honor the same environment variables as Go's HTTP client.
   if (const char* const file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
   if (auto authorities = net::trusted_authorities({}); authorities && !authorities->empty()) {
     curl_blob blob{authorities->data(), authorities->size(), CURL_BLOB_COPY};
@@ -125,7 +125,7 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
 }
 
 Report Transfer::run() {
-  if (validator_.empty()) written_ = 0;  // nothing tells whether what follows would fit
+  if (validator_.empty()) written_ = 0;  // resuming is unsafe without a validator
   easy_ = curl_.easy_init();
   curl_slist* headers = nullptr;
   set_up(easy_, headers);
@@ -143,13 +143,13 @@ Report Transfer::report_of(CURLcode code, long status) {
     std::string error = "bad response code: " + std::to_string(status);
     if (status != 416 || written_ == 0)
       return {.error = std::move(error), .status = static_cast<std::uint16_t>(status)};
-    // The file does not have our range any more. The next attempt asks for all of it.
+    // The requested range no longer exists. The next attempt downloads the whole file.
     validator_.clear();
     return {.error = std::move(error), .interrupted = true};
   }
   if (!error_.empty() || code == CURLE_OK) return {error_};
   if (code == CURLE_TOO_MANY_REDIRECTS) return {"stopped after " + std::to_string(max_redirects) + " redirects"};
-  return {.error = code == CURLE_PARTIAL_FILE ? "the server closed the connection before the file was whole"
+  return {.error = code == CURLE_PARTIAL_FILE ? "the server closed the connection before the download was complete"
                                               : curl_.easy_strerror(code),
           .interrupted = is_interruption(code)};
 }
@@ -157,7 +157,7 @@ Report Transfer::report_of(CURLcode code, long status) {
 std::size_t Transfer::take_header(std::string_view line) {
   const std::size_t size = line.size();
   while (line.ends_with('\n') || line.ends_with('\r')) line.remove_suffix(1);
-  if (line.starts_with("HTTP/")) {  // another answer begins: that of a redirect's target
+  if (line.starts_with("HTTP/")) {  // start of a new response, such as after a redirect
     next_validator_.clear();
     is_part_ = false;
     is_gzip_encoded_ = false;
@@ -170,7 +170,7 @@ std::size_t Transfer::take_header(std::string_view line) {
                          [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   std::string_view value = line.substr(colon + 1);
   value.remove_prefix(std::min(value.find_first_not_of(" \t"), value.size()));
-  // A weak ETag ("W/...") promises the same meaning, not the same bytes.
+  // A weak ETag ("W/...") does not guarantee identical bytes.
   if (name == "etag" && !value.starts_with("W/")) next_validator_ = value;
   if (name == "last-modified" && next_validator_.empty()) next_validator_ = value;
   if (name == "content-encoding") is_gzip_encoded_ = ::strcasecmp(std::string(value).c_str(), "gzip") == 0;
@@ -178,13 +178,14 @@ std::size_t Transfer::take_header(std::string_view line) {
   return size;
 }
 
-// False when what comes now is not the file.
+// Returns false if the response body is not the requested file.
 bool Transfer::begin_body() {
   body_began_ = true;
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
   if (status != 200 && status != 206) return false;
-  if (status == 206 && written_ > 0 && !is_part_) return error_ = "the server sent another part than asked for", false;
+  if (status == 206 && written_ > 0 && !is_part_)
+    return error_ = "the server sent a different byte range than requested", false;
   if (status == 200) written_ = 0;
   validator_ = next_validator_;
   if (::ftruncate(file_.get(), static_cast<off_t>(written_)) != 0 ||
@@ -194,7 +195,7 @@ bool Transfer::begin_body() {
 }
 
 std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
-  constexpr std::size_t refuse = 0;  // other than `count`: libcurl ends the transfer
+  constexpr std::size_t refuse = 0;  // any result other than `count` makes libcurl abort
   if (!body_began_ && !begin_body()) return refuse;
   if (what_.max_bytes != 0 && count > what_.max_bytes - std::min(what_.max_bytes, written_))
     return error_ = larger_than(what_.max_bytes), refuse;
@@ -203,8 +204,8 @@ std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
   return count;
 }
 
-// A job that names an encoding itself gets it. And some servers call a ".tar.gz" gzip-encoded, though its checksum is
-// that of the compressed file.
+// Keep the encoding if the job requests one explicitly. Also, some servers mark a ".tar.gz" as gzip-encoded, although
+// its checksum covers the compressed file.
 bool wants_it_encoded(const Download& what) {
   return what.url.path.ends_with(".gz") || what.url.path.ends_with(".tgz") ||
          std::ranges::any_of(what.headers, [](const auto& header) {
@@ -212,7 +213,7 @@ bool wants_it_encoded(const Download& what) {
          });
 }
 
-// Replaces the file by what it encodes. It is done after the download, so that one that broke off can be continued.
+// Decompresses the file in place. This runs after the download so that an interrupted download can be resumed.
 std::string decode_gzip(const std::string& path, std::uint64_t max_bytes) {
   const std::unique_ptr<gzFile_s, int (*)(gzFile)> encoded(::gzopen(path.c_str(), "rbe"), &::gzclose);
   if (!encoded || ::unlink(path.c_str()) != 0) return errno_text("open " + path, errno);
@@ -229,7 +230,7 @@ std::string decode_gzip(const std::string& path, std::uint64_t max_bytes) {
   }
   int code = Z_OK;
   ::gzerror(encoded.get(), &code);
-  return code == Z_OK ? "" : "the gzip encoding of the file is damaged";
+  return code == Z_OK ? "" : "the response has a corrupt gzip encoding";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// One file over HTTP, by libcurl: with redirects, a password file, and a limit.
+// Downloads one file over HTTP with libcurl. Supports redirects, a netrc file and a size limit.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@ struct Download {
   core::artifact::Url url;
   std::map<std::string, std::string> headers;
   bool insecure = false;
-  std::string netrc;            // a file; need not be there
+  std::string netrc;            // path; the file may be missing
   std::uint64_t max_bytes = 0;  // 0: no limit
 };
 
-/// What has arrived of a file. One attempt leaves it for the next.
+/// The state of a partial download, carried from one attempt to the next.
 struct Progress {
   std::uint64_t bytes = 0;
-  std::string validator;  // names this very state of the file: a part of another one must not follow
+  std::string validator;  // ETag or Last-Modified, so that a resume cannot mix two versions
   bool complete = false;
 };
 

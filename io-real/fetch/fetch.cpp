@@ -33,7 +33,7 @@ namespace world = core::world;
 using host::errno_text;
 using host::Fd;
 
-// The names are listed as Nomad takes them: with commas, white space, or both between.
+// As in Nomad, names are separated by commas, whitespace or both.
 std::map<std::string, std::string> chosen_env(const std::string& names) {
   constexpr std::string_view between = ", \t\r\n";
   std::map<std::string, std::string> env;
@@ -69,17 +69,17 @@ class Fetcher::Impl : public std::enable_shared_from_this<Fetcher::Impl> {
 
  private:
   enum class Stage {
-    fetching,    // ArtifactFetched is owed
+    fetching,    // ArtifactFetched is pending
     resumable,   // the attempt failed, and the keeper waits for a command
     staged,      // the attempt succeeded, and the keeper waits for a command
-    installing,  // TaskFileWritten is owed
-    over,        // only the keeper's end is awaited
+    installing,  // TaskFileWritten is pending
+    over,        // waiting for the keeper to exit
   };
   struct Fetch {
-    world::WorkToken token;  // of the last effect
+    world::WorkToken token;  // token of the most recent effect
     std::string alloc_id;
     Stage stage = Stage::fetching;
-    std::optional<host::Watched> socket;  // closing it tells the keeper to remove the staging area and end
+    std::optional<host::Watched> socket;  // closing it makes the keeper remove the staging area and exit
     std::optional<host::Watched> process;
 
     void close() {
@@ -101,7 +101,7 @@ class Fetcher::Impl : public std::enable_shared_from_this<Fetcher::Impl> {
   Config config_;
   Deliver deliver_;
   std::deque<world::FetchArtifact> waiting_;
-  // By a number of our own, so that a token that comes again does not meet what is left of its first use.
+  // Keyed by an internal ID, so that a reused token does not collide with a fetch that is still shutting down.
   std::map<std::uint64_t, Fetch> running_;
   std::uint64_t lives_ = 0;
 };
@@ -119,10 +119,10 @@ void Fetcher::Impl::fetch(const world::FetchArtifact& artifact) {
 void Fetcher::Impl::install(const world::InstallArtifact& wanted) {
   if (take_over(wanted.staged, Stage::staged, wanted.token, {Command::Kind::install})) return;
   end(wanted.staged);
-  tell(world::TaskFileWritten{wanted.token, "the downloaded files are gone"});
+  tell(world::TaskFileWritten{wanted.token, "the downloaded files no longer exist"});
 }
 
-// False when no keeper waits under the earlier token.
+// Returns false if no keeper is waiting for the earlier token.
 bool Fetcher::Impl::take_over(world::WorkToken earlier, Stage expected, world::WorkToken token,
                               const Command& command) {
   for (auto& [life, fetch] : running_) {
@@ -159,8 +159,8 @@ std::string Fetcher::Impl::start(const world::FetchArtifact& artifact) {
                     .extra_paths = config_.filesystem_isolation_extra_paths,
                     .artifact = artifact,
                     .unpacked_bytes = config_.decompression_size_limit.value_or(artifact.limits.bytes)});
-  if (bytes.size() > max_order_bytes) return "its options and headers are too long";
-  // By a file of memory: headers and keys are in it, and a command line is for all to read.
+  if (bytes.size() > max_order_bytes) return "the artifact's options and headers are too long";
+  // Pass the order in a memfd, because it contains headers and keys, and command lines are world-readable.
   const Fd memory = host::memory_file(bytes);
   int ends[2];
   if (!memory || ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("start", errno);
@@ -212,7 +212,7 @@ void Fetcher::Impl::on_report(Fetch& fetch) {
   char bytes[max_report_bytes];
   const auto count = ::recv(fetch.socket->get(), bytes, sizeof bytes, MSG_DONTWAIT);
   const Report report = decode_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0})
-                            .value_or(Report{"the process that fetched it was killed"});
+                            .value_or(Report{"the artifact download process was killed"});
   const bool failed = !report.error.empty();
   if (fetch.stage == Stage::installing) {
     fetch.close();
@@ -224,7 +224,7 @@ void Fetcher::Impl::on_report(Fetch& fetch) {
 }
 
 void Fetcher::Impl::on_process_ended(std::uint64_t life, Fetch& fetch) {
-  on_report(fetch);  // if the socket's turn has not come yet
+  on_report(fetch);  // the socket's handler may not have run yet
   const Fd process = fetch.process->release();
   host::reap(process);
   running_.erase(life);

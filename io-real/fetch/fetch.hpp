@@ -1,7 +1,7 @@
-// Fetches artifacts: each by a process of its own (`nomad __fetch`), confined and without privileges, so that nothing
-// that a server or an archive holds is read by the agent. Linux 5.6 or later.
+// Fetches each artifact in a separate, sandboxed and unprivileged process (`nomad __fetch`), so that the agent never
+// parses a response or an archive. Requires Linux 5.6 or later.
 //
-// The program that makes a Fetcher calls fetch_main first thing in `main` when argv[1] is fetch_argument.
+// A program that creates a Fetcher must call fetch_main at the start of `main` if argv[1] is fetch_argument.
 #pragma once
 
 #include <cstddef>
@@ -24,16 +24,16 @@ namespace io_real::fetch {
 inline constexpr const char* fetch_argument = "__fetch";
 int fetch_main(int argc, char** argv);
 
-inline constexpr std::size_t max_fetches = 32;  // staging areas at a time; further fetches wait
+inline constexpr std::size_t max_fetches = 32;  // maximum concurrent staging areas; further fetches wait
 
 class Fetcher {
  public:
-  /// What the client's `artifact` block says for all fetches; other limits come with each.
+  /// Settings from the client's `artifact` block that apply to all fetches. Other limits are passed with each effect.
   struct Config {
-    std::filesystem::path alloc_dir;  // holds a folder for each allocation, and `.fetch`, where fetches work
-    /// In place of the effect's limit of what archives unpack to. 0: no limit; absent: the effect's.
+    std::filesystem::path alloc_dir;  // contains the allocation directories and the staging directory `.fetch`
+    /// If set, overrides the effect's limit on the unpacked size. 0 means unlimited.
     std::optional<std::uint64_t> decompression_size_limit;
-    std::string set_environment_variables;  // names of the agent's variables that fetches see, with commas or spaces
+    std::string set_environment_variables;  // variables passed to fetches, separated by commas or spaces
     bool disable_filesystem_isolation = false;
     std::vector<std::string> filesystem_isolation_extra_paths;  // "d:r:/srv/git", "f:rw:/etc/x"
   };
@@ -42,7 +42,7 @@ class Fetcher {
 
   /// `loop` must outlive the fetcher; all calls are made on its thread.
   Fetcher(boost::asio::io_context& loop, Config config, Deliver deliver);
-  /// Ends the fetches that are under way.
+  /// Cancels all running fetches.
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;
@@ -58,7 +58,7 @@ class Fetcher {
 
  private:
   class Impl;
-  std::shared_ptr<Impl> impl_;  // shared so that what comes back late can see that it is gone
+  std::shared_ptr<Impl> impl_;  // shared so that late handlers can detect destruction
 };
 
 }  // namespace io_real::fetch

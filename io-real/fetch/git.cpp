@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// What went wrong, in one line: git says what it is doing before.
+// Reduces git's output to a one-line error by dropping the progress messages.
 std::string said(std::string_view output) {
   std::string text;
   while (!output.empty()) {
@@ -43,7 +43,7 @@ bool write_secret(const std::string& path, std::string_view text) {
   return file && host::write_all(file.get(), text);
 }
 
-// Keys and hosts that ssh knows are given to it by name, since it takes its own home from the list of users.
+// Pass keys and known_hosts explicitly, because ssh takes its home directory from the passwd database.
 std::string prepare_ssh(const Clone& what) {
   const char* const given = std::getenv("GIT_SSH_COMMAND");
   std::string command = given != nullptr && *given != '\0' ? given : "ssh";
@@ -52,7 +52,7 @@ std::string prepare_ssh(const Clone& what) {
   if (::access((folder + "known_hosts").c_str(), R_OK) == 0)
     command += " -o UserKnownHostsFile=" + folder + "known_hosts";
   if (!what.source.ssh_key.empty()) {
-    // Base64 that went through a URL may have lost its plus signs to spaces.
+    // URL decoding may have turned the plus signs of the base64 text into spaces.
     std::string text = what.source.ssh_key;
     std::ranges::replace(text, ' ', '+');
     const auto key = core::describe::from_base64(text);
@@ -69,7 +69,7 @@ std::string prepare_ssh(const Clone& what) {
 
 std::string prepare(const Clone& what) {
   std::string config = host::read_small_file(what.home + "/.gitconfig").value_or("");
-  // What is fetched belongs to whom the process runs as; a repository on this machine need not.
+  // A local source repository may be owned by another user.
   config += "\n[safe]\n\tdirectory = *\n[advice]\n\tdetachedHead = false\n";
   const core::artifact::Url& url = what.source.url;
   if (!url.user_info.empty() && url.scheme != "ssh") {
@@ -78,9 +78,9 @@ std::string prepare(const Clone& what) {
       return host::errno_text("credentials", errno);
     config += "[credential]\n\thelper = store --file=" + store + '\n';
   }
-  if (!write_secret(what.home + "/.gitconfig", config)) return host::errno_text("git's configuration", errno);
+  if (!write_secret(what.home + "/.gitconfig", config)) return host::errno_text("write git configuration", errno);
   ::setenv("GIT_TERMINAL_PROMPT", "0", 1);
-  // Not "ext", which runs whatever a repository's submodules name.
+  // Exclude "ext", which would let a repository's submodules run arbitrary commands.
   ::setenv("GIT_ALLOW_PROTOCOL", url.scheme == "file" ? "http:https:ssh:git:file" : "http:https:ssh:git", 1);
   if (what.insecure) ::setenv("GIT_SSL_NO_VERIFY", "1", 1);
   return prepare_ssh(what);

@@ -1,4 +1,4 @@
-// Repositories by the `git` program.
+// Clones repositories by running `git`.
 #pragma once
 
 #include <string>
@@ -9,13 +9,13 @@ namespace io_real::fetch {
 
 struct Clone {
   const core::artifact::Source& source;
-  std::string url;     // without user and password, which stand in a command line for all to read
-  std::string home;    // holds `.gitconfig`, and what `prepare_git` put there
+  std::string url;     // without credentials, because command lines are world-readable
+  std::string home;    // contains `.gitconfig` and the files written by `prepare_git`
   std::string folder;  // made by git
   bool insecure = false;
 };
 
-/// Clones and checks out, with submodules. "" or the error.
+/// Clones and checks out, including submodules. Returns an error message, or "" on success.
 std::string clone(const Clone& what);
 
 }  // namespace io_real::fetch

@@ -36,10 +36,10 @@ Fd open_folder(int at, const std::string& name) {
   return Fd(::openat(at, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
 }
 
-// Moves things one by one, and remembers how to undo it.
+// Moves entries one at a time and keeps an undo log.
 class Move {
  public:
-  /// What is in the way goes to the folder `aside`, which must lie on the same mount.
+  /// Replaced entries are moved to the directory `aside`, which must be on the same mount.
   Move(const Destination& destination, Fd aside) : destination_(destination), aside_(std::move(aside)) {}
   ~Move() {
     if (!done_) undo();
@@ -47,9 +47,9 @@ class Move {
   Move(const Move&) = delete;
   Move& operator=(const Move&) = delete;
 
-  /// The folder at `path`, made if need be.
+  /// Opens the directory at `path`, creating it if necessary.
   Folder folder(const std::vector<std::string>& path);
-  /// `name` of `from` becomes `to_name` of the folder `to`, whose path is `path`.
+  /// Moves `name` in `from` to `to_name` in the directory `to`, whose path is `path`.
   std::string place(int from, const std::string& name, int to, const std::string& path, const std::string& to_name);
   void keep() { done_ = true; }
 
@@ -57,7 +57,7 @@ class Move {
   struct Step {
     std::string folder;
     std::string name;
-    std::string replaced;  // its name in `aside`; empty: nothing was there
+    std::string replaced;  // name of the replaced entry in `aside`, if any
   };
   std::string fresh_name() { return std::to_string(++asides_); }
   void undo();
@@ -88,7 +88,7 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
   struct stat old{};
   if (::fstatat(from, name.c_str(), &fresh, AT_SYMLINK_NOFOLLOW) != 0) return errno_text(where, errno);
   const bool is_there = ::fstatat(to, to_name.c_str(), &old, AT_SYMLINK_NOFOLLOW) == 0;
-  // Two clones in one folder: a mixture of both histories would be no repository.
+  // Replace .git instead of merging it, because a mix of two clones is not a valid repository.
   if (is_there && S_ISDIR(fresh.st_mode) && S_ISDIR(old.st_mode) && to_name != ".git") {
     const Fd inner_from = open_folder(from, name);
     const Fd inner_to = open_folder(to, to_name);
@@ -97,7 +97,7 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
       if (auto error = place(inner_from.get(), one, inner_to.get(), where, one); !error.empty()) return error;
     return "";
   }
-  // The agent, drivers and the links that are there already rely on the folders that they have found.
+  // The agent, drivers and existing symlinks rely on directories remaining directories.
   if (is_there && S_ISDIR(old.st_mode) && S_ISLNK(fresh.st_mode))
     return where + ": the artifact would replace a directory with a symlink";
   Step step{path, to_name, is_there ? fresh_name() : ""};
@@ -134,7 +134,7 @@ bool on_one_mount(int one, int other) {
          first.stx_dev_minor == second.stx_dev_minor;
 }
 
-// A folder beside the destination, for what has to be copied there first. It goes with this object.
+// A temporary directory next to the destination, for artifacts that must be copied. The destructor removes it.
 class Landing {
  public:
   explicit Landing(const Folder& beside) : beside_(beside), name_(".artifact-" + std::to_string(::getpid())) {
@@ -152,7 +152,7 @@ class Landing {
   Fd folder_;
 };
 
-// Into the folder `there`, if the destination is one already, or else as a whole into `parent`.
+// Merges into `there` if the destination directory exists, and otherwise moves the whole artifact into `parent`.
 std::string move_from(const Destination& destination, const Fd& from, const Folder& parent, const Folder& there,
                       Move& move) {
   if (!there) {
@@ -172,8 +172,9 @@ Fd make_aside(const Fd& folder) {
   return open_folder(folder.get(), name);
 }
 
-// An allocation's folder may be mounted on itself, and nothing can be renamed into another mount. A clone of the folder
-// of all allocations has the workplace and the destination in one. Nothing: the artifact has to be copied.
+// The allocation directory may be a bind mount, and rename does not work across mounts. A clone of the parent
+// directory's mount contains both the staging area and the destination. Returns nullopt if the artifact must be copied
+// instead.
 std::optional<std::string> move_beneath_mount(const Destination& destination, const std::string& workplace,
                                               const Folder& beside, bool is_there) {
   const std::string path = destination.alloc.path_of(beside.fd());
@@ -192,7 +193,7 @@ std::optional<std::string> move_beneath_mount(const Destination& destination, co
   return error;
 }
 
-// Only a folder can take a folder, and only a file's place a file.
+// An existing destination must be of the same kind as the artifact: file or directory.
 std::string check_place(const Destination& destination, Source::Result result) {
   struct stat status{};
   const Fd there = destination.alloc.open(joined(destination.path), O_PATH);
@@ -200,7 +201,7 @@ std::string check_place(const Destination& destination, Source::Result result) {
     return errno == EXDEV ? walk_error(joined(destination.path), errno) : "";
   const bool is_folder = S_ISDIR(status.st_mode);
   if (result == Source::Result::file && is_folder)
-    return "the destination is a directory; with mode = \"file\" it is the file's own name";
+    return "the destination is a directory; with mode = \"file\" it must be a file path";
   if (result == Source::Result::directory && !is_folder) return "the destination is a file, not a directory";
   return "";
 }
@@ -229,7 +230,7 @@ std::expected<Destination, std::string> Destination::open(const Order& order) {
   return Destination{std::move(alloc), std::move(*path), *owner, order.unpacked_bytes, order.alloc_dir, artifact.key};
 }
 
-// The agent notes on its disk that the artifact is there: by then it is.
+// The artifact must be durable before the agent records it as installed.
 std::string settle(const Folder& place) {
   return ::syncfs(place.get()) == 0 ? "" : errno_text("sync the artifact", errno);
 }
@@ -244,7 +245,7 @@ std::string install(const Destination& destination, const std::string& workplace
   auto parent_path = destination.path;
   if (!parent_path.empty()) parent_path.pop_back();
   Move move(destination, make_aside(from));
-  // Also by way of a link, as long as it stays within.
+  // Symlinks are followed if they do not escape.
   const Folder there = destination.alloc.folder(joined(destination.path));
   const Folder parent = there ? Folder() : move.folder(parent_path);
   const Folder& beside = there ? there : parent;

@@ -1,4 +1,4 @@
-// Puts what was fetched into its place in an allocation's folder: all of it, or nothing.
+// Atomically installs a fetched artifact in the allocation directory.
 #pragma once
 
 #include <expected>
@@ -13,20 +13,20 @@
 
 namespace io_real::fetch {
 
-/// Where an order's artifact goes. Opened before the download begins, so that what cannot work is told at once.
+/// The destination of an artifact. It is opened before the download so that errors are reported early.
 struct Destination {
-  host::Folder alloc;             // the allocation's folder, bounded by the task
-  std::vector<std::string> path;  // from there
+  host::Folder alloc;             // the allocation directory, restricted to the task's part
+  std::vector<std::string> path;  // relative to `alloc`
   Owner owner;
   std::uint64_t max_bytes = 0;
-  std::string alloc_dir{};  // of all allocations
+  std::string alloc_dir{};  // parent of all allocation directories
   core::world::TaskKey key{};
 
   static std::expected<Destination, std::string> open(const Order& order);
 };
 
-/// Takes `result` from the folder `workplace`. A folder is merged into one that is there: files of the same name are
-/// replaced, others stay. "" or the error; then all is as it was.
+/// Moves `result` from `workplace` to the destination. A directory is merged into an existing one, replacing files of
+/// the same name. Returns "" on success. On error the destination is unchanged.
 std::string install(const Destination& destination, const std::string& workplace,
                     core::artifact::Source::Result result);
 

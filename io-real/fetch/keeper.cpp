@@ -1,5 +1,6 @@
-// The other half of a fetch: holds the staging area, watches over the confined process, and installs what it brought.
-// Each step after the first attempt waits for the agent's command. When the agent closes its socket, all is removed.
+// The keeper process owns the staging area, supervises the sandboxed worker and installs the result. After the first
+// attempt, each step waits for a command from the agent. When the agent closes the socket, the keeper removes the
+// staging area.
 #include <fcntl.h>
 #include <poll.h>
 #include <pwd.h>
@@ -39,22 +40,22 @@ using host::Fd;
 constexpr int order_fd = 0;
 constexpr int agent_fd = 1;
 
-constexpr const char* abandoned = "nobody waits for it any more";
+constexpr const char* abandoned = "the download was cancelled";
 
-// Sends a report that is not the last, and waits for what the agent makes of it.
+// Sends an intermediate report and waits for the agent's next command.
 std::optional<Command> report_and_wait(const Report& report) {
   host::write_all(agent_fd, encode_report(report));
   return receive_command(agent_fd);
 }
 
-// A confined process and all that it starts, which end together.
+// The sandboxed worker and its descendants, which are killed together.
 class Child {
  public:
   Child(const Order& order, const Source& source, const std::string& folder);
   ~Child() { end(); }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
-  /// For the end of the attempt that is under way.
+  /// Waits for the current attempt to finish.
   Report wait(core::Duration time);
   Report resume(const Command& command) {
     send_command(result_.get(), command);
@@ -76,14 +77,15 @@ Child::Child(const Order& order, const Source& source, const std::string& folder
   }
   result_.reset(ends[0]);
   const Fd input(ends[1]);
-  // The first process of a namespace takes all others with it. Unprivileged, a group of processes has to do.
+  // When the first process of a PID namespace exits, all others are killed. Without privileges, fall back to a process
+  // group.
   ::unshare(CLONE_NEWPID);
   pid_ = ::fork();
   if (pid_ < 0) error_ = errno_text("fork", errno);
   if (pid_ != 0) return;
   result_.reset();
   ::setpgid(0, 0);
-  ::close(agent_fd);  // or the agent would not see the end
+  ::close(agent_fd);  // otherwise the agent would not see EOF
   ::open("/dev/null", O_WRONLY);
   host::write_all(input.get(), encode_report(fetch_confined(order, source, folder, input.get())));
   ::_exit(0);
@@ -114,11 +116,11 @@ Report Child::wait(core::Duration time) {
     char bytes[max_report_bytes];
     const auto count = ::read(result_.get(), bytes, sizeof bytes);
     const auto report = decode_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
-    return report.value_or(Report{"the process that fetched it was killed, perhaps for want of memory"});
+    return report.value_or(Report{"the artifact download process was killed, possibly because it ran out of memory"});
   }
 }
 
-// Returns once the artifact is staged, or no further attempt is possible or wanted. The confined process is gone then.
+// Returns when the artifact is staged or no further attempt will be made. The worker has exited by then.
 Report stage(const Order& order, const Source& source, const std::string& folder) {
   Child child(order, source, folder);
   Report report = child.wait(order.artifact.limits.time);
@@ -130,7 +132,7 @@ Report stage(const Order& order, const Source& source, const std::string& folder
   return report;
 }
 
-// The last report. The staging area is gone when it is sent.
+// Returns the final report, after removing the staging area.
 Report fetch(const Order& order) {
   const auto& artifact = order.artifact;
   const auto source = core::artifact::parse_source(artifact.source, artifact.options, artifact.mode);
@@ -159,9 +161,9 @@ std::string read_order() {
 
 int fetch_main(int, char**) {
   ::prctl(PR_SET_NAME, "nomad-fetch");
-  ::prctl(PR_SET_DUMPABLE, 0);  // headers and keys are in its memory
+  ::prctl(PR_SET_DUMPABLE, 0);  // process memory contains headers and keys
   ::signal(SIGPIPE, SIG_IGN);
-  // A folder within a folder costs a descriptor each when they are removed.
+  // Removing a directory tree needs one descriptor per level.
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   files.rlim_cur = files.rlim_max;
@@ -169,7 +171,7 @@ int fetch_main(int, char**) {
   const auto order = decode_order(read_order());
   if (!order) return 2;
   host::write_all(agent_fd, encode_report(fetch(*order)));
-  // Not by way of exit(): nothing of the agent's program was set up, so nothing of it must be torn down.
+  // Skip exit handlers, because the agent's state was never initialized in this process.
   ::_exit(0);
 }
 

@@ -13,11 +13,11 @@
 namespace io_real::fetch {
 namespace {
 
-// By the kernel's documentation (userspace-api/landlock); newer than the headers of some systems.
+// From the kernel documentation (userspace-api/landlock), because older headers lack these constants.
 constexpr std::uint64_t refer = 1ULL << 13;     // version 2
 constexpr std::uint64_t truncate = 1ULL << 14;  // version 3
 constexpr std::uint64_t bind_tcp = 1ULL << 0;   // version 4
-constexpr std::uint64_t scopes = 3;             // version 6: abstract sockets and signals, outside of our own processes
+constexpr std::uint64_t scopes = 3;             // version 6: blocks abstract sockets and signals outside the sandbox
 struct Attributes {
   std::uint64_t files;
   std::uint64_t net;
@@ -31,11 +31,11 @@ constexpr std::uint64_t create_rights = LANDLOCK_ACCESS_FS_REMOVE_DIR | LANDLOCK
                                         LANDLOCK_ACCESS_FS_MAKE_DIR | LANDLOCK_ACCESS_FS_MAKE_REG |
                                         LANDLOCK_ACCESS_FS_MAKE_SYM | refer;
 constexpr std::uint64_t device_rights = LANDLOCK_ACCESS_FS_MAKE_CHAR | LANDLOCK_ACCESS_FS_MAKE_BLOCK |
-                                        LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_MAKE_FIFO;  // nobody has them
+                                        LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_MAKE_FIFO;  // never granted
 constexpr std::uint64_t file_rights = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_EXECUTE | write_rights;
 
 constexpr const char* programs[] = {"/bin", "/sbin", "/usr", "/lib", "/lib32", "/lib64", "/libx32"};
-// Names of hosts, certificates, users, and what ssh and git read.
+// Files needed for name resolution, TLS, user lookup, ssh and git.
 constexpr const char* settings[] = {"/etc/alternatives",
                                     "/etc/ca-certificates",
                                     "/etc/crypto-policies",
@@ -67,7 +67,7 @@ constexpr const char* settings[] = {"/etc/alternatives",
 
 Landlock::Landlock(const std::string& folder, const std::vector<std::string>& extra_paths) {
   const long version = ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
-  if (version < 1) return;  // this kernel has none
+  if (version < 1) return;  // the kernel does not support Landlock
   handled_ = run_rights | write_rights | create_rights | device_rights;
   if (version < 2) handled_ &= ~refer;
   if (version < 3) handled_ &= ~truncate;
@@ -88,7 +88,7 @@ Landlock::Landlock(const std::string& folder, const std::vector<std::string>& ex
 void Landlock::allow(const std::string& path, std::uint64_t rights) {
   const host::Fd file(::open(path.c_str(), O_PATH | O_CLOEXEC));
   struct stat status{};
-  if (!file || ::fstat(file.get(), &status) != 0) return;  // systems differ in what they have
+  if (!file || ::fstat(file.get(), &status) != 0) return;  // not every system has every path
   if (!S_ISDIR(status.st_mode)) rights &= file_rights;
   const landlock_path_beneath_attr rule{.allowed_access = rights & handled_, .parent_fd = file.get()};
   if (::syscall(SYS_landlock_add_rule, rules_.get(), LANDLOCK_RULE_PATH_BENEATH, &rule, 0) != 0)
@@ -99,7 +99,7 @@ void Landlock::allow_extra(std::string_view extra) {
   const auto kind_end = extra.find(':');
   const auto mode_end = kind_end == std::string_view::npos ? kind_end : extra.find(':', kind_end + 1);
   if (mode_end == std::string_view::npos) {
-    error_ = "filesystem_isolation_extra_paths: \"" + std::string(extra) + "\" is not written as d:rwxc:/path";
+    error_ = "filesystem_isolation_extra_paths: \"" + std::string(extra) + "\" must have the form d:rwxc:/path";
     return;
   }
   std::uint64_t rights = 0;

@@ -1,4 +1,4 @@
-// Which files a process may see, by the kernel's Landlock (Linux 5.13 or later; before that it keeps nothing from it).
+// Restricts file access with Landlock. It has no effect before Linux 5.13.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,10 @@ namespace io_real::fetch {
 
 class Landlock {
  public:
-  /// Rules that let a process write below `folder`, run the system's programs, find hosts and certificates, and what
-  /// `extra_paths` name ("d:r:/srv/git": d or f, then some of r, w, x, c).
+  /// Allows writing below `folder`, running system programs, reading resolver files and certificates, and accessing
+  /// `extra_paths` ("d:r:/srv/git": d or f, then any of r, w, x, c).
   Landlock(const std::string& folder, const std::vector<std::string>& extra_paths);
-  /// For the calling process and its children, for ever. "" or the error.
+  /// Permanently applies the rules to this process and its children. Returns an error message, or "" on success.
   std::string enforce() const;
 
  private:

@@ -7,7 +7,7 @@
 namespace io_real::fetch {
 namespace {
 
-// A library by the first of its names that is there, and functions of it; what is missing is told once, at the end.
+// Loads the first available library from a list of names and resolves its symbols. Only the first error is reported.
 class Library {
  public:
   Library(std::initializer_list<const char*> names, const char* package) : package_(package) {
@@ -18,7 +18,7 @@ class Library {
   template <class Function>
   void find(Function& function, const char* name) {
     function = handle_ == nullptr ? nullptr : reinterpret_cast<Function>(::dlsym(handle_, name));
-    if (function == nullptr && error_.empty()) error_ = std::string(package_) + " is too old: it has no " + name;
+    if (function == nullptr && error_.empty()) error_ = std::string(package_) + " is too old: missing symbol " + name;
   }
   const std::string& error() const { return error_; }
 

@@ -1,5 +1,5 @@
-// libcurl and libarchive, loaded by the process that first needs them: with all that they bring they would more than
-// double the memory of an idle agent.
+// Loads libcurl and libarchive on demand. Linking them and their dependencies would more than double the memory of an
+// idle agent.
 #pragma once
 
 #include <archive.h>
@@ -32,7 +32,7 @@ struct Curl {
   decltype(&::curl_slist_free_all) slist_free_all;
 };
 
-/// Likewise of <archive.h> and <archive_entry.h>.
+/// The functions that we use from <archive.h> and <archive_entry.h>, without their prefix.
 struct Archive {
   decltype(&::archive_read_new) read_new;
   decltype(&::archive_read_free) read_free;

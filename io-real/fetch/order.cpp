@@ -15,7 +15,7 @@
 namespace io_real::fetch {
 namespace {
 
-// How many bytes the character at the start of `text` has in UTF-8; 0: it is none, or one that no line can hold.
+// Returns the length of the UTF-8 character at the start of `text`, or 0 if it is invalid or a control character.
 std::size_t character_size(std::string_view text) {
   const auto byte = [&](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U; };
   const unsigned first = byte(0);
@@ -29,7 +29,7 @@ std::size_t character_size(std::string_view text) {
   return overlong || no_character ? 0 : size;
 }
 
-// Names in archives and what servers say may hold any bytes, and errors end up in JSON.
+// Sanitizes error text for JSON, because archive entry names and server responses may contain arbitrary bytes.
 std::string readable(std::string_view text, std::size_t limit) {
   std::string out;
   while (!text.empty()) {

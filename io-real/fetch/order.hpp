@@ -1,4 +1,4 @@
-// What the agent tells a process that fetches, and what it hears of it. Both ends are the same program.
+// The messages between the agent and a fetch process. Both ends run the same binary.
 #pragma once
 
 #include <cstddef>
@@ -17,12 +17,12 @@ namespace io_real::fetch {
 
 struct Order {
   std::string alloc_dir;
-  std::string home;                        // the agent's user's, for keys and passwords
-  std::map<std::string, std::string> env;  // what of the agent's environment the fetch sees
+  std::string home;                        // the agent user's home, for keys and passwords
+  std::map<std::string, std::string> env;  // environment variables passed to the fetch
   bool isolate = true;
   std::vector<std::string> extra_paths;
   core::world::FetchArtifact artifact;
-  std::uint64_t unpacked_bytes = 0;  // that an archive may unpack to; 0: no limit
+  std::uint64_t unpacked_bytes = 0;  // limit on the unpacked size; 0 means unlimited
 };
 BOOST_DESCRIBE_STRUCT(Order, (), (alloc_dir, home, env, isolate, extra_paths, artifact, unpacked_bytes))
 
@@ -34,7 +34,7 @@ std::optional<Order> decode_order(std::string_view bytes);
 
 /// The answer to an order or a command.
 struct Report {
-  std::string error;  // empty: it succeeded
+  std::string error;  // empty on success
   std::uint16_t status = 0;
   bool interrupted = false;  // as in ArtifactFetched
 
@@ -42,17 +42,17 @@ struct Report {
   bool can_resume() const { return status != 0 || interrupted; }
 };
 std::string encode_report(const Report& report);
-/// Nothing when the bytes are no report: the process ended before it could make one.
+/// Returns nullopt for an invalid report, which means that the process died before sending one.
 std::optional<Report> decode_report(std::string_view bytes);
 
-/// What follows a report, unless the socket is closed. One packet.
+/// The reply to a report, sent as one packet. The agent may close the socket instead.
 struct Command {
   enum class Kind : std::int64_t { attempt, install };
   Kind kind = Kind::attempt;
-  core::Duration time{};  // of the attempt; 0: no limit
+  core::Duration time{};  // timeout of the attempt; 0 means none
 };
 bool send_command(int socket, const Command& command);
-/// Waits for one. Nothing when the other side has closed the socket.
+/// Waits for a command. Returns nullopt if the peer has closed the socket.
 std::optional<Command> receive_command(int socket);
 
 }  // namespace io_real::fetch

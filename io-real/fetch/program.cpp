@@ -45,7 +45,7 @@ Ran run_program(const std::vector<std::string>& argv, const std::string& folder)
   std::vector<char*> pointers;
   for (auto& text : texts) pointers.push_back(text.data());
   pointers.push_back(nullptr);
-  // We ignore it; programs count on its ending them.
+  // We ignore SIGPIPE, but child programs expect its default action.
   sigset_t broken_pipe;
   ::sigemptyset(&broken_pipe);
   ::sigaddset(&broken_pipe, SIGPIPE);

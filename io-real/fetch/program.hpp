@@ -7,8 +7,8 @@
 namespace io_real::fetch {
 
 struct Ran {
-  int exit_code = -1;  // -1: it could not be started, or a signal ended it
-  std::string output;  // both outputs, their last part when there was much
+  int exit_code = -1;  // -1 if the program failed to start or was killed by a signal
+  std::string output;  // the tail of the combined stdout and stderr
 };
 
 /// `argv[0]` is looked up in PATH; `folder` is where it runs.

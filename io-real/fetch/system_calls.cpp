@@ -72,7 +72,7 @@ constexpr std::uint32_t architecture = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t architecture = 0;
 #endif
-constexpr std::uint32_t x32_bit = 0x40000000;  // the same calls by other numbers, on x86-64
+constexpr std::uint32_t x32_bit = 0x40000000;  // marks x32 system call numbers on x86-64
 
 sock_filter statement(int code, std::uint32_t value) { return {static_cast<std::uint16_t>(code), 0, 0, value}; }
 sock_filter jump(int code, std::uint32_t value, std::uint8_t if_true, std::uint8_t if_false) {
@@ -86,7 +86,7 @@ std::vector<sock_filter> program() {
   std::vector<sock_filter> steps;
   steps.push_back(statement(load, offsetof(seccomp_data, arch)));
   steps.push_back(jump(BPF_JEQ, architecture, 1, 0));
-  steps.push_back(refuse);  // 32-bit calls have numbers of their own
+  steps.push_back(refuse);  // 32-bit system calls use different numbers
   steps.push_back(statement(load, offsetof(seccomp_data, nr)));
   steps.push_back(jump(BPF_JGE, x32_bit, 0, 1));
   steps.push_back(refuse);
@@ -104,7 +104,8 @@ std::string forbid_system_calls() {
   if (architecture == 0) return "";
   auto steps = program();
   const sock_fprog filter{.len = static_cast<unsigned short>(steps.size()), .filter = steps.data()};
-  if (::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0 || errno == EINVAL) return "";  // a kernel without it
+  // EINVAL means that the kernel lacks seccomp.
+  if (::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0 || errno == EINVAL) return "";
   return host::errno_text("seccomp", errno);
 }
 

@@ -1,11 +1,12 @@
-// A seccomp filter: calls that no download makes, and that attacks on the kernel begin with.
+// A seccomp filter that blocks system calls that downloads do not need and kernel exploits often use.
 #pragma once
 
 #include <string>
 
 namespace io_real::fetch {
 
-/// For the calling process and its children, for ever; refused calls fail with EPERM. "" or the error.
+/// Permanently applies the filter to this process and its children. Blocked calls fail with EPERM. Returns an error
+/// message, or "" on success.
 std::string forbid_system_calls();
 
 }  // namespace io_real::fetch

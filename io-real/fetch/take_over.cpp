@@ -38,7 +38,7 @@ std::string TakeOver::visit(int folder, const std::string& name, const std::stri
   else if (S_ISDIR(status.st_mode))
     error = visit_folder(folder, name, path);
   else if (!S_ISREG(status.st_mode))
-    error = "the artifact holds a device or pipe: " + path;
+    error = "the artifact contains a device or pipe: " + path;
   else if (bytes_ += static_cast<std::uint64_t>(status.st_size); max_bytes_ != 0 && bytes_ > max_bytes_)
     error = "the artifact is larger than the limit of " + std::to_string(max_bytes_) + " bytes";
   if (!error.empty()) return error;

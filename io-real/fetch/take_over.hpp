@@ -1,4 +1,4 @@
-// What a confined process left, looked through before it counts: who owns it, and what it holds. No link is followed.
+// Validates the sandboxed worker's output and sets its ownership before it is installed. Symlinks are never followed.
 #pragma once
 
 #include <sys/types.h>
@@ -13,8 +13,8 @@ struct Owner {
   gid_t gid = 0;
 };
 
-/// `name` in the open `folder`, with all that is in it. Gives it to `owner` when we are root; takes setuid and the like
-/// away. "" or the error, which names what is wrong. `max_bytes` 0: no limit.
+/// Recursively checks `name` in `folder`, clears setuid and other special bits and, if running as root, changes the
+/// owner to `owner`. A `max_bytes` of 0 means unlimited. Returns an error message, or "" on success.
 std::string take_over(int folder, const std::string& name, const Owner& owner, std::uint64_t max_bytes);
 
 }  // namespace io_real::fetch

@@ -20,7 +20,7 @@ namespace {
 using host::errno_text;
 using host::Fd;
 
-constexpr std::size_t max_depth = 256;  // folders within each other; who removes them holds each open
+constexpr std::size_t max_depth = 256;  // limited because removal holds one descriptor per level
 
 std::string_view kind_of(mode_t type) {
   return type == AE_IFCHR || type == AE_IFBLK ? "a device" : type == AE_IFIFO ? "a named pipe" : "a socket";
@@ -55,8 +55,8 @@ class Unpacker {
   std::uint64_t bytes_ = 0;
   std::uint64_t entries_ = 0;
   std::uint64_t files_ = 0;
-  bool raw_ = false;                                          // one compressed file, no archive
-  std::vector<std::pair<std::string, mode_t>> folder_modes_;  // set in the end: one may be closed to us
+  bool raw_ = false;                                          // a compressed file, not an archive
+  std::vector<std::pair<std::string, mode_t>> folder_modes_;  // applied last, because a mode may deny us access
 };
 
 std::string Unpacker::problem() const {
@@ -70,7 +70,7 @@ std::string Unpacker::open() {
   raw_ = type == "gz" || type == "bz2" || type == "xz" || type == "zst";
   if (raw_ && !what_.single_file)
     return type + "-compressed files can only unarchive to a single file: the artifact needs mode = \"file\"";
-  // By what is in the file rather than by its name: many a .tar.gz is none.
+  // Detect compression from the contents, because file extensions are often wrong.
   library_.support_gzip(archive_);
   library_.support_bzip2(archive_);
   library_.support_xz(archive_);
@@ -93,7 +93,7 @@ std::string Unpacker::run() {
   while ((result = library_.next_header(archive_, &entry)) == ARCHIVE_OK || result == ARCHIVE_WARN) {
     if (what_.max_files != 0 && ++entries_ > what_.max_files)
       return "archive contains too many files: more than " + std::to_string(what_.max_files);
-    if (raw_ && library_.filter_count(archive_) < 2) return "the file is not compressed as its name says";
+    if (raw_ && library_.filter_count(archive_) < 2) return "the file is not compressed, despite its extension";
     if (auto error = add(entry); !error.empty()) return error;
   }
   if (result != ARCHIVE_EOF) return problem();
@@ -110,17 +110,17 @@ std::string Unpacker::add(archive_entry* entry) {
   const std::string name = text != nullptr ? text : "";
   const mode_t type = library_.filetype(entry);
   if (what_.single_file) {
-    if (type == AE_IFDIR || files_ > 0) return "expected a single file, but the archive holds more: " + name;
+    if (type == AE_IFDIR || files_ > 0) return "expected a single file, but the archive contains more: " + name;
     const auto last = what_.target.substr(what_.target.rfind('/') + 1);
     if (type != 0 && type != AE_IFREG) return "expected a single file: " + name;
     return add_file(name, root_, last, entry);
   }
-  if (name.starts_with('/')) return "entry has an absolute name: " + name;
+  if (name.starts_with('/')) return "archive entry has an absolute path: " + name;
   auto path = components_of(name);
   if (!path) return "entry contains '..': " + name;
-  if (path->size() > max_depth) return "entry lies too deep: " + name;
+  if (path->size() > max_depth) return "archive entry is nested too deeply: " + name;
   if (type == AE_IFDIR) return add_folder(name, *path, entry);
-  if (path->empty()) return "entry without a name";
+  if (path->empty()) return "archive entry has no name";
   const std::string last = std::move(path->back());
   path->pop_back();
   const Fd folder = make_folders(root_.get(), *path);
@@ -131,7 +131,7 @@ std::string Unpacker::add(archive_entry* entry) {
     const char* const target = library_.symlink(entry);
     return add_link(name, folder, last, target != nullptr ? target : "");
   }
-  if (type != AE_IFREG) return "entry is " + std::string(kind_of(type)) + ": " + name;
+  if (type != AE_IFREG) return "archive entry is " + std::string(kind_of(type)) + ": " + name;
   return add_file(name, folder, last, entry);
 }
 
@@ -145,7 +145,7 @@ std::string Unpacker::add_folder(const std::string& name, const std::vector<std:
 
 std::string Unpacker::add_link(const std::string& name, const Fd& folder, const std::string& last,
                                const std::string& target) {
-  if (target.empty()) return "link without a target: " + name;
+  if (target.empty()) return "symlink has no target: " + name;
   ++files_;
   return ::symlinkat(target.c_str(), folder.get(), last.c_str()) == 0 ? "" : errno_text(name, errno);
 }
@@ -153,14 +153,14 @@ std::string Unpacker::add_link(const std::string& name, const Fd& folder, const 
 std::string Unpacker::add_hard_link(const std::string& name, const Fd& folder, const std::string& last,
                                     const std::string& target) {
   auto path = components_of(target);
-  if (!path || path->empty()) return "hard link leads out of the archive: " + name + " -> " + target;
+  if (!path || path->empty()) return "hard link points outside the archive: " + name + " -> " + target;
   const std::string target_name = std::move(path->back());
   path->pop_back();
   const Fd target_folder = make_folders(root_.get(), *path);
   struct stat status{};
   if (!target_folder || ::fstatat(target_folder.get(), target_name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
       S_ISDIR(status.st_mode))
-    return "hard link to what the archive does not hold: " + name + " -> " + target;
+    return "hard link target is not a file in the archive: " + name + " -> " + target;
   ++files_;
   return ::linkat(target_folder.get(), target_name.c_str(), folder.get(), last.c_str(), 0) == 0
              ? ""
@@ -191,7 +191,7 @@ std::string Unpacker::copy_data(const std::string& name, const Fd& file, std::ui
   std::uint64_t end = 0;
   int result = 0;
   while ((result = library_.data_block(archive_, &data, &size, &offset)) == ARCHIVE_OK || result == ARCHIVE_WARN) {
-    // Holes count: a sparse file of some bytes can claim any size.
+    // Holes count towards the limit, because a tiny sparse entry can declare any size.
     const std::uint64_t new_end = std::max(end, static_cast<std::uint64_t>(offset) + size);
     bytes_ += new_end - end;
     end = new_end;

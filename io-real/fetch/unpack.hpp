@@ -1,4 +1,4 @@
-// Unpacks archives by libarchive. What would lie outside of the folder, whatever way it takes, is an error.
+// Unpacks archives with libarchive. An entry that would escape the target directory is an error.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,14 @@ namespace io_real::fetch {
 
 struct Unpacking {
   std::string archive;  // a path
-  std::string type;     // "tar.gz", "zip", ...: a name that core::artifact knows
-  std::string target;   // a folder that is there; or the name of a file to be made
+  std::string type;     // an archive type from core::artifact, such as "tar.gz" or "zip"
+  std::string target;   // an existing directory, or the file to create
   bool single_file = false;
   std::uint64_t max_bytes = 0;  // 0: no limit
   std::uint64_t max_files = 0;
 };
 
-/// "" or the error, which names the entry.
+/// Returns an error message that names the entry, or "" on success.
 std::string unpack(const Archive& library, const Unpacking& what);
 
 }  // namespace io_real::fetch

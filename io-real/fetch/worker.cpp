@@ -37,12 +37,12 @@ void set_environment(const Order& order, const std::string& folder) {
   ::clearenv();
   ::setenv("PATH", search_path, 1);
   for (const auto& [name, value] : order.env) ::setenv(name.c_str(), value.c_str(), 1);
-  // libcurl reads this one in small letters alone, and Go in both.
+  // libcurl reads only the lowercase variable, while Go reads both.
   if (const char* const proxy = std::getenv("HTTP_PROXY")) ::setenv("http_proxy", proxy, 0);
   ::setenv("HOME", (folder + '/' + home_name).c_str(), 1);
   ::setenv("TMPDIR", folder.c_str(), 1);
-  ::unsetenv("NETRC");               // its file is in the home now
-  ::setlocale(LC_CTYPE, "C.UTF-8");  // names in archives beyond ASCII
+  ::unsetenv("NETRC");               // the file has been copied to the new home
+  ::setlocale(LC_CTYPE, "C.UTF-8");  // for non-ASCII names in archives
 }
 
 class Worker {
@@ -123,7 +123,7 @@ Report Worker::fetch_checksum_list() {
   const auto url = checksum_list();
   if (!url) return {};
   if (url->scheme != "http" && url->scheme != "https")
-    return {"invalid checksum: the list of checksums is fetched by http or https only"};
+    return {"invalid checksum: the checksum file URL must use http or https"};
   Report report = fetch_url(*url, path("checksums"), max_checksum_list, of_checksums_);
   if (!report.error.empty()) report.error.insert(0, "invalid checksum: Error downloading checksum file: ");
   return report;
@@ -150,12 +150,12 @@ std::string Worker::clone_to(const Source& source, const std::string& to) const 
                 .insecure = order_.artifact.insecure});
 }
 
-// ".../repository.git/file": the last name is the file, as go-getter has it.
+// As in go-getter, the last component of ".../repository.git/file" names the file.
 std::string Worker::fetch_of_repository(const std::string& to) {
   Source repository = source_;
   const std::string whole_path = source_.url.path;
   const auto slash = whole_path.rfind('/');
-  if (slash == std::string::npos || slash == 0) return "the URL names no file within a git repository";
+  if (slash == std::string::npos || slash == 0) return "the URL does not name a file in a git repository";
   repository.url.path = whole_path.substr(0, slash);
   const std::string name = core::artifact::unescaped(whole_path.substr(slash + 1));
   const std::string folder = path("repository");
@@ -164,7 +164,7 @@ std::string Worker::fetch_of_repository(const std::string& to) {
   const host::Fd file = open_below(root.get(), name.empty() ? "." : name, O_RDONLY);
   struct stat status{};
   if (!file || ::fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode))
-    return "the repository holds no file \"" + name + '"';
+    return "the repository does not contain the file \"" + name + '"';
   return ::rename((folder + '/' + name).c_str(), to.c_str()) == 0 ? "" : host::errno_text(name, errno);
 }
 
@@ -215,7 +215,7 @@ std::string Worker::take_subdir() const {
   if (count > 1) return name + " matches multiple paths";
   const host::Fd root(::open(whole.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!open_below(root.get(), match.substr(whole.size() + 1), O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
-    return errno == ENOTDIR || errno == ELOOP ? name + " is not a folder" : walk_error(name, errno);
+    return errno == ENOTDIR || errno == ELOOP ? name + " is not a directory" : walk_error(name, errno);
   return ::rename(match.c_str(), path(result_name).c_str()) == 0 ? "" : host::errno_text(name, errno);
 }
 

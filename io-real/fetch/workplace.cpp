@@ -26,7 +26,7 @@ constexpr std::size_t max_home_file = 1024 * 1024;
 
 Fd open_folder(const fs::path& path) { return Fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)); }
 
-// The lock of a folder whose fetch lives is held.
+// Removes the staging directories that no running fetch has locked.
 void remove_leftovers(const fs::path& all) {
   std::error_code ignored;
   std::vector<fs::path> left;
@@ -82,10 +82,11 @@ std::string copy_home(const Order& order, const Source& source, const fs::path& 
 
 std::expected<Workplace, std::string> Workplace::make(const Order& order, const Source& source) {
   const fs::path all = fs::path(order.alloc_dir) / ".fetch";
-  // Passed through, but not listed, by the unprivileged process where it cannot have a mount table of its own.
+  // Without a private mount namespace, the unprivileged worker must be able to traverse this directory, but not list
+  // it.
   if (::mkdir(all.c_str(), 0711) != 0 && errno != EEXIST) return std::unexpected(errno_text(all.string(), errno));
-  if (::chmod(all.c_str(), 0711) != 0) return std::unexpected(errno_text(all.string(), errno));  // whatever the umask
-  // One at a time: a folder that has just been made has no lock yet.
+  if (::chmod(all.c_str(), 0711) != 0) return std::unexpected(errno_text(all.string(), errno));  // Override the umask.
+  // Serialize creation and cleanup, because a new directory is not locked yet.
   const Fd turn = open_folder(all);
   if (!turn || ::flock(turn.get(), LOCK_EX) != 0) return std::unexpected(errno_text(all.string(), errno));
   remove_leftovers(all);

@@ -1,5 +1,5 @@
-// The folder that a fetch works in: on the disk of the allocations, so that what is done can be moved to its place. It
-// goes with the fetch; what a killed one left is removed by the next.
+// The staging directory of a fetch. It is on the same file system as the allocations, so the result can be renamed into
+// place. It is removed when the fetch ends or, after a kill, by the next fetch.
 #pragma once
 
 #include <expected>
@@ -14,20 +14,21 @@ namespace io_real::fetch {
 
 class Workplace {
  public:
-  /// With the files of the agent's user that a fetch of this kind needs: passwords, git's settings, ssh's keys.
+  /// Creates the directory and copies in the agent user's files that this source needs: netrc, git configuration and
+  /// ssh keys.
   static std::expected<Workplace, std::string> make(const Order& order, const core::artifact::Source& source);
   Workplace(Workplace&&) = default;
   Workplace& operator=(Workplace&&) = delete;
   ~Workplace();
 
-  /// For the confined process.
+  /// The sandboxed worker's directory.
   std::string path() const { return (root_ / "work").string(); }
 
  private:
   Workplace(std::filesystem::path root, host::Fd lock) : root_(std::move(root)), lock_(std::move(lock)) {}
 
   std::filesystem::path root_;
-  host::Fd lock_;  // held as long as the fetch lives
+  host::Fd lock_;  // held for the duration of the fetch
 };
 
 }  // namespace io_real::fetch

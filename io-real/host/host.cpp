@@ -197,8 +197,8 @@ void Host::Impl::fail(const world::TaskKey& key, LaunchError error) {
 void Host::Impl::start(const world::StartTask& effect) {
   const auto refuse = [&](std::string text) { tell(world::TaskStartFailed{effect.key, std::move(text), false}); };
   if (!is_plain_name(effect.key.alloc_id) || !is_plain_name(effect.key.task))
-    return refuse("the names of the allocation and the task cannot name folders");
-  if (tasks_.contains(effect.key)) return refuse("the task is running already");
+    return refuse("the allocation ID or task name is not a valid directory name");
+  if (tasks_.contains(effect.key)) return refuse("the task is already running");
 
   Task& task = add(effect.key);
   aside(
@@ -228,7 +228,8 @@ void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
   auto report = parse_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
   task.report.reset();
   if (!report)
-    task.failure = LaunchError{"failed to launch command with executor: the supervisor ended too soon", true};
+    task.failure =
+        LaunchError{"failed to launch command with executor: the supervisor exited before starting the task", true};
   else if (!report->failed.empty())
     task.failure = explain(*report);
   // A start that failed is told once its supervisor has gone, so that the next one finds nothing in its way.
@@ -245,7 +246,7 @@ void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
 void Host::Impl::recover_task(const world::RecoverTask& effect) {
   if (tasks_.contains(effect.key)) return;  // what is told of it stands for both
   if (!is_plain_name(effect.key.alloc_id) || !is_plain_name(effect.key.task))
-    return tell(world::TaskLost{effect.key, "the names of the allocation and the task cannot name folders"});
+    return tell(world::TaskLost{effect.key, "the allocation ID or task name is not a valid directory name"});
   Task& task = add(effect.key);
   aside(
       effect.key.alloc_id,

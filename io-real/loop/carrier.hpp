@@ -41,7 +41,7 @@ class HostCarrier {
   // The loop serves the API at sockets of tasks, and only the host knows where these are. Both are quick.
   /// A socket that listens, which the caller closes; or why there is none.
   virtual std::expected<int, std::string> open(const core::world::OpenTaskSocket& /*wanted*/) {
-    return std::unexpected("no tasks run here");
+    return std::unexpected("this agent does not run tasks");
   }
   virtual void remove(const core::world::CloseTaskSocket& /*gone*/) {}
 };

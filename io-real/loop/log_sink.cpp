@@ -106,7 +106,8 @@ class SyslogSink final : public spdlog::sinks::base_sink<std::mutex> {
   bool json_;
 };
 
-static_assert(static_cast<int>(world::LogLevel::error) == spdlog::level::err, "both count from TRACE on");
+static_assert(static_cast<int>(world::LogLevel::error) == spdlog::level::err,
+              "LogLevel and spdlog must number the levels alike");
 
 }  // namespace
 

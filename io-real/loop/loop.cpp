@@ -83,7 +83,7 @@ struct Loop::Impl {
   void on(world::ApiAnswered& effect) { http->carry_out(std::move(effect)); }
   void on(world::ApiStreamed& effect) { http->carry_out(std::move(effect)); }
   void on(world::OpenTaskSocket& effect) {
-    auto socket = host ? host->open(effect) : std::unexpected("no tasks run here");
+    auto socket = host ? host->open(effect) : std::unexpected("this agent does not run tasks");
     if (!socket) return static_cast<void>(post(world::TaskSocketFailed{effect.key, std::move(socket.error())}));
     http->listen_for(effect.key, *socket);
   }
@@ -93,7 +93,7 @@ struct Loop::Impl {
   }
   void on(world::OpenRelaySocket& effect) {
     if (relays.redirect(effect)) return;
-    auto socket = host ? host->open({effect.key, effect.path}) : std::unexpected("no tasks run here");
+    auto socket = host ? host->open({effect.key, effect.path}) : std::unexpected("this agent does not run tasks");
     if (!socket) return static_cast<void>(post(world::TaskSocketFailed{effect.key, std::move(socket.error())}));
     relays.open(effect, *socket);
   }

@@ -11,13 +11,13 @@
 #include <span>
 #include <string>
 
-// Null in programs that have another allocator: the single files have that of glibc.
+// Null without mimalloc. The single-file builds use glibc's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
 namespace io_real::loop {
 namespace {
 
-// A debugger's breakpoints are changes to those pages.
+// Unmapping code pages would discard a debugger's breakpoints.
 bool may_be_debugged() {
   std::ifstream status("/proc/self/status");
   for (std::string line; std::getline(status, line);)
@@ -26,7 +26,7 @@ bool may_be_debugged() {
 }
 
 int unmap_unwritable_segments(dl_phdr_info* object, std::size_t /*size*/, void* /*unused*/) {
-  if (object->dlpi_addr == ::getauxval(AT_SYSINFO_EHDR)) return 0;  // the kernel's own
+  if (object->dlpi_addr == ::getauxval(AT_SYSINFO_EHDR)) return 0;  // skip the vDSO
   const auto page = static_cast<std::uintptr_t>(::getpagesize());
   for (const ElfW(Phdr) & segment : std::span(object->dlpi_phdr, object->dlpi_phnum)) {
     if (segment.p_type != PT_LOAD || (segment.p_flags & PF_W) != 0) continue;

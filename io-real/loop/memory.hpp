@@ -1,14 +1,14 @@
-// Gives memory back to the system that the process no longer needs.
+// Returns unused memory to the operating system.
 #pragma once
 
 namespace io_real::loop {
 
-/// What the allocator keeps for this thread. It does that by itself only while the thread allocates, so one that falls
-/// idle after a long list would keep all of it, and whatever other threads free of it later.
+/// Releases the allocator's free memory for this thread. The allocator does that by itself only while the thread
+/// allocates, so an idle thread would keep the memory of a large response, even after other threads free it.
 void return_free_memory();
 
-/// Unmaps the pages of code and constants that were touched so far. Most of them only served to start. They stay in the
-/// page cache, from where those that are needed come back.
+/// Unmaps the code and read-only pages touched so far, most of which are only needed at startup. They stay in the page
+/// cache and are faulted in again on demand.
 void unmap_startup_pages();
 
 }  // namespace io_real::loop

@@ -19,13 +19,14 @@ using Listener = net::http::TaskListener;
 using Tcp = boost::asio::ip::tcp;
 using Endpoint = boost::asio::generic::stream_protocol::endpoint;
 
-// Of one socket, so that no task uses up the agent's descriptors. Consul takes 200 of one address.
+// A per-socket limit, so that a task cannot exhaust the agent's descriptors. Consul accepts 200 connections per
+// address.
 constexpr std::size_t max_relayed_connections = 256;
 constexpr std::size_t relay_buffer_bytes = 16 * 1024;
 
 }  // namespace
 
-/// It lives as long as an operation of it is open.
+/// A proxied connection, kept alive by its pending operations.
 class RelayedConnection : public std::enable_shared_from_this<RelayedConnection> {
  public:
   RelayedConnection(boost::asio::io_context& loop, Listener::Socket accepted)
@@ -71,7 +72,7 @@ class RelayedConnection : public std::enable_shared_from_this<RelayedConnection>
         });
   }
 
-  // Tries them in order. When none is left, the task's connection is closed with this object.
+  // Tries the endpoints in order. If all fail, this object is destroyed, which closes the task's connection.
   void connect(std::vector<Endpoint> endpoints) {
     if (endpoints.empty() || is_ended_) return;
     const Endpoint first = endpoints.front();
@@ -80,7 +81,7 @@ class RelayedConnection : public std::enable_shared_from_this<RelayedConnection>
     sides_[service].async_connect(
         first, [self = shared_from_this(), rest = std::move(endpoints)](boost::system::error_code error) {
           if (error) return self->connect(rest);
-          self->sides_[service].set_option(Tcp::no_delay(true), error);  // it fails for a Unix socket, which needs none
+          self->sides_[service].set_option(Tcp::no_delay(true), error);  // fails harmlessly on a Unix socket
           self->pass_on(task);
           self->pass_on(service);
         });
@@ -91,7 +92,7 @@ class RelayedConnection : public std::enable_shared_from_this<RelayedConnection>
                                  [self = shared_from_this(), from](boost::system::error_code error, std::size_t size) {
                                    if (!error) return self->write(from, size);
                                    if (error != boost::asio::error::eof) return self->end();
-                                   // The other way stays open: an answer may follow the end of a request.
+                                   // Half-close, because a response may still follow.
                                    self->sides_[1 - from].shutdown(Listener::Socket::shutdown_send, error);
                                  });
   }
@@ -105,7 +106,7 @@ class RelayedConnection : public std::enable_shared_from_this<RelayedConnection>
 
   Tcp::resolver resolver_;
   std::array<Listener::Socket, 2> sides_;
-  std::array<std::array<char, relay_buffer_bytes>, 2> buffers_{};  // of what was read of each side
+  std::array<std::array<char, relay_buffer_bytes>, 2> buffers_{};  // one read buffer per side
   bool is_ended_ = false;
 };
 

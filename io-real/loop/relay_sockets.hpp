@@ -1,4 +1,4 @@
-// The sockets by which tasks in a network of their own reach a service of the host (world::OpenRelaySocket).
+// Proxy sockets that let tasks in a network namespace reach a service on the host (world::OpenRelaySocket).
 #pragma once
 
 #include <map>
@@ -14,15 +14,15 @@ class io_context;
 
 namespace io_real::loop {
 
-/// All of it runs on the loop's thread. A connection holds one buffer each way, so a slow reader slows its writer.
+/// Runs on the loop's thread. A connection has one buffer per direction, so a slow reader applies backpressure.
 class RelaySockets {
  public:
   explicit RelaySockets(boost::asio::io_context& loop);
   ~RelaySockets();
 
-  /// False: no such socket is open. Connections that exist keep their address.
+  /// Changes the target address for new connections. Returns false if the socket is not open.
   bool redirect(const core::world::OpenRelaySocket& wanted);
-  /// `socket` listens, and is closed here.
+  /// Takes ownership of the listening `socket`.
   void open(const core::world::OpenRelaySocket& wanted, int socket);
   void close(const core::world::CloseRelaySocket& gone);
   void close_all();

@@ -57,7 +57,7 @@ ServiceNotifier::~ServiceNotifier() {
   if (socket_ >= 0) ::close(socket_);
 }
 
-// By its address each time, because systemd may have been executed again.
+// Sends to the address instead of connecting once, because systemd may have re-executed.
 bool ServiceNotifier::send(const std::string& message) const {
   if (socket_ < 0) return false;
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = ""};
@@ -71,7 +71,7 @@ bool ServiceNotifier::send(const std::string& message) const {
   return sent >= 0 || errno != EAGAIN;
 }
 
-// A start that fails says nothing, so that `systemctl start` fails.
+// A failed start sends no notification, so that `systemctl start` fails.
 void ServiceNotifier::follow(Phase phase) {
   if (phase == told_ || phase == Phase::starting || (phase == Phase::stopping && told_ == Phase::starting)) return;
   if (send(phase == Phase::running ? "READY=1" : "STOPPING=1")) told_ = phase;
@@ -89,7 +89,7 @@ void ServiceNotifier::reloaded(std::string_view error) {
   send("READY=1\nSTATUS=" + status.substr(0, max_status));
 }
 
-// A start gets no more time: one that waits for a full disk is to fail.
+// The start timeout is not extended, so that a start blocked by a full disk fails.
 void ServiceNotifier::beat() {
   if (config_.watchdog.count() > 0) send("WATCHDOG=1");
   if (told_ == Phase::stopping) send(fmt::format("EXTEND_TIMEOUT_USEC={}", (beats_a_timeout * longest_beat).count()));

@@ -1,4 +1,4 @@
-// Tells systemd how far the agent is, by the protocol of sd_notify(3). Outside systemd it does nothing.
+// Reports the agent's state to systemd with the sd_notify(3) protocol. Does nothing without systemd.
 #pragma once
 
 #include <chrono>
@@ -10,12 +10,12 @@
 namespace io_real::loop {
 
 struct ServiceConfig {
-  std::string notify_socket;             // empty: nobody listens
-  std::chrono::microseconds watchdog{};  // zero: there is none
+  std::string notify_socket;             // empty disables notifications
+  std::chrono::microseconds watchdog{};  // zero disables the watchdog
 };
 
-/// Reads NOTIFY_SOCKET and WATCHDOG_USEC, and removes them from the environment, so that no task or helper speaks for
-/// the agent. Call it before any thread is started.
+/// Reads NOTIFY_SOCKET and WATCHDOG_USEC, and removes them from the environment so that tasks and helpers do not
+/// inherit them. Call it before starting any thread.
 ServiceConfig take_service_config();
 
 class ServiceNotifier {
@@ -26,17 +26,17 @@ class ServiceNotifier {
   ServiceNotifier& operator=(const ServiceNotifier&) = delete;
 
   bool is_heard() const { return socket_ >= 0; }
-  /// Says what has changed since the last call.
+  /// Notifies systemd if the phase has changed.
   void follow(core::world::Phase phase);
   void reloading();
   /// `error` is empty if the new configuration is in force.
   void reloaded(std::string_view error);
-  /// The loop is alive. That feeds the watchdog, and gives a stop that drains the node more time.
+  /// Signals that the loop is alive. This resets the watchdog and extends the stop timeout during a drain.
   void beat();
   std::chrono::microseconds beat_interval() const;
 
  private:
-  /// False: it is worth another try.
+  /// Returns false if the caller should retry.
   bool send(const std::string& message) const;
 
   ServiceConfig config_;

@@ -18,7 +18,8 @@ core::Duration thread_time() {
 
 }  // namespace
 
-// The thread's time costs a system call, so it is read only often enough to be right within a tenth of the limit.
+// Reading the thread's CPU time costs a system call, so sample it just often enough to be accurate to a tenth of the
+// limit.
 void SlowEvents::begin(core::Instant now) {
   began_ = now;
   if (limit_ == core::Duration{} || now - sampled_at_ < limit_ / 10) return;

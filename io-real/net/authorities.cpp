@@ -26,7 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t max_folder_entries = 10'000;
-constexpr std::size_t max_authority_bytes = 16 << 20;  // of one file, and of all certificates together
+constexpr std::size_t max_authority_bytes = 16 << 20;  // applies to each file and to the total
 constexpr std::size_t max_cached_authorities = 16;
 
 using AuthorityFiles = std::vector<std::string>;
@@ -52,7 +52,7 @@ std::expected<void, std::string> add_files_below(const std::string& folder, Auth
   return {};
 }
 
-// As in Go, a folder that is missing is no error, and the bundle counts beside the folders.
+// As in Go, a missing directory is not an error, and the bundle is used in addition to the directories.
 AuthorityFiles files_of_system() {
   const char* const folders = std::getenv("SSL_CERT_DIR");
   if (folders == nullptr || *folders == '\0') return {};
@@ -76,10 +76,10 @@ std::string version_of_file(const std::string& path) {
   return out + '\n';
 }
 
-/// The distinct certificates of several texts.
+/// Collects certificates from PEM strings and removes duplicates.
 class CertificateSet {
  public:
-  /// Whether the text has any. Other PEM blocks, and damaged ones, are skipped.
+  /// Returns whether the text contains a certificate. Other or corrupt PEM blocks are skipped.
   bool add(std::string_view text) {
     constexpr std::string_view begin = "-----BEGIN ";
     bool found = false;
@@ -132,14 +132,14 @@ std::expected<std::string, std::string> read_authorities(const core::world::Clie
   if (!tls.ca_file.empty() && !all.add_file(tls.ca_file))
     return std::unexpected("Failed to parse any valid certificates in CA file: " + tls.ca_file);
   if (!tls.ca_pem.empty() && !all.add(tls.ca_pem))
-    return std::unexpected("tls: no certificate among the authorities given");
+    return std::unexpected("tls: the CA PEM data contains no certificate");
   for (const std::string& path : files) {
     all.add_file(path);
     if (all.pem().size() > max_authority_bytes)
-      return std::unexpected("the certificate authorities take more than 16 MiB, at " + path);
+      return std::unexpected("the CA certificates exceed 16 MiB after reading " + path);
   }
   if (all.pem().empty() && !tls.ca_path.empty() && !tls.skip_verify)
-    return std::unexpected("Error loading CA Path: no readable file in " + tls.ca_path + " holds a PEM certificate");
+    return std::unexpected("Error loading CA Path: no readable file in " + tls.ca_path + " contains a PEM certificate");
   return all.pem();
 }
 
@@ -150,7 +150,7 @@ std::expected<std::string, std::string> trusted_authorities(const core::world::C
     return std::unexpected(cannot_open(tls.ca_file, errno));
   AuthorityFiles files;
   if (!tls.ca_path.empty()) {
-    // Beside a file the folder may be missing: Go does not look at it then.
+    // If ca_file is set, the directory may be missing, because Go ignores it in that case.
     const auto listed = add_files_below(tls.ca_path, files);
     if (!listed && tls.ca_file.empty() && !tls.skip_verify) return std::unexpected(listed.error());
   } else if (tls.ca_file.empty() && tls.ca_pem.empty()) {

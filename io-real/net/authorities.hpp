@@ -1,5 +1,5 @@
-// The certificate authorities that one side of TLS trusts. OpenSSL and libcurl both get them from here, because by
-// themselves they find a certificate in a folder only under a hashed name. Go reads every file, and so does this.
+// Loads the trusted CA certificates for OpenSSL and libcurl. Those libraries find certificates in a directory only by
+// hashed file names, whereas this code reads every file, like Go.
 #pragma once
 
 #include <expected>
@@ -9,11 +9,11 @@
 
 namespace io_real::net {
 
-/// The certificates of `ca_file`, of all files in and below `ca_path`, and of `ca_pem`, as one PEM text. Files of the
-/// folder that hold no certificate are skipped. If none of the three is set, they are those of the folders in
-/// SSL_CERT_DIR and of the system's bundle. Empty: the TLS library's own default applies.
+/// Returns the certificates from `ca_file`, `ca_path` (recursively) and `ca_pem` as one PEM string. Files in the
+/// directory that contain no certificate are skipped. If none of the three is set, uses SSL_CERT_DIR and the system
+/// bundle. An empty result means that the TLS library's default applies.
 ///
-/// Files are parsed again only when one has changed. An error: "open /etc/consul/ca.pem: no such file or directory".
+/// The result is cached until a file changes. Errors look like "open /etc/consul/ca.pem: no such file or directory".
 std::expected<std::string, std::string> trusted_authorities(const core::world::ClientTls& tls);
 
 }  // namespace io_real::net

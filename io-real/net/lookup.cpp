@@ -68,13 +68,12 @@ struct ServiceTarget {
   std::uint16_t port = 0;
 };
 
-// RFC 2782. Priorities and weights choose one of several; here all are wanted.
+// Returns all SRV targets (RFC 2782), ignoring priorities and weights.
 std::expected<std::vector<ServiceTarget>, std::string> service_targets(const std::string& name) {
   constexpr int port_offset = 4;
   constexpr int target_offset = 6;
   std::vector<unsigned char> answer(NS_MAXMSG);
-  const int size =
-      ::res_search(name.c_str(), ns_c_in, ns_t_srv, answer.data(), NS_MAXMSG);  // its state is a thread's own
+  const int size = ::res_search(name.c_str(), ns_c_in, ns_t_srv, answer.data(), NS_MAXMSG);  // uses thread-local state
   if (size < 0) return std::unexpected(lookup_error(name, h_errno == TRY_AGAIN ? EAI_AGAIN : EAI_NONAME, 0));
   ns_msg message{};
   if (::ns_initparse(answer.data(), std::min(size, NS_MAXMSG), &message) != 0)
@@ -87,13 +86,13 @@ std::expected<std::vector<ServiceTarget>, std::string> service_targets(const std
     char host[NS_MAXDNAME];
     if (::dn_expand(ns_msg_base(message), ns_msg_end(message), record.rdata + target_offset, host, sizeof host) < 0)
       continue;
-    if (host[0] == '\0') continue;  // the target "." says that nobody offers the service
+    if (host[0] == '\0') continue;  // the target "." means that the service is unavailable
     out.push_back({host, static_cast<std::uint16_t>(::ns_get16(record.rdata + port_offset))});
   }
   return out;
 }
 
-// A target without an address does not hide the others.
+// Targets that do not resolve are skipped.
 Addresses look_up_service(const std::string& name) {
   const auto targets = service_targets(name);
   if (!targets) return std::unexpected(targets.error());

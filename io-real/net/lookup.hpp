@@ -1,4 +1,4 @@
-// Names to addresses, by the system's resolver. Blocks for as long as that takes.
+// Blocking name resolution with the system resolver.
 #pragma once
 
 #include <expected>
@@ -9,11 +9,11 @@
 
 namespace io_real::net {
 
-/// One address at least, or why there is none, in Go's words: "lookup db.local: no such host".
+/// At least one address, or an error in Go's format: "lookup db.local: no such host".
 using Addresses = std::expected<std::vector<core::Address>, std::string>;
 
-/// The addresses of a host, with port 0; or, for "_service._tcp.domain", those that its SRV records name, with their
-/// ports.
+/// Returns a host's addresses, with port 0. For "_service._tcp.domain", returns the addresses and ports of the SRV
+/// targets.
 Addresses look_up(const std::string& name);
 
 }  // namespace io_real::net

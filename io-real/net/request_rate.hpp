@@ -1,4 +1,4 @@
-// How many requests a second each address may make. Whoever was silent for a second may make a second's worth at once.
+// Limits requests per second for each address. The burst size is one second's worth of requests.
 #pragma once
 
 #include <algorithm>
@@ -14,12 +14,12 @@ namespace io_real::net {
 
 class RequestRate {
  public:
-  /// Zero means any number.
+  /// Zero means unlimited.
   explicit RequestRate(std::size_t per_second) {
     if (per_second != 0) per_request_ = core::Duration(std::chrono::seconds(1)) / static_cast<std::int64_t>(per_second);
   }
 
-  /// Whether this address may make a request now; counts it then.
+  /// Returns whether the address may make a request now and, if so, counts it.
   bool take(const std::string& ip, core::Instant now) {
     if (per_request_ == core::Duration{}) return true;
     if (paid_until_.size() >= sweep_at_) sweep(now);
@@ -33,14 +33,14 @@ class RequestRate {
  private:
   static constexpr std::size_t few = 1024;
 
-  // Whoever has been silent is like whoever never came.
+  // Removes idle addresses, whose state equals that of a new address.
   void sweep(core::Instant now) {
     std::erase_if(paid_until_, [&](const auto& one) { return one.second <= now; });
     sweep_at_ = 2 * paid_until_.size() + few;
   }
 
   core::Duration per_request_{};
-  std::map<std::string, core::Instant> paid_until_;  // each request pays for its share of a second
+  std::map<std::string, core::Instant> paid_until_;  // each request advances this by 1/rate seconds
   std::size_t sweep_at_ = few;
 };
 

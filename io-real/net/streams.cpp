@@ -35,7 +35,7 @@ struct Streams::Impl {
             return shop->report(world::ConnectionRefused{
                 listener, peer,
                 listener == world::Listener::rpc
-                    ? "too many connections, in all or from this address (limits.rpc_max_conns_per_client)"
+                    ? "too many connections, in total or from this address (limits.rpc_max_conns_per_client)"
                     : "too many connections"});
           const auto id = next_id;
           next_id.value += 2;

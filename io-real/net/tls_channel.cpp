@@ -15,7 +15,7 @@
 
 namespace io_real::net {
 
-// The socket as OpenSSL sees it: it reads what take() was given, and what it writes is kept for outgoing().
+// OpenSSL's in-memory transport. It reads the input of take() and buffers writes for outgoing().
 struct TlsChannel::Wire {
   SSL* ssl = nullptr;
   std::string_view in;
@@ -124,7 +124,7 @@ TlsChannel::TlsChannel(const TlsContext& context, Side side, const std::string& 
     : wire_(std::make_unique<Wire>()), accepts_(side == Side::accepts), server_name_(server_name) {
   wire_->ssl = ::SSL_new(context.get());
   BIO* const bio = ::BIO_new(Wire::method());
-  core::check(wire_->ssl != nullptr && bio != nullptr, "there is memory for a connection's TLS");
+  core::check(wire_->ssl != nullptr && bio != nullptr, "allocating the TLS connection state succeeds");
   ::BIO_set_data(bio, wire_.get());
   ::BIO_set_init(bio, 1);
   ::SSL_set_bio(wire_->ssl, bio, bio);
@@ -147,7 +147,7 @@ TlsChannel::~TlsChannel() = default;
 
 std::expected<void, std::string> TlsChannel::take(std::string_view bytes, std::string& plain) {
   wire_->in = bytes;
-  std::array<char, 16 * 1024> piece;  // no record holds more
+  std::array<char, 16 * 1024> piece;  // the maximum TLS record size
   while (true) {
     ::ERR_clear_error();
     const int count = ::SSL_read(wire_->ssl, piece.data(), static_cast<int>(piece.size()));
@@ -204,7 +204,7 @@ std::string TlsChannel::seal(std::string_view plain) {
   wire_->out.reserve(wire_->out.size() + plain.size() + plain.size() / 256 + 64);
   while (!plain.empty()) {
     ::ERR_clear_error();
-    // The wire takes all there is, so it fails only where the connection has failed before.
+    // The transport never blocks, so this fails only if the connection has already failed.
     const int count = ::SSL_write(wire_->ssl, plain.data(), static_cast<int>(std::min(plain.size(), most_at_once)));
     if (count <= 0) break;
     plain.remove_prefix(static_cast<std::size_t>(count));

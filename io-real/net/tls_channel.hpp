@@ -1,5 +1,4 @@
-// One connection's TLS, apart from its socket: bytes of the network in, plain ones out, and the other way round.
-// Whoever has the socket moves the bytes.
+// The TLS state of one connection. It converts between ciphertext and plaintext, and the caller does the socket I/O.
 #pragma once
 
 #include <expected>
@@ -14,29 +13,29 @@ namespace io_real::net {
 
 class TlsChannel {
  public:
-  /// Whoever connects begins: its first bytes are in outgoing() from the start.
+  /// The connecting side starts the handshake, so outgoing() has data immediately.
   enum class Side { accepts, connects };
-  /// `server_name`: what the other side's certificate has to be valid for, a host name or an IP address; empty:
-  /// anything.
+  /// `server_name` is the hostname or IP address that the peer's certificate must match. If empty, any name is
+  /// accepted.
   TlsChannel(const TlsContext& context, Side side, const std::string& server_name = {});
   ~TlsChannel();
 
-  /// Takes what came from the network, and appends what it says to `plain`. An error is final and in Go's words
-  /// ("remote error: tls: bad certificate"); outgoing() has what the other side is to be told of it.
+  /// Decrypts received bytes and appends them to `plain`. An error is fatal and uses Go's format ("remote error: tls:
+  /// bad certificate"); outgoing() then has the alert for the peer.
   std::expected<void, std::string> take(std::string_view bytes, std::string& plain);
-  /// What `plain` is on the network. The handshake must be done.
+  /// Encrypts `plain`. The handshake must be complete.
   std::string seal(std::string_view plain);
-  /// What is to be sent besides: the handshake's part, answers to the other side's TLS.
+  /// Returns pending protocol data to send, such as handshake messages.
   std::string outgoing();
-  /// The last bytes of ours: nothing follows, and the other side can tell that from a cut connection.
+  /// Returns the close_notify alert, which distinguishes a clean close from a dropped connection.
   std::string farewell();
 
   bool is_open() const;                      // the handshake is done
-  bool has_ended() const { return ended_; }  // the other side sends no more
+  bool has_ended() const { return ended_; }  // the peer has closed its side
 
-  /// Of the other side's certificate: the common name, then the DNS names.
+  /// Returns the common name and then the DNS names of the peer's certificate.
   std::vector<std::string> names() const;
-  /// Why that certificate is not to be trusted, in Go's words; empty: it is valid.
+  /// Returns Go's verification error for the peer's certificate, or "" if it is valid.
   std::string problem() const;
 
  private:
@@ -49,7 +48,7 @@ class TlsChannel {
   std::string server_name_;
 };
 
-/// X509_V_ERR_... as Go says it; empty for X509_V_OK.
+/// Maps an X509_V_ERR_* code to Go's message, and X509_V_OK to "".
 std::string certificate_problem(long verify_result, const std::string& server_name);
 
 }  // namespace io_real::net

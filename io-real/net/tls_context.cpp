@@ -22,10 +22,10 @@ namespace io_real::net {
 namespace {
 
 struct Suite {
-  std::string_view name;  // Go's
+  std::string_view name;  // the name in Go
   const char* openssl;
 };
-// Those that Nomad knows. TLS 1.3 has its own, which nobody chooses.
+// The cipher suites that Nomad supports. TLS 1.3 suites are not configurable.
 constexpr std::array suites{
     Suite{"TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "ECDHE-ECDSA-AES256-GCM-SHA384"},
     Suite{"TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "ECDHE-RSA-AES256-GCM-SHA384"},
@@ -51,7 +51,7 @@ struct Version {
 constexpr std::array versions{Version{"tls10", TLS1_VERSION}, Version{"tls11", TLS1_1_VERSION},
                               Version{"tls12", TLS1_2_VERSION}, Version{"tls13", TLS1_3_VERSION}};
 
-/// OpenSSL's list, or the name that is none.
+/// Returns an OpenSSL cipher list. The error is the first unknown name.
 std::expected<std::string, std::string> cipher_list(std::string_view names) {
   std::string out;
   const auto add = [&](const char* name) { out += (out.empty() ? "" : ":") + std::string(name); };
@@ -86,7 +86,7 @@ std::string openssl_reason() {
   return reason == nullptr ? "unknown error" : reason;
 }
 
-/// Why a file cannot be read; empty: it can.
+/// Returns an error if the file cannot be read, and "" otherwise.
 std::string unreadable(const std::string& path) {
   errno = 0;
   const std::ifstream file(path);
@@ -122,7 +122,7 @@ TlsContext new_context() {
   if (!context) return context;
   // An idle connection keeps no buffers.
   ::SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS | SSL_MODE_AUTO_RETRY);
-  // Every connection shows its certificate anew: what has ended or been replaced does not live on in a ticket.
+  // Disable session resumption, so that an expired or replaced certificate cannot be used through a ticket.
   ::SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   ::SSL_CTX_set_options(context.get(), SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
   ::SSL_CTX_set_num_tickets(context.get(), 0);
@@ -136,7 +136,7 @@ std::expected<TlsContext, std::string> agent_context(const TlsFiles& files) {
   if (!context) return std::unexpected("tls: " + openssl_reason());
   const int version = version_number(files.min_version);
   std::string list = *cipher_list(files.cipher_suites);
-  // What the old versions sign with is refused by OpenSSL unless it is told otherwise.
+  // OpenSSL's default security level rejects the signature algorithms of old TLS versions.
   if (version < TLS1_2_VERSION) list += ":@SECLEVEL=0";
   ::SSL_CTX_set_min_proto_version(context.get(), version);
   if (::SSL_CTX_set_cipher_list(context.get(), list.c_str()) != 1) return std::unexpected("tls: " + openssl_reason());
@@ -169,7 +169,7 @@ core::WallTime certificate_end(const std::string& cert_file) {
   core::WallTime out;
   std::tm end{};
   if (certificate != nullptr && ::ASN1_TIME_to_tm(::X509_get0_notAfter(certificate), &end) == 1) {
-    // Some are valid "for ever", until the year 9999: past what nanoseconds reach.
+    // Clamp dates such as the year 9999, which overflow a nanosecond timestamp.
     constexpr std::int64_t latest = std::numeric_limits<std::int64_t>::max() / std::nano::den;
     out.unix_ns = std::min<std::int64_t>(::timegm(&end), latest) * std::nano::den;
   }

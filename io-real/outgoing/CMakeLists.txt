@@ -1,4 +1,4 @@
-# The agent's outgoing calls: those to Consul, Vault and identity providers by libcurl, which is loaded when first needed.
+# The agent's outgoing calls. Calls to Consul, Vault and identity providers use libcurl, which is loaded on demand.
 add_library(io_real_outgoing STATIC)
 target_sources(io_real_outgoing
   PRIVATE calls.cpp curl_calls.cpp curl_transfer.cpp proxies.cpp redirects.cpp

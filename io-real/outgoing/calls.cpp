@@ -26,7 +26,7 @@ Calls::Calls(boost::asio::io_context& loop, Deliver deliver, Proxies proxies)
 void Calls::carry_out(const world::CallHttp& effect) {
   if (!effect.to_service) return direct_.carry_out(effect);
   world::CallHttp request = effect;
-  // Some web firewalls refuse requests without it.
+  // Some web firewalls reject requests without a User-Agent.
   request.headers.try_emplace("User-Agent", std::vector<std::string>{"Nomad/" NOMAD_VERSION});
   service_calls_[effect.token] = {request, std::chrono::steady_clock::now(), 0};
   send(request);

@@ -1,5 +1,5 @@
-// Carries out what core asks of others over HTTP and TCP (core/world/calls.hpp). A call with `to_service` follows
-// redirects and goes through the environment's proxy; README.md tells which transport makes it.
+// Executes core's HTTP and TCP calls (core/world/calls.hpp). A call with `to_service` follows redirects and uses the
+// proxy from the environment. README.md describes how the transport is chosen.
 #pragma once
 
 #include <chrono>
@@ -20,22 +20,23 @@ class Calls {
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = net::http::Calls::Deliver;
 
-  /// `loop` must outlive it, and is not run after its end. All calls are made on the loop's thread.
+  /// `loop` must outlive this object and must not run after it is destroyed. All calls must be made on the loop's
+  /// thread.
   Calls(boost::asio::io_context& loop, Deliver deliver, Proxies proxies = Proxies::from_environment());
 
   void carry_out(const core::world::CallHttp& effect);
   void carry_out(const core::world::ConnectTcp& effect) { direct_.carry_out(effect); }
-  /// Hangs up. Tokens of others' work are left alone.
+  /// Cancels the call. Unknown tokens are ignored.
   void carry_out(const core::world::EndWork& effect);
 
  private:
   struct ServiceCall {
-    core::world::CallHttp request;  // the one under way
+    core::world::CallHttp request;  // the current request
     std::chrono::steady_clock::time_point sent;
     int redirects = 0;
   };
   void send(const core::world::CallHttp& request);
-  /// From any thread. The answer is dropped if its call has ended by then.
+  /// Thread-safe. The answer is dropped if its call has already ended.
   void post(core::world::HttpAnswered answer);
   void answered(core::world::HttpAnswered answer);
 
@@ -44,7 +45,7 @@ class Calls {
   Proxies proxies_;
   std::map<core::world::WorkToken, ServiceCall> service_calls_;
   net::http::Calls direct_;
-  std::optional<std::expected<std::unique_ptr<CurlCalls>, std::string>> curl_;  // nothing until it is needed
+  std::optional<std::expected<std::unique_ptr<CurlCalls>, std::string>> curl_;  // created on first use
 };
 
 }  // namespace io_real::outgoing

@@ -14,7 +14,7 @@ namespace io_real::outgoing {
 
 namespace world = core::world;
 
-/// Owns the multi handle. All but `post` and the destructor runs on its thread.
+/// Owns the multi handle. Everything except `post` and the destructor runs on the worker thread.
 class CurlCalls::Worker {
  public:
   Worker(const fetch::Curl& curl, CURLM* multi, Deliver deliver)
@@ -39,7 +39,7 @@ class CurlCalls::Worker {
     auto transfer = std::make_unique<CurlTransfer>(curl_, std::move(call));
     std::string error = transfer->prepare(proxy);
     if (error.empty() && curl_.multi_add_handle(multi_, transfer->handle()) != CURLM_OK)
-      error = "libcurl could not begin the request";
+      error = "libcurl could not start the request";
     if (!error.empty()) return deliver_({.token = token, .error = std::move(error)});
     transfers_.emplace(token, std::move(transfer));
   }
@@ -84,7 +84,7 @@ class CurlCalls::Worker {
   bool stopped_ = false;
   std::mutex mutex_;
   std::vector<std::function<void()>> orders_;
-  std::thread thread_;  // last: it uses all others
+  std::thread thread_;  // declared last because it uses the other members
 };
 
 std::expected<std::unique_ptr<CurlCalls>, std::string> CurlCalls::open(Deliver deliver) {

@@ -1,4 +1,4 @@
-// HTTP calls by libcurl's multi interface, on a thread of their own. Redirects are answers like others.
+// Runs HTTP calls with libcurl's multi interface on a dedicated thread. Redirects are not followed.
 #pragma once
 
 #include <expected>
@@ -12,7 +12,7 @@ namespace io_real::outgoing {
 
 class CurlCalls {
  public:
-  /// Called on the thread of the calls.
+  /// Called on the libcurl thread.
   using Deliver = std::function<void(core::world::HttpAnswered)>;
 
   /// Loads libcurl. The error names what is missing.
@@ -22,7 +22,7 @@ class CurlCalls {
 
   /// `proxy` is a URL, or empty for none.
   void begin(core::world::CallHttp call, std::string proxy);
-  /// Hangs up. An answer may be on its way already.
+  /// Cancels the call. An answer may already be in flight.
   void end(core::world::WorkToken token);
 
  private:

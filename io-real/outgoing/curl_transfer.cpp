@@ -18,7 +18,7 @@
 namespace io_real::outgoing {
 namespace {
 
-// For all addresses of a name. libcurl gives an address half of what is left while there is another.
+// Covers all addresses of a name. libcurl gives each address except the last half of the remaining time.
 constexpr long connect_timeout_ms = 20'000;
 constexpr std::uint64_t max_answer_bytes = std::uint64_t{64} << 20;
 constexpr std::size_t max_header_fields = 256;
@@ -41,7 +41,7 @@ CurlTransfer::~CurlTransfer() {
 std::string CurlTransfer::prepare(const std::string& proxy) {
   if (easy_ == nullptr) return "libcurl could not be initialised";
   set(CURLOPT_NOSIGNAL, 1L);
-  set(CURLOPT_QUICK_EXIT, 1L);  // else ending a transfer waits for its name look-up, and holds up all others
+  set(CURLOPT_QUICK_EXIT, 1L);  // otherwise cancelling waits for the DNS lookup and blocks other transfers
   set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   set(CURLOPT_FRESH_CONNECT, 1L);
   set(CURLOPT_FORBID_REUSE, 1L);
@@ -82,7 +82,8 @@ std::string CurlTransfer::set_destination(const std::string& proxy) {
   set(CURLOPT_URL, call_.url.c_str());
   const std::string& name = call_.tls.server_name;
   if (scheme != "https" || name.empty() || name == "*") return "";
-  // libcurl verifies the name in the URL. So that has the server's name, and the connection goes to the real host.
+  // libcurl verifies the URL's host, so put the TLS server name in the URL and redirect the connection to the real
+  // host.
   set(CURLOPT_URL, ("https://" + name + ":" + port + std::string(url->encoded_target())).c_str());
   connect_to_ = curl_.slist_append(connect_to_, ("::" + address_).c_str());
   set(CURLOPT_CONNECT_TO, connect_to_);
@@ -97,7 +98,7 @@ std::string CurlTransfer::set_request() {
         return "net/http: invalid header field " + name;
       headers_ = curl_.slist_append(headers_, (value.empty() ? name + ';' : name + ": " + value).c_str());
     }
-  // A name without a value takes libcurl's own header away.
+  // A header without a value suppresses libcurl's default.
   headers_ = curl_.slist_append(headers_, "Expect:");
   if (!call_.headers.contains("Content-Type")) headers_ = curl_.slist_append(headers_, "Content-Type:");
   set(CURLOPT_HTTPHEADER, headers_);
@@ -128,7 +129,7 @@ std::string CurlTransfer::set_certificates() {
     if (const char* const file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
     return "";
   }
-  set(CURLOPT_CA_CACHE_TIMEOUT, 0L);  // a renewed file counts at once
+  set(CURLOPT_CA_CACHE_TIMEOUT, 0L);  // a renewed CA file takes effect immediately
   set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));
   curl_blob blob{authorities->data(), authorities->size(), CURL_BLOB_COPY};
   set(CURLOPT_CAINFO_BLOB, &blob);
@@ -138,7 +139,7 @@ std::string CurlTransfer::set_certificates() {
 std::size_t CurlTransfer::take_header(std::string_view line) {
   const std::size_t size = line.size();
   line = line.substr(0, line.find_last_not_of(" \t\r\n") + 1);
-  if (line.starts_with("HTTP/")) answer_.headers.clear();  // after "100 Continue" the answer proper begins
+  if (line.starts_with("HTTP/")) answer_.headers.clear();  // discard the headers of "100 Continue"
   if (line.empty()) has_head_ = number(CURLINFO_RESPONSE_CODE) >= 200;
   const std::size_t colon = line.find(':');
   if (line.starts_with("HTTP/") || colon == std::string_view::npos) return size;

@@ -1,4 +1,4 @@
-// One CallHttp as an easy handle of libcurl. The folder's own.
+// Wraps a libcurl easy handle for one CallHttp. Internal to this directory.
 #pragma once
 
 #include <cstddef>
@@ -12,16 +12,16 @@ namespace io_real::outgoing {
 
 class CurlTransfer {
  public:
-  /// `curl` must outlive it.
+  /// `curl` must outlive the transfer.
   CurlTransfer(const fetch::Curl& curl, core::world::CallHttp call);
   ~CurlTransfer();
   CurlTransfer(const CurlTransfer&) = delete;
   CurlTransfer& operator=(const CurlTransfer&) = delete;
 
-  /// Makes the handle ready to be run, or says why the call cannot be made. `proxy` is empty for none.
+  /// Configures the handle. `proxy` may be empty. Returns an error message, or "" on success.
   std::string prepare(const std::string& proxy);
   CURL* handle() const { return easy_; }
-  /// To be called once, when libcurl has ended the transfer with `result`. Errors are in Go's words.
+  /// Call once, when libcurl has finished the transfer with `result`. Errors use Go's format.
   core::world::HttpAnswered finish(CURLcode result);
 
  private:
@@ -45,7 +45,7 @@ class CurlTransfer {
   std::string host_;
   std::string address_;  // "vault.example:8200"
   bool has_proxy_ = false;
-  bool has_head_ = false;  // of the answer, whole
+  bool has_head_ = false;  // all response headers have arrived
   bool is_full_ = false;   // `answer_limit` is reached
   core::world::HttpAnswered answer_;
 };

@@ -18,7 +18,7 @@ struct Destination {
   bool https = false;
   std::string host;  // in lower case
   std::uint16_t port = 0;
-  std::optional<core::Address> address;  // where the host is no name
+  std::optional<core::Address> address;  // set if the host is an IP address
 };
 
 std::string lowered(std::string text) {

@@ -1,4 +1,4 @@
-// Which proxy a URL is reached by, as Go's HTTP client decides it.
+// Selects the proxy for a URL with the same rules as Go's HTTP client.
 #pragma once
 
 #include <string>
@@ -8,13 +8,13 @@ namespace io_real::outgoing {
 struct Proxies {
   std::string http;
   std::string https;
-  /// Separated by commas: "*", addresses, networks, and names with their subdomains (".example.com": only those).
-  /// An address or a name may have a port.
+  /// A comma-separated list of "*", addresses, networks and domains. A domain includes its subdomains; ".example.com"
+  /// matches only subdomains. Addresses and domains may have a port.
   std::string exceptions;
 
-  /// HTTP_PROXY, HTTPS_PROXY and NO_PROXY, or else the same in lower case.
+  /// Reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY, falling back to the lowercase names.
   static Proxies from_environment();
-  /// Empty: the URL is reached directly, as one of this machine always is.
+  /// Returns the proxy, or "" for a direct connection. Loopback URLs are never proxied.
   std::string of(const std::string& url) const;
 };
 

@@ -1,4 +1,4 @@
-// Which redirects a call to a service follows.
+// The redirect policy for calls to services.
 #pragma once
 
 #include <optional>
@@ -7,14 +7,14 @@
 
 namespace io_real::outgoing {
 
-/// Of one call; the last redirect is then its answer.
+/// After this many redirects, a call returns the last redirect as its response.
 inline constexpr int max_redirects = 10;
 
-/// The request that `answer` asks for in place of `call`; nothing when the answer is final.
+/// Returns the request that follows the redirect in `answer`, or nullopt if the response is final.
 ///
-/// 307 and 308 repeat the request; 301, 302 and 303 make a GET of it. Tokens of Consul and Vault go along, because a
-/// standby Vault redirects to the active one. A redirect is not followed from HTTPS to HTTP, or with an `Authorization`
-/// header or a form, which hold the secrets of a login.
+/// 307 and 308 repeat the request; 301, 302 and 303 turn it into a GET. Consul and Vault tokens are forwarded, because
+/// a standby Vault redirects to the active one. Redirects are not followed from HTTPS to HTTP, or for requests with an
+/// `Authorization` header or a form body, which contain login secrets.
 std::optional<core::world::CallHttp> redirected(const core::world::CallHttp& call,
                                                 const core::world::HttpAnswered& answer);
 

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::chrono::microseconds sample_period{10'000};
 constexpr int max_frames = 96;
-constexpr std::size_t handler_frames = 2;  // take_sample, and the kernel's return from it
+constexpr std::size_t handler_frames = 2;  // take_sample and the signal trampoline
 
 struct StackSlot {
   static constexpr int empty = 0, being_written = -1;
@@ -29,8 +29,8 @@ struct StackSlot {
   std::array<void*, max_frames> frames{};
 };
 
-// A signal handler has no arguments of ours, and may neither allocate nor lock. These pages stay untouched until the
-// first profile.
+// The ring is global because a signal handler takes no context and cannot allocate or lock. Its pages stay untouched
+// until the first profile.
 struct StackRing {
   std::array<StackSlot, 512> slots;
   std::atomic<std::size_t> next{0};
@@ -68,10 +68,10 @@ bool set_sampling(std::chrono::microseconds period) {
   return ::setitimer(ITIMER_PROF, &timer, nullptr) == 0;
 }
 
-// It stays: a signal may still be on its way when the timer stops, and would end the process.
+// The handler is never removed, because a signal still pending after the timer stops would kill the process.
 bool install_sampler() {
   void* frame = nullptr;
-  ::backtrace(&frame, 1);  // the first call loads the unwinder, which a handler must not
+  ::backtrace(&frame, 1);  // the first call loads the unwinder, which is unsafe in a handler
   struct sigaction action{};
   action.sa_handler = take_sample;
   action.sa_flags = SA_RESTART;

@@ -1,4 +1,4 @@
-// A timeline of the event loop: the kind of each event, and how long it took. Nothing of their content is kept.
+// Records the type and duration of each event on the loop. Event contents are not recorded.
 #pragma once
 
 #include <atomic>
@@ -17,11 +17,11 @@ class EventTrace {
  public:
   static constexpr std::size_t max_spans = 200'000;
 
-  /// False when a trace is being recorded already.
+  /// Returns false if a trace is already being recorded.
   bool start() { return !recording_.exchange(true); }
   bool is_recording() const { return recording_.load(std::memory_order_relaxed); }
   void add(const core::world::Event& event, core::Instant from, core::Instant to, std::size_t effects);
-  /// In the Trace Event Format, the JSON that Perfetto and chrome://tracing open.
+  /// Returns the trace as Trace Event Format JSON, for Perfetto and chrome://tracing.
   std::string finish();
 
  private:

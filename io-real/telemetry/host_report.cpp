@@ -87,7 +87,7 @@ json::object environment_report() {
   return out;
 }
 
-// Local disks only: asking a network file system whose server is gone never returns.
+// Reports only local disks, because querying an unreachable network file system would hang.
 json::object disk_report() {
   json::object out;
   FILE* const mounts = ::setmntent("/proc/self/mounts", "r");

@@ -1,4 +1,4 @@
-// What /v1/agent/host shows of this machine.
+// The host data for /v1/agent/host.
 #pragma once
 
 #include <string>

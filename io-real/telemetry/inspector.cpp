@@ -88,7 +88,8 @@ class Inspector::Job {
     const auto opened =
         what_.what == world::Inspection::journal ? reader.open_journal(what_) : reader.open_file(owner_.log_file_);
     if (!opened) return std::unexpected(opened.error());
-    Result part = "";  // an empty first part says that the log is open: a followed journal may be silent for long
+    // An empty first part confirms that the log is open, because a followed journal may stay idle for a long time.
+    Result part = "";
     while (hand_over(*part, stop)) {
       part = reader.read(stop);
       if (!part || part->empty()) break;
@@ -96,7 +97,7 @@ class Inspector::Job {
     return part;
   }
 
-  // False: no further part is wanted.
+  // Returns false if the inspection was cancelled.
   bool hand_over(const std::string& part, const std::stop_token& stop) {
     owner_.report_(world::ProcessInspected{what_.token, part, true});
     std::unique_lock lock(mutex_);
@@ -109,7 +110,7 @@ class Inspector::Job {
   std::condition_variable_any changed_;
   bool may_go_on_ = false;  // guarded by mutex_
   std::atomic<bool> done_ = false;
-  std::jthread thread_;  // last: it uses all of the above
+  std::jthread thread_;  // declared last because it uses the other members
 };
 
 Inspector::Inspector(std::string log_file, Report report)

@@ -1,4 +1,4 @@
-// Carries out InspectProcess, each on a thread of its own. Core limits how many there are.
+// Runs each InspectProcess on its own thread. Core limits the concurrency.
 #pragma once
 
 #include <functional>
@@ -17,14 +17,14 @@ class Inspector {
 
   /// `log_file` is empty when there is none. `report` is called from any thread.
   Inspector(std::string log_file, Report report);
-  /// Stops what is under way, and waits for that.
+  /// Cancels running inspections and waits for their threads.
   ~Inspector();
 
   void carry_out(const core::world::InspectProcess& effect);
   void carry_out(const core::world::ContinueInspection& effect);
   void carry_out(const core::world::EndInspection& effect);
 
-  /// The loop adds its events while this records.
+  /// The loop adds its events to this trace while it is recording.
   EventTrace& trace() { return trace_; }
 
  private:

@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t log_part_bytes = std::size_t{64} << 10;
 constexpr int stop_check_ms = 100;
 
-// With `output` as its standard output and error. Returns an errno.
+// Starts a program with stdout and stderr redirected to `output`. Returns 0 or an errno.
 int spawn_writing_to(int output, std::vector<std::string> words, pid_t& child) {
   std::vector<char*> arguments;
   arguments.reserve(words.size() + 1);
@@ -68,7 +68,7 @@ std::expected<void, std::string> LogReader::open_journal(const core::world::Insp
   const host::Fd output(ends[1]);
   std::vector<std::string> words{"journalctl", "--catalog", "--no-pager", "--unit=" + what.unit,
                                  fmt::format("--since={}s ago", what.duration / std::chrono::seconds(1))};
-  // The name that `operator debug` asks for stands for the package's other units, too.
+  // `operator debug` requests the unit "nomad". Include the other packaged units too.
   if (what.unit == "nomad") words.insert(words.end(), {"--unit=nomad-server", "--unit=nomad-client"});
   if (what.follow) words.emplace_back("--follow");
   pid_t child = 0;

@@ -27,10 +27,10 @@ using core::world::MetricsProtocol;
 using std::chrono::steady_clock;
 
 constexpr std::size_t max_waiting_batches = 4;
-constexpr timeval send_timeout{5, 0};  // of connecting, too
+constexpr timeval send_timeout{5, 0};  // also applies to connect
 constexpr std::chrono::minutes lookup_interval{1};
 constexpr std::chrono::minutes warning_interval{1};
-// A receiver's buffer holds about a hundred datagrams, and it gets no say in how fast they come.
+// Pace the datagrams, because there is no flow control and a receive buffer holds only about a hundred.
 constexpr std::size_t packets_a_burst = 16;
 constexpr std::chrono::milliseconds burst_pause{1};
 
@@ -40,13 +40,13 @@ std::string destination_text(const MetricsDestination& to) {
                      to.host.contains(':') ? "[" + to.host + "]" : to.host, to.port);
 }
 
-// A socket that is opened anew after each failure. Functions return the error, or "".
+// A socket that is reopened after each failure. Methods return an error message, or "" on success.
 class CollectorSocket {
  public:
   explicit CollectorSocket(MetricsDestination to) : to_(std::move(to)) {}
 
   std::string send(const std::vector<std::string>& packets) {
-    // UDP may never tell that a name has moved to another address.
+    // Resolve the name again periodically, because UDP may report no error when the address changes.
     if (to_.protocol == MetricsProtocol::udp && steady_clock::now() - opened_ > lookup_interval) socket_ = {};
     std::string error;
     if (socket_.get() < 0) error = to_.protocol == MetricsProtocol::unix_datagram ? open_path() : open_host();
@@ -79,7 +79,7 @@ class CollectorSocket {
     return connect(reinterpret_cast<const sockaddr*>(&address), sizeof address);
   }
 
-  // IPv4 first, where collectors usually listen; after a failure, the name's next address.
+  // Tries IPv4 first, where collectors usually listen, and moves to the next address after a failure.
   std::string open_host() {
     addrinfo hints{};
     hints.ai_socktype = type();
@@ -156,7 +156,7 @@ void MetricSender::carry_out(core::world::SendMetrics effect) {
   queue->batches.push_back(std::move(effect.packets));
   if (queue->batches.size() > max_waiting_batches) {
     queue->batches.pop_front();
-    if (error.empty()) error = "the collector does not keep up";
+    if (error.empty()) error = "the metrics collector is too slow";
   }
   queue->changed.notify_one();
   if (error.empty() || steady_clock::now() < queue->quiet_until) return;

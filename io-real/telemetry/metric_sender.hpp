@@ -13,14 +13,14 @@ namespace io_real::telemetry {
 
 class MetricSender {
  public:
-  /// Hears of failures, at most once a minute for each destination. It is called within carry_out().
+  /// Receives failures, at most once a minute per destination. It is called from carry_out().
   using Log = std::function<void(const core::world::Logged&)>;
 
   explicit MetricSender(Log log);
   /// Does not wait for the threads: a name lookup cannot be interrupted.
   ~MetricSender();
 
-  /// For sockets; the console is the caller's.
+  /// Handles only socket destinations. The caller handles console output.
   void carry_out(core::world::SendMetrics effect);
 
  private:

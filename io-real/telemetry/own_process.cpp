@@ -36,7 +36,7 @@ class StatFile {
   std::vector<std::string> fields_;
 };
 
-// Of a file with lines such as "VmRSS: 12 kB".
+// Parses a file with lines such as "VmRSS: 12 kB".
 std::map<std::string, double> numbers_in(const char* path) {
   std::map<std::string, double> out;
   std::ifstream file(path);
@@ -85,7 +85,7 @@ std::map<std::string, double> process_figures() {
     out["process_start_time_seconds"] = booted + stat.seconds_after_boot();
   }
   if (const std::size_t open = host::paths_in("/proc/self/fd").size(); open > 0)
-    out["process_open_fds"] = static_cast<double>(open - 1);  // one is for the listing
+    out["process_open_fds"] = static_cast<double>(open - 1);  // exclude the descriptor used for listing
   if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) == 0)
     out["process_max_fds"] = static_cast<double>(limit.rlim_cur);
   return out;
@@ -119,7 +119,7 @@ Profile thread_profile() {
   Profile out{"threads", "count", "Threads, and where in the kernel they wait. This program has no goroutines."};
   for (const std::filesystem::path& folder : host::paths_in("/proc/self/task")) {
     const StatFile stat(folder);
-    if (!stat.was_read()) continue;  // it has ended
+    if (!stat.was_read()) continue;  // the thread has exited
     const std::string id = folder.filename();
     const std::string place = host::read_line(folder / "wchan");
     out.samples.push_back(

@@ -1,4 +1,4 @@
-// What /proc says about this process.
+// Reads statistics of this process from /proc.
 #pragma once
 
 #include <map>
@@ -9,12 +9,12 @@
 
 namespace io_real::telemetry {
 
-/// By the names of Prometheus' process collector. What cannot be read is left out.
+/// Keys are the metric names of Prometheus' process collector. Unreadable values are omitted.
 std::map<std::string, double> process_figures();
 /// The arguments, separated by NUL.
 std::string command_line();
 std::vector<Mapping> executable_mappings();
-/// Resident memory by what is mapped.
+/// Resident memory per mapping.
 Profile memory_profile();
 /// Each thread with its state, and the kernel function that it waits in.
 Profile thread_profile();

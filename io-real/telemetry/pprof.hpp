@@ -13,7 +13,7 @@ namespace io_real::telemetry {
 struct Mapping {
   std::uint64_t start = 0;
   std::uint64_t limit = 0;
-  std::uint64_t offset = 0;  // in the file
+  std::uint64_t offset = 0;  // file offset
   std::string file;
 };
 
@@ -30,14 +30,14 @@ struct Profile {
   std::string comment;
   std::uint64_t period = 1;
   core::Duration duration{};
-  std::vector<Mapping> mappings{};  // the program's first
+  std::vector<Mapping> mappings{};  // the main executable comes first
   std::vector<Sample> samples{};
   std::map<std::uint64_t, std::string> functions{};  // mangled names, by address
 };
 
 /// Gzipped protobuf.
 std::string encode(const Profile& profile);
-/// A line for each sample with names, the largest first.
+/// Returns one line per named sample, largest first.
 std::string as_text(Profile profile);
 
 }  // namespace io_real::telemetry

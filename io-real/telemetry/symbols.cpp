@@ -14,7 +14,7 @@ using ElfSymbol = ElfW(Sym);
 
 constexpr std::uint64_t max_elf_table_bytes = std::uint64_t{256} << 20;
 
-// Empty when the file does not have them.
+// Reads `count` rows at `offset`. The result is empty if the file does not contain them.
 template <class Row>
 std::vector<Row> elf_rows(std::ifstream& file, std::uint64_t offset, std::uint64_t count) {
   if (count > max_elf_table_bytes / sizeof(Row)) return {};

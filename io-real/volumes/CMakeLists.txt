@@ -1,4 +1,5 @@
-# Folders of volumes and calls of CSI plugins, each in a short process of its own: only that process loads libcurl.
+# Volume directory operations and CSI plugin calls. Each runs in a short-lived process, so the agent need not load
+# libcurl.
 add_library(io_real_volumes STATIC)
 target_sources(io_real_volumes
   PRIVATE grpc.cpp volumes.cpp

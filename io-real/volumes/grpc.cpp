@@ -13,7 +13,7 @@
 namespace io_real::volumes {
 namespace {
 
-constexpr std::size_t frame_head = 5;                // whether it is compressed, and the length
+constexpr std::size_t frame_head = 5;                // compression flag and length
 constexpr std::size_t max_response_bytes = 4 << 20;  // gRPC's usual limit
 constexpr std::size_t internal = 13;
 constexpr std::size_t unavailable = 14;
@@ -41,7 +41,7 @@ std::size_t collect(char* bytes, std::size_t, std::size_t count, void* into) {
   return count;
 }
 
-// Of headers and trailers, as libcurl hands them on: a line each.
+// Finds a field in the header and trailer lines from libcurl.
 std::string_view field_of(std::string_view lines, const std::string& name) {
   const std::size_t at = lines.rfind("\n" + name + ": ");
   if (at == std::string_view::npos) return {};
@@ -49,7 +49,7 @@ std::string_view field_of(std::string_view lines, const std::string& name) {
   return lines.substr(0, lines.find('\r'));
 }
 
-// gRPC wants a broken escape kept as it is.
+// gRPC requires invalid escapes to be preserved.
 std::string percent_decoded(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -67,7 +67,8 @@ std::string percent_decoded(std::string_view text) {
 
 std::expected<std::string, std::string> call_grpc(const std::string& socket, const std::string& method,
                                                   const std::string& request, const std::string& timeout) {
-  // By its descriptor: the path may be too long for a socket address, and a link that a plugin made is not followed.
+  // Connect through a descriptor, because the path may be too long for a socket address and a plugin's symlink must not
+  // be followed.
   const host::Fd file(::open(socket.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   if (!file) return rpc_error(unavailable, fmt::format("dial unix {}: {}", socket, std::strerror(errno)));
   const auto curl = fetch::load_curl();

@@ -6,8 +6,8 @@
 
 namespace io_real::volumes {
 
-/// `method` is "csi.v1.Identity/Probe". Errors read as Go's do: "rpc error: code = NotFound desc = no such volume".
-/// `timeout` tells the server how long it has, in gRPC's form: "500m" for 500 ms. Empty: no limit.
+/// `method` is a name such as "csi.v1.Identity/Probe". `timeout` is sent to the server in gRPC's format ("500m" for 500
+/// ms); empty means no limit. Errors use Go's format: "rpc error: code = NotFound desc = no such volume".
 std::expected<std::string, std::string> call_grpc(const std::string& socket, const std::string& method,
                                                   const std::string& request, const std::string& timeout);
 

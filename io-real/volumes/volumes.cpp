@@ -42,7 +42,7 @@ Result make_volume(const std::string& path, mode_t mode, uid_t uid, gid_t gid) {
   return failed("set owner and mode of", path, error);
 }
 
-// A plugin in a container may run as any user, and sees only what is below the top.
+// A containerized plugin may run as any user, and sees only directories below `top`.
 void make_folders(const fs::path& top, std::span<const std::string> paths) {
   fs::create_directories(top);
   fs::permissions(top, fs::perms::owner_all);
@@ -50,7 +50,7 @@ void make_folders(const fs::path& top, std::span<const std::string> paths) {
   for (const std::string& path : paths) fs::create_directories(path);
 }
 
-// Never a file, nor a folder that has any: a volume may still be mounted there.
+// Never removes a regular file or a non-empty directory, because a volume may still be mounted there.
 void prune(const std::string& top, std::span<const std::string> paths) {
   for (const std::string& path : paths) {
     std::error_code ignored;
@@ -59,7 +59,7 @@ void prune(const std::string& top, std::span<const std::string> paths) {
   }
 }
 
-// What is mounted in it is not the volume's, and stays.
+// Mounts inside the volume do not belong to it and are left in place.
 Result remove_volume(const fs::path& path) {
   const host::Folder parent = host::Folder::at(path.parent_path());
   const bool is_gone = parent ? parent.remove(path.filename()) : errno == ENOENT;

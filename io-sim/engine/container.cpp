@@ -12,7 +12,7 @@ namespace json = boost::json;
 constexpr std::int64_t ns_a_second = 1'000'000'000;
 constexpr std::size_t uuid_length = 36;
 
-// "web-<allocation's id>"
+// Parses a container name of the form "<task>-<allocation ID>".
 core::world::TaskKey task_of(const std::string& name) {
   if (name.size() <= uuid_length) return {"", name};
   const auto dash = name.size() - uuid_length - 1;

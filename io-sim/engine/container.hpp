@@ -17,13 +17,13 @@ struct Container {
   Container(std::string its_name, boost::json::object asked_for, TrueTime now);
 
   std::string name;
-  boost::json::object configuration;  // as it was asked for
-  Launch launch;                      // the same as a task
+  boost::json::object configuration;  // from the create request
+  Launch launch;                      // the configuration as a task launch
   std::string network_of;             // the name of the container whose network it joins
   enum class State { created, running, exited } state = State::created;
   std::int32_t exit_code = 0;
   bool oom_killed = false;
-  bool interrupted = false;  // by the end of the engine or the machine; the API does not tell
+  bool interrupted = false;  // stopped with the engine or machine; not visible in the API
   std::int32_t stop_signal = sigterm;
   std::int64_t created = 0;  // seconds since 1970
   std::int64_t pid = 0;
@@ -31,12 +31,12 @@ struct Container {
   TrueTime ends_at = TrueTime::never();
   std::int32_t ends_with = 0;
   TaskLife life;
-  std::vector<core::world::EngineCallId> waiting;     // to be told of its end
-  std::vector<core::world::EngineCallId> collecting;  // its output; they get over a restart of the engine
+  std::vector<core::world::EngineCallId> waiting;     // calls waiting for the container to exit
+  std::vector<core::world::EngineCallId> collecting;  // log collection calls, which survive an engine restart
 
   bool runs() const { return state == State::running; }
   void set_cores(const std::string& cores);
-  /// The engine's network that it has an address in: "bridge", or any name. Empty: none.
+  /// The engine network in which the container has an address, such as "bridge", or "" if there is none.
   std::string network() const;
   std::string address() const;
   boost::json::object listed(const std::string& id) const;

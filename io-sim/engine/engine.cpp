@@ -17,12 +17,12 @@ namespace world = core::world;
 using engine::refusal;
 
 constexpr core::Duration killed_in{1'000'000};
-constexpr std::int32_t ended_by_signal = 128;  // plus its number: an exit code
+constexpr std::int32_t ended_by_signal = 128;  // the exit code is this plus the signal number
 constexpr std::int32_t ended_unseen = 255;
 
 bool is_of_podman(const engine::Container& container) { return container.launch.driver == "podman"; }
 
-// Podman's own API answers with the number alone.
+// The libpod API returns only the exit code.
 std::string waited_for(const engine::Container& container) {
   if (is_of_podman(container)) return std::to_string(container.exit_code);
   return json::serialize(json::object{{"StatusCode", container.exit_code}});
@@ -178,7 +178,7 @@ Engine::Reply Engine::start_container(const Request& request, const std::string&
     if (!containers_.at(other).runs()) return refusal(409, "cannot join network of a non running container: " + other);
   }
   container.life = script_ ? script_(container.launch) : TaskLife{};
-  if (container.life.fails_to_start) return refusal(400, "OCI runtime create failed: the script says that it fails");
+  if (container.life.fails_to_start) return refusal(400, "OCI runtime create failed: simulated failure");
   container.state = Container::State::running;
   container.interrupted = false;
   container.started_at = request.now;
@@ -261,7 +261,7 @@ void Engine::stop(TrueTime now, Ending how) {
   for (const auto& [when, answered] : std::exchange(answers_, {})) cut.insert(answered.call);
   for (auto& [id, container] : containers_) {
     for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
-    // Each of Podman's containers has a process of its own that watches it, and needs no service.
+    // Each Podman container has its own monitor process, so it survives without the service.
     if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && !ends_machine)) continue;
     for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
     const bool ends_well = is_orderly && container.life.is_ended_by(container.stop_signal);

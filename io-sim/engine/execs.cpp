@@ -7,7 +7,7 @@
 
 namespace io_sim::engine {
 
-// Without a terminal: which output, three zeros, the length with its highest byte first.
+// Without a terminal, output has a frame header: the stream ID, three zero bytes and a big-endian length.
 std::string Execs::Exec::framed(const std::string& output) const {
   if (tty || output.empty()) return output;
   std::string out{1, 0, 0, 0};

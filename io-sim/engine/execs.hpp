@@ -14,13 +14,13 @@ namespace io_sim::engine {
 class Execs {
  public:
   Reply create(const Request& request, bool task_is_healthy);
-  /// The pieces of the answer to /exec/ID/WHAT.
+  /// Returns the response chunks for /exec/ID/WHAT.
   std::vector<Reply> answer(const Request& request, const std::string& id, const std::string& what);
-  /// What comes back for input.
+  /// Handles input and returns the resulting output.
   std::vector<Reply> take(const core::world::SendToEngine& input);
 
   void cancel(core::world::EngineCallId call) { attached_.erase(call); }
-  /// The calls that wait for the end of their input.
+  /// Cancels and returns the calls that are still waiting for input.
   std::vector<core::world::EngineCallId> cancel_all();
 
  private:

@@ -24,16 +24,16 @@ struct Request {
 };
 
 struct Reply {
-  static constexpr std::uint16_t later = 0;  // a status: the answer comes when something has happened
+  static constexpr std::uint16_t later = 0;  // a pseudo-status that defers the response
   std::uint16_t status = 200;
   std::string body{};
-  core::Duration after{};  // beside the usual time
+  core::Duration after{};  // added to the usual latency
   bool more = false;
 };
 
 Reply refusal(std::uint16_t status, const std::string& message);
 
-// Empty where there is nothing of that kind.
+// These return an empty value if the key is missing or has another type.
 std::string text_of(const boost::json::object& object, std::string_view key);
 std::vector<std::string> texts_of(const boost::json::object& object, std::string_view key);
 

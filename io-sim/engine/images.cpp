@@ -22,7 +22,7 @@ Reply Images::inspect(const std::string& name, const ImageLife& life) {
 
 Reply Images::pull(const Request& request, const ImageLife& life, core::Duration usual) {
   const std::string name = pulled_name(request);
-  // Podman has begun its answer before it asks the registry.
+  // Podman sends its status line before it contacts the registry.
   if (life.missing && is_libpod(request))
     return {200, R"({"error":"reading manifest: manifest unknown"})"
                  "\n"};

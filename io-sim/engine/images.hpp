@@ -1,4 +1,5 @@
-// The images of a simulated engine. One is there when its pull has been answered; a pull ends with its caller.
+// The images of a simulated engine. An image exists once its pull completes. A pull is aborted if its caller
+// disconnects.
 #pragma once
 
 #include <map>
@@ -16,7 +17,7 @@ class Images {
 
   Reply inspect(const std::string& name, const ImageLife& life);
   Reply pull(const Request& request, const ImageLife& life, core::Duration usual);
-  /// The archive is taken to hold the next image that is missed.
+  /// Assumes that the archive contains the next missing image that is looked up.
   Reply load();
   Reply remove(const std::string& name, bool is_in_use);
 

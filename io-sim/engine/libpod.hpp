@@ -1,5 +1,5 @@
-// Podman's side of the simulated engine. The one engine of a host answers at Docker's socket and at Podman's, as where
-// the first is a link to the second. A socket is Podman's if its path says so, and rootless if it is below /run/user.
+// The Podman API of the simulated engine. A host's single engine serves both the Docker and the Podman socket, as if
+// one were a symlink to the other. The socket path selects Podman, and a path below /run/user selects rootless mode.
 #pragma once
 
 #include <optional>
@@ -10,13 +10,13 @@
 
 namespace io_sim::engine {
 
-/// It is a request of Podman's own API. Request::path is without "/libpod".
+/// Whether the request uses the libpod API. Request::path omits the "/libpod" prefix.
 bool is_libpod(const Request& request);
 
-/// What Podman says of itself; nothing for other requests and other sockets.
+/// Answers Podman's version and info requests. Returns nullopt for other requests and sockets.
 std::optional<Reply> about_podman(const Request& request);
 
-/// The body of Podman's request to create a container, as Docker would be told.
+/// Converts the body of a Podman create request to Docker's format.
 boost::json::object configuration_of(const boost::json::object& spec);
 
 }  // namespace io_sim::engine

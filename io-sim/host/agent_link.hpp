@@ -1,4 +1,5 @@
-// How the parts of a simulated host answer their agent: now or later, and only to the life of it that asked.
+// Delivers answers from a simulated host to its agent, immediately or after a delay. Answers are dropped if the agent
+// has restarted.
 #pragma once
 
 #include <cstdint>
@@ -17,26 +18,26 @@ namespace io_sim {
 
 class World;
 
-/// Why a call has no real answer.
+/// The reason that a call failed.
 struct CallFailure {
   enum class Kind { refused, answer_lost, timed_out };
   Kind kind = Kind::refused;
 
-  /// In the words of a Go program.
+  /// The error message in Go's format.
   std::string text() const;
   core::world::ErrorCode code() const;
 };
 
 /// One call of the agent that is answered once.
 struct OutsideCall {
-  std::optional<Service> service{};  // whose troubles it meets
-  core::world::WorkToken token{};    // by which EndWork ends it; zero: nothing does
-  core::Duration takes{};            // when all is well
+  std::optional<Service> service{};  // the service whose faults apply
+  core::world::WorkToken token{};    // for cancellation by EndWork; zero if not cancellable
+  core::Duration takes{};            // duration without faults
   core::Duration timeout{};          // zero: none
-  bool done_at_its_end = false;      // its work is not done if the agent ends or gives up before the answer
+  bool done_at_its_end = false;      // has no effect if the agent exits or cancels before the answer
   std::function<core::world::Event()> serve{};
   std::function<core::world::Event(const CallFailure&)> fail{};
-  std::function<bool()> is_cut_off{};  // asked when the answer is due: has its sender ended meanwhile?
+  std::function<bool()> is_cut_off{};  // checked when the answer is due: whether the service has stopped
 };
 
 class AgentLink {
@@ -48,20 +49,20 @@ class AgentLink {
   TrueTime now() const;
   /// Calls `what` later, whatever happens to the agent meanwhile.
   void after(core::Duration delay, std::function<void()> what) const;
-  /// Another number is another life of the agent.
+  /// Changes each time the agent restarts.
   std::uint64_t life() const;
-  /// To the life that runs now, if one does.
+  /// Sends an event to the current agent process, if one is running.
   void tell(core::world::Event event, core::Duration delay = {}) const;
 
-  /// How long the host takes to start a program, and to write a file. Both are drawn, and include the machine's lag.
+  /// Random durations for starting a program and for writing a file. Both include the machine's lag.
   core::Duration program_time() const;
   core::Duration file_time() const;
   Stream& chance() const;
   bool is_disk_full() const;
 
-  /// Carries a call out, with the fate that its service's troubles give it.
+  /// Executes a call, subject to its service's faults.
   void call(OutsideCall call);
-  /// For a call that somebody else serves in their own time. The function takes the answer.
+  /// Registers a call that is served asynchronously. Pass the answer to the returned function.
   std::function<void(core::world::Event)> await(OutsideCall call);
   Fate draw_fate(Service service);
 
@@ -85,7 +86,7 @@ class AgentLink {
   World& world_;
   NodeId node_;
   std::set<core::world::WorkToken> open_;
-  std::unique_ptr<Stream> fates_;  // made at the first trouble
+  std::unique_ptr<Stream> fates_;  // created at the first fault
 };
 
 }  // namespace io_sim

@@ -1,4 +1,4 @@
-// Downloads on a simulated host. They are staged, and end with the agent.
+// Artifact downloads on a simulated host. Staged downloads are discarded when the agent exits.
 #pragma once
 
 #include <map>
@@ -19,13 +19,13 @@ class Artifacts {
   void on(const core::world::EndWork& end) { staged_.erase(end.token); }
   void agent_ended() { staged_.clear(); }
 
-  /// How many staging areas there are.
+  /// The number of staging areas.
   std::size_t staged() const { return staged_.size(); }
 
  private:
   AgentLink& link_;
   AllocFiles& files_;
-  /// By path in the allocation's folder; empty while the download is not complete.
+  /// Staged files by path in the allocation directory. Empty until the download completes.
   std::map<core::world::WorkToken, std::map<std::string, std::string>> staged_;
 };
 

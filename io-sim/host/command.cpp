@@ -24,7 +24,7 @@ std::int32_t first_argument(const std::vector<std::string>& argv) {
   return number;
 }
 
-// False: the shell that runs it ends.
+// Returns false if the command exits the shell.
 bool run_one_command(const std::vector<std::string>& argv, bool task_is_healthy, CommandResult& result) {
   if (argv.empty()) return true;
   const std::string program = argv[0].substr(argv[0].rfind('/') + 1);

@@ -1,8 +1,7 @@
 // Commands inside of tasks: exec sessions, script checks, change scripts.
 //
-// `echo`, `true`, `false`, `sleep`, `exit` and `cat` without arguments do what they do, also in `sh -c "a; b"`. Any
-// other command stands for a check of the task: it prints nothing, and exits with 0 if the task is healthy, else
-// with 2.
+// `echo`, `true`, `false`, `sleep`, `exit` and `cat` (without arguments) behave as usual, also in `sh -c "a; b"`. Any
+// other command acts as a health check: it prints nothing, and exits with 0 if the task is healthy and 2 otherwise.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +16,7 @@ struct CommandResult {
   std::string output;
   std::int32_t exit_code = 0;
   core::Duration takes{};
-  bool copies_input = false;  // to its output; it ends when the input does
+  bool copies_input = false;  // echoes its input until EOF
 };
 
 CommandResult run_command(const std::vector<std::string>& argv, bool task_is_healthy);

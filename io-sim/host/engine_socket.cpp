@@ -10,9 +10,9 @@ namespace world = core::world;
 
 namespace {
 
-constexpr world::EngineCallId nobody{~std::uint64_t{0}};  // the call of an agent that waits no more
+constexpr world::EngineCallId nobody{~std::uint64_t{0}};  // the ID for calls that the agent has abandoned
 
-// The container that holds a group's network is no task.
+// The container that holds a group's network is not a task.
 bool is_task(const Launch& launch) { return launch.env.contains("NOMAD_ALLOC_ID"); }
 
 bool is_pull(const world::CallEngine& call) {
@@ -23,7 +23,7 @@ world::EngineAnswered refusal_of(const world::CallEngine& call) {
   constexpr std::uint16_t server_error = 500;
   return {call.call, server_error,
           is_pull(call) ? R"({"message":"received unexpected HTTP status: 503 Service Unavailable"})"
-                        : R"({"message":"the script says that it fails"})",
+                        : R"({"message":"simulated failure"})",
           false, ""};
 }
 
@@ -64,7 +64,7 @@ Engine& EngineSocket::install(Engine::Traits traits) {
 
 void EngineSocket::on(const world::CallEngine& call) {
   if (!engine_) {
-    if (call.when_there) return;  // which it never is
+    if (call.when_there) return;  // the call waits forever
     const std::string path = call.endpoint.substr(call.endpoint.find("://") + 3);
     return link_.tell(world::EngineAnswered{call.call, 0, "", false,
                                             "dial unix " + path + ": connect: no such file or directory",
@@ -88,7 +88,7 @@ void EngineSocket::on(const world::CallEngine& call) {
   link_.after(fate.before, std::move(later));
 }
 
-// The engine carries out what it has read, though the caller may be gone.
+// The engine executes a received request even if the caller has disconnected.
 void EngineSocket::arrive(world::CallEngine call, std::uint64_t life) {
   if (frozen_) return while_frozen_.push_back([this, call, life] { arrive(call, life); });
   const bool is_awaited = life == link_.life() && open_.contains(call.call);
@@ -127,7 +127,7 @@ void EngineSocket::on(const world::CollectContainerLogs& collect) {
   advance();
 }
 
-// Passes on what it has to say by now, and comes back when there is more.
+// Delivers the responses that are due and schedules the next step.
 void EngineSocket::advance() {
   for (world::EngineAnswered& answered : engine_->advance(link_.now())) pass_on(std::move(answered));
   if (engine_->next() >= wakes_at_) return;
@@ -171,7 +171,7 @@ void EngineSocket::agent_ended() {
 void EngineSocket::stop(Engine::Ending how) {
   if (!engine_) return;
   ++stops_;
-  // Requests that it had not read fail like those that come from now on.
+  // Unread requests fail in the same way as new ones.
   engine_->stop(link_.now(), how);
   thaw();
 }

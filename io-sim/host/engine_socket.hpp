@@ -1,5 +1,5 @@
-// The way from an agent to its host's container engine. The engine may be missing, down, late at boot or frozen, and
-// each call meets the troubles of the engine or, for a pull, of the registry.
+// The connection from an agent to its host's container engine. The engine may be missing, down, slow to start or
+// frozen. Calls are subject to the engine's faults, and pulls to the registry's.
 #pragma once
 
 #include <cstdint>
@@ -26,14 +26,14 @@ class EngineSocket {
   void agent_ended();
 
   Engine& install(Engine::Traits traits);
-  /// Null: the machine has none.
+  /// Null if the machine has no engine.
   Engine* engine() const { return engine_.get(); }
   void stop(Engine::Ending how);
   void start();
-  /// A frozen engine takes connections and says nothing. Its containers go on.
+  /// A frozen engine accepts connections but does not respond. Its containers keep running.
   void freeze();
   void thaw();
-  /// The machine has started: so does the engine, after its traits' `starts_in`.
+  /// Call when the machine boots. The engine starts after `starts_in`.
   void boot();
   void replace();
   void kill_for_memory(const std::string& container);
@@ -42,7 +42,7 @@ class EngineSocket {
   struct Open {
     core::Duration patience{};
     Fate fate{};
-    bool heard = false;  // a part of the answer has come
+    bool heard = false;  // part of the response has been delivered
   };
 
   void arrive(core::world::CallEngine call, std::uint64_t life);
@@ -54,7 +54,7 @@ class EngineSocket {
   AgentLink& link_;
   Tasks& tasks_;
   std::unique_ptr<Engine> engine_;
-  std::map<core::world::EngineCallId, Open> open_;  // of this life of the agent
+  std::map<core::world::EngineCallId, Open> open_;  // calls of the current agent process
   TrueTime wakes_at_ = TrueTime::never();
   std::uint64_t stops_ = 0;
   bool frozen_ = false;

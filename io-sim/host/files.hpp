@@ -1,5 +1,5 @@
-// The folders of allocations on a simulated host. They outlive the agent and a reboot, but for `secrets` and
-// `private`, which lie in memory. Writing fails while the disk is full.
+// Allocation directories on a simulated host. They survive agent restarts and reboots, except that a reboot clears the
+// in-memory `secrets` and `private`. Writes fail while the disk is full.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace io_sim {
 
 class AllocFiles {
  public:
-  /// A file of an allocation: its id, and the path within its folder.
+  /// An allocation ID and a path within its directory.
   using FileName = std::pair<std::string, std::string>;
 
   AllocFiles(AgentLink& link, const Machinery& machinery) : link_(link), machinery_(machinery) {}
@@ -31,20 +31,20 @@ class AllocFiles {
   void on(const core::world::ReadAllocFile& read) const;
   void on(const core::world::ListAllocDir& list) const;
 
-  /// What `path` means in an allocation's folder: the link TASK/alloc is followed.
+  /// Resolves `path` in an allocation directory, following the TASK/alloc symlink.
   FileName resolve(const std::string& alloc_id, std::string_view path) const;
-  /// Why the file cannot be written; empty: it can.
+  /// Returns an error if the file cannot be written, and "" otherwise.
   std::string why_not_writable(const FileName& name) const;
   std::map<FileName, std::string>& contents() { return contents_; }
   const std::map<FileName, std::string>& contents() const { return contents_; }
-  /// By allocation: its tasks.
+  /// The task names of each allocation.
   const std::map<std::string, std::vector<std::string>>& folders() const { return folders_; }
 
   void lose_memory();
   void clear();
 
  private:
-  /// Of the entries that are no plain files with mode 0644.
+  /// Metadata for entries other than regular files with mode 0644.
   struct Details {
     char kind = '-';  // as `ls -l` shows it
     std::uint32_t mode = 0644;
@@ -62,7 +62,7 @@ class AllocFiles {
   const Machinery& machinery_;
   std::map<std::string, std::vector<std::string>> folders_;
   std::map<std::string, std::set<std::string>> linked_tasks_;  // by allocation
-  std::map<FileName, std::string> contents_;  // a link has its target, a folder that was made by name nothing
+  std::map<FileName, std::string> contents_;                   // a symlink stores its target, an explicit directory ""
   std::map<FileName, Details> details_;
 };
 

@@ -1,4 +1,4 @@
-// What a simulated host and the agent's process say of themselves, and the collector that takes the agent's metrics.
+// Simulated host and process statistics, and the collector that receives the agent's metrics.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a simulated machine is made of, and what it says of itself: that it is a Debian 12 host.
+// The hardware and software of a simulated machine. It fingerprints as a Debian 12 host.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +15,13 @@ struct Machinery {
   std::uint32_t cpu_cores = 4;
   std::uint64_t memory_mb = 8192;
   std::uint64_t disk_mb = 100'000;
-  std::map<std::string, std::string> attributes;  // beside the usual ones
-  bool networks = false;                          // it has CNI plugins
-  double plugins_fail = 0;                        // the share of their calls
+  std::map<std::string, std::string> attributes;  // added to the default attributes
+  bool networks = false;                          // whether CNI plugins are installed
+  double plugins_fail = 0;                        // fraction of CNI calls that fail
   bool java = true;
   bool qemu = true;
-  std::map<std::string, std::string> files{};  // of the host, by path
-  bool consul_cni = false;                     // among its CNI plugins
+  std::map<std::string, std::string> files{};  // host files by path
+  bool consul_cni = false;                     // whether the consul-cni plugin is installed
 };
 
 core::world::HostFingerprinted fingerprint_of(const Machinery& machinery, const std::string& name,

@@ -54,7 +54,7 @@ void Networks::on(const world::RemoveNetworkNamespace& remove) {
               }});
 }
 
-// What a plugin prints.
+// Runs a plugin's ADD and returns its output.
 std::string Networks::add(const std::string& alloc_id, const std::string& plugin) {
   AllocNetwork& network = networks_[alloc_id];
   network.made.insert(plugin);
@@ -66,7 +66,7 @@ std::string Networks::add(const std::string& alloc_id, const std::string& plugin
          network.address + R"(/20"}]})";
 }
 
-// What a plugin makes is there at once, even if it then fails. What it removes goes at its end.
+// ADD takes effect immediately, even if the plugin then fails. DEL takes effect when the plugin finishes.
 void Networks::run_plugin(const world::RunProgram& program) {
   const std::string plugin = program.argv[0].substr(program.argv[0].rfind('/') + 1);
   const std::string alloc_id = program.env.at("CNI_CONTAINERID");
@@ -76,8 +76,7 @@ void Networks::run_plugin(const world::RunProgram& program) {
   const auto fail = [token = program.token](const CallFailure& failure) {
     if (failure.kind == CallFailure::Kind::timed_out)
       return world::ProgramRan{.token = token, .error = failure.text(), .code = failure.code()};
-    return world::ProgramRan{
-        .token = token, .exit_code = 1, .output = R"({"code": 11, "msg": "the script says that it fails"})"};
+    return world::ProgramRan{.token = token, .exit_code = 1, .output = R"({"code": 11, "msg": "simulated failure"})"};
   };
   const auto serve = [this, token = program.token, plugin, alloc_id, adds, checks, fails, fail,
                       ports = mapped_ports(program.input)] {
@@ -86,7 +85,8 @@ void Networks::run_plugin(const world::RunProgram& program) {
     if (fails) return fail({});
     const auto found = networks_.find(alloc_id);
     if (checks && (found == networks_.end() || !found->second.made.contains(plugin)))
-      return world::ProgramRan{.token = token, .exit_code = 1, .output = R"({"code": 999, "msg": "it is not there"})"};
+      return world::ProgramRan{
+          .token = token, .exit_code = 1, .output = R"({"code": 999, "msg": "the network does not exist"})"};
     if (!adds && !checks) {
       networks_[alloc_id].made.erase(plugin);
       forget_empty();

@@ -1,5 +1,5 @@
-// Networks of allocations: namespaces, and the CNI plugins that put something into them. They outlive the agent that
-// asked for them; one that dies while a plugin runs does not learn what that has made.
+// Simulated allocation networks: namespaces and CNI plugins. Networks outlive the agent. If the agent dies while a
+// plugin runs, it never receives the result.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +16,9 @@ namespace io_sim {
 
 struct AllocNetwork {
   bool has_namespace = false;
-  std::set<std::string> made;                        // by which plugins
-  std::string address{};                             // of the allocation, once a plugin has given it one
-  std::map<std::int64_t, std::int64_t> published{};  // ports of the host that lead there, and where to
+  std::set<std::string> made;                        // plugins that have configured this network
+  std::string address{};                             // the allocation's address, once assigned
+  std::map<std::int64_t, std::int64_t> published{};  // maps host ports to ports in the namespace
 };
 
 class Networks {
@@ -29,7 +29,7 @@ class Networks {
   void on(const core::world::RemoveNetworkNamespace& remove);
   void run_plugin(const core::world::RunProgram& program);
 
-  /// By allocation.
+  /// The networks by allocation ID.
   std::map<std::string, AllocNetwork>& all() { return networks_; }
   const std::map<std::string, AllocNetwork>& all() const { return networks_; }
 

@@ -22,7 +22,7 @@ void Programs::on(const world::RunProgram& program) {
   if (!program.inside && program.argv.front() == "consul") return run_consul(link_, program);
   const HostTask* const task = program.inside ? tasks_.running(*program.inside) : nullptr;
   if (program.inside && task == nullptr)
-    return link_.tell(world::ProgramRan{.token = program.token, .error = "the task does not run"});
+    return link_.tell(world::ProgramRan{.token = program.token, .error = "the task is not running"});
   const CommandResult result =
       task == nullptr ? run_on_host(program) : run_command(program.argv, task->is_healthy(link_.now()));
   world::ProgramRan ran{

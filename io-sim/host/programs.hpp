@@ -1,4 +1,4 @@
-// Short programs on a simulated host: whose each one is, and the few that the agent runs for itself.
+// Dispatches RunProgram on a simulated host, and implements the few programs that the agent runs for itself.
 #pragma once
 
 #include "core/world/work.hpp"

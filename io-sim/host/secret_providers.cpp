@@ -40,7 +40,7 @@ std::string provided_password(std::string_view job_id, std::string_view path) {
 bool run_secret_provider(AgentLink& link, const Machinery& machinery, const core::world::RunProgram& program) {
   using core::world::ProgramRan;
   if (program.inside || program.argv.size() < 2) return false;
-  // Every client asks this when it starts, so no choice is spent on it.
+  // Every client lists the providers at startup, so answer without drawing a random number.
   if (program.argv.back() == secret_provider_folder) {
     link.tell(ProgramRan{.token = program.token, .output = list_secret_providers(machinery)});
     return true;
@@ -55,7 +55,7 @@ bool run_secret_provider(AgentLink& link, const Machinery& machinery, const core
     ran.output = fetched_secret(program);
   else
     ran.output = boost::json::serialize(boost::json::object{{"type", "secrets"}, {"version", file->second}});
-  // One that fails has printed the secret before, on both of its outputs.
+  // A failing provider prints the secret to stdout and stderr first.
   const auto fail = [ran](const CallFailure& failure) {
     ProgramRan failed{.token = ran.token, .exit_code = 1, .output = ran.output, .errors = ran.output};
     if (failure.kind == CallFailure::Kind::timed_out) {

@@ -1,8 +1,8 @@
-// External secret providers on a simulated host. Each file of the machine in `secret_provider_folder` is one, and its
-// text is the provider's version. A fetch meets the troubles of the service "secrets".
+// External secret providers on a simulated host. Each host file in `secret_provider_folder` is a provider, and its
+// contents are the version. Fetches are subject to the faults of the "secrets" service.
 //
-// A provider answers with the keys `password`, which is provided_password(), `label`, which is the path, and `token`,
-// which is its variable TOKEN. For the path "missing" it answers with an error.
+// A provider returns the keys `password` (provided_password()), `label` (the path) and `token` (its TOKEN variable).
+// The path "missing" returns an error.
 #pragma once
 
 #include <string>
@@ -15,12 +15,12 @@
 namespace io_sim {
 
 inline constexpr std::string_view secret_provider_folder = "/var/lib/nomad/common_plugins/secrets";
-/// Every simulated password begins with this, so that a checker can find it where it must not be.
+/// Every simulated password has this prefix, so that a checker can detect leaks.
 inline constexpr std::string_view secret_mark = "top-secret-";
 
 std::string provided_password(std::string_view job_id, std::string_view path);
 
-/// False: the program is no provider, and no listing of their folder.
+/// Returns false if the program neither is a provider nor lists the provider directory.
 bool run_secret_provider(AgentLink& link, const Machinery& machinery, const core::world::RunProgram& program);
 
 }  // namespace io_sim

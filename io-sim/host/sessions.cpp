@@ -6,7 +6,7 @@ namespace world = core::world;
 
 void Sessions::on(const world::OpenSession& open) {
   const HostTask* const task = tasks_.running(open.inside);
-  if (task == nullptr) return link_.tell(world::SessionEnded{open.session, 0, "the task does not run"});
+  if (task == nullptr) return link_.tell(world::SessionEnded{open.session, 0, "the task is not running"});
   const CommandResult& command = open_[open.session] = run_command(open.argv, task->is_healthy(link_.now()));
   if (!command.output.empty()) link_.tell(world::SessionOutput{open.session, command.output});
   if (command.copies_input) return;
@@ -20,7 +20,7 @@ void Sessions::on(const world::SendToSession& input) {
   if (found == open_.end()) return;
   const bool copies = found->second.copies_input;
   if (!input.bytes.empty()) {
-    link_.tell(world::SessionOutput{input.session, ""});  // the input was taken
+    link_.tell(world::SessionOutput{input.session, ""});  // acknowledge the input
     if (copies) link_.tell(world::SessionOutput{input.session, input.bytes});
   }
   if (input.ends && copies) end(input.session);

@@ -1,4 +1,4 @@
-// Commands that operators run inside of processes. They end with the agent.
+// Exec sessions in simulated process tasks. They end when the agent exits.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
-// What the programs in a simulated world do. The simulator runs no program: whoever scripts the run says how each
-// lives.
+// The scripted behaviour of simulated tasks. The simulator does not execute real programs.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +13,7 @@
 
 namespace io_sim {
 
-/// Linux's numbers, whatever the simulator runs on.
+/// Linux signal numbers, regardless of the platform that the simulator runs on.
 inline constexpr std::int32_t sigint = 2;
 inline constexpr std::int32_t sigkill = 9;
 inline constexpr std::int32_t sigterm = 15;
@@ -25,51 +24,53 @@ constexpr std::uint32_t signal_bit(std::int32_t signal) { return 1U << static_ca
 /// A task that is about to start: as a process, or with `image` in a container.
 struct Launch : core::world::StartTask {
   std::string image;
-  std::string network_mode{};                        // of a container, as the engine was told
-  std::map<std::int64_t, std::int64_t> published{};  // ports of the host that lead into the container, and where to
+  std::string network_mode{};                        // the container's network mode
+  std::map<std::int64_t, std::int64_t> published{};  // maps host ports to container ports
 };
 
 struct TaskLife {
-  std::optional<core::Duration> runs;  // nothing: until it is stopped
+  std::optional<core::Duration> runs;  // if unset, the task runs until it is stopped
   std::int32_t exit_code = 0;
   core::Duration starts_in{};
   bool fails_to_start = false;
-  bool oom_killed = false;  // it ends by the kernel's hand: exit code 137, signal 9
+  bool oom_killed = false;  // ends in an OOM kill: exit code 137, signal 9
   bool ignores_signals = false;
-  core::Duration stops_in = core::Duration{5'000'000};  // after a signal
-  /// A crash loop: so many starts, counted from the first on this host, end like this; the later ones as above.
+  core::Duration stops_in = core::Duration{5'000'000};  // time to exit after a signal
+  /// Simulates a crash loop: the first `crashes` starts on this host crash, and later ones behave as above.
   std::uint32_t crashes = 0;
   core::Duration crashes_after = core::Duration{100'000'000};
   std::int32_t crash_exit_code = 1;
-  /// It passes its checks from `healthy_after` until `healthy_for`, both counted from its start; nothing: to its end.
+  /// The task passes checks from `healthy_after` until `healthy_for`, both measured from its start. If unset, it stays
+  /// healthy.
   std::optional<core::Duration> healthy_for;
   core::Duration healthy_after{};
-  /// The signals that it handles or ignores, by signal_bit(). Most servers reload on SIGHUP, SIGUSR1 or SIGUSR2.
+  /// The signals that the task handles or ignores, as a signal_bit() mask. Most servers reload on SIGHUP, SIGUSR1 or
+  /// SIGUSR2.
   std::uint32_t survives = signal_bit(1) | signal_bit(10) | signal_bit(12);
-  std::uint64_t memory_mb = 8;  // more than its limit ends it, where its driver enforces one
+  std::uint64_t memory_mb = 8;  // the task is killed if this exceeds an enforced limit
   std::uint64_t cpu_percent = 1;
-  std::string prints{};                         // a line on standard output at its start
-  core::Duration prints_every{};                // ... and again at this interval
-  std::map<std::string, std::string> writes{};  // files at its start, by their path in the allocation's folder
+  std::string prints{};                         // a line written to stdout at startup
+  core::Duration prints_every{};                // the interval at which the line repeats
+  std::map<std::string, std::string> writes{};  // files written at startup, by path in the allocation directory
 
   bool is_ended_by(std::int32_t signal) const;
   bool is_healthy(core::Duration age) const { return age >= healthy_after && (!healthy_for || age < *healthy_for); }
   std::uint64_t cpu_ns(core::Duration age) const { return static_cast<std::uint64_t>(age.count()) / 100 * cpu_percent; }
 };
 
-/// How the fetching of an artifact goes.
+/// The scripted outcome of an artifact download.
 struct FetchLife {
-  core::Duration takes{};  // beyond the usual
-  std::string error;       // not empty: it fails with this
+  core::Duration takes{};  // added to the usual duration
+  std::string error;       // if set, the download fails with this error
   bool recoverable = true;
-  std::map<std::string, std::string> files{};  // what it unpacks to; empty: one file with the name of its source
+  std::map<std::string, std::string> files{};  // the unpacked files; defaults to one file named after the source
 };
 
-/// What the registry has under a name.
+/// The scripted behaviour of an image in the registry.
 struct ImageLife {
-  std::optional<core::Duration> pulls_in{};  // nothing: as the engine's traits say
+  std::optional<core::Duration> pulls_in{};  // defaults to the engine's pull time
   bool missing = false;
-  bool present = false;  // the engine has it from the start
+  bool present = false;  // the image is already on the host
 };
 
 }  // namespace io_sim

@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr std::int32_t killed_by = 128;            // plus the signal: an exit code
-constexpr std::uint64_t most_log_lines = 100'000;  // of one run of a task
+constexpr std::int32_t killed_by = 128;            // the exit code is this plus the signal number
+constexpr std::uint64_t most_log_lines = 100'000;  // per run of a task
 
 std::set<std::uint16_t> ports_of(const world::StartTask& start, const std::string& prefix) {
   std::set<std::uint16_t> out;
@@ -82,10 +82,11 @@ void Tasks::on(const world::StartTask& start) {
   const auto refuse = [&](const char* why, bool recoverable) {
     link_.tell(world::TaskStartFailed{start.key, why, recoverable}, takes);
   };
-  // As on the real host: nobody runs a task twice.
-  if (running(start.key) != nullptr) return refuse("the task is running already", false);
-  if (life.fails_to_start) return refuse("the script says that it fails to start", true);
-  // A real host would refuse one whose network namespace is not there. Here it starts, so that NETWORK finds it.
+  // Like the real host, refuse to start a running task again.
+  if (running(start.key) != nullptr) return refuse("the task is already running", false);
+  if (life.fails_to_start) return refuse("simulated start failure", true);
+  // A real host would fail if the network namespace is missing. Here the task starts, so that the NETWORK rule reports
+  // it.
   const HostTask& task = add(launch, life,
                              {.pid = ++last_pid_,
                               .start_ticks = static_cast<std::uint64_t>(link_.now().ns),
@@ -98,7 +99,7 @@ void Tasks::on(const world::StartTask& start) {
 void Tasks::on(const world::RecoverTask& recover) {
   const core::Duration takes = link_.program_time();
   const auto found = tasks_.find(recover.key);
-  // An agent that was killed before it kept the handle takes up whatever there is, as on the real host.
+  // As on a real host, an agent that was killed before it stored the handle recovers any task with this key.
   const bool any = recover.handle.pid == 0;
   if (found == tasks_.end() || !found->second.recorded || !(any || found->second.handle == recover.handle))
     link_.tell(world::TaskLost{recover.key, "no such process"}, takes);
@@ -137,7 +138,7 @@ void Tasks::end_after(core::Duration delay, const Key& key, std::int32_t signal)
 
 void Tasks::kill_for_memory(const Key& key) { end({key, killed_by + sigkill, sigkill, true}); }
 
-// While no agent runs, the end is only recorded.
+// If the agent is down, the exit is only recorded.
 void Tasks::end(const world::TaskExited& exited) {
   note_end(exited);
   link_.tell(exited);
@@ -167,7 +168,8 @@ void Tasks::write_logs(const std::string& alloc_id) {
 
 void Tasks::on(const world::MeasureTask& measure) const {
   const HostTask* const task = running(measure.key);
-  if (task == nullptr) return link_.tell(world::TaskMeasured{.token = measure.token, .error = "the task does not run"});
+  if (task == nullptr)
+    return link_.tell(world::TaskMeasured{.token = measure.token, .error = "the task is not running"});
   const std::uint64_t bytes = task->life.memory_mb << 20;
   link_.tell(world::TaskMeasured{.token = measure.token,
                                  .cpu_user_ns = task->life.cpu_ns(link_.now() - task->runs_since),
@@ -190,14 +192,14 @@ void Tasks::on(const world::KillFoundTasks& kill) {
   link_.tell(found(kill.token), link_.program_time());
 }
 
-// A task that still runs does not end because its folder is gone.
+// Removing the directory does not stop a running task.
 void Tasks::on(const world::RemoveAllocDir& remove) {
   std::erase_if(tasks_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id && each.second.ended; });
   std::erase_if(starts_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id; });
 }
 
-// As the supervisors of the real host do (io-real/host/supervisor/supervise_task.cpp): they look every five seconds,
-// ask at the second look in vain, and kill at the third.
+// Mirrors the real supervisors (io-real/host/supervisor/supervise_task.cpp), which check every five seconds, signal the
+// task after the second miss and kill it after the third.
 void Tasks::lose_records() {
   constexpr core::Duration look = 5s;
   for (auto& [key, task] : tasks_) {

@@ -1,5 +1,4 @@
-// The tasks of a simulated host: its processes, and the engine's containers as the host sees them. They outlive the
-// agent; a power loss ends them.
+// The processes and containers of a simulated host. They survive agent restarts but not a power loss.
 #pragma once
 
 #include <cstdint>
@@ -17,16 +16,16 @@ namespace io_sim {
 struct HostTask {
   core::world::TaskHandle handle;
   TaskLife life;
-  std::optional<core::world::TaskExited> ended;  // and how, when it has
-  std::uint64_t incarnation = 0;                 // tells its timers from those of an earlier life
+  std::optional<core::world::TaskExited> ended;  // set once the task has exited
+  std::uint64_t incarnation = 0;                 // invalidates the timers of earlier runs
   TrueTime runs_since{};
-  std::set<std::uint16_t> ports{};      // of the host, which it listens on
-  std::set<std::uint16_t> own_ports{};  // the same within its network
-  bool recorded = true;                 // in the agent's state folder
+  std::set<std::uint16_t> ports{};      // host ports that the task listens on
+  std::set<std::uint16_t> own_ports{};  // listening ports inside its network namespace
+  bool recorded = true;                 // has a record in the agent's state directory
   std::int32_t stop_signal = sigterm;
   bool logs = true;
-  std::uint64_t printed = 0;  // lines that are in its log
-  std::string cores{};        // that it may run on; empty: all
+  std::uint64_t printed = 0;  // number of lines logged so far
+  std::string cores{};        // allowed CPU cores; empty means all
 
   bool is_container() const { return !handle.container.empty(); }
   bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
@@ -48,22 +47,22 @@ class Tasks {
   void on(const core::world::KillFoundTasks& kill);
   void on(const core::world::MeasureTask& measure) const;
   void on(const core::world::RemoveAllocDir& remove);
-  // Logs are written when somebody looks at them.
+  // Logs are generated lazily, when they are read.
   void on(const core::world::ReadAllocFile& read) { write_logs(read.alloc_id); }
   void on(const core::world::ListAllocDir& list) { write_logs(list.alloc_id); }
 
-  // For the engine, which decides itself when a container starts and ends.
+  // Called by the engine, which controls when containers start and exit.
   TaskLife draw_life(const Launch& launch);
   HostTask& add(const Launch& launch, const TaskLife& life, core::world::TaskHandle handle);
   void note_end(const core::world::TaskExited& exited);
 
-  /// The kernel kills a process for want of memory.
+  /// Simulates an OOM kill.
   void kill_for_memory(const Key& key);
-  /// The state folder is gone. The supervisors notice that, and end their tasks.
+  /// Simulates the loss of the state directory. The supervisors detect it and stop their tasks.
   void lose_records();
-  /// The machine shuts down. A task that its stop signal ends does so in good order, with 0.
+  /// Simulates a host shutdown. A task that obeys its stop signal exits with 0.
   void shut_down();
-  /// A new boot: tasks are gone. Only the recorded ends of processes stay.
+  /// Simulates a power loss. All tasks disappear, and only recorded process exits remain.
   void lose_power();
   void forget_all() {
     tasks_.clear();
@@ -72,13 +71,13 @@ class Tasks {
 
   std::map<Key, HostTask>& all() { return tasks_; }
   const std::map<Key, HostTask>& all() const { return tasks_; }
-  /// Null when it does not run.
+  /// Returns null if the task is not running.
   const HostTask* running(const Key& key) const;
   std::string boot_id() const;
 
  private:
   void send_signal(const Key& key, std::int32_t signal);
-  /// `signal` 0: by itself.
+  /// A `signal` of 0 means that the task exits by itself.
   void end_after(core::Duration delay, const Key& key, std::int32_t signal);
   void end(const core::world::TaskExited& exited);
   void write_logs(const std::string& alloc_id);

@@ -59,7 +59,7 @@ bool Volumes::is_helper(const world::RunProgram& program) {
 }
 
 void Volumes::run_helper(const world::RunProgram& program) {
-  // Every client asks this when it starts. There are none, and no choice is spent on saying so.
+  // Every client lists the plugins at startup. There are none, so answer without drawing a random number.
   if (program.argv[2] == "plugins") return link_.tell(world::ProgramRan{.token = program.token});
   const bool is_csi = program.argv[2] == "grpc";
   const auto fail = [token = program.token, is_csi](const CallFailure& failure) {

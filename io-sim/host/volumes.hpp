@@ -1,5 +1,5 @@
-// The agent's helper for volumes on a simulated host (core/world/volume_program.hpp), and the CSI plugins behind it.
-// Every plugin has a controller, attaches and stages. What it has mounted stays until it is unmounted, or a reboot.
+// Simulates the volume helper (core/world/volume_program.hpp) and CSI plugins. Every plugin supports a controller,
+// attaching and staging. Mounts last until they are unmounted or the host reboots.
 #pragma once
 
 #include <set>

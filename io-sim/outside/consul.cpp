@@ -195,7 +195,7 @@ void run_all_checks(World& all) {
 
 world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
   if (call.method == "GET") run_all_checks(all);
-  // It judges the token, and knows no path of the catalog.
+  // The local agent checks the token, and returns 404 for catalog paths, which are handled next.
   world::HttpAnswered answer = consul.answer(call);
   if (answer.status == not_found) answer = read_catalog(all, host_and_target(call.url).second).value_or(answer);
   answer.token = call.token;
@@ -220,7 +220,7 @@ void ask_consul(AgentLink& link, const world::CallHttp& call, core::Duration may
   OutsideCall outside = http_call(link, Service("consul"), call, [&all, consul, call, refused, has_ended] {
     return has_ended() ? refused : serve_consul(all, *consul, call);
   });
-  // What it has done is done, though its process may end before it has said so.
+  // The request takes effect even if Consul stops before responding.
   outside.is_cut_off = has_ended;
   link.call(std::move(outside));
 }

@@ -1,5 +1,5 @@
-// The ACLs of a simulated Consul: logins by workload identity, and what each token may do. The agent's own token may do
-// all but register the services of tasks, so that a registration without its own token fails.
+// Simulated Consul ACLs: workload identity logins and token permissions. The agent's token allows everything except
+// registering task services, so a registration without a workload token fails.
 #pragma once
 
 #include <map>
@@ -18,21 +18,21 @@ class ConsulAcl {
   static constexpr const char* agent_token = "token-of-the-agent";
 
   struct Token {
-    // What the identity said that it was given for.
+    // Claims of the identity that was used to log in.
     std::string alloc_id;
     std::string service;
     std::string task;
     std::string node_id;
-    bool was_shown = false;  // so the answer to the login has reached its client
+    bool was_shown = false;  // the token has been used, so the client received it
     bool is_logged_out = false;
   };
 
   explicit ConsulAcl(std::string name) : name_(std::move(name)) {}
 
-  /// Nothing: the call is allowed, and is not about tokens.
+  /// Returns nullopt if the call is allowed and is not a token operation.
   std::optional<core::world::HttpAnswered> answer(const core::world::CallHttp& call, const std::string& path,
                                                   const boost::json::object& body);
-  /// Null: there is no such token, or none any more.
+  /// Returns null if the token does not exist.
   const Token* find(const std::string& secret) const;
   const std::map<std::string, Token>& all() const { return tokens_; }
 

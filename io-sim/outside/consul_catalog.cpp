@@ -41,7 +41,7 @@ json::value instances_named(World& all, const std::string& name) {
   return out;
 }
 
-// Null: not found.
+// Returns null if the path is not found.
 json::value catalog_at(World& all, const std::string& what) {
   json::value out;
   if (what == "datacenters") return json::array{json::value("dc1")};

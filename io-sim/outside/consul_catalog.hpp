@@ -1,4 +1,4 @@
-// What the Consul agents of all machines know together: the catalogue and the keys, as templates read them.
+// The cluster-wide Consul catalog and KV store that templates read.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +11,9 @@ namespace io_sim {
 
 class World;
 
-/// Nothing: the target is not of the catalogue or the keys.
+/// Returns nullopt if the target is not a catalog or KV path.
 std::optional<core::world::HttpAnswered> read_catalog(World& all, const std::string& target);
-/// Grows with each change of what read_catalog() says.
+/// Increases whenever the data behind read_catalog() changes.
 std::uint64_t catalog_index(World& all);
 
 }  // namespace io_sim

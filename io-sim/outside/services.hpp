@@ -1,4 +1,5 @@
-// Everything that an agent calls and that can be slow or fail. A row gives a service its scenario keys and its faults.
+// The external services that an agent calls and that can be slow or fail. Adding a row gives a service its scenario
+// keys and faults.
 #pragma once
 
 #include <array>
@@ -9,10 +10,10 @@
 namespace io_sim {
 
 struct ServiceRow {
-  std::string_view name;   // in scenarios
-  std::string_view title;  // in stories
-  /// A request that is on its way is carried out even if the agent has ended or given up. False for work that the
-  /// agent's own threads and child processes do.
+  std::string_view name;   // the key in scenario files
+  std::string_view title;  // the display name in stories
+  /// Whether an in-flight request still executes after the agent exits or cancels. False for work done by the agent's
+  /// own threads and child processes.
   bool outlives_agent = false;
 };
 
@@ -31,7 +32,7 @@ inline constexpr std::array services{
     ServiceRow{"namespaces", "the kernel's network namespaces"},
 };
 
-/// A row of the table. A name that it does not have does not compile.
+/// Refers to a row of the table. An unknown name is a compile error.
 class Service {
  public:
   consteval Service(const char* name) : place_(find(name).value().place_) {}  // NOLINT(google-explicit-constructor)

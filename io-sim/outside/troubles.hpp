@@ -1,4 +1,4 @@
-// What is wrong with outside services at the moment, and what that means for one call.
+// The active faults of external services, and their effect on each call.
 #pragma once
 
 #include <cstdint>
@@ -15,12 +15,12 @@ namespace io_sim {
 
 struct Trouble {
   Service service;
-  std::vector<NodeId> callers{};  // who is affected; empty: all
+  std::vector<NodeId> callers{};  // affected nodes; empty means all
   core::Duration least_delay{};
   core::Duration most_delay{};
-  double fails = 0;         // the share of calls that are refused, with nothing done
-  double loses_answer = 0;  // ... that are carried out, and the caller gets an error
-  double hangs = 0;         // ... that are carried out only when the trouble ends
+  double fails = 0;         // fraction of calls that fail without effect
+  double loses_answer = 0;  // fraction that take effect but return an error
+  double hangs = 0;         // fraction that block until the fault ends
 };
 
 using TroubleId = std::uint64_t;
@@ -29,19 +29,19 @@ using TroubleId = std::uint64_t;
 struct Fate {
   enum class Kind { answered, fails, loses_answer, hangs };
   Kind kind = Kind::answered;
-  core::Duration before{};  // until the service carries it out
-  core::Duration after{};   // from then until the answer leaves
-  TroubleId trouble = 0;    // 0: there is none
+  core::Duration before{};  // delay before the service executes the call
+  core::Duration after{};   // delay between execution and response
+  TroubleId trouble = 0;    // 0 if no fault applies
 };
 
 class Troubles {
  public:
   TroubleId begin(Trouble trouble);
-  /// The calls that hang go on. One that has ended is left alone.
+  /// Ends a fault and resumes its blocked calls. Does nothing if it has already ended.
   void end(TroubleId id);
   void end_all();
 
-  /// The newest one that affects the caller; 0: none.
+  /// Returns the newest fault that affects the caller, or 0.
   TroubleId find(Service service, NodeId caller) const;
   Fate draw(TroubleId id, Stream& chance) const;
   void when_over(TroubleId id, std::function<void()> go_on);

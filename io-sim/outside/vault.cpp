@@ -18,12 +18,12 @@ namespace json = boost::json;
 
 constexpr core::Duration lease_of_tokens{60'000'000'000};
 constexpr core::Duration longest_life{300'000'000'000};
-constexpr core::Duration longest_delay{20'000'000'000};  // while it is slow
+constexpr core::Duration longest_delay{20'000'000'000};  // applies while Vault is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
-// The mount "kv" has version 2, and so has any that is read as "MOUNT/data/...". "database" gives leases, and "pki"
-// certificates, of which "pki/issue/lasting" is valid for a day. Any other path has a password.
+// The "kv" mount, and any mount read as "MOUNT/data/...", is KV version 2. "database" issues leases and "pki" issues
+// certificates ("pki/issue/lasting" for a day). Any other path returns a password.
 void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
   const std::string serial = std::to_string(now.ns);
   if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))
@@ -102,7 +102,7 @@ Vault& World::open_vault() {
   return *vault_;
 }
 
-// What it has done is done, whether or not its answer arrives.
+// A request takes effect even if its response is lost.
 bool call_vault(AgentLink& link, const world::CallHttp& call) {
   Vault* const vault = link.world().vault();
   if (vault == nullptr || !call.url.starts_with(Vault::url)) return false;

@@ -23,7 +23,7 @@ world::HttpAnswered unanswered(world::WorkToken token, const std::string& host, 
 
 enum class Listening { nobody, unhealthy, healthy };
 
-// Tasks of one allocation may have been given the same port: one that is unhealthy is enough.
+// Tasks of one allocation may share a port. The port is unhealthy if any of them is.
 Listening listening_at(const AgentLink& link, const std::string& address) {
   const auto at = core::Address::parse(address, 80);
   if (!at) return Listening::nobody;
@@ -88,7 +88,7 @@ bool call_task(AgentLink& link, const world::CallHttp& call) {
   return true;
 }
 
-// The first that takes the URL answers.
+// The first service that handles the URL responds.
 constexpr std::array http_services{call_consul, call_vault, call_site, call_agent, call_task};
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Who answers an agent's HTTP requests and TCP connections. Each HTTP service is a function with a row in web.cpp.
+// Routes an agent's HTTP requests and TCP connections. Each HTTP service is a function listed in web.cpp.
 #pragma once
 
 #include <cstdint>
@@ -15,23 +15,23 @@ namespace io_sim {
 void call_http(AgentLink& link, const core::world::CallHttp& call);
 void connect_tcp(AgentLink& link, const core::world::ConnectTcp& call);
 
-// The services. False: the URL is not theirs.
+// Each service returns false if it does not handle the URL.
 bool call_consul(AgentLink& link, const core::world::CallHttp& call);
 bool call_vault(AgentLink& link, const core::world::CallHttp& call);
 
-/// The program `consul`, which asks the Consul of its machine.
+/// Simulates the `consul` command, which calls the local Consul agent.
 void run_consul(AgentLink& link, const core::world::RunProgram& program);
 
-/// For them: the call takes the usual time and meets the service's troubles.
+/// Builds a call with the usual latency that is subject to the service's faults.
 OutsideCall http_call(const AgentLink& link, std::optional<Service> service, const core::world::CallHttp& call,
                       std::function<core::world::HttpAnswered()> serve);
 
-/// Of "http://10.0.0.5:8080/health": "10.0.0.5:8080" and "/health".
+/// Splits "http://10.0.0.5:8080/health" into "10.0.0.5:8080" and "/health".
 std::pair<std::string, std::string> host_and_target(const std::string& url);
-/// Whether a healthy task listens there, as seen from this machine.
+/// Whether this machine can reach a healthy task at `address`.
 bool is_healthy_at(const AgentLink& link, const std::string& address);
 
-/// What a site has at a URL: the keys of an identity provider, the machines of a cloud.
+/// The response for a URL, such as an identity provider's keys or a cloud's instance list.
 struct Page {
   std::uint16_t status = 200;
   std::string body;

@@ -1,4 +1,4 @@
-// add, subtract and their like. The second argument is the one worked on, so that they can be piped: `5 | subtract 2`.
+// Arithmetic functions. The second argument is the left operand, so that pipes work: `5 | subtract 2`.
 #include <fmt/format.h>
 
 #include <cmath>
@@ -34,7 +34,7 @@ double as_real(const Value& value) {
 std::int64_t wrapped(std::uint64_t value) { return static_cast<std::int64_t>(value); }
 std::uint64_t bits(std::int64_t value) { return static_cast<std::uint64_t>(value); }
 
-/// Works on two numbers: floats when one is, naturals when both are, else integers.
+/// Computes in floating point if either operand is a float, unsigned if both are unsigned, and signed otherwise.
 template <typename OnReals, typename OnIntegers, typename OnNaturals>
 Result compute(std::string_view name, Arguments arguments, const OnReals& on_reals, const OnIntegers& on_integers,
                const OnNaturals& on_naturals) {
@@ -91,7 +91,7 @@ Result modulo(Arguments arguments, Context&) {
       [](std::uint64_t a, std::uint64_t b) { return a % b; });
 }
 
-/// The smaller or the larger of both, as it is. Of equal ones the first argument.
+/// Returns the smaller or larger argument unconverted, or the first if they are equal.
 template <bool largest>
 Result extreme(Arguments arguments, Context&) {
   constexpr auto name = largest ? "maximum" : "minimum";

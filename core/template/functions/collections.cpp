@@ -1,4 +1,4 @@
-// Lists and maps: looking for things in them, grouping, merging, counting; and scratch, the template's own map.
+// Functions that search, group, merge and count lists and maps, and the `scratch` map.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -48,7 +48,7 @@ Result contains(Arguments arguments, Context& context) {
   return Value(holds(arguments[1], arguments[0]));
 }
 
-/// Looks for the first of the wanted that is there, or is not; and says `found` when there is one.
+/// Returns `found` if any wanted element is present (or absent, if `looks_for_present` is false).
 template <bool looks_for_present, bool found>
 Result contains_some(Arguments arguments, Context& context) {
   if (!context.spend(size_of(arguments[0]) * (1 + size_of(arguments[1]) / 8))) return Context::too_much();
@@ -100,7 +100,7 @@ Result by_port(Arguments arguments, Context&) {
   });
 }
 
-/// What a service's metadata says for one key. `|int` makes it a number that sorts as a text.
+/// Returns a service's metadata value for a key. The `|int` suffix pads a number so that it sorts as a string.
 std::expected<std::string, std::string> metadata(const Value& service, std::string_view key) {
   const bool number = key.ends_with("|int");
   if (number) key.remove_suffix(4);
@@ -139,7 +139,7 @@ Result by_meta(Arguments arguments, Context&) {
 constexpr Type pair_map{Type::Kind::map, "map[string]*dependency.KeyPair", &types::pair, &types::text};
 constexpr Type pair_maps{Type::Kind::map, "map[string]map[string]*dependency.KeyPair", &pair_map, &types::text};
 
-/// Consul's pairs by the first part of their keys.
+/// Groups Consul KV pairs by the first segment of their keys.
 Result by_key(Arguments arguments, Context&) {
   std::map<std::string, Map> groups;
   for (const auto& pair : arguments[0].list()) {
@@ -157,9 +157,9 @@ Result by_key(Arguments arguments, Context&) {
   return Value(pair_maps, std::move(out));
 }
 
-constexpr std::size_t max_parts = 200;  // of a key that becomes maps within each other
+constexpr std::size_t max_parts = 200;  // limit on the segments of a key that is expanded into nested maps
 
-/// Sets `value` at the place that a key with slashes names.
+/// Stores `value` in nested maps, at the path given by a slash-separated key.
 std::optional<std::string> place(const Value& root, const std::string& key, const Value& value) {
   const auto parts = split(key, "/");
   if (parts.size() > max_parts) return "a key has too many parts";
@@ -168,7 +168,7 @@ std::optional<std::string> place(const Value& root, const std::string& key, cons
     const auto* found = here.map().find(parts[i]);
     const auto next = found ? *found : Value::zero(types::map);
     if (!next.is_map()) {
-      // The key as it was one level above.
+      // The error shows the key starting from the parent segment.
       auto from = i == 0 ? 0 : i - 1;
       std::string rest = parts[from];
       while (++from < parts.size()) rest += "/" + parts[from];
@@ -229,7 +229,7 @@ Result merge_maps(Arguments arguments, Context& context) {
   return arguments[0];
 }
 
-// Methods of `scratch`. The first argument is itself.
+// Methods of `scratch`. The first argument is the receiver.
 
 Result scratch(Arguments, Context&) { return Value::scratch(); }
 Result scratch_has(Arguments arguments, Context& context) {
@@ -251,7 +251,7 @@ Result scratch_map_set(Arguments arguments, Context& context) {
   if (!context.scratch.find(name)) context.scratch.set(name, Value::zero(types::map));
   const auto& held = *context.scratch.find(name);
   if (&held.type() != &types::map) return Fault(quote(name) + " is not a map");
-  if (reaches(arguments[3], held)) return Fault("a map cannot hold itself");
+  if (reaches(arguments[3], held)) return Fault("a map cannot contain itself");
   const auto& key = arguments[2].text();
   if (replaces || !held.map().find(key)) held.map().set(key, arguments[3]);
   return Value("");

@@ -1,4 +1,4 @@
-// eq, ne, lt, le, gt, ge: values of one kind, and integers of any width.
+// eq, ne, lt, le, gt and ge. Operands must be of the same kind, but integers of any width can be mixed.
 #include <compare>
 
 #include <fmt/format.h>
@@ -17,7 +17,7 @@ Fault incompatible(const Value& left, const Value& right) {
   return Fault(fmt::format("incompatible types for comparison: {} and {}", left.type().name, right.type().name));
 }
 
-/// Two integers, one of which has no sign.
+/// Compares a signed and an unsigned integer.
 std::strong_ordering compare_mixed(const Value& left, const Value& right) {
   if (left.kind() == Kind::natural) return 0 <=> compare_mixed(right, left);
   if (left.integer() < 0) return std::strong_ordering::less;
@@ -99,7 +99,7 @@ Result ordered(Arguments arguments, Context&) {
 
 bool less(std::partial_ordering order) { return order < 0; }
 bool at_most(std::partial_ordering order) { return order <= 0; }
-// As Go defines them, by what they are not: it shows with NaN.
+// Defined by negation, as in Go. This matters for NaN.
 bool greater(std::partial_ordering order) { return !at_most(order); }
 bool at_least(std::partial_ordering order) { return !less(order); }
 

@@ -1,4 +1,5 @@
-// spew_*: values with their types, for who writes templates. What would go to the agent's own output goes nowhere.
+// The spew_* debugging functions, which print values with their types. Output meant for the agent's stdout is
+// discarded.
 #include <utility>
 
 #include <fmt/format.h>
@@ -78,13 +79,13 @@ Result print_like_spew(Arguments arguments, Context& context) {
   return Value(print_formatted(arguments[0].text(), arguments.subspan(1), context.room()));
 }
 
-/// Functions of consul-template that work on the client's machine itself.
+/// Rejects the consul-template functions that act on the client's host.
 template <const std::string_view& reason>
 Result refused(Arguments, Context&) {
   return Fault(std::string(reason));
 }
 constexpr std::string_view no_programs = "templates cannot run programs in this version";
-constexpr std::string_view no_writing = "templates cannot write files of their own in this version";
+constexpr std::string_view no_writing = "templates cannot write additional files in this version";
 
 }  // namespace
 
@@ -97,7 +98,7 @@ void add_debug_functions(Functions& out) {
   out["spew_sprintf"] = {{text}, any, print_like_spew};
   out["plugin"] = {{text}, text, refused<no_programs>};
   out["writeToFile"] = {{text, text, text, text}, text, refused<no_writing>};
-  // The evaluator carries it out itself.
+  // Implemented in the evaluator.
   out["executeTemplate"] = {{text}, any, nothing};
 }
 

@@ -1,4 +1,4 @@
-// Values as text for others: JSON, YAML, TOML, base64; digests.
+// Encoding functions: JSON, YAML, TOML, base64 and digests.
 #include "core/template/base64.hpp"
 #include "core/template/digest.hpp"
 #include "core/template/function.hpp"

@@ -1,4 +1,4 @@
-// The functions that Go's templates have on their own, but for comparisons.
+// Go's built-in template functions, except comparisons.
 #include <fmt/format.h>
 
 #include "core/template/function.hpp"
@@ -16,7 +16,7 @@ Result length_of(Arguments arguments, Context&) {
   return Fault(fmt::format("len of type {}", arguments[0].type().name));
 }
 
-/// A value as a place in what has `size` elements.
+/// Converts a value to an index into a sequence of `size` elements.
 std::expected<std::size_t, std::string> position(const Value& value, std::size_t size) {
   std::int64_t at = 0;
   if (value.kind() == Type::Kind::integer) {
@@ -32,7 +32,7 @@ std::expected<std::size_t, std::string> position(const Value& value, std::size_t
   return static_cast<std::size_t>(at);
 }
 
-/// What a key given in a template is in a map: integers fit each other.
+/// Converts a value to a map's key type. Integer types are interchangeable.
 Result key_of(const Value& value, const Type& type) {
   if (value.is_nil()) {
     return type.kind == Type::Kind::any ? Result(value)
@@ -105,7 +105,7 @@ Result print_by_format(Arguments arguments, Context& context) {
   return Value(print_formatted(arguments[0].text(), arguments.subspan(1), context.room()));
 }
 
-/// What the escaping functions work on: one text as it is, else what print makes of them all.
+/// Returns the input of an escaping function: a single string unchanged, or else all arguments formatted as by print.
 std::string words_of(Arguments arguments, Context& context) {
   std::vector<Value> shown(arguments.begin(), arguments.end());
   for (auto& value : shown) {
@@ -181,7 +181,7 @@ void add_go_functions(Functions& out) {
   out["index"] = {{any}, any, index};
   out["slice"] = {{any}, any, slice};
   out["not"] = {{any}, nullptr, negate};
-  out["call"] = {{any}, any, negate};  // the evaluator carries it out itself
+  out["call"] = {{any}, any, negate};  // implemented in the evaluator
   out["print"] = {{}, each, print_them};
   out["println"] = {{}, each, print_on_a_line};
   out["printf"] = {{&types::text}, each, print_by_format};

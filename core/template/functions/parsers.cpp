@@ -1,4 +1,4 @@
-// Texts read as values. An empty text is the zero value of what is wanted.
+// Functions that parse strings. An empty string yields the zero value of the target type.
 #include <algorithm>
 #include <array>
 

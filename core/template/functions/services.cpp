@@ -1,5 +1,5 @@
-// The functions of Consul and Vault. Each call becomes a dependency; an empty argument, as from an unset variable, asks
-// for nothing.
+// Consul and Vault functions. Each call creates a dependency, unless its argument is empty (for example, an unset
+// variable).
 #include <fmt/format.h>
 
 #include "core/template/consul_records.hpp"
@@ -41,7 +41,7 @@ Result key_or_default(Arguments arguments, Context& context) {
   return !found || truth(*found) ? found : Result(arguments[1]);
 }
 
-// The safe ones wait until there are any.
+// safeLs and safeTree wait until the result is non-empty.
 Result pairs(const std::string& function, Arguments arguments, Context& context) {
   if (names_nothing(arguments)) return Value::zero(types::pairs);
   const Dependency wanted = of_consul(function, arguments[0].text());
@@ -55,7 +55,7 @@ Result instances(const char* function, Arguments arguments, Context& context) {
   return context.read(of_consul(function, all_of(arguments, "|")), Value::zero(types::health_services));
 }
 
-// Without a name it is the node of the local Consul agent.
+// The name defaults to the local Consul agent's node.
 Result node(Arguments arguments, Context& context) {
   std::string name = all_of(arguments, "");
   if (name.empty()) {

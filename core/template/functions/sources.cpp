@@ -1,5 +1,5 @@
-// Files, the host's addresses, and Nomad's services and variables: each call becomes a dependency, and the source tells
-// what is known of it.
+// Functions that read files, host addresses, and Nomad services and variables. Each call creates a dependency that is
+// looked up in the Source.
 #include <fmt/format.h>
 #include <re2/re2.h>
 
@@ -94,7 +94,7 @@ Result nomad_variable_exists(Arguments arguments, Context& context) {
   return Value(*found && !(*found)->is_nil());
 }
 
-/// The safe one waits until there are any.
+/// The safe variant waits until the list is non-empty.
 template <bool safe>
 Result nomad_variable_list(Arguments arguments, Context& context) {
   if (arguments.size() > 1) {

@@ -30,7 +30,7 @@ std::int64_t integer_of(const Value& value) {
     }
     case Type::Kind::text: {
       std::string_view text = value.text();
-      // "3.0" is whole as well.
+      // "3.0" also counts as an integer.
       if (const auto point = text.find('.'); point != std::string_view::npos && point > 0 &&
                                              text.find_first_not_of('0', point + 1) == std::string_view::npos) {
         text = text.substr(0, point);

@@ -1,4 +1,4 @@
-// What the files of sprig's functions share: its ways of making anything a text or a number.
+// Helpers shared by the sprig functions, including sprig's conversions to strings and numbers.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@ inline constexpr const Type* text = &types::text;
 inline constexpr const Type* integer = &types::integer;
 inline constexpr const Type* map = &types::map;
 
-/// A text as it is, anything else as %v prints it.
+/// Returns a string unchanged and formats any other value with %v.
 std::string text_of(const Value& value, const Context& context);
-/// What is no number is 0. Texts may have a base's prefix.
+/// Returns 0 for non-numeric values. Strings may have a base prefix.
 std::int64_t integer_of(const Value& value);
 double real_of(const Value& value);
 
-/// A function that changes one text.
+/// Wraps a string transformation as a template function.
 template <std::string (*change)(std::string_view)>
 Result changed(Arguments arguments, Context&) {
   return Value(change(arguments[0].text()));
@@ -30,7 +30,7 @@ Result changed(Arguments arguments, Context&) {
 inline void add(Functions& out, std::string_view name, Function function) {
   out["sprig_" + std::string(name)] = std::move(function);
 }
-/// The same that fails where the other has a way out; here both fail.
+/// Adds a function and its `must` variant. Unlike in sprig, both fail on errors.
 inline void add_with_must(Functions& out, const std::string& name, const Function& function) {
   add(out, name, function);
   add(out, "must" + std::string(1, static_cast<char>(name[0] - 'a' + 'A')) + name.substr(1), function);
@@ -48,7 +48,7 @@ void add_versions(Functions& out);
 void add_secrets(Functions& out);
 void add_certificates(Functions& out);
 
-/// What `sprig_semver` gives.
+/// The result type of `sprig_semver`.
 inline constexpr Type semver_type{Type::Kind::record, "*semver.Version"};
 const Functions& semver_methods();
 

@@ -1,4 +1,4 @@
-// sprig's ways of writing words: cases, initials, wrapped lines.
+// sprig functions for case conversion, initials and line wrapping.
 #include <algorithm>
 
 #include "core/template/functions/sprig.hpp"
@@ -17,7 +17,7 @@ std::u32string code_points(std::string_view from) {
   return out;
 }
 
-/// Each code point as `change` makes it, which is told the one before, or 0.
+/// Maps each code point through `change`, which also receives the previous code point (0 at the start).
 template <typename Change>
 std::string each(std::string_view from, const Change& change) {
   std::string out;
@@ -44,7 +44,7 @@ std::string swap_case(std::string_view from) {
   return each(from, [](std::uint32_t code, std::uint32_t) { return is_upper(code) ? to_lower(code) : to_upper(code); });
 }
 
-/// `HTTPServer` as `http_server`.
+/// Converts `HTTPServer` to `http_server`.
 template <char connector>
 std::string joined_words(std::string_view from) {
   const auto all = code_points(from);
@@ -56,7 +56,7 @@ std::string joined_words(std::string_view from) {
       continue;
     }
     const auto before = i > 0 ? all[i - 1] : U'_';
-    // A number belongs to the word before it, unless small letters follow: `bld4_floor`, `http_2xx`.
+    // A number joins the preceding word unless lowercase letters follow: `bld4_floor`, `http_2xx`.
     const auto end =
         std::find_if(all.begin() + static_cast<std::ptrdiff_t>(i), all.end(), [](char32_t c) { return !is_digit(c); });
     const bool begins_number = is_digit(code) && is_letter(before) && end != all.end() && is_lower(*end);
@@ -68,11 +68,11 @@ std::string joined_words(std::string_view from) {
   return out;
 }
 
-/// `http_server` as `HttpServer`. One connector between words goes.
+/// Converts `http_server` to `HttpServer`, removing one connector between words.
 std::string camel_case(std::string_view from) {
   std::string out;
   const auto all = code_points(from);
-  bool lowers = false;  // a word in capitals keeps its first alone
+  bool lowers = false;  // an uppercase word keeps only its first capital
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto code = all[i];
     if (is_connector(code)) {

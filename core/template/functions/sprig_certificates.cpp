@@ -13,7 +13,7 @@ namespace core::templates::sprig {
 namespace {
 
 constexpr Type certificate_type{Type::Kind::record, "sprig.certificate"};
-constexpr std::uint64_t key_steps = 500'000;  // of RSA with 2048 bits; 4096 take ten times as long
+constexpr std::uint64_t key_steps = 500'000;  // cost of an RSA-2048 key; RSA-4096 takes ten times as long
 constexpr std::uint64_t signature_steps = 100'000;
 
 Value certificate_value(std::string certificate, std::string key) {
@@ -38,7 +38,7 @@ Result custom_certificate(Arguments arguments, Context& context) {
   if (!certificate) return Fault("unable to decode base64 certificate");
   if (!key) return Fault("unable to decode base64 private key");
   if (!is_certificate(*certificate)) return Fault("unable to decode certificate");
-  if (!is_private_key(*key)) return Fault("error parsing private key: it is not a private key in PEM");
+  if (!is_private_key(*key)) return Fault("error parsing private key: not a PEM-encoded private key");
   return certificate_value(*certificate, *key);
 }
 
@@ -60,10 +60,10 @@ std::expected<void, std::string> add_names(CertificateRequest& request, const Va
 
 enum class Issued { authority, self_signed, by_authority };
 
-// The common name; but for an authority, addresses and names; days; the authority, if one signs; the key, if given.
+// Arguments: common name, IP addresses and DNS names (except for a CA), days, signing CA (if any), key (if any).
 template <Issued issued, bool has_key>
 Result issue(Arguments arguments, Context& context) {
-  constexpr std::int64_t most_days = 73'000;  // nanoseconds end in the year 2262
+  constexpr std::int64_t most_days = 73'000;  // nanosecond timestamps overflow in 2262
   if (!context.spend(has_key ? signature_steps : key_steps)) return Context::too_much();
   CertificateRequest request;
   request.common_name = arguments[0].text();

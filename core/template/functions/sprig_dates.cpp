@@ -15,13 +15,13 @@ namespace core::templates::sprig {
 namespace {
 
 constexpr std::int64_t ns_a_second = 1'000'000'000;
-constexpr std::int64_t most_seconds = 9'000'000'000;  // that nanoseconds can count
+constexpr std::int64_t most_seconds = 9'000'000'000;  // larger values overflow as nanoseconds
 
 Duration whole_seconds(std::int64_t seconds) {
   return Duration(std::clamp(seconds, -most_seconds, most_seconds) * ns_a_second);
 }
 
-// Go's zero time lies further back than a duration reaches.
+// The time since Go's zero time does not fit in a Duration.
 Duration time_since(const Value& time, const Context& context) {
   const WallTime then = wall_time_in(time);
   if (!then.is_set()) return whole_seconds(most_seconds);
@@ -38,7 +38,7 @@ Result ago(Arguments arguments, Context& context) {
   return Value(describe::duration_text(since));
 }
 
-// Of numbers sprig takes int64 alone, so a literal counts as 0.
+// The only numeric type that sprig accepts is int64, so an int literal counts as 0.
 Result duration_of_seconds(Arguments arguments, Context&) {
   const Value& given = arguments[0];
   const std::int64_t seconds = given.is_text()                  ? read_integer(given.text(), 10).value_or(0)
@@ -66,8 +66,8 @@ template <bool must>
 Result to_date(Arguments arguments, Context&) {
   const auto time = parse_time(arguments[1].text(), arguments[0].text());
   if (!time && must)
-    return Fault(
-        fmt::format("parsing time {} as {}: cannot parse it", quote(arguments[1].text()), quote(arguments[0].text())));
+    return Fault(fmt::format("parsing time {} as {}: the value does not match the layout", quote(arguments[1].text()),
+                             quote(arguments[0].text())));
   return go_time_of(time.value_or(WallTime{}));
 }
 

@@ -1,4 +1,4 @@
-// sprig's lists. They make new ones; the given stay as they are.
+// sprig's list functions. They return new lists and do not modify their arguments.
 #include <algorithm>
 #include <utility>
 
@@ -37,7 +37,7 @@ std::string_view kind_name(const Value& value) {
 
 Result kind_of(Arguments arguments, Context&) { return Value(kind_name(arguments[0])); }
 
-/// A function of a list that comes last or first among its arguments.
+/// Wraps a function whose argument at index `place` must be a list.
 template <std::size_t place, Result (*work)(const List&, Arguments, Context&), const char* const& verb>
 Result on_list(Arguments arguments, Context& context) {
   const auto& list = arguments[place];
@@ -73,7 +73,7 @@ Result compact(const List& list, Arguments, Context&) {
   return list_of(std::move(out));
 }
 
-/// Whether one of `list` is equal to `wanted`; nothing when the steps are used up.
+/// Whether `list` contains `wanted`. Returns nullopt if the step budget runs out.
 std::optional<bool> is_in(const Value& wanted, std::span<const Value> list, Context& context) {
   for (const auto& one : list) {
     if (const auto same = deep_equal(one, wanted, context); same != false) return same;
@@ -137,7 +137,7 @@ Result concat(Arguments arguments, Context& context) {
   return list_of(std::move(out));
 }
 
-/// Anything as texts: a list's elements but nil, or the one value.
+/// Converts the non-nil elements of a list, or a single value, to strings.
 std::vector<std::string> texts_of(const Value& value, Context& context) {
   std::vector<std::string> out;
   if (!value.is_list()) {

@@ -1,4 +1,4 @@
-// sprig's maps. `set` and `unset` change the map that is given, and all see it.
+// sprig's map functions. `set` and `unset` modify the map in place.
 #include <algorithm>
 
 #include "core/template/containers.hpp"
@@ -21,7 +21,7 @@ Result get(Arguments arguments, Context&) {
 }
 
 Result set(Arguments arguments, Context&) {
-  if (reaches(arguments[2], arguments[0])) return Fault("a map cannot hold itself");
+  if (reaches(arguments[2], arguments[0])) return Fault("a map cannot contain itself");
   arguments[0].map().set(arguments[1].text(), arguments[2]);
   return arguments[0];
 }
@@ -43,7 +43,7 @@ Result pluck(Arguments arguments, Context&) {
   return Value(types::list, std::move(out));
 }
 
-/// Sorted, where Go's come in any order.
+/// Returns the keys sorted. In Go their order is unspecified.
 Result keys(Arguments arguments, Context& context) {
   std::vector<Value> out;
   for (const auto& one : arguments) {
@@ -79,12 +79,12 @@ Result merge_all(Arguments arguments, Context& context) {
   return arguments[0];
 }
 
-/// dig "a" "b" DEFAULT MAP: what is at a.b.
+/// `dig "a" "b" DEFAULT MAP` returns the value at a.b.
 Result dig(Arguments arguments, Context&) {
   if (arguments.size() < 3) return Fault("dig needs at least three arguments");
   Value here = arguments.back();
   for (const auto& key : arguments.first(arguments.size() - 2)) {
-    if (!here.is_map() || !key.is_text()) return Fault("dig looks into maps by texts alone");
+    if (!here.is_map() || !key.is_text()) return Fault("dig requires nested maps and string keys");
     const auto* found = here.map().find(key.text());
     if (!found) return arguments[arguments.size() - 2];
     const Value next = *found;

@@ -1,4 +1,4 @@
-// sprig's numbers: whole ones, then floats. Anything that looks like a number is one.
+// sprig's integer and float functions. Arguments are converted to numbers where possible.
 #include <algorithm>
 #include <cmath>
 
@@ -14,7 +14,7 @@ std::uint64_t bits(const Value& value) { return static_cast<std::uint64_t>(integ
 Value whole(std::uint64_t value) { return Value(static_cast<std::int64_t>(value), types::int64); }
 Value whole(std::int64_t value) { return Value(value, types::int64); }
 
-/// Works through the arguments from the left.
+/// Folds the arguments from left to right.
 template <std::uint64_t (*step)(std::uint64_t, std::uint64_t)>
 Result fold(Arguments arguments, Context&) {
   std::uint64_t out = arguments.empty() ? 0 : bits(arguments[0]);
@@ -30,7 +30,7 @@ Result divide(Arguments arguments, Context&) {
   const auto left = integer_of(arguments[0]);
   const auto right = integer_of(arguments[1]);
   if (right == 0) return Fault("runtime error: integer divide by zero");
-  // The smallest number has no counterpart above zero.
+  // Dividing the minimum integer by -1 would overflow.
   if (right == -1) return remainder ? whole(std::int64_t{0}) : whole(std::uint64_t{0} - bits(arguments[0]));
   return whole(remainder ? left % right : left / right);
 }
@@ -48,7 +48,7 @@ Result extreme_real(Arguments arguments, Context&) {
   return Value(out);
 }
 
-/// 0.1 and 0.2 are 0.3 here: sprig counts in decimals, of which 15 digits are sure.
+/// Rounds to 15 digits to match sprig's decimal arithmetic, in which 0.1 + 0.2 is 0.3.
 double decimal(double value) { return read_real(fmt::format("{:.15g}", value)).value_or(value); }
 
 template <double (*step)(double, double)>
@@ -83,7 +83,7 @@ Result steps(std::int64_t from, std::int64_t to, std::int64_t by, Context& conte
   return Value(types::integers, std::move(out));
 }
 
-/// seq END, seq BEGIN END, seq BEGIN STEP END: the numbers as a text, the end among them.
+/// `seq END`, `seq BEGIN END` or `seq BEGIN STEP END` returns the numbers as a string. END is inclusive.
 Result seq(Arguments arguments, Context& context) {
   if (arguments.empty() || arguments.size() > 3) return Value("");
   const auto from = arguments.size() == 1 ? 1 : arguments[0].integer();

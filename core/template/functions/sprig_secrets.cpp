@@ -1,4 +1,4 @@
-// sprig's passwords, ciphers, base32 and chance. What is random comes from Context::draw.
+// sprig's password, cipher, base32 and random functions. All randomness comes from Context::draw.
 #include <crypt.h>
 #include <openssl/evp.h>
 
@@ -19,7 +19,7 @@
 namespace core::templates::sprig {
 namespace {
 
-constexpr std::uint64_t bcrypt_steps = 100'000;  // some 60 ms
+constexpr std::uint64_t bcrypt_steps = 100'000;  // about 60 ms
 constexpr std::uint64_t scrypt_steps = 400'000;
 constexpr std::size_t aes_block = 16;
 constexpr std::string_view base32_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
@@ -48,14 +48,14 @@ Result shuffled(Arguments arguments, Context& context) {
   return Value(std::move(out));
 }
 
-// sprig gives the errors of these functions as their text.
+// As in sprig, these functions return error messages as their result.
 Result bcrypt_hash(Arguments arguments, Context& context) {
   constexpr std::size_t longest = 72;
   constexpr unsigned long cost = 10;
   const std::string& password = arguments.back().text();
   if (password.size() > longest)
     return Value("failed to encrypt string with bcrypt: bcrypt: password length exceeds 72 bytes");
-  if (password.contains('\0')) return Fault("bcrypt: the password holds a zero byte");
+  if (password.contains('\0')) return Fault("bcrypt: the password contains a NUL byte");
   if (!context.spend(bcrypt_steps)) return Context::too_much();
   const std::string salt = context.draw(16, password);
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
@@ -64,7 +64,7 @@ Result bcrypt_hash(Arguments arguments, Context& context) {
                                             setting.size()) != nullptr
                                ? crypt_rn(password.c_str(), setting.data(), data.get(), sizeof(crypt_data))
                                : nullptr;
-  if (hash == nullptr) return Fault("this machine's libcrypt has no bcrypt");
+  if (hash == nullptr) return Fault("libcrypt on this host does not support bcrypt");
   return Value(hash);
 }
 
@@ -74,7 +74,7 @@ Result htpasswd(Arguments arguments, Context& context) {
   return hash ? Result(Value(arguments[0].text() + ':' + hash->text())) : hash;
 }
 
-// The Master Password algorithm, version 3: patterns by kind of password, and the characters for each of their letters.
+// Tables of the Master Password algorithm, version 3: the patterns for each password type, and their character classes.
 constexpr std::pair<std::string_view, std::string_view> password_patterns[] = {
     {"maximum", "anoxxxxxxxxxxxxxxxxx axxxxxxxxxxxxxxxxxno"},
     {"long",
@@ -99,7 +99,7 @@ std::string four_bytes(std::uint64_t number) {
           static_cast<char>(number)};
 }
 
-// Counter, kind, password, user, site.
+// Arguments: counter, password type, password, user, site.
 Result derive_password(Arguments arguments, Context& context) {
   const auto first = [](const auto& row) { return row.first; };
   const auto* const kind = std::ranges::find(password_patterns, arguments[1].text(), first);
@@ -125,7 +125,7 @@ Result derive_password(Arguments arguments, Context& context) {
   return Value(std::move(out));
 }
 
-// AES-256 in CBC mode. The key is the password, cut or filled up with zeros.
+// AES-256 in CBC mode. The key is the password, truncated or zero-padded.
 std::optional<std::string> aes_cbc(std::string key, std::string_view vector, std::string_view input, bool encrypts) {
   key.resize(crypto::key_bytes);
   const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> cipher(EVP_CIPHER_CTX_new(),
@@ -148,7 +148,7 @@ Result encrypt_aes(Arguments arguments, Context& context) {
   if (plain.empty()) return Value("");
   const std::string vector = context.draw(aes_block, plain);
   const auto sealed = aes_cbc(arguments[0].text(), vector, plain, true);
-  if (!sealed) return Fault("cannot encrypt");
+  if (!sealed) return Fault("AES encryption failed");
   return Value(encode_base64(vector + *sealed, Alphabet::standard));
 }
 
@@ -158,7 +158,7 @@ Result decrypt_aes(Arguments arguments, Context&) {
   if (!bytes) return Fault(bytes.error());
   const auto plain =
       bytes->size() > aes_block ? aes_cbc(arguments[0].text(), *bytes, bytes->substr(aes_block), false) : std::nullopt;
-  if (!plain) return Fault("cannot decrypt: the password is wrong, or the text is damaged");
+  if (!plain) return Fault("cannot decrypt: wrong password or corrupt ciphertext");
   return Value(*plain);
 }
 

@@ -1,4 +1,4 @@
-// sprig's texts: cutting, joining, quoting, encoding, regular expressions, paths.
+// sprig's string functions: slicing, joining, quoting, encoding, regular expressions and paths.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -55,7 +55,7 @@ Result abbreviate(Arguments arguments, Context&) {
   return Value(all.substr(0, static_cast<std::size_t>(width - 3)) + "...");
 }
 
-// Keeps `width` bytes with the dots, and among them the byte at `offset`.
+// Abbreviates to `width` bytes, including the ellipses, and keeps the byte at `offset` visible.
 Result abbreviate_both(Arguments arguments, Context&) {
   const std::int64_t width = arguments[1].integer();
   const std::string& all = arguments[2].text();
@@ -81,7 +81,7 @@ Result adler32(Arguments arguments, Context& context) {
   return Value(std::to_string(high << 16U | low));
 }
 
-// An expression that cannot be read matches nothing.
+// An invalid expression matches nothing.
 Result matches_if_valid(Arguments arguments, Context& context) {
   const Result matches = functions().at("regexMatch").call(arguments, context);
   return matches || context.is_hopeless() ? matches : Result(Value(false));
@@ -142,7 +142,7 @@ Result quote_meta(Arguments arguments, Context&) {
   return Value(std::move(out));
 }
 
-/// A path without `.`, `..` and double slashes where it can be.
+/// Removes `.`, `..` and repeated slashes from a path where possible.
 std::string clean_path(std::string_view path) {
   const bool rooted = path.starts_with('/');
   std::vector<std::string> kept;

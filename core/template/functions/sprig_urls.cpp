@@ -1,4 +1,4 @@
-// sprig's URLs, as Go's net/url takes them apart and joins them.
+// sprig's URL functions, which parse and join URLs like Go's net/url.
 #include <algorithm>
 #include <charconv>
 #include <optional>
@@ -13,7 +13,7 @@
 namespace core::templates::sprig {
 namespace {
 
-// Beside letters, digits and "-_.~", each part of a URL has characters that stay as they are.
+// The characters that each part of a URL leaves unescaped, besides letters, digits and "-_.~".
 constexpr std::string_view plain_in_user = "$&+,;=";
 constexpr std::string_view plain_in_host = "!$&'()*+,;=:[]<>\"";
 constexpr std::string_view plain_in_path = "$&+,/:;=@";
@@ -44,7 +44,7 @@ std::optional<std::string> percent_decoded(std::string_view part) {
   return out;
 }
 
-// "user:password", with its escapes made uniform.
+// Normalizes the escaping of "user:password".
 std::optional<std::string> uniform_user(std::string_view written) {
   const std::size_t colon = written.find(':');
   const auto name = percent_decoded(written.substr(0, colon));
@@ -105,7 +105,7 @@ Result url_join(Arguments arguments, Context&) {
     if (!part["host"].empty() || !user->empty() || (!out.empty() && !path.empty()))
       out += "//" + (user->empty() ? "" : *user + '@') + percent_encoded(part["host"], plain_in_host);
     if (!path.empty() && !path.starts_with('/') && !part["host"].empty()) out += '/';
-    if (out.empty() && path.substr(0, path.find('/')).contains(':')) out += "./";  // or it would read as a scheme
+    if (out.empty() && path.substr(0, path.find('/')).contains(':')) out += "./";  // avoids parsing as a scheme
     out += path;
   }
   out += part["opaque"];

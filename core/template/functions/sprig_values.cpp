@@ -1,4 +1,4 @@
-// sprig's choices among values, their types, and JSON.
+// sprig functions for defaults, type inspection and JSON.
 #include <algorithm>
 
 #include "core/template/containers.hpp"
@@ -24,7 +24,7 @@ Result equal(Arguments arguments, Context& context) {
   return Value(*same);
 }
 
-/// What cannot be written is an empty text, but for the functions with `must`.
+/// An encoding error yields an empty string, except in the `must` variants.
 template <const JsonStyle& style, bool must>
 Result to_json(Arguments arguments, Context& context) {
   auto out = write_json(arguments[0], style, context.room());

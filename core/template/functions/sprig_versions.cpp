@@ -1,4 +1,4 @@
-// sprig's semantic versions and their constraints, as the library Masterminds/semver 3 reads them.
+// sprig's semantic versions and constraints, compatible with Masterminds/semver 3.
 #include <algorithm>
 #include <array>
 #include <compare>
@@ -17,7 +17,7 @@ namespace {
 struct Version {
   std::array<std::uint64_t, 3> numbers{};
   std::string prerelease, metadata;
-  std::size_t given = 3;  // in a constraint: how many numbers come before a wildcard, or before its end
+  std::size_t given = 3;  // in a constraint, the number of components before a wildcard or the end
 };
 
 constexpr const char* version_suffix =
@@ -39,7 +39,8 @@ std::optional<Version> read_version(const std::string& written, bool in_constrai
   return out;
 }
 
-// A release comes after its prereleases. Their parts compare as numbers where both are; a number comes before a word.
+// A release sorts after its prereleases. Numeric prerelease identifiers compare as numbers and sort before non-numeric
+// ones.
 std::strong_ordering version_order(const Version& left, const Version& right) {
   if (left.numbers != right.numbers) return left.numbers <=> right.numbers;
   if (left.prerelease.empty() || right.prerelease.empty()) return left.prerelease.empty() <=> right.prerelease.empty();
@@ -56,7 +57,7 @@ std::strong_ordering version_order(const Version& left, const Version& right) {
 
 bool satisfies(const Version& version, std::string_view operation, const Version& bound) {
   const std::strong_ordering order = version_order(version, bound);
-  // By the first numbers alone.
+  // Compares only the first `count` components.
   const auto by_first = [&](std::size_t count) {
     return std::lexicographical_compare_three_way(version.numbers.begin(), version.numbers.begin() + count,
                                                   bound.numbers.begin(), bound.numbers.begin() + count);
@@ -81,7 +82,8 @@ bool satisfies(const Version& version, std::string_view operation, const Version
   return order >= 0 && (is_any || by_first(bound.given == 1 ? 1 : 2) == 0);
 }
 
-// Constraints that all have to hold: ">= 1.2, < 2", "1.2 - 1.4". Nothing: they cannot be read.
+// Whether the version satisfies all constraints, such as ">= 1.2, < 2" or "1.2 - 1.4". Returns nullopt on a syntax
+// error.
 std::optional<bool> satisfies_all(const Version& version, std::string written) {
   static const re2::RE2 range(R"(([^\s,]+)\s+-\s+([^\s,]+))");
   static const re2::RE2 next(R"(\s*(!=|>=|=>|<=|=<|~>|[=<>~^]|)\s*([^\s,]+)\s*,?\s*)");

@@ -1,4 +1,4 @@
-// Texts: case, trimming, splitting, replacing, and the environment.
+// String functions (case, trimming, splitting, replacing) and environment lookups.
 #include <algorithm>
 
 #include <fmt/format.h>

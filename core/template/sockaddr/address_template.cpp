@@ -37,7 +37,7 @@ Interfaces unpacked(const Value& value) {
   return out;
 }
 
-// The dot of such a template is all interfaces.
+// In an address template, dot is the list of all interfaces.
 Interfaces of_host(const Context& context) { return unpacked(context.request.data); }
 
 Result joined(const Interfaces& all, std::string_view attribute, std::string_view separator, bool only_first) {
@@ -83,7 +83,7 @@ Result selected(Arguments arguments, Context&) {
 
 Result attribute_of_first(Arguments arguments, Context&) {
   if (&arguments[1].type() != &one_type && &arguments[1].type() != &list_type)
-    return Fault("wanted interfaces, got " + std::string(arguments[1].type().name));
+    return Fault("expected interfaces, got " + std::string(arguments[1].type().name));
   return joined(unpacked(arguments[1]), arguments[0].text(), "", true);
 }
 
@@ -97,7 +97,7 @@ Result from_offset(Arguments arguments, Context&) {
   const Interfaces all = unpacked(arguments[1]);
   const std::int64_t offset = arguments[0].integer();
   if (offset > std::ssize(all) || offset < -std::ssize(all))
-    return Fault("there are only " + std::to_string(all.size()) + " addresses");
+    return Fault("offset out of range: there are only " + std::to_string(all.size()) + " addresses");
   return packed(Interfaces((offset < 0 ? all.end() : all.begin()) + offset, all.end()));
 }
 
@@ -178,8 +178,7 @@ std::string check_address_template(std::string_view text) {
 
 Value interfaces_value(const Interfaces& host) { return *sockaddr_functions::packed(host); }
 
-// One call may go through all addresses and parse networks or a regular expression for each, so a step costs that much
-// more here.
+// A call may parse networks or a regular expression for every address, so steps are weighted accordingly.
 Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer) {
   const std::uint64_t weight = (100 + expression.size()) * (1 + host.list().size());
   const std::string text = "{{ " + std::string(expression) + " }}";

@@ -12,13 +12,14 @@ namespace core::templates {
 
 inline bool is_address_template(std::string_view text) { return text.contains("{{"); }
 
-/// The text for this host, without blanks around it. It is empty where no address fits.
+/// Renders the template for this host and trims whitespace. The result is empty if no address matches.
 std::expected<std::string, std::string> render_address_template(std::string_view text, const Interfaces& host);
 
-/// Why it is no template on any host; empty: it is one.
+/// Returns an error if the template is invalid regardless of the host, or "" if it is valid.
 std::string check_address_template(std::string_view text);
 
-/// For the function `sockaddr` of task templates: `host` as a value, and what an expression without braces makes of it.
+/// Support for `sockaddr` in task templates: convert `host` to a value, and evaluate an expression (without braces) on
+/// it.
 Value interfaces_value(const Interfaces& host);
 Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer);
 

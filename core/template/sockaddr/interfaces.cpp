@@ -23,7 +23,7 @@ struct NamedNetworks {
   std::string_view networks;
 };
 
-// The special-purpose registries as go-sockaddr reads them: all of 2001::/16 is private to it.
+// The special-purpose address registries, as in go-sockaddr, which treats all of 2001::/16 as private.
 constexpr std::string_view special_networks =
     "0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.0.2.0/24 "
     "192.88.99.0/24 192.168.0.0/16 198.18.0.0/15 198.51.100.0/24 203.0.113.0/24 240.0.0.0/4 "
@@ -34,7 +34,7 @@ constexpr std::string_view unforwardable_networks =
 constexpr std::string_view not_global_networks =
     "0.0.0.0 255.255.255.255 127.0.0.0/8 169.254.0.0/16 224.0.0.0/4 ::/127 fe80::/10 ff00::/8";
 
-// Those of which an interface can have an address.
+// Only networks in which an interface can have an address are listed.
 constexpr NamedNetworks rfc_networks[] = {
     {"1122", "0.0.0.0/8 127.0.0.0/8"},
     {"1918", "10.0.0.0/8 172.16.0.0/12 192.168.0.0/16"},
@@ -70,7 +70,7 @@ bool lies_in(const InterfaceAddress& one, std::string_view networks) {
 
 bool is_ipv4(const InterfaceAddress& one) { return one.address.ip.size() == 4; }
 
-// All flags of the interface that are named, or any property of the address.
+// Matches if the interface has all of the named flags, or the address has any of the named properties.
 Matches has_flags(const InterfaceAddress& one, const std::string& names) {
   std::optional<bool> by_interface;
   bool by_address = false;
@@ -118,7 +118,7 @@ Matches matches_selector(const InterfaceAddress& one, const std::string& selecto
   return false;
 }
 
-// Nothing: there is no such key. Addresses and sizes of the two families do not compare: IPv4 comes first.
+// Returns nullopt for an unknown key. Addresses and sizes are not comparable across families, so IPv4 sorts first.
 std::optional<std::pair<int, std::string>> sort_key(const InterfaceAddress& one, std::string_view key,
                                                     bool descending) {
   const int family = is_ipv4(one) == descending ? 1 : 0;
@@ -171,7 +171,7 @@ std::expected<Interfaces, std::string> sort_interfaces(Interfaces all, std::stri
 
 std::expected<std::string, std::string> interface_attribute(const InterfaceAddress& one, std::string_view name) {
   const Subnet subnet = one.subnet();
-  const int edge = is_ipv4(one) && one.prefix < 31 ? 1 : 0;  // the network's own address, and its broadcast address
+  const int edge = is_ipv4(one) && one.prefix < 31 ? 1 : 0;  // skips the network and broadcast addresses
   const std::pair<std::string_view, std::string> attributes[] = {
       {"address", one.address.ip_text()},
       {"host", one.address.ip_text()},
@@ -209,7 +209,7 @@ std::expected<InterfaceAddress, std::string> interface_math(InterfaceAddress one
     one.address = Subnet{one.address, static_cast<std::size_t>(number)}.first();
     one.prefix = std::min(one.prefix, static_cast<std::size_t>(number));
   } else {
-    return std::unexpected(fmt::format("cannot compute \"{}\" \"{}\"", operation, value));
+    return std::unexpected(fmt::format("invalid math operation \"{}\" with value \"{}\"", operation, value));
   }
   return one;
 }

@@ -1,4 +1,4 @@
-// The addresses of the host's interfaces, and the ways in which address templates choose among them.
+// The host's interface addresses, and the filtering and sorting that address templates use.
 #pragma once
 
 #include <cstddef>
@@ -16,27 +16,27 @@ struct InterfaceAddress {
   std::string interface;
   Address address;
   std::size_t prefix = 0;
-  std::string flags = "up";  // of "up|broadcast|loopback|pointtopoint|multicast|running"
+  std::string flags = "up";  // a subset of "up|broadcast|loopback|pointtopoint|multicast|running"
   bool has_default_route = false;
 
   base::Subnet subnet() const { return {address, prefix}; }
 };
 using Interfaces = std::vector<InterfaceAddress>;
 
-/// Those that match, or with `wanted` false the others. Selectors: address, name (regular expressions); flag, network,
-/// rfc, size, type (alternatives with '|').
+/// Returns the matching addresses, or the non-matching ones if `wanted` is false. The selectors address and name take
+/// regular expressions; flag, network, rfc, size and type take alternatives separated by '|'.
 std::expected<Interfaces, std::string> select_interfaces(const Interfaces& all, std::string_view selector,
                                                          const std::string& value, bool wanted);
-/// By keys such as "default,-size".
+/// Sorts by keys such as "default,-size".
 std::expected<Interfaces, std::string> sort_interfaces(Interfaces all, std::string_view keys);
-/// "address", "name", "network", ...
+/// Returns an attribute such as "address", "name" or "network".
 std::expected<std::string, std::string> interface_attribute(const InterfaceAddress& one, std::string_view name);
-/// Another address that follows from this one: ("address", "+1"), ("network", "-2"), ("mask", "16").
+/// Applies address arithmetic, such as ("address", "+1"), ("network", "-2") or ("mask", "16").
 std::expected<InterfaceAddress, std::string> interface_math(InterfaceAddress one, std::string_view operation,
                                                             std::string_view value);
 
-/// Those that are up and can be routed to, private or public ones: that of the default route first, then IPv4 before
-/// IPv6, then larger networks first.
+/// Returns the private or public addresses that are up and routable. The default route's interface comes first, then
+/// IPv4 before IPv6, then larger networks before smaller ones.
 Interfaces routable_interfaces(const Interfaces& all, bool is_private);
 
 }  // namespace core::templates

@@ -20,7 +20,7 @@
 namespace io_real::host {
 namespace {
 
-static_assert(std::endian::native == std::endian::little, "the kernel takes the list in this byte order");
+static_assert(std::endian::native == std::endian::little, "the kernel expects a little-endian ACL");
 
 constexpr const char* acl_attribute = "system.posix_acl_access";
 constexpr std::uint16_t may_enter = ACL_READ | ACL_EXECUTE;
@@ -28,7 +28,8 @@ constexpr auto no_id = static_cast<std::uint32_t>(ACL_UNDEFINED_ID);
 
 using AclEntries = std::vector<posix_acl_xattr_entry>;
 
-// The users and groups that the list names. The operator may have added some, by a default list of the folder above.
+// Reads the named users and groups in the ACL. Some may be inherited from a default ACL that the operator set on the
+// parent.
 bool read_named_entries(const Folder& folder, AclEntries& named) {
   constexpr std::size_t max_attribute_bytes = 65536;
   std::string bytes(max_attribute_bytes, '\0');
@@ -61,7 +62,7 @@ bool enters_anyway(uid_t user) { return user == 0 || user == ::geteuid(); }
 }  // namespace
 
 bool set_access(const Folder& alloc, const std::vector<uid_t>& users, bool any_user) {
-  // A task's start and a call to an engine run on different threads, and each reads the list before it writes it.
+  // Task starts and engine calls run on different threads, and both read, modify and write the ACL.
   static std::mutex one_at_a_time;
   const std::lock_guard lock(one_at_a_time);
   AclEntries named;
@@ -88,8 +89,8 @@ bool mount_nosuid(const std::filesystem::path& alloc) {
   const Folder folder = Folder::at(alloc);
   const auto mounted = folder ? is_mount(folder.fd()) : std::nullopt;
   if (!mounted || *mounted) return mounted.has_value();
-  unmount_secrets(alloc);  // nobody could take them away from beneath the new mount
-  // Private: as a peer of the mount above it, it would hand each mount within it back to that one.
+  unmount_secrets(alloc);  // they could not be unmounted once the new mount hides them
+  // Make the mount private. Otherwise its submounts would propagate to the parent mount.
   const Fd bound = clone_mount(folder.fd(), false);
   return (bound && change_mount(bound, MOUNT_ATTR_NOSUID, MS_PRIVATE, false) && put_mount(bound, folder.fd())) ||
          forbids_mounts(errno);

@@ -1,10 +1,10 @@
-// Who on the host may enter an allocation's folder, and what setuid bits do in it.
+// Controls which host users can enter an allocation directory, and disables setuid bits in it.
 //
-// The folders within are open to all, because a task in an image has users that the host does not know. So the
-// allocation's own folder keeps others out: it is closed, and its access control list names the users that may enter.
-// On a file system without such lists, a folder that one other user needs is open to all.
+// The subdirectories are world-accessible, because containers have users that do not exist on the host. Access is
+// therefore restricted at the allocation directory, with a POSIX ACL. On a file system without ACLs, the directory is
+// opened to everyone if any other user needs it.
 //
-// Calls that fail give false, with errno set.
+// On failure, these functions return false and set errno.
 #pragma once
 
 #include <sys/types.h>
@@ -17,16 +17,17 @@
 
 namespace io_real::host {
 
-/// Closes the folder to all but `users` and those that its list names already, or opens it to `any_user`.
+/// Restricts the directory to `users` and the existing ACL entries, or opens it to everyone if `any_user` is set.
 bool set_access(const Folder& alloc, const std::vector<uid_t>& users, bool any_user);
 
-/// Lets one more user in.
+/// Adds a user to the ACL.
 bool admit_user(const std::filesystem::path& alloc_dir, const std::string& alloc_id, uid_t user);
 
-/// Mounts the folder on itself with `nosuid`, unless that was done or the agent may not mount. No task may be using it.
+/// Bind-mounts the directory on itself with `nosuid`, unless it is already mounted or the agent lacks permission. No
+/// task may be using it.
 bool mount_nosuid(const std::filesystem::path& alloc);
 
-/// Takes that mount away, with all mounts in it.
+/// Removes the `nosuid` mount and all mounts below it.
 bool unmount_nosuid(const std::filesystem::path& alloc);
 
 }  // namespace io_real::host

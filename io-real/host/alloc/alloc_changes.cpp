@@ -18,7 +18,7 @@ namespace {
 
 using core::world::AllocFileChange;
 
-// All of these return false with errno set.
+// On failure, these functions return false and set errno.
 
 bool write_piece(const Folder& parent, const std::string& name, const AllocFileChange& change) {
   const int flags = O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC | (change.offset == 0 ? O_CREAT | O_TRUNC : 0);
@@ -90,7 +90,7 @@ core::world::TaskFileWritten change_alloc_files(const std::filesystem::path& all
   for (const AllocFileChange& change : wanted.changes) {
     if (apply_change(root, change)) continue;
     const int error = errno;
-    // An error is text, and a file's name need not be.
+    // Error messages must be valid UTF-8, but file names need not be.
     return {wanted.token,
             errno_text(core::base::is_utf8(change.path) ? change.path : core::base::url_escaped(change.path), error)};
   }

@@ -1,4 +1,4 @@
-// Carries out ChangeAllocFiles. No link is followed, so names that another node made up cannot lead anywhere else.
+// Implements ChangeAllocFiles. Symlinks are never followed, so paths supplied by another node cannot escape.
 #pragma once
 
 #include <filesystem>

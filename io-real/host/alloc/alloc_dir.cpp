@@ -24,16 +24,16 @@ namespace fs = std::filesystem;
 enum class Owner { agent, nobody };
 
 struct Planned {
-  fs::path path;  // from the allocation's folder
+  fs::path path;  // relative to the allocation directory
   mode_t mode;
   Owner owner;
 };
 
-// Nomad gives what tasks write to to "nobody", so that any user a task runs as is a stranger there alike.
+// As in Nomad, task-writable directories are owned by "nobody", so all task users have the same access.
 constexpr uid_t nobody = 65534;
 
-// `shown` names it in errors. Where tasks have used the folders, what they have made of one stays, unless the agent had
-// not finished it.
+// `shown` is the path for error messages. If tasks have used the directory, their changes are kept, unless the agent
+// never finished setting it up.
 std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown, bool is_used) {
   constexpr mode_t unfinished = 0700;
   const Folder parent = root.exact_folder(wanted.path.parent_path());
@@ -47,7 +47,7 @@ std::string make_folder(const Folder& root, const Planned& wanted, const std::st
   struct stat status{};
   if (::fstat(made.get(), &status) != 0) return errno_text("stat " + shown, errno);
   if (is_used && !is_new && ((status.st_mode & 07777) != unfinished || status.st_uid != ::geteuid())) return "";
-  // Not in mkdir, where the umask would take rights away.
+  // Set the mode separately, because mkdir applies the umask.
   if (::fchmod(made.get(), wanted.mode) != 0) return errno_text("chmod " + shown, errno);
   if (wanted.owner == Owner::nobody && ::geteuid() == 0 && ::fchown(made.get(), nobody, nobody) != 0)
     return errno_text("chown " + shown, errno);
@@ -69,8 +69,8 @@ std::vector<Planned> folders_of(const std::vector<std::string>& tasks) {
   return folders;
 }
 
-// Takes the place of the empty folder that was made there. What is no folder stays where it is: a task may have put a
-// link there.
+// Moves a directory over the empty one at the destination. Anything else is skipped, because a task may have replaced
+// the directory with a symlink.
 std::string move_folder(const Folder& from, const Folder& to, const std::string& parent, const char* name) {
   const auto failed = [&] { return errno_text("rename " + parent + '/' + name, errno); };
   const Folder old_parent = from.exact_folder(parent);
@@ -78,12 +78,12 @@ std::string move_folder(const Folder& from, const Folder& to, const std::string&
   const Folder new_parent = to.exact_folder(parent);
   if (!new_parent) return failed();
   if (::renameat(old_parent.get(), name, new_parent.get(), name) == 0) return "";
-  // Not empty: it came here before an earlier life of the agent could hear of it.
+  // A non-empty destination means that the move completed before an agent restart.
   return errno == ENOTEMPTY || errno == EEXIST ? "" : failed();
 }
 
 std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir& make) {
-  if (!is_plain_name(make.data_from)) return "the earlier allocation's id cannot name a folder";
+  if (!is_plain_name(make.data_from)) return "the previous allocation's ID is not a valid directory name";
   const auto not_opened = [&] { return errno_text("open " + (alloc_dir / make.data_from).string(), errno); };
   Folder from = Folder::of_allocation(alloc_dir, make.data_from);
   if (!from) return may_pass(errno) ? not_opened() : "";
@@ -91,7 +91,8 @@ std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir
   const auto is_from_mount = to ? is_mount(from.fd()) : std::nullopt;
   const auto is_to_mount = is_from_mount ? is_mount(to.fd()) : std::nullopt;
   if (!is_to_mount) return not_opened();
-  // Nothing can be renamed from one mount to another. A clone of the folder above has both without their mounts.
+  // rename does not work across mounts. A clone of the parent's mount contains both directories without their bind
+  // mounts.
   Folder all;
   if (*is_from_mount || *is_to_mount) {
     if (const Folder above = Folder::at(alloc_dir)) all = Folder(clone_mount(above.fd(), false));
@@ -106,7 +107,7 @@ std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir
   return "";
 }
 
-// Also of a folder in use: earlier releases left it open to all.
+// Also restricts a directory that is in use, because earlier releases left it world-accessible.
 std::string make_top_folder(const fs::path& path, const core::world::MakeAllocDir& make) {
   const auto failed = [&](const char* what) { return errno_text(what + (' ' + path.string()), errno); };
   std::vector<uid_t> users;
@@ -129,7 +130,7 @@ std::string link_shared_folder(const Folder& root, const std::string& task, cons
   return is_linked ? "" : errno_text("symlink " + (path / task / "alloc").string(), errno);
 }
 
-// It is emptied before its own mount goes, which would take a task's mounts with it.
+// Empty the directory before unmounting it, because unmounting would also detach a task's mounts.
 bool remove_top_folder(const fs::path& alloc_dir, const std::string& alloc_id) {
   const auto remove = [&] { return Folder::at(alloc_dir).remove(alloc_id) || errno == ENOENT; };
   if (remove()) return true;
@@ -142,9 +143,9 @@ bool remove_top_folder(const fs::path& alloc_dir, const std::string& alloc_id) {
 }  // namespace
 
 std::string make_alloc_dir(const fs::path& alloc_dir, const core::world::MakeAllocDir& make) {
-  if (!is_plain_name(make.alloc_id)) return "the allocation's id cannot name a folder";
+  if (!is_plain_name(make.alloc_id)) return "the allocation ID is not a valid directory name";
   for (const auto& task : make.tasks)
-    if (!is_plain_name(task) || task == "alloc") return "the task's name cannot name a folder: " + task;
+    if (!is_plain_name(task) || task == "alloc") return "the task name is not a valid directory name: " + task;
   std::error_code error;
   fs::create_directories(alloc_dir, error);
   if (error) return "mkdir " + alloc_dir.string() + ": " + error.message();
@@ -170,8 +171,8 @@ bool remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, cons
   if (!is_plain_name(alloc_id)) return true;
   std::error_code ignored;
   const fs::path records = state_dir / "tasks" / alloc_id;
-  // Of a task whose supervisor was killed, control groups may be left. One that does not end is found by its record
-  // only.
+  // A killed supervisor may leave cgroups behind. Keep the record of a task that cannot be killed, because it is the
+  // only way to find the task.
   for (const auto& task : paths_in(records))
     if (end_leftover(task / "record")) fs::remove_all(task, ignored);
   const bool has_no_records = ::rmdir(records.c_str()) == 0 || errno == ENOENT;

@@ -39,7 +39,7 @@ std::expected<Fd, Failure> open_inside(const fs::path& alloc_dir, const std::str
                                        int flags) {
   if (!is_plain_name(alloc_id)) return std::unexpected(Failure{"unknown allocation"});
   if (asked.size() >= PATH_MAX || asked.find('\0') != std::string::npos)
-    return std::unexpected(Failure{"the path is too long or holds a NUL"});
+    return std::unexpected(Failure{"the path is too long or contains a NUL byte"});
   const Folder root = Folder::of_allocation(alloc_dir, alloc_id);
   if (!root) return std::unexpected(errno_failure("open " + alloc_id, errno));
   std::string path = asked.substr(std::min(asked.find_first_not_of('/'), asked.size()));
@@ -133,7 +133,7 @@ AllocDirListed list_alloc_dir(const fs::path& alloc_dir, const core::world::List
     if (name == "." || name == ".." || ::fstatat(number, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) continue;
     if (answer.files.size() == max_listed_files) {
       answer.files.clear();
-      answer.error = "the folder has more than " + std::to_string(max_listed_files) + " entries";
+      answer.error = "the directory has more than " + std::to_string(max_listed_files) + " entries";
       break;
     }
     AllocFile& file = answer.files.emplace_back(describe(name, status));

@@ -37,11 +37,11 @@ bool is_namespace(const fs::path& path) {
   return ::statfs(path.c_str(), &info) == 0 && info.f_type == NSFS_MAGIC;
 }
 
-// As `ip netns` does: with shared mounts a name that is removed goes in all mount namespaces, and with the last one the
+// Makes the directory a shared mount, like `ip netns`. Unmounts then propagate to all mount namespaces, which frees the
 // network namespace.
 bool share_names() {
   if (::mount("", names_folder, "none", MS_SHARED | MS_REC, nullptr) == 0) return true;
-  if (errno != EINVAL) return false;  // it is no mount yet
+  if (errno != EINVAL) return false;  // EINVAL: not a mount point yet
   return ::mount(names_folder, names_folder, "none", MS_BIND | MS_REC, nullptr) == 0 &&
          ::mount("", names_folder, "none", MS_SHARED | MS_REC, nullptr) == 0;
 }
@@ -55,7 +55,7 @@ bool bring_up_loopback() {
   return ::ioctl(socket.get(), SIOCSIFFLAGS, &request) == 0;
 }
 
-// A thread of its own enters the new namespace, so that no other one has to come back from it.
+// Uses a temporary thread, so that no other thread has to switch namespaces.
 std::string make_at(const fs::path& path) {
   std::string failed;
   std::thread([&] {
@@ -72,13 +72,13 @@ std::string make_at(const fs::path& path) {
 }  // namespace
 
 std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id, const fs::path& owner) {
-  if (!is_plain_name(alloc_id)) return std::unexpected("the name of the allocation cannot name a file");
+  if (!is_plain_name(alloc_id)) return std::unexpected("the allocation ID is not a valid file name");
   const fs::path path = name_of(alloc_id);
   std::error_code error;
   for (const char* const folder : {names_folder, notes_folder})
     if (fs::create_directories(folder, error); error)
       return std::unexpected("mkdir " + std::string(folder) + ": " + error.message());
-  // A link: it is there whole, or not at all.
+  // The marker is a symlink because creating one is atomic.
   if (::symlink(owner.c_str(), note_of(alloc_id).c_str()) != 0 && errno != EEXIST)
     return std::unexpected(errno_text("symlink " + note_of(alloc_id).string(), errno));
   if (fs::read_symlink(note_of(alloc_id), error) != owner)
@@ -92,7 +92,7 @@ std::expected<MadeNamespace, std::string> make_network_namespace(const std::stri
 }
 
 std::string remove_network_namespace(const std::string& alloc_id, const fs::path& owner) {
-  if (!is_plain_name(alloc_id)) return "the name of the allocation cannot name a file";
+  if (!is_plain_name(alloc_id)) return "the allocation ID is not a valid file name";
   const auto own = find_network_namespaces(owner);
   if (std::ranges::find(own, alloc_id) == own.end()) return "";
   const fs::path path = name_of(alloc_id);

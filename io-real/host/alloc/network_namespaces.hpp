@@ -1,7 +1,7 @@
-// Network namespaces of allocations, kept by a name in /run/netns, where `ip netns` finds them, too.
+// Network namespaces of allocations. They are mounted in /run/netns, so `ip netns` lists them.
 //
-// For each there is a note in /run/nomad/networks that says whose it is, made before it and removed after it: so what
-// an agent left behind when it was killed is found again, and what is another agent's is left alone.
+// Each has an ownership marker in /run/nomad/networks, created before the namespace and removed after it. This lets an
+// agent find its own leftovers after a crash and ignore the namespaces of other agents.
 #pragma once
 
 #include <expected>
@@ -18,9 +18,9 @@ struct MadeNamespace {
 /// `owner` is the folder of the agent's allocations. The loopback interface is up.
 std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id,
                                                                  const std::filesystem::path& owner);
-/// "" also when there is none.
+/// Returns "" on success, or if the namespace does not exist.
 std::string remove_network_namespace(const std::string& alloc_id, const std::filesystem::path& owner);
-/// The allocations that have one, or have begun to.
+/// Returns the allocations that have a namespace, even a partly created one.
 std::vector<std::string> find_network_namespaces(const std::filesystem::path& owner);
 
 }  // namespace io_real::host

@@ -24,10 +24,9 @@ constexpr const char* size_file = ".in-memory";
 
 mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 : 0700; }
 
-// A container engine finds the folder by its path. Where the agent's mounts are its own, as those of an agent in a
-// container or of a service with PrivateTmp are, the engine would find the empty folder beneath. `path` is the
-// folder of all allocations: an allocation's own mount is seen by the same processes as that.
-// Nothing, with errno set: it is not known. The same holds for has_marker.
+// Whether other processes see the agent's mounts. If not (in a container, or with PrivateTmp), a container engine would
+// find the empty directory under the tmpfs. `path` is the parent of all allocation directories, whose mounts have the
+// same visibility. Returns nullopt and sets errno on failure, as does has_marker.
 std::optional<bool> is_seen_by_others(const fs::path& path) {
   const Folder folder = Folder::at(path);
   const std::string text = folder ? mountinfo_as_far_as(folder.get()) : "";
@@ -49,12 +48,12 @@ std::optional<bool> is_seen_by_others(const fs::path& path) {
   return holds->is_shared || (!holds->is_slave && holds->root == "/");
 }
 
-// A task may be reading the list of what is there: it finds the folder whole or not at all.
+// Attaches the tmpfs only when it is fully set up, because a task may be listing the directory.
 bool put_memory(const Fd& folder, const SecretsFolder& wanted) {
   const std::string size = std::to_string(wanted.size_mb) + 'm';
   const char* const mode = wanted.for_any_user ? "0777" : "0700";
   constexpr std::uint64_t attributes = MOUNT_ATTR_NOEXEC | MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
-  // Linux 6.4 and later can keep it from being swapped to a disk.
+  // `noswap` requires Linux 6.4 or later.
   Fd memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}, {"noswap", nullptr}}, attributes);
   if (!memory && errno == EINVAL) memory = make_mount("tmpfs", {{"size", size.c_str()}, {"mode", mode}}, attributes);
   return memory && put_mount(memory, folder);
@@ -64,7 +63,7 @@ std::string text_of(const SecretsFolder& wanted) {
   return std::to_string(wanted.size_mb) + (wanted.for_any_user ? " any user\n" : "\n");
 }
 
-// A task could put such a file into an ordinary folder.
+// Checks the marker's owner, because a task could create a file of that name in an ordinary directory.
 std::optional<bool> has_marker(const Folder& folder) {
   struct stat status{};
   if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) == 0) return status.st_uid == ::geteuid();
@@ -75,7 +74,7 @@ template <class Visit>
 void each_secrets_folder(const fs::path& alloc, Visit visit) {
   const Folder root = Folder::at(alloc.parent_path()).exact_folder(alloc.filename());
   for (const std::string& name : names_in(root.get())) {
-    if (name == "alloc") continue;  // what tasks share
+    if (name == "alloc") continue;  // the shared directory
     if (const Folder folder = root.exact_folder(name + "/secrets")) visit(folder.fd());
   }
 }
@@ -99,7 +98,7 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
   const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(alloc_dir) : std::optional(false);
   if (!may_mount) return failed("find the mount of");
   if (*may_mount) {
-    // First, because nobody reaches what lies beneath the mount afterwards.
+    // Do this first, because the mount hides the directory's contents.
     if (!folder.remove_entries(size_file)) return failed("empty");
     if (!*is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
       return failed("write");
@@ -107,7 +106,7 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
     if (!forbids_mounts(errno)) return failed("mount");
     if (!folder.remove(size_file)) return failed("remove the marker in");
   }
-  // Not in mkdir, where the umask would take rights away.
+  // Set the mode separately, because mkdir applies the umask.
   return ::fchmod(folder.get(), mode_of(wanted)) == 0 ? "" : failed("chmod");
 }
 

@@ -1,7 +1,8 @@
-// A task's folder for secrets: in memory where the agent may mount that, so that they reach no disk.
+// A task's secrets directory. It is a tmpfs if the agent can mount one, which keeps secrets off the disk.
 //
-// Beneath the mount lies a marker. A folder in use without it is an ordinary one until the next reboot: release 0.2.0
-// made it, or the agent may not mount. Only release 0.3.0 reads the marker's text, which a power loss may cut short.
+// A marker file is stored under the mount. A directory in use without the marker stays an ordinary directory until the
+// next reboot: either release 0.2.0 created it, or the agent cannot mount. Only release 0.3.0 reads the marker's
+// contents, which a power loss may truncate.
 #pragma once
 
 #include <filesystem>
@@ -12,12 +13,12 @@
 
 namespace io_real::host {
 
-/// Makes and mounts the folder where it is not yet. "" or the error, which names it by `path`. A mount that is allowed
-/// and fails is an error.
+/// Creates and mounts the directory if necessary. Returns "" on success, or an error that names `path`. A failed mount
+/// is an error unless the agent lacks permission to mount.
 std::string make_secrets_folder(const Folder& task, const std::filesystem::path& path,
                                 const core::world::SecretsFolder& wanted, core::world::MakeAllocDir::Mode mode);
 
-/// Takes the mounts of one allocation away, so that its folders can be removed.
+/// Unmounts an allocation's secrets directories so that they can be removed.
 void unmount_secrets(const std::filesystem::path& alloc);
 
 }  // namespace io_real::host

@@ -34,9 +34,9 @@ Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
   return Folder::of_task(alloc_dir, key.alloc_id, key.task);
 }
 
-// False with errno set. An error that does not pass means that there is no such user here, or that the agent may not
-// give files away. A closed folder that is not the agent's was handed to the task's user, whose number in the task's
-// own root may differ from that on the host.
+// Returns false and sets errno on failure. A permanent error means that the user does not exist or the agent cannot
+// chown. A private directory with another owner belongs to the task's user, whose UID in the task's root may differ
+// from the host's.
 bool give_to(const Fd& file, const Folder& folder, const std::string& name) {
   struct stat status{};
   if (::fstat(folder.get(), &status) != 0) return false;
@@ -51,7 +51,8 @@ std::string temporary_name(const std::string& name, const core::world::WriteTask
   return '.' + name.substr(0, 100) + '.' + std::to_string(write.token.value) + ".new";
 }
 
-// The folder `parent` of a running task's root, if that is on an overlay. Otherwise errno is 0, or says what failed.
+// Opens `parent` in a running task's root if it is on an overlay. Otherwise returns an empty Folder, with errno 0
+// unless an error occurred.
 Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& key, const fs::path& parent) {
   const auto none = [](int error) { return errno = error, Folder(); };
   const fs::path within = parent.lexically_relative(key.task);
@@ -68,8 +69,8 @@ Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& ke
   return system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder) : none(0);
 }
 
-// Whether what is written to `overlay` arrives in `upper`. A volume that is mounted there is not written to. False with
-// errno set.
+// Whether writes to `overlay` end up in `upper`. This avoids writing to a volume mounted there. Sets errno if it
+// returns false.
 bool writes_through_to(const Folder& overlay, const Folder& upper, const std::string& probe) {
   struct stat status{};
   const auto is_in_upper = [&] { return ::fstatat(upper.get(), probe.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0; };
@@ -83,7 +84,7 @@ bool writes_through_to(const Folder& overlay, const Folder& upper, const std::st
   return error == 0;
 }
 
-// Under another name first, so that nobody ever reads half of it.
+// Writes a temporary file and renames it, so that readers never see partial contents.
 bool replace(const Folder& folder, const std::string& name, const core::world::WriteTaskFile& write) {
   const std::string fresh = temporary_name(name, write);
   if (::unlinkat(folder.get(), fresh.c_str(), 0) != 0 && may_pass(errno)) return false;
@@ -92,7 +93,7 @@ bool replace(const Folder& folder, const std::string& name, const core::world::W
   const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
   const bool is_given = !write.owner.empty() && give_to(file, folder, write.owner);
   const bool has_failed = !write.owner.empty() && !is_given && may_pass(errno);
-  // Never setuid or setgid: the file is root's, in folders that other users of the host may enter.
+  // Clear setuid and setgid, because the file is owned by root and other host users may reach it.
   const mode_t mode = write.mode & (is_given ? 0700 : 01777);
   const bool written = !has_failed && write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
@@ -112,7 +113,7 @@ core::world::TaskFileWritten write_task_file(const fs::path& alloc_dir, const fs
   const auto path = fs::path(write.path).lexically_normal();
   Folder folder = folder_of(alloc_dir, write.key).make_folders(path.parent_path());
   const std::string name = path.filename().string();
-  // A mounted overlay does not notice changes to its upper folder: the task would go on reading the old file.
+  // A mounted overlay does not see direct changes to its upper directory, so the task would keep reading the old file.
   if (Folder overlay = folder ? overlay_in_root(state_dir, write.key, path.parent_path()) : Folder();
       overlay && writes_through_to(overlay, folder, temporary_name(name, write)))
     folder = std::move(overlay);
@@ -139,7 +140,7 @@ core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::
   else if (!S_ISREG(status.st_mode))
     answer.error = "read " + read.path + ": not a regular file";
   if (!answer.error.empty()) return answer;
-  // One byte more than wanted tells a file that is too large, whatever its size was said to be.
+  // Read one extra byte to detect an oversized file, whatever size stat reported.
   auto bytes = read_small_file("/proc/self/fd/" + std::to_string(file.get()), read.limit + 1);
   if (!bytes)
     failed(errno_text("read " + read.path, errno));
@@ -152,7 +153,7 @@ core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::
 
 namespace {
 
-// Who closes a socket with something unread in it may take back what was written (qemu's monitor greets first).
+// Closing a socket with unread input, such as the greeting of QEMU's monitor, can discard the data that was written.
 void wait_until_read(const Fd& socket) {
   constexpr int patience_ms = 500;
   ::shutdown(socket.get(), SHUT_WR);
@@ -169,7 +170,7 @@ bool write_to_task_socket(const fs::path& alloc_dir, const core::world::SignalTa
   const Fd place =
       folder_of(alloc_dir, signal.key).exact_folder(signal.key.task).open_as_root(signal.socket, O_PATH | O_NOFOLLOW);
   const Fd socket(place ? ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1);
-  // Not by its own path, which may be too long for an address.
+  // Connect through the descriptor, because the real path may be too long for a socket address.
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = ""};
   ("/proc/self/fd/" + std::to_string(place.get())).copy(address.sun_path, sizeof address.sun_path - 1);
   if (!socket || ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)

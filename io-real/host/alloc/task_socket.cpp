@@ -39,13 +39,13 @@ std::expected<Fd, std::string> open_task_socket(const std::filesystem::path& all
   if (::unlinkat(place.folder.get(), place.name.c_str(), 0) != 0 && errno != ENOENT) return failed("unlink");
   Fd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket) return failed("socket");
-  // By its folder's descriptor: the whole path may be longer than such an address can be.
+  // Bind through the directory's descriptor, because the full path may be too long for a socket address.
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = ""};
   const std::string short_path = fmt::format("/proc/self/fd/{}/{}", place.folder.get(), place.name);
   if (short_path.size() >= sizeof address.sun_path) return errno = ENAMETOOLONG, failed("bind");
   short_path.copy(address.sun_path, sizeof address.sun_path - 1);
   if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) return failed("bind");
-  // Any user: it is the folder that keeps others out, and who the task runs as may not be known yet.
+  // Allow any user. The directory restricts access, and the task's user may not be known yet.
   const Fd bound = place.folder.open_exact(place.name);
   struct stat status{};
   if (!bound || ::fstat(bound.get(), &status) != 0) return failed("open");

@@ -1,4 +1,4 @@
-// The Unix socket at which a task finds the agent's API.
+// The Unix socket of the Task API.
 #pragma once
 
 #include <expected>
@@ -10,8 +10,8 @@
 
 namespace io_real::host {
 
-/// Listens there, in the place of what an earlier life of the agent has left. Whoever can enter the folder can connect.
-/// The error names what failed: "bind web/secrets/api.sock: ...".
+/// Listens on the socket, replacing a stale one. Any user who can enter the directory can connect. Errors look like
+/// "bind web/secrets/api.sock: ...".
 std::expected<Fd, std::string> open_task_socket(const std::filesystem::path& alloc_dir,
                                                 const core::world::OpenTaskSocket& wanted);
 void remove_task_socket(const std::filesystem::path& alloc_dir, const core::world::CloseTaskSocket& gone);

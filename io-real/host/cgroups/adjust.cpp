@@ -18,7 +18,7 @@
 namespace io_real::host {
 namespace {
 
-// The one that the task was started below, by whichever release and configuration.
+// Returns the parent cgroup that the task was started in, possibly by another release or configuration.
 std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, const TaskRecord& record) {
   const CgroupMounts& mounts = pad.cgroup_mounts;
   if (std::ranges::count(cgroup_candidates(mounts, pad.cgroup_parent, key), record.cgroup) != 0)
@@ -29,8 +29,8 @@ std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, con
       .lexically_relative(is_unified ? mounts.unified : mounts.freezer);
 }
 
-// The kernel takes no empty list from a group that has processes. Empty: the task has never been limited. Nothing, with
-// errno set: it is not known.
+// The kernel rejects an empty cpuset for a cgroup with processes, so the cores must be listed. Returns "" if the task
+// was never pinned. Returns nullopt and sets errno on failure.
 std::optional<std::string> cores_to_release_to(const CgroupMounts& mounts, const std::string& parent,
                                                const core::world::TaskKey& key) {
   const auto read_cores = [](const std::filesystem::path& file) -> std::optional<std::string> {
@@ -77,7 +77,7 @@ core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, co
       limit_groups(pad.cgroup_mounts, parent, wanted.key, limits, false), [&](const std::string& folder) {
         return std::ranges::count(own, folder) != 0 || join_cgroup_with_all(folder, record.cgroup);
       });
-  // If it has ended meanwhile, its groups may have been made again.
+  // If the task exited in the meantime, we may have recreated its cgroups.
   if (const auto now = read_record(path); now && *now && (*now)->end) {
     remove_cgroups(own);
     return {wanted.key, {}};
@@ -90,7 +90,7 @@ core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, co
     spec.stop = stop_spec(*wanted.stop);
     spec.guards = record.supervisor;
     if (const int error = start_guardian(pad, spec); error != 0)
-      warnings.push_back(errno_text("The task gets no kill_signal at a shutdown", error));
+      warnings.push_back(errno_text("The task will not receive its kill_signal at host shutdown", error));
   }
   return {wanted.key, std::move(warnings)};
 }

@@ -1,4 +1,4 @@
-// Changes the control groups of a task that runs. Blocks: for a worker thread.
+// Updates the cgroups of a running task. These calls block, so run them on a worker thread.
 #pragma once
 
 #include "core/world/host.hpp"
@@ -6,11 +6,11 @@
 
 namespace io_real::host {
 
-/// The task stays in the groups that it has, because the memory that it uses would not move with it. With cgroup v1 it
-/// may gain groups, which its supervisor does not know.
+/// The task stays in its current cgroups, because its memory charges would not move with it. With cgroup v1 it may join
+/// additional cgroups that its supervisor does not track.
 core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, const core::world::AdjustTask& wanted);
 
-/// Removes those groups, after the task's end.
+/// Removes the additional cgroups after the task has exited.
 void remove_gained_groups(const LaunchPad& pad, const core::world::TaskKey& key);
 
 }  // namespace io_real::host

@@ -21,12 +21,12 @@ namespace {
 
 bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
-// What can kill the group's processes: cgroup.kill (Linux 5.14) or the freezer, which holds them still meanwhile.
+// Killing a cgroup reliably needs cgroup.kill (Linux 5.14) or the freezer.
 bool can_kill(const std::string& folder) {
   return exists(folder + "/cgroup.kill") || exists(folder + "/freezer.state");
 }
 
-// A group and those that its processes have made in it, the deepest first.
+// Returns a cgroup and its descendants, deepest first.
 std::vector<std::string> tree_of(const std::string& folder, std::error_code& error) {
   std::vector<std::string> groups{folder};
   for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
@@ -35,7 +35,7 @@ std::vector<std::string> tree_of(const std::string& folder, std::error_code& err
   return groups;
 }
 
-// A group that is gone has none. Nothing, with errno set: they are not known.
+// A removed cgroup has no members. Returns nullopt and sets errno on failure.
 std::optional<std::vector<pid_t>> members_of(const std::string& folder) {
   std::vector<pid_t> pids;
   const auto members = read_small_file(folder + "/cgroup.procs");
@@ -68,7 +68,7 @@ void kill_frozen(const std::string& folder) {
   write_control(state, "FROZEN");
   for (int i = 0; i < tries && read_line(state) != "FROZEN"; ++i) ::poll(nullptr, 0, pause_ms);
   kill_members_of_tree(folder);
-  with_retries([&] { return write_control(state, "THAWED"); });  // a frozen process does not even die
+  with_retries([&] { return write_control(state, "THAWED"); });  // a frozen process cannot exit
 }
 
 }  // namespace
@@ -167,7 +167,7 @@ void remove_cgroups(const std::vector<std::string>& folders) {
   constexpr int pause_ms = 5;
   for (const auto& folder : folders) {
     for (int i = 0; i < tries && ::rmdir(folder.c_str()) != 0 && errno == EBUSY; ++i) {
-      // One that has just been waited for can keep its group busy for a moment, and so do groups within it.
+      // A cgroup can stay busy briefly after a process is reaped, and is busy while it has child cgroups.
       const auto groups = kill_members_of_tree(folder);
       for (const auto& group : groups)
         if (group != folder) ::rmdir(group.c_str());

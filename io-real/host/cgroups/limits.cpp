@@ -28,8 +28,8 @@ Memory memory_of(const TaskLimits& limits) {
   return {std::max<std::int64_t>(limits.memory_max_mb, 0) * bytes_in_mb, limits.memory_mb * bytes_in_mb};
 }
 
-// What cgroup2 wants in place of shares. The curve is that of Nomad and the OCI runtimes: it maps the least, the
-// default and the most shares (2; 1,024; 262,144) to the least, the default and the most weight (1; 100; 10,000).
+// Converts CPU shares to a cgroup v2 weight, with the same curve as Nomad and the OCI runtimes. The minimum, default
+// and maximum shares (2; 1,024; 262,144) map to the weights 1, 100 and 10,000.
 std::int64_t weight_of(std::int64_t shares) {
   if (shares == min_shares) return 1;
   if (shares == max_shares) return 10'000;
@@ -37,7 +37,7 @@ std::int64_t weight_of(std::int64_t shares) {
   return static_cast<std::int64_t>(std::ceil(std::pow(10.0, (log * log + 125 * log) / 612 - 7.0 / 34)));
 }
 
-// The devices that every program may need and nobody can do harm with, as container engines allow them.
+// The safe devices that container engines allow by default.
 const std::vector<std::string> harmless_devices{"c *:* m",   "b *:* m",   "c 1:3 rwm", "c 1:5 rwm", "c 1:7 rwm",
                                                 "c 1:8 rwm", "c 1:9 rwm", "c 5:0 rwm", "c 5:2 rwm", "c 136:* rwm"};
 
@@ -69,7 +69,7 @@ class Groups {
  private:
   std::string v1_parent(const std::string& mount) const { return mount + '/' + (parent_.empty() ? "nomad" : parent_); }
   void add_v2(const std::string& controller, std::vector<GroupSetting> settings) {
-    // A group has a controller when all above it hand it down. Those above a delegated scope are systemd's, and do.
+    // A controller must be enabled in every ancestor. Above a delegated scope, systemd has already done that.
     std::string above = mounts_.unified;
     const bool is_delegated = parent_.ends_with(".scope");
     const auto hand_down = [&] {
@@ -84,7 +84,7 @@ class Groups {
     unified_.folder = above + '/' + name_;
     for (auto& setting : settings) unified_.settings.push_back(std::move(setting));
   }
-  // No group at all: what is not enforced is told as if it could not be written.
+  // The controller is unavailable. Its settings produce the same warnings as failed writes.
   void missing(std::vector<GroupSetting> settings) {
     groups_.push_back({.folder = "", .settings = std::move(settings)});
   }
@@ -103,7 +103,7 @@ void limit_memory(Groups& groups, const TaskLimits& limits) {
   if (hard > 0) {
     v1.push_back({"memory.limit_in_bytes", std::to_string(hard), "memory limit"});
     v2.push_back({"memory.max", std::to_string(hard), "memory limit"});
-    // Else a task would go on in the swap space where it is to end.
+    // Otherwise a task over its limit would swap instead of being killed.
     v1.push_back({"memory.swappiness", "0", ""});
     v2.push_back({"memory.swap.max", "0", ""});
   }
@@ -132,8 +132,8 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
   if (limits.memory_mb > 0 || limits.memory_max_mb > 0) {
     limit_memory(groups, limits);
   } else if (!groups.has_v1("memory") && !mounts.unified.empty()) {
-    // No limit, but the kernel then tells when it has killed the task because the machine is out of memory. With v1
-    // that takes one more group for each task, which lies outside the agent's own limit.
+    // Enable the controller without a limit, so that the kernel reports host-level OOM kills. On v1 this would need an
+    // extra cgroup per task, outside the agent's own limit.
     groups.add("memory", {}, {{"memory.max", "max", ""}});
   }
   if (limits.cpu_mhz > 0) {
@@ -142,13 +142,13 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
                {{"cpu.weight", std::to_string(weight_of(shares)), "CPU share"}});
   }
   if (const std::string& cores = limits.cores.empty() ? limits.shared_cores : limits.cores; !cores.empty()) {
-    // A new v1 group has neither cores nor memory, and takes no process before it has.
+    // A new v1 cpuset accepts no processes until its CPUs and memory nodes are set.
     groups.add_v1_parent("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", "", ""}});
-    groups.add("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", cores, "choice of CPU cores"}},
-               {{"cpuset.cpus", cores, "choice of CPU cores"}});
+    groups.add("cpuset", {{"cpuset.mems", "", ""}, {"cpuset.cpus", cores, "CPU core pinning"}},
+               {{"cpuset.cpus", cores, "CPU core pinning"}});
   }
   if (isolated && groups.has_v1("devices")) {
-    std::vector<GroupSetting> settings{{"devices.deny", "a", "ban on devices"}};
+    std::vector<GroupSetting> settings{{"devices.deny", "a", "device restriction"}};
     for (const auto& device : harmless_devices) settings.push_back({"devices.allow", device, ""});
     groups.add("devices", std::move(settings), {});
   }
@@ -165,7 +165,7 @@ std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& gro
   const auto warn = [&](const GroupSetting& setting, const std::string& why) {
     if (!setting.enforces.empty()) warnings.push_back("The task's " + setting.enforces + " is not enforced: " + why);
   };
-  // A host may lack a setting that enforces nothing by itself. An error that may pass is not such a lack.
+  // Optional settings may be unsupported on a host, but a transient error still causes a warning.
   const auto warn_of_error = [&](const GroupSetting& setting, const std::string& what, int error) {
     if (setting.enforces.empty() && may_pass(error))
       warnings.push_back(errno_text("The task's control group is not fully set up: " + what, error));
@@ -176,7 +176,7 @@ std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& gro
     if (!group.folder.empty()) std::filesystem::create_directories(group.folder, error);
     for (const GroupSetting& setting : group.settings)
       if (group.folder.empty())
-        warn(setting, "the host has no control groups for it");
+        warn(setting, "the required cgroup controller is not available on this host");
       else if (error)
         warn_of_error(setting, "mkdir " + group.folder, error.value());
       else if (!write_setting(group, setting))

@@ -1,5 +1,5 @@
-// What a task may use, as the files of its control groups have it. Systems differ: each controller belongs to a
-// hierarchy of its own (v1), to the one of cgroup2, or to none.
+// Translates a task's resource limits to cgroup settings. Depending on the host, a controller is in its own v1
+// hierarchy, in the v2 hierarchy, or unavailable.
 #pragma once
 
 #include <string>
@@ -13,29 +13,30 @@
 
 namespace io_real::host {
 
-/// What is written into a file of a group.
+/// A value to write to a cgroup file.
 struct GroupSetting {
   std::string file;      // "memory.max"
-  std::string value;     // empty: as the group above has it
-  std::string enforces;  // "memory limit": what the task does without when it cannot be written; empty: nothing of note
+  std::string value;     // if empty, copied from the parent
+  std::string enforces;  // named in the warning if the write fails, such as "memory limit"; may be empty
 };
 
-/// A group besides the one that a task is killed by.
+/// A cgroup in addition to the one used to kill the task.
 struct ControlGroup {
   std::string folder;
   std::vector<GroupSetting> settings;
-  bool shared = false;  // a folder above the task's own: the task is not put there, and it stays
+  bool shared = false;  // an ancestor cgroup: the task does not join it, and it is not removed
 };
 
-/// The groups that hold a task to its limits, those above before those in them. An isolated one is also kept from all
-/// devices that are not harmless, where v1 has that controller.
+/// Returns the cgroups that enforce a task's limits, parents first. If the v1 devices controller exists, an isolated
+/// task is also restricted to safe devices.
 std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::string& parent,
                                        const core::world::TaskKey& key, const core::world::TaskLimits& limits,
                                        bool isolated);
 
-/// Makes the groups, writes their settings and puts the process there. Says what could not be had.
+/// Creates the cgroups, writes their settings and adds the process. Returns warnings for limits that could not be
+/// applied.
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid);
-/// The same, where `join` puts processes into a group, or fails with errno set.
+/// Like enter_limit_groups, but calls `join` to add the processes. `join` must set errno on failure.
 std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& groups,
                                             core::base::FunctionRef<bool(const std::string& folder)> join);
 

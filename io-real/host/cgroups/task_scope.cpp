@@ -30,10 +30,10 @@ struct Spawned {
   pid_t pid = 0;
   Fd process;
   Fd input;
-  std::string said;  // until it has said `is_holding`, or has ended
+  std::string said;  // output up to `is_holding` or the process's exit
 };
 
-// The shell finds the program, and gives it its own name.
+// The shell looks the program up in PATH and sets argv[0].
 std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> command) {
   command.insert(command.begin(), {"-c", R"(exec "$@")", "sh"});
   Pipe input;
@@ -73,7 +73,7 @@ bool is_active(const std::string& unit) {
   return asked && asked->said == "active\n";
 }
 
-// "a-b.slice" lies in "a.slice".
+// systemd nests "a-b.slice" inside "a.slice".
 std::string path_of_slice(const std::string& slice) {
   std::string path;
   for (auto dash = slice.find('-'); dash != std::string::npos; dash = slice.find('-', dash + 1))
@@ -95,7 +95,7 @@ TaskScope::TaskScope(Config config) : config_(std::move(config)) {
   const std::string slice = config_.cgroup_parent.empty() ? "nomad.slice" : config_.cgroup_parent;
   const bool is_v2 = !config_.mounts.unified.empty() && config_.mounts.controllers.empty();
   if (!config_.may_ask_systemd || !is_v2 || ::geteuid() != 0 || !has_systemd()) return;
-  if (!slice.ends_with(slice_suffix) || slice.contains('/')) return;  // a group that the operator has arranged
+  if (!slice.ends_with(slice_suffix) || slice.contains('/')) return;  // a cgroup managed by the operator
   slice_ = slice;
   slice_path_ = path_of_slice(slice);
   unit_ = slice.substr(0, slice.size() - slice_suffix.size()) + "-tasks.scope";
@@ -118,9 +118,10 @@ TaskScope::Place TaskScope::place() {
     }
   }
   if (holder_.process) return {slice_path_ + '/' + unit_, supervisors_, ""};
-  // While a group hands controllers down, the kernel does not let systemd take them from it.
+  // The kernel does not let systemd disable controllers that a cgroup has enabled for its children.
   return {slice_path_ + "/tasks", "",
-          "The task gets no kill_signal at a shutdown, because systemd has not started " + unit_ + ": " + error_};
+          "The task will not receive its kill_signal at host shutdown, because systemd did not start " + unit_ + ": " +
+              error_};
 }
 
 // The scope may end, or another agent may create it, between any two steps.
@@ -143,7 +144,7 @@ std::expected<TaskScope::Holder, std::string> TaskScope::join() const {
 }
 
 std::expected<TaskScope::Holder, std::string> TaskScope::create() const {
-  // What is left of an earlier scope would hand controllers down, and such a group takes no process.
+  // A leftover scope would still have controllers enabled for its children, and such a cgroup cannot contain processes.
   const std::filesystem::path scope = std::filesystem::path(supervisors_).parent_path();
   if (::access(scope.c_str(), F_OK) == 0 && !is_active(unit_)) {
     for (const auto& group : paths_in(scope)) ::rmdir(group.c_str());
@@ -167,7 +168,7 @@ std::expected<TaskScope::Holder, std::string> TaskScope::create() const {
   if (!shell) return std::unexpected(shell.error());
   std::string error;
   if (!shell->said.ends_with(is_holding))
-    error = shell->said.empty() ? "systemd-run has not answered" : shell->said.substr(0, shell->said.find('\n'));
+    error = shell->said.empty() ? "systemd-run did not respond" : shell->said.substr(0, shell->said.find('\n'));
   else if ((::mkdir(supervisors_.c_str(), 0755) != 0 && errno != EEXIST) || !join_cgroup(supervisors_, shell->pid))
     error = errno_text(supervisors_, errno);
   if (error.empty()) return Holder{std::move(shell->process), std::move(shell->input)};

@@ -1,14 +1,15 @@
 // The control group that holds the groups of all tasks.
 //
-// systemd allows one writer for each group, and rewrites those of its slices whenever a unit in them starts or stops.
-// So under systemd with cgroup v2 the agent asks for a scope with `Delegate=yes`, and writes only below that:
+// systemd allows one writer per cgroup, and rewrites the settings of its slices whenever a unit in them starts or
+// stops. So under systemd with cgroup v2, the agent requests a scope with `Delegate=yes` and writes only below it:
 //
-//   nomad.slice/nomad-tasks.scope/supervisors        the supervisors, and a shell that keeps the scope while the agent
-//   runs nomad.slice/nomad-tasks.scope/ALLOC.TASK.scope   a task
+//   nomad.slice/nomad-tasks.scope/supervisors        the supervisors, and a shell that keeps the scope
+//                                                    active while the agent runs
+//   nomad.slice/nomad-tasks.scope/ALLOC.TASK.scope   a task
 //
-// The scope is no part of the agent's unit, so it needs nothing in that unit's file, and outlives the agent. At a
-// shutdown systemd stops it after the agent and before the network. Its kill signal reaches tasks too, so it is
-// SIGCONT, which does nothing to them. A supervisor that gets it from systemd stops its task as the job says.
+// The scope is separate from the agent's unit, so it needs no settings in the unit file and outlives the agent. At
+// shutdown, systemd stops it after the agent and before the network. Its kill signal also reaches tasks, so it is the
+// harmless SIGCONT. When systemd sends that signal, each supervisor stops its task as the job specifies.
 #pragma once
 
 #include <chrono>
@@ -27,26 +28,26 @@ bool has_systemd();
 class TaskScope {
  public:
   struct Config {
-    std::string cgroup_parent;  // Host::Config's
+    std::string cgroup_parent;  // from Host::Config
     CgroupMounts mounts;
     bool may_ask_systemd = false;
-    std::chrono::seconds stop_timeout{};  // after which systemd kills what is left
+    std::chrono::seconds stop_timeout{};  // after this, systemd kills the remaining processes
   };
   struct Place {
     std::string parent;       // for cgroup_candidates and limit_groups
-    std::string supervisors;  // the folder of their group; empty: they stay in the agent's
-    std::string warning;      // why there is no scope where there should be one
+    std::string supervisors;  // the supervisors' cgroup; if empty, they stay in the agent's
+    std::string warning;      // set if the scope could not be created
   };
 
   explicit TaskScope(Config config);
 
-  /// Creates the scope if it is not there, which blocks until systemd has answered. From any thread.
+  /// Creates the scope if necessary, blocking until systemd responds. Thread-safe.
   Place place();
 
  private:
   struct Holder {
     Fd process;
-    Fd input;  // it ends when this is closed
+    Fd input;  // closing this makes the shell exit
   };
 
   std::expected<Holder, std::string> hold() const;
@@ -54,13 +55,13 @@ class TaskScope {
   std::expected<Holder, std::string> create() const;
 
   Config config_;
-  std::string slice_;  // "nomad.slice"; empty: systemd is not asked
+  std::string slice_;  // such as "nomad.slice"; empty if systemd is not used
   std::string slice_path_;
   std::string unit_;
   std::string supervisors_;
   std::mutex mutex_;
   Holder holder_;      // guarded by mutex_, as are the next two
-  std::string error_;  // of the last try
+  std::string error_;  // error of the last attempt
   std::chrono::steady_clock::time_point next_try_;
 };
 

@@ -36,7 +36,7 @@ std::optional<std::uint64_t> number_in(std::string_view text) {
 
 std::optional<std::uint64_t> number_of(const std::string& path) { return number_in(read_line(path)); }
 
-/// Lines of a name and a number, as /proc/meminfo and the control groups' statistics have them.
+/// Parses "name value" lines, as in /proc/meminfo and cgroup statistics.
 std::map<std::string, std::uint64_t> figures_of(const std::string& path) {
   std::map<std::string, std::uint64_t> out;
   std::istringstream lines(read_small_file(path).value_or(""));
@@ -55,7 +55,7 @@ std::vector<world::CpuTime> cpu_times() {
   std::vector<world::CpuTime> out;
   std::istringstream lines(read_small_file("/proc/stat").value_or(""));
   for (std::string line; std::getline(lines, line);) {
-    // "cpu" alone is all of them together.
+    // Skip the "cpu" line, which is the total.
     if (!line.starts_with("cpu") || line.starts_with("cpu ")) continue;
     std::istringstream words(line);
     world::CpuTime cpu;
@@ -82,7 +82,7 @@ bool measure_disk(const std::string& path, world::DiskUse& out) {
   return true;
 }
 
-/// File systems on devices, each once.
+/// Lists each device-backed file system once.
 std::vector<world::DiskUse> disks() {
   std::vector<world::DiskUse> out;
   std::set<std::string> seen;
@@ -96,7 +96,7 @@ std::vector<world::DiskUse> disks() {
   return out;
 }
 
-/// Of one process, its ended children included.
+/// The usage of one process, including its exited children.
 struct ProcessUse {
   std::uint64_t parent = 0;
   std::uint64_t user_ticks = 0;
@@ -126,7 +126,7 @@ std::set<std::string> processes_of(const TaskRecord& record) {
     for (std::string pid; pids >> pid;) out.insert(pid);
   }
   if (!out.empty()) return out;
-  // Without groups: the task's process, and whoever comes from it.
+  // Without cgroups, use the task's process and its descendants.
   std::map<std::string, std::uint64_t> parents;
   for (const fs::path& path : paths_in("/proc"))
     if (const std::string pid = path.filename(); number_in(pid))
@@ -162,7 +162,7 @@ void take_file(const std::string& path, const char* as, world::TaskMeasured& out
   if (const auto value = number_of(path)) out.memory[as] = *value;
 }
 
-/// What the groups of cgroup2 and of v1 tell beyond that. Those of cgroup2 count processes that have ended, too.
+/// Adds the statistics of a v1 or v2 cgroup. The v2 counters include exited processes.
 void add_group(const std::string& group, world::TaskMeasured& out) {
   const auto cpu = figures_of(group + "/cpu.stat");
   if (const auto user = cpu.find("user_usec"); user != cpu.end()) {
@@ -208,7 +208,8 @@ world::HostMeasured measure_host(const fs::path& alloc_dir, const world::Measure
   out.cpus = cpu_times();
   out.disks = disks();
   measure_disk(alloc_dir, out.alloc_dir);
-  if (out.cpus.empty() || out.memory_total == 0) out.error = "/proc tells nothing of this host";
+  if (out.cpus.empty() || out.memory_total == 0)
+    out.error = "cannot read the host's CPU or memory statistics from /proc";
   return out;
 }
 

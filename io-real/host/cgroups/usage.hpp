@@ -1,4 +1,4 @@
-// What the kernel counts of the host and of tasks (core/world/usage.hpp).
+// Reads the kernel's usage counters for the host and for tasks (core/world/usage.hpp).
 #pragma once
 
 #include <filesystem>
@@ -7,7 +7,7 @@
 
 namespace io_real::host {
 
-/// Blocks where a file system does not answer.
+/// Blocks if a file system is unresponsive.
 core::world::HostMeasured measure_host(const std::filesystem::path& alloc_dir, const core::world::MeasureHost& what);
 
 /// The task is found by its record below `state_dir`.

@@ -49,7 +49,7 @@ std::string go_arch() {
 #elif defined(__powerpc64__)
   return "ppc64le";
 #else
-#error "Which GOARCH is this?"
+#error "Unsupported architecture: add its GOARCH name here"
 #endif
 }
 

@@ -40,7 +40,7 @@
 
 namespace io_real::host {
 
-/// The task that a program runs inside of, by its record.
+/// The task to run a program in, as read from its record.
 struct TaskPlace {
   std::int64_t pid = 0;
   std::uint64_t start_ticks = 0;
@@ -54,7 +54,7 @@ struct ProgramSpec {
   std::vector<std::string> argv;
   std::vector<std::string> env;
   std::optional<TaskPlace> inside;
-  bool terminal = false;  // its input is one, which is to be its own
+  bool terminal = false;  // stdin is a terminal and becomes the controlling terminal
 };
 BOOST_DESCRIBE_STRUCT(TaskPlace, (), (pid, start_ticks, groups, directory, user, capabilities))
 BOOST_DESCRIBE_STRUCT(ProgramSpec, (), (command, argv, env, inside, terminal))
@@ -64,7 +64,7 @@ namespace {
 constexpr int program_spec_fd = 3;
 constexpr int failure_fd = 4;
 
-/// What a running process was started with.
+/// Returns the initial environment of a running process.
 std::vector<std::string> environment_of(std::int64_t pid) {
   std::vector<std::string> out;
   const std::string all = read_small_file(fmt::format("/proc/{}/environ", pid), max_spec_bytes).value_or("");
@@ -78,7 +78,7 @@ std::vector<std::string> environment_of(std::int64_t pid) {
 
 std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path& state_dir, const std::string& path,
                                                      const core::world::RunProgram& program) {
-  if (program.argv.empty() || program.argv.front().empty()) return std::unexpected(Failure{"the program has no name"});
+  if (program.argv.empty() || program.argv.front().empty()) return std::unexpected(Failure{"the command is empty"});
   ProgramSpec spec{.command = program.argv.front(), .argv = program.argv, .env = {}, .inside = {}};
   for (const auto& [name, value] : program.env) spec.env.push_back(name + '=' + value);
   for (char** entry = environ; program.inherits_env && *entry != nullptr; ++entry)
@@ -91,7 +91,7 @@ std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path
     spec.inside = TaskPlace{record->task.pid, record->task.start_ticks, record->groups(), record->directory,
                             record->user,     record->capabilities};
     if (record->user) copy_user_variables(spec.env, environment_of(record->task.pid));
-    if (record->capabilities) return spec;  // the name means a file of its root
+    if (record->capabilities) return spec;  // the command is resolved inside the task's root
   }
   const auto found = find_program(program.argv.front(), path);
   if (!found)
@@ -107,13 +107,13 @@ std::string_view path_of(const std::vector<std::string>& env) {
   return "/usr/local/bin:/usr/bin:/bin";
 }
 
-// In the helper: the way to the program.
+// Runs in the helper process: prepares it and executes the program.
 class Runner {
  public:
   explicit Runner(ProgramSpec spec) : spec_(std::move(spec)) {}
   int run() {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (!agent_listens()) return 1;  // it ended before that was set
+    if (!agent_listens()) return 1;  // the agent exited before the parent-death signal was set
     if (!spec_.inside) execute();
     return run_inside();
   }
@@ -152,7 +152,7 @@ int Runner::run_inside() {
   for (const auto& group : task.groups) join_cgroup(group);
   if (!enter_network(process, task.pid)) fail("setns");
   if (task.capabilities) {
-    // Its PID namespace is for the next child, which has to be a process of the task's.
+    // The PID namespace applies only to children, so the program runs in a forked process.
     if (::setns(process.get(), CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWIPC | CLONE_NEWPID) != 0) fail("setns");
   }
   const pid_t child = ::fork();
@@ -176,7 +176,7 @@ void Runner::execute() {
     if (!entered) fail("chdir " + task->directory);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   }
-  // In a root of its own the name means a file there.
+  // For an isolated task, resolve the command inside its root.
   const bool confined = spec_.inside && spec_.inside->capabilities;
   const auto command = confined ? find_program(spec_.command, path_of(spec_.env)) : std::optional(spec_.command);
   errno = ENOENT;
@@ -184,7 +184,7 @@ void Runner::execute() {
   fail("exec: \"" + spec_.command + '"', errno == ENOENT ? exit_not_found : exit_not_executed);
 }
 
-// What a program has as its input, output and errors.
+// A program's stdin, stdout and stderr.
 struct ProgramEnds {
   int input = -1;
   Fd output;
@@ -243,8 +243,8 @@ std::expected<StartedSession, std::string> begin_with_pipes(const ProgramSpec& s
 
 constexpr int terminal_flags = O_RDWR | O_NOCTTY | O_CLOEXEC;
 
-// A task with a root of its own has its own /dev/pts, and only a terminal from there has a name for it. It gets one of
-// the host's if a volume hides that folder.
+// An isolated task has its own /dev/pts, and only terminals from there have a path inside the task. Falls back to a
+// host terminal if a volume hides that directory.
 Fd open_terminal_master(const TaskPlace& task) {
   if (!task.capabilities) return Fd(::posix_openpt(terminal_flags));
   const Folder root = Folder::at(fmt::format("/proc/{}/root", task.pid));
@@ -262,7 +262,7 @@ std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& 
   if (!other_end || ::unlockpt(other_end.get()) != 0) return failed();
   const Fd terminal = lifted(Fd(::ioctl(other_end.get(), TIOCGPTPEER, terminal_flags)));
   if (!terminal) return failed();
-  // Programs such as screen open it again by its name.
+  // Programs such as screen reopen the terminal by path.
   if (const auto& user = spec.inside->user;
       user && ::fchown(terminal.get(), static_cast<uid_t>(user->uid), static_cast<gid_t>(-1)) != 0 && may_pass(errno))
     return failed();
@@ -271,7 +271,7 @@ std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& 
   if (!helper) return std::unexpected(helper.error());
   Fd output(::fcntl(other_end.get(), F_DUPFD_CLOEXEC, 0));
   if (!output) return failed();
-  ::fcntl(other_end.get(), F_SETFL, O_NONBLOCK);  // of both: they are one open file
+  ::fcntl(other_end.get(), F_SETFL, O_NONBLOCK);  // affects both descriptors, which share one open file
   return StartedSession{helper->pid, std::move(helper->process), std::move(other_end), std::move(output),
                         {},          std::move(helper->failure)};
 }

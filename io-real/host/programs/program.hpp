@@ -1,5 +1,5 @@
-// A program that is run for what it says and does, on the host or inside a task. It starts in a helper process
-// (spawn.hpp), which enters the task's groups, namespaces and root first, and is killed when the agent ends.
+// Runs a short program on the host or inside a task. It starts through a helper process (spawn.hpp), which first enters
+// the task's cgroups, namespaces and root. It is killed when the agent exits.
 #pragma once
 
 #include <sys/types.h>
@@ -16,25 +16,25 @@
 namespace io_real::host {
 
 inline constexpr const char* program_argument = "program";
-/// How the helper exits when it has written a `failure`, as a shell does.
+/// The helper's exit code after it has written a `failure`. Shells use the same code.
 inline constexpr int exit_not_executed = 126;
 inline constexpr int exit_not_found = 127;
 
-/// All descriptors are readable when there is something to know.
+/// Poll these descriptors for readability.
 struct StartedProgram {
   pid_t pid = 0;
-  Fd process;  // it has ended
+  Fd process;  // readable when the process has exited
   Fd output;
   Fd errors;
-  Fd failure;  // why it could not be executed, as text; nothing when it was
+  Fd failure;  // yields an error message if exec failed
 };
 
 /// Blocks for a few milliseconds. `path` is where a bare name is looked up on the host ("/usr/bin:/bin").
 std::expected<StartedProgram, Failure> start_program(const std::filesystem::path& state_dir, const std::string& path,
                                                      const core::world::RunProgram& program);
 
-/// A command inside a task that somebody talks to. With a terminal `input` and `output` are both its other end, and
-/// there are no `errors`.
+/// An interactive command inside a task. With a terminal, `input` and `output` are both the PTY master, and `errors` is
+/// unused.
 struct StartedSession {
   pid_t pid = 0;
   Fd process;
@@ -44,14 +44,14 @@ struct StartedSession {
   Fd failure;
 };
 
-/// The same for a session, which has the task's environment.
+/// Like start_program, for an exec session. The command gets the task's environment.
 std::expected<StartedSession, std::string> start_session(const std::filesystem::path& state_dir,
                                                          const core::world::OpenSession& session);
 
-/// Kills it and what it has started, unless that left its process group. It has to be waited for still.
+/// Kills the program's process group. The caller must still reap it.
 void kill_program(pid_t pid);
 
-/// Waits for its end and tells how it ended, as a shell counts: 128 + the signal.
+/// Waits for the program and returns its exit code, or 128 plus the signal number.
 int wait_for_program(pid_t pid);
 
 /// The helper's main.

@@ -17,14 +17,14 @@ namespace io_real::host {
 
 namespace asio = boost::asio;
 
-// One of a program's outputs, as much of it as is wanted.
+// Captures a program's stdout or stderr, up to the limit.
 struct Programs::Stream {
   asio::posix::stream_descriptor pipe;
   std::string bytes;
   std::uint64_t limit = 0;
 
-  // Takes what has come, up to more than a pipe holds: one that writes on and on does not hold up the loop. False when
-  // nothing will come any more.
+  // Reads available output. The bound exceeds a pipe's capacity, but keeps a busy writer from blocking the loop.
+  // Returns false at EOF.
   bool drain() {
     constexpr int most_reads = 64;
     char buffer[16 * 1024];
@@ -93,7 +93,7 @@ void Programs::read_on(const std::shared_ptr<Running>& program, Stream& stream) 
                          });
 }
 
-// A program that is not in the map any more does not exist: while one does, `this` stands.
+// The map owns the programs, so `this` is valid whenever the weak pointer can be locked.
 void Programs::wait_for_end(const std::shared_ptr<Running>& program, core::Duration timeout) {
   program->process.when_readable([this, weak = std::weak_ptr(program)] {
     if (const auto ended = weak.lock()) finish(ended, {});
@@ -104,7 +104,7 @@ void Programs::wait_for_end(const std::shared_ptr<Running>& program, core::Durat
     const auto late = error ? nullptr : weak.lock();
     if (!late) return;
     kill_program(late->pid);
-    finish(late, {"it did not end in time", core::world::ErrorCode::timed_out});
+    finish(late, {"the command timed out", core::world::ErrorCode::timed_out});
   });
 }
 

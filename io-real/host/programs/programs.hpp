@@ -1,5 +1,5 @@
-// The programs that are running (program.hpp), each until it ends, its time is up or nobody wants it any more. All
-// calls are made on the loop's thread.
+// Tracks running programs (program.hpp) until they exit, time out or are cancelled. All calls are made on the loop's
+// thread.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ class Programs {
   Programs(const Programs&) = delete;
   Programs& operator=(const Programs&) = delete;
 
-  /// Takes over a program that `what` started. `done` is called once, unless `end` comes first. What it returns names
-  /// it to `end`.
+  /// Takes ownership of a started program and returns an ID for `end`. `done` is called once, unless `end` is called
+  /// first.
   std::uint64_t add(const core::world::RunProgram& what, StartedProgram started, Done done);
   void end(std::uint64_t program);
 

@@ -26,7 +26,7 @@ namespace {
 
 constexpr int outputs_ahead = 8;
 constexpr std::size_t output_bytes = 16 * 1024;
-constexpr char end_of_input = 4;  // what a terminal takes for it (^D)
+constexpr char end_of_input = 4;  // a terminal's EOF character (^D)
 
 using Descriptor = std::optional<asio::posix::stream_descriptor>;
 
@@ -93,9 +93,9 @@ class Sessions::Running : public std::enable_shared_from_this<Running> {
 
  private:
   struct Output {
-    Descriptor pipe{};  // empty: nothing more will come of it
+    Descriptor pipe{};  // empty after EOF
     bool is_error = false;
-    bool waits = false;  // for bytes
+    bool waits = false;  // waiting for the pipe to become readable
   };
 
   void pump(Output& output);
@@ -112,16 +112,15 @@ class Sessions::Running : public std::enable_shared_from_this<Running> {
   Descriptor input_;  // empty once it is closed
   Output output_;
   Output errors_;
-  int ahead_ = outputs_ahead;  // outputs that may be told before one is taken
+  int ahead_ = outputs_ahead;  // chunks that may still be sent without an acknowledgement
   std::deque<std::string> waiting_;
-  std::size_t written_ = 0;  // of the first of them
+  std::size_t written_ = 0;  // bytes written of the first queued chunk
   bool writing_ = false;
   bool input_ends_ = false;
   std::optional<int> exit_code_;
 };
 
-// What a command leaves running may hold its output open: once it has ended, what there is counts, and nothing is
-// waited for.
+// Background processes may keep the pipe open, so after the command exits, read only the available output.
 void Sessions::Running::pump(Output& output) {
   std::array<char, output_bytes> buffer;
   while (output.pipe && ahead_ > 0) {
@@ -146,7 +145,7 @@ void Sessions::Running::pump(Output& output) {
 void Sessions::Running::write() {
   while (!waiting_.empty() && !writing_) {
     const std::string& first = waiting_.front();
-    // Whoever has closed his input, or ended, takes the rest as well as anybody.
+    // Discard input once the command has closed its stdin or exited.
     const auto count = input_ ? ::write(input_->native_handle(), first.data() + written_, first.size() - written_)
                               : static_cast<ssize_t>(first.size() - written_);
     if (count < 0 && errno == EINTR) continue;
@@ -195,7 +194,7 @@ void Sessions::carry_out(const world::OpenSession& effect) {
   }
   const auto running = std::make_shared<Running>(loop_, effect.session, effect.tty, std::move(*started), deliver_,
                                                  [this, id = effect.session] {
-                                                   // It is in the middle of telling this.
+                                                   // Defer destruction, because the session is still on the call stack.
                                                    const auto ended = running_.extract(id);
                                                    if (!ended.empty()) asio::post(loop_, [kept = ended.mapped()] {});
                                                  });
@@ -208,7 +207,7 @@ void Sessions::carry_out(const world::OpenSession& effect) {
 void Sessions::carry_out(const world::SendToSession& effect) {
   const auto found = running_.find(effect.session);
   if (found == running_.end()) return;
-  // Later, so that whoever carries effects out is not called back in the middle of it.
+  // Post the work to avoid calling back into the caller of carry_out.
   asio::post(loop_, [weak = std::weak_ptr(found->second), effect] {
     const auto running = weak.lock();
     if (!running) return;

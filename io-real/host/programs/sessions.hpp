@@ -1,9 +1,7 @@
-// The commands that operators run inside of tasks (core/world/session.hpp), from their start to their end. All calls
-// are made on the loop's thread.
+// Runs exec sessions inside tasks (core/world/session.hpp). All calls are made on the loop's thread.
 //
-// Nothing runs ahead: so many outputs are told before the first of them has been taken, and so many bytes of input are
-// held. An empty SessionOutput says that one piece of input has gone to the command; an empty SendToSession says that
-// one piece of output has been taken.
+// Flow control limits both unacknowledged output and buffered input. An empty SessionOutput acknowledges one chunk of
+// input, and an empty SendToSession acknowledges one chunk of output.
 #pragma once
 
 #include <filesystem>
@@ -24,7 +22,7 @@ class Sessions {
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;
 
-  /// `state_dir` is the host's: tasks are found by the records in it.
+  /// `state_dir` is the Host's state directory, which contains the task records.
   Sessions(boost::asio::io_context& loop, std::filesystem::path state_dir, Deliver deliver);
   ~Sessions();
   Sessions(const Sessions&) = delete;

@@ -1,5 +1,5 @@
-# cmake -DPROGRAM=file -DSOURCE=file -P embed_supervisor.cmake: writes the source of supervisor_program_bytes().
-# Without a program there are no bytes.
+# cmake -DPROGRAM=file -DSOURCE=file -P embed_supervisor.cmake generates the source of supervisor_program_bytes(). If
+# PROGRAM is unset, that function returns an empty span.
 set(bytes "")
 if(PROGRAM)
   file(READ ${PROGRAM} bytes HEX)

@@ -1,8 +1,8 @@
-// The host's files as an isolated task may read them.
+// Restricts which host files an isolated task can read.
 //
-// Such a task has capabilities like dac_override and setuid, or runs as root, so the modes of files do not stop it. But
-// it must not read what the host keeps for root, such as the agent's TLS keys. It gets what its user could read on the
-// host, and a task of root gets what `nobody` could.
+// An isolated task runs as root or has capabilities such as dac_override and setuid, so file modes do not restrict it.
+// It still must not read root-only host files such as the agent's TLS keys. It gets the read access that its user has
+// on the host; a root task gets that of `nobody`.
 #pragma once
 
 #include <sys/stat.h>
@@ -18,17 +18,17 @@ namespace io_real::host {
 
 class HostView {
  public:
-  /// `user`: the task's; nothing is root.
+  /// `user` is the task's user, or nullopt for root.
   explicit HostView(const std::optional<TaskUser>& user);
 
-  /// A read-only mount of the folder `source` through which nobody reads more than the user can, whatever the reader's
-  /// own rights are. `empty` is an empty folder. It changes the credentials of the process for a moment, so the process
-  /// must have one thread. Empty with errno set where overlayfs cannot be used.
+  /// Returns a read-only mount of `source` that limits every reader to the user's permissions. `empty` is an empty
+  /// directory. The process must be single-threaded, because its credentials change temporarily. Returns an empty Fd
+  /// and sets errno if overlayfs is unavailable.
   Fd mount_of(const Fd& source, const Fd& empty) const;
 
   bool may_read(const struct stat& status) const;
-  /// What the user cannot read below `source`, as relative paths. For where mount_of() fails: it walks the whole tree.
-  /// Nothing, with errno set, when an error has kept a part of it from view.
+  /// Returns the relative paths below `source` that the user cannot read. This fallback for mount_of() walks the whole
+  /// tree. Returns nullopt and sets errno if the walk was incomplete.
   std::optional<std::vector<std::filesystem::path>> closed_below(const Fd& source) const;
 
  private:

@@ -64,7 +64,7 @@ void RotatedLog::open_file() {
       file_bytes_ = static_cast<std::uint64_t>(status.st_size);
       return;
     }
-    // No links, of either kind: the folder belongs to the task, which must not make us write elsewhere with our rights.
+    // Reject symlinks and hard links. The task controls this directory and could otherwise redirect our writes.
     const bool is_link = known || (!file_ && errno == ELOOP);
     file_.reset();
     if (!is_link || index_ == last_try) return;
@@ -79,13 +79,13 @@ RotatedLog::End RotatedLog::end() const {
 
 void RotatedLog::remove_old() const {
   if (index_ < limits_.max_files) return;
-  // From the newest that is too old downwards: below the first gap there is nothing left.
+  // Delete from the newest expired file downwards. No files exist below the first gap.
   for (auto kept_from = index_ - limits_.max_files + 1; kept_from > 0; --kept_from)
     if (::unlinkat(folder_.get(), file_name(kept_from - 1).c_str(), 0) != 0) return;
 }
 
-// As many whole lines as fit; of a line that is larger than a file, what fits. Programs write in blocks that end within
-// a line. Near the end of a file the rest of that line may not fit, so it begins the next file.
+// Returns as many whole lines as fit, or part of a line that is larger than a file. Programs write blocks that end
+// mid-line. Near the end of a file the rest of such a line may not fit, so the line starts the next file.
 std::string_view RotatedLog::part_for_this_file(std::string_view bytes) const {
   const auto part = bytes.substr(0, limits_.max_file_bytes - file_bytes_);
   const std::uint64_t room_after = limits_.max_file_bytes - file_bytes_ - part.size();

@@ -7,8 +7,8 @@
 namespace io_real::host {
 namespace {
 
-// Outside the scope of task_scope.hpp, the last phase of a shutdown sends SIGTERM to all processes, and SIGKILL at most
-// 90 seconds later. A SIGTERM from somebody else, as from `pkill nomad`, is forgotten after that.
+// Outside the task scope (task_scope.hpp), the last phase of a shutdown sends SIGTERM to all processes, and SIGKILL at
+// most 90 seconds later. An older SIGTERM had another cause, such as `pkill nomad`, and is ignored.
 constexpr std::int64_t last_phase_ms = 100'000;
 
 }  // namespace

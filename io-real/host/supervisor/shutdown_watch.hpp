@@ -1,4 +1,4 @@
-// How a supervisor hears that the machine shuts down, and what follows for its task.
+// Detects a host shutdown in the supervisor and decides when to signal and kill the task.
 #pragma once
 
 #include <sys/signalfd.h>
@@ -11,7 +11,7 @@
 
 namespace io_real::host {
 
-/// core::world::TaskStop in numbers.
+/// The numeric form of core::world::TaskStop.
 struct StopSpec {
   std::int64_t signal = SIGTERM;
   std::int64_t timeout_ms = 0;
@@ -25,9 +25,9 @@ class ShutdownWatch {
 
   static void add_signals(sigset_t& set);
   static std::int64_t now();
-  /// Returns the signal that the task is to get now, if any.
+  /// Returns the signal to send to the task now, if any.
   std::optional<int> hear(const signalfd_siginfo& signal, std::int64_t now);
-  /// Whether the task is to be killed now. It is true once.
+  /// Returns true once, when the task must be killed.
   bool take_kill(std::int64_t now);
   /// How long the supervisor may sleep, at most `longest`.
   int sleep_ms(std::int64_t now, int longest) const;

@@ -10,7 +10,7 @@
 namespace io_real::host {
 
 int supervise_main(int argc, char** argv) {
-  // A supervisor has the names of its allocation, its task and its record.
+  // A supervisor has more arguments: its allocation, task and record.
   if (argc == 3 && std::string_view(argv[2]) == program_argument) ::_exit(program_main());
   supervise_task();
 }

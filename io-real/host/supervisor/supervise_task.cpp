@@ -47,13 +47,13 @@ std::int64_t clock_ns(clockid_t clock) {
   return now.tv_sec * 1'000'000'000LL + now.tv_nsec;
 }
 
-// A step of starting the task that failed. Without an errno, its words say it all.
+// A failed step in starting the task. If the errno is 0, `what` is the complete message.
 struct StartFailure {
   std::string what;
   int error = errno;
 };
 
-// One of the task's two outputs: our end of the pipe that it writes to, and the files that it ends up in.
+// The task's stdout or stderr: the read end of its pipe and its log files.
 struct Output {
   Fd pipe;
   std::optional<RotatedLog> log;
@@ -104,7 +104,7 @@ int Supervisor::run() {
   ::sigaddset(&heard, SIGRTMIN);
   ShutdownWatch::add_signals(heard);
   signals_.reset(::signalfd(-1, &heard, SFD_CLOEXEC | SFD_NONBLOCK));
-  // What the task's processes leave behind becomes our child, so that we can find and end it.
+  // Adopt the task's orphaned processes so that we can find and kill them.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::prctl(PR_SET_NAME, "nomad-supervise");
 
@@ -126,9 +126,9 @@ int Supervisor::run() {
   spec_.record_path = record_path;
   ::malloc_trim(0);
   watch();
-  // Unless another run has taken its place, and has a record there of its own.
+  // Do not overwrite the record of a newer run of the task.
   const auto there = read_record(spec_.record_path);
-  // An end that is not recorded makes the task run again. The agent hears of the end only after these attempts.
+  // Retry, because an unrecorded exit makes the task run again. The agent sees the exit only after these attempts.
   if (!there || !*there || (*there)->supervisor == record_.supervisor)
     with_retries([this] { return store_end(spec_.record_path, record_); });
   remove_cgroups(record_.groups());
@@ -168,12 +168,12 @@ std::optional<StartFailure> Supervisor::start() {
   record_.user = spec_.user;
   if (spec_.isolation) record_.capabilities = spec_.isolation->capabilities;
 
-  // It holds for the next child, which is the first process there: all others end with it.
+  // The next child becomes PID 1 of the new namespace. When it exits, all other processes there are killed.
   if (spec_.isolation && !spec_.isolation->host_pid && ::unshare(CLONE_NEWPID) != 0) return StartFailure{"unshare"};
   task_ = ::fork();
   if (task_ < 0) return StartFailure{"fork"};
   if (task_ == 0) become_task(spec_, record_.cgroup, pipes);
-  ::setpgid(task_, task_);  // also done by the child: whoever comes first
+  ::setpgid(task_, task_);  // the child does this too, to avoid a race
   warnings_ = enter_limit_groups(spec_.limits, task_);
   if (spec_.may_lack_limits && record_.cgroup.empty()) warnings_.clear();
   if (cgroup_error != 0) warnings_.push_back(errno_text("The task has no control group: mkdir", cgroup_error));
@@ -182,18 +182,18 @@ std::optional<StartFailure> Supervisor::start() {
       record_.limit_groups.push_back(group.folder);
   Fd gate = std::move(pipes.gate.write);
   const Fd words = std::move(pipes.words.read);
-  pipes = {};  // those left are the child's
+  pipes = {};  // close the child's ends
   return let_go(std::move(gate), words);
 }
 
-// The record before the task: were it the other way round, an agent killed in between would leave a task behind that
-// nobody knows of.
+// Write the record before releasing the task. Otherwise an agent killed in between would leave an untracked task.
 std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
   const auto started = start_ticks(task_);
   if (!started && may_pass(errno)) return StartFailure{"read the task's start time"};
-  record_.task = {task_, started.value_or(0)};  // a child that was killed at once has none, and its end is recorded
+  // A child that was killed immediately has no start time. Its exit is still recorded.
+  record_.task = {task_, started.value_or(0)};
   if (!replace_file(spec_.record_path, format_record(record_), false)) return StartFailure{"record"};
-  if (!agent_listens()) return StartFailure{"the agent has gone", 0};
+  if (!agent_listens()) return StartFailure{"the agent has exited", 0};
   write_all(gate.get(), "go");
   gate.reset();
   // The pipe closes when the task's program executes.
@@ -206,14 +206,14 @@ std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
 
 bool Supervisor::agent_listens() const {
   pollfd agent{.fd = report_fd, .events = 0, .revents = 0};
-  return ::poll(&agent, 1, 0) == 0;  // POLLERR: nobody reads any more
+  return ::poll(&agent, 1, 0) == 0;  // POLLERR means that the read end is closed
 }
 
 void Supervisor::report(const std::optional<StartFailure>& failure) const {
   StartReport report{.pid = record_.task.pid, .start_ticks = record_.task.start_ticks, .warnings = warnings_};
   if (failure) report.failed = failure->what;
   if (failure) report.error = failure->error;
-  write_all(report_fd, format_report(report));  // the record stands, so it does not matter if nobody hears
+  write_all(report_fd, format_report(report));  // errors are harmless, because the record is already written
 }
 
 void Supervisor::watch() {
@@ -231,7 +231,7 @@ void Supervisor::watch() {
     if (waiting[0].revents != 0) take_signals();
   }
   sweep();
-  // What the pipes still hold. Bounded, should something that could not be killed go on writing.
+  // Drain the pipes. The loop is bounded in case an unkillable process keeps writing.
   constexpr int last_reads = 32;
   for (Output* output : {&stdout_, &stderr_})
     for (int i = 0; i < last_reads && pump(*output); ++i) continue;
@@ -243,10 +243,10 @@ void Supervisor::retry_logs() {
     if (output->log) output->log->write("");
 }
 
-// Moves what has come to the files; false when nothing more is there to be moved.
+// Copies available output to the log files. Returns false if there is none.
 bool Supervisor::pump(Output& output) {
   if (!output.pipe) return false;
-  char buffer[read_bytes];  // only the pages that a task has ever filled take memory
+  char buffer[read_bytes];  // only pages that have been written use memory
   const auto count = ::read(output.pipe.get(), buffer, sizeof buffer);
   if (count > 0) output.log->write({buffer, static_cast<std::size_t>(count)});
   if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) output.pipe.reset();
@@ -262,9 +262,8 @@ void Supervisor::take_signals() {
   reap_children();
 }
 
-// The folders of its agent were removed or moved, and the agent that started it has ended: nobody can find this task
-// any more, and another may have taken its place. Where the record cannot be read for another reason, that is not
-// known.
+// Kills the task if the agent has exited and its directories were removed or moved. No agent can find the task then,
+// and it may have been replaced. Other errors in reading the record do not count.
 void Supervisor::end_if_unknown() {
   next_look_ns_ = clock_ns(CLOCK_MONOTONIC) + std::int64_t{record_look_ms} * 1'000'000;
   struct stat record{};
@@ -277,7 +276,7 @@ void Supervisor::end_if_unknown() {
 }
 
 void Supervisor::obey(int signal) const {
-  // Until it is waited for, the task's number is its own.
+  // The PID cannot be reused until the task is reaped.
   if (task_reaped_ || signal <= 0 || signal >= NSIG) return;
   ::kill(task_, signal);
   if (signal != SIGKILL) return;
@@ -296,7 +295,7 @@ bool Supervisor::reap_children() {
     end.unix_ns = clock_ns(CLOCK_REALTIME);
     end.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
-    // A task that ends well has got over the loss of a child.
+    // An OOM-killed child does not count if the task exits successfully.
     end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
     if (shutdown_.is_stopping()) end.exit_code = TaskEnd::interrupted;
     end.after_sigterm = shutdown_.had_sigterm(ShutdownWatch::now());
@@ -305,8 +304,8 @@ bool Supervisor::reap_children() {
   return child == 0 || errno != ECHILD;
 }
 
-// Ends what the task left behind: first its group, then whatever has become our child, again and again, because the
-// children of those become ours in turn.
+// Kills leftover processes: first the task's group, then our adopted children. This repeats because their children are
+// adopted in turn.
 void Supervisor::sweep() {
   const auto give_up = clock_ns(CLOCK_MONOTONIC) + sweep_limit_ns;
   kill_cgroup(record_.cgroup);
@@ -334,7 +333,7 @@ void supervise_task() {
   if (spec->guards) guard_supervisor(*spec);
   bytes = {};
   const int code = Supervisor(std::move(*spec)).run();
-  // Not by way of exit(): nothing of the agent's program was set up, so nothing of it must be torn down.
+  // Skip exit handlers, because the agent's state was never initialized in this process.
   ::_exit(code);
 }
 

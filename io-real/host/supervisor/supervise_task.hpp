@@ -1,4 +1,4 @@
-// The life of a supervisor (supervise.hpp), in whichever program it runs.
+// The supervisor's main routine (supervise.hpp), shared by the agent binary and the standalone supervisor.
 #pragma once
 
 namespace io_real::host {

@@ -1,4 +1,4 @@
-// The supervisor as a program of its own (supervisor_program.hpp). Its arguments are only for lists of processes.
+// The standalone supervisor (supervisor_program.hpp). Its arguments only identify it in `ps`.
 #include <unistd.h>
 
 #include "io-real/host/supervisor/supervise_task.hpp"

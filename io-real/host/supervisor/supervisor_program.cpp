@@ -14,7 +14,7 @@ Fd open_supervisor_program() {
   const auto bytes = supervisor_program_bytes();
   if (bytes.empty()) return {};
   constexpr unsigned flags = MFD_CLOEXEC | MFD_ALLOW_SEALING;
-  constexpr unsigned executable = 0x10;  // MFD_EXEC, which Linux before 6.3 neither knows nor needs
+  constexpr unsigned executable = 0x10;  // MFD_EXEC; unsupported and unnecessary before Linux 6.3
   Fd made(::memfd_create("nomad-supervise", flags | executable));
   if (!made && errno == EINVAL) made.reset(::memfd_create("nomad-supervise", flags));
   Fd file = lifted(std::move(made));
@@ -25,7 +25,7 @@ Fd open_supervisor_program() {
 
 int spawn_supervisor(const Fd& program, const std::vector<std::string>& args, const Fd& spec, const Fd& report,
                      pid_t& pid) {
-  static_assert(supervisor_program_fd == 3, "it is the fourth of the descriptors");
+  static_assert(supervisor_program_fd == 3, "the program is passed as the fourth descriptor");
   if (program && spawn_program("/proc/self/fd/3", args, {spec.get(), report.get(), -1, program.get()}, pid,
                                HelperSignals::blocked) == 0)
     return 0;

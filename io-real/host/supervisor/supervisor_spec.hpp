@@ -1,4 +1,4 @@
-// What the agent tells a supervisor: all it needs, so that it never has to ask again.
+// The complete configuration that the agent passes to a supervisor at startup.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace io_real::host {
 
-/// A process, told apart from a later one with the same number.
+/// Identifies a process even if its PID is reused.
 struct ProcessName {
   std::int64_t pid = 0;
   std::uint64_t start_ticks = 0;
   friend bool operator==(const ProcessName&, const ProcessName&) = default;
 };
 
-/// Who the task runs as.
+/// The user that the task runs as.
 struct TaskUser {
   std::uint64_t uid = 0;
   std::uint64_t gid = 0;
@@ -30,43 +30,43 @@ struct TaskUser {
   friend bool operator==(const TaskUser&, const TaskUser&) = default;
 };
 
-/// A folder or file of the host and where the task finds it.
+/// A host file or directory and its path inside the task.
 struct HostPath {
   std::string source;
   std::string target;
   friend bool operator==(const HostPath&, const HostPath&) = default;
 };
 
-/// The root folder and the namespaces of a task that has its own (task_root.hpp).
+/// The root directory and namespaces of an isolated task (task_root.hpp).
 struct IsolationSpec {
   std::string task_dir;              // becomes the root
   std::string shared_dir;            // becomes /alloc
-  std::vector<HostPath> host_paths;  // folders before what lies in them
+  std::vector<HostPath> host_paths;  // parents before children
   std::vector<core::world::TaskMount> mounts;
-  std::vector<std::uint64_t> capabilities;  // by number: all it may have
+  std::vector<std::uint64_t> capabilities;  // numbers of the allowed capabilities
   bool host_pid = false;
   bool host_ipc = false;
 };
 
 struct SupervisorSpec {
-  std::string command;            // path of the file to execute; with `isolation` as the job has it
-  std::vector<std::string> args;  // without its name
+  std::string command;            // path of the executable; unresolved if `isolation` is set
+  std::vector<std::string> args;  // without argv[0]
   std::vector<std::string> env;   // "NAME=value"
   std::string directory;          // the task's working directory
   std::string record_path;
   std::string boot_id;
   std::vector<std::string> cgroups;  // folders to try, best first
   std::vector<ControlGroup> limits;
-  bool may_lack_limits = false;  // on a host that gives it no group at all, that is no warning
+  bool may_lack_limits = false;  // suppresses the warning if no cgroup is available
   std::string own_cgroup;        // TaskScope::Place::supervisors
   StopSpec stop;
-  std::optional<ProcessName> guards;  // it starts no task, and is the guardian of this supervisor (guardian.hpp)
+  std::optional<ProcessName> guards;  // if set, act as this supervisor's guardian (guardian.hpp) and start no task
   std::int64_t oom_score_adj = 0;
-  std::uint64_t open_files = 0;  // the task's soft limit of descriptors; 0: the agent's
-  std::optional<TaskUser> user;  // nothing: the agent's
+  std::uint64_t open_files = 0;  // the task's soft RLIMIT_NOFILE; 0 inherits the agent's
+  std::optional<TaskUser> user;  // defaults to the agent's user
   std::optional<IsolationSpec> isolation;
-  std::string network_namespace;  // a path; empty: the host's
-  std::string hostname;           // empty: the host's
+  std::string network_namespace;  // a path, or empty for the host network
+  std::string hostname;           // empty keeps the host's name
 
   bool logs_disabled = false;
   std::string log_folder;
@@ -78,16 +78,16 @@ struct SupervisorSpec {
 inline constexpr std::size_t max_spec_bytes = 8 * 1024 * 1024;  // four times what execve takes by default
 
 std::string encode_spec(const SupervisorSpec& spec);
-/// Nothing when the bytes are not exactly one spec.
+/// Returns nullopt unless the bytes contain exactly one spec.
 std::optional<SupervisorSpec> decode_spec(std::string_view bytes);
 
-/// What a supervisor answers once: the task runs, or why it does not.
+/// The result of starting the task, which the supervisor sends once.
 struct StartReport {
   std::int64_t pid = 0;
   std::uint64_t start_ticks = 0;
-  std::string failed;                 // what did: "fork"; empty when the task runs
-  std::int64_t error = 0;             // its errno; 0 when `failed` says it all
-  std::vector<std::string> warnings;  // what the task has to do without
+  std::string failed;                 // the failed step, such as "fork"; empty on success
+  std::int64_t error = 0;             // errno, or 0 if `failed` is the complete message
+  std::vector<std::string> warnings;  // settings that could not be applied
 };
 std::string format_report(const StartReport& report);
 std::optional<StartReport> parse_report(std::string_view text);

@@ -23,7 +23,7 @@
 namespace io_real::host {
 namespace {
 
-// A word as it goes through the pipe: whole, for it is shorter than what a pipe takes at once.
+// The wire format of a message. It is smaller than PIPE_BUF, so writes are atomic.
 struct Sent {
   int error = 0;
   bool failed = false;
@@ -65,13 +65,13 @@ void Child::take_output(const Fd& output, const Fd& errors) const {
   ::dup2(null.get(), STDIN_FILENO);
   ::dup2(output ? output.get() : null.get(), STDOUT_FILENO);
   ::dup2(errors ? errors.get() : null.get(), STDERR_FILENO);
-  // A program that opens /dev/stdout again needs the right to.
+  // Let the task's user reopen /dev/stdout.
   for (const Fd* each : {&output, &errors})
     if (*each && spec_.user) [[maybe_unused]]
       const int done = ::fchown(each->get(), static_cast<uid_t>(spec_.user->uid), static_cast<gid_t>(spec_.user->gid));
 }
 
-// Before its root, whose /sys shows the network that it is mounted in.
+// Must run before the root is set up, because /sys shows the network namespace that mounted it.
 void Child::take_network() {
   if (!spec_.network_namespace.empty()) {
     const Fd network(::open(spec_.network_namespace.c_str(), O_RDONLY | O_CLOEXEC));
@@ -102,15 +102,16 @@ void Child::take_user() {
   if (!entered) fail("chdir " + spec_.directory);
 }
 
-// A task whose supervisor was killed has nobody left to tell how it ends. After the change of user, which clears it.
+// Kill the task if its supervisor dies, because its exit could not be reported. Call this after changing the user,
+// which clears the setting.
 void Child::tie_to_supervisor() const {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   pollfd supervisor{.fd = words_.get(), .events = 0, .revents = 0};
-  if (::poll(&supervisor, 1, 0) != 0) ::_exit(127);  // it was killed before: nobody listens
+  if (::poll(&supervisor, 1, 0) != 0) ::_exit(127);  // the supervisor is already dead
 }
 
-// The agent raised its own limit, which the supervisor and the task have from it; but a program that still waits with
-// select() fails at descriptors above 1024, so more is the task's to ask for.
+// Undo the raised limit inherited from the agent, because programs that use select() fail with descriptors above 1024.
+// The task can raise the limit itself.
 void limit_open_files(std::uint64_t count) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
@@ -126,11 +127,11 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
   return list;
 }
 
-// Every signal does what it does by default. The C library ignores two, which it keeps to itself, in what posix_spawn
-// starts, and its own calls refuse to change them: they would be ignored in the task as well.
+// Resets every signal to its default action with raw system calls. posix_spawn leaves the C library's two internal
+// signals ignored, and the library's wrappers refuse to change them.
 void forget_signal_handlers() {
   constexpr std::size_t mask_bytes = NSIG / 8;
-  const char by_default[64] = {};  // the kernel's sigaction, which has no type here
+  const char by_default[64] = {};  // a zeroed kernel sigaction struct
   for (int signal = 1; signal < NSIG; ++signal) ::syscall(SYS_rt_sigaction, signal, by_default, nullptr, mask_bytes);
 }
 
@@ -178,7 +179,8 @@ void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPip
   char go[2];
   if (::read(pipes.gate.read.get(), go, sizeof go) <= 0) ::_exit(127);
   child.take_output(pipes.output, pipes.errors);
-  // Not the agent's, which may be spared at all costs. An unprivileged agent cannot go below its own, even to 0.
+  // Do not inherit the agent's value, which may exempt it from OOM kills. An unprivileged agent cannot lower the value,
+  // even to 0.
   if (!write_control("/proc/self/oom_score_adj", std::to_string(spec.oom_score_adj)) &&
       (spec.oom_score_adj != 0 || may_pass(errno)))
     child.warn(errno_text("The task's oom_score_adj is not set", errno));

@@ -1,4 +1,4 @@
-// The child of a supervisor on its way to becoming the task: output, groups, root, user, and at last its program.
+// Runs in the supervisor's forked child: sets up output, cgroups, root and user, then executes the task's program.
 #pragma once
 
 #include <optional>
@@ -16,27 +16,26 @@ struct Pipe {
 };
 bool open_pipe(Pipe& pipe);
 
-/// What a child says to its supervisor before it executes the task's program: what the task has to do without, or why
-/// it cannot start. Nothing more comes once it executes.
+/// A warning or startup error that the child sends to its supervisor before exec.
 struct ChildWord {
   int error = 0;  // errno
   bool failed = false;
   std::string what;
 };
-/// The next of them; nothing when the child has none left to say.
+/// Reads the child's next message. Returns nullopt when the pipe is closed.
 std::optional<ChildWord> hear_child(const Fd& words);
 
 struct ChildPipes {
-  Pipe gate;   // the child waits here until its supervisor lets it go
-  Pipe words;  // what it says
-  Fd output;   // the task's; empty: nobody keeps it
+  Pipe gate;   // the child blocks on this until the supervisor releases it
+  Pipe words;  // messages from the child
+  Fd output;   // the task's output; empty to discard it
   Fd errors;
 };
 
-/// Never returns. Takes the ends of the pipes that are the child's and closes the others.
+/// Never returns. Keeps the child's ends of the pipes and closes the others.
 [[noreturn]] void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPipes& pipes);
 
-/// Executes a file with signals as a fresh program expects them. Returns only when that failed, with errno set.
+/// Resets signal handling and executes a file. Returns only on failure, with errno set.
 void execute_file(const std::string& path, std::vector<std::string> argv, std::vector<std::string> env);
 
 }  // namespace io_real::host

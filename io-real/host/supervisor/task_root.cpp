@@ -27,14 +27,15 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t plain = MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
 constexpr std::uint64_t inert = plain | MOUNT_ATTR_NOEXEC;
-// Of the task's folder, closed to it. Overlayfs works there; it must be empty when a mount begins.
+// A subdirectory of the task directory that is hidden from the task. It holds the overlayfs work directories, which
+// must be empty at mount time.
 constexpr const char* private_folder = "private";
 constexpr const char* work_name = "overlay";
 
 Fd open_path(const std::string& path, int flags = 0) { return Fd(::open(path.c_str(), O_PATH | O_CLOEXEC | flags)); }
 std::string within_root(const fs::path& target) { return target.lexically_normal().relative_path().string(); }
 
-// Whether `path` is `folder` or lies in it.
+// Whether `path` is `folder` or inside it.
 bool lies_in(const fs::path& path, const fs::path& folder) {
   const auto way = path.lexically_relative(folder);
   return !way.empty() && *way.begin() != "..";
@@ -45,8 +46,8 @@ bool make_folder_at(int parent, const char* name, mode_t mode) {
   return *name == '\0' || ::mkdirat(parent, name, mode) == 0 || errno == EEXIST;
 }
 
-// Several steps have a second way for hosts that lack something. An error that may pass is no such lack: it fails the
-// start, which core then tries again.
+// Several steps have a fallback for hosts that lack a feature. A transient error does not trigger the fallback: it
+// fails the start, and core retries.
 class TaskRoot {
  public:
   TaskRoot(const IsolationSpec& spec, const std::optional<TaskUser>& user, std::vector<std::string>& warnings)
@@ -102,11 +103,11 @@ class TaskRoot {
   std::string step_;
   std::vector<Volume> volumes_;
   std::size_t work_folders_ = 0;
-  Folder task_;  // the task's folder as the host has it
-  Folder root_;  // the same, mounted: what the task will see
+  Folder task_;  // the task directory on the host
+  Folder root_;  // its bind mount, which becomes the task's root
 };
 
-// What lies at `target` in the root, made if it is not there.
+// Opens the mount point `target` in the root, creating it if necessary.
 Fd TaskRoot::point(const fs::path& target, bool folder) const {
   Fd found = root_.open_as_root(target.empty() ? "." : target.string(), O_PATH);
   if (found || errno != ENOENT || target.empty()) return found;
@@ -126,8 +127,8 @@ bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) cons
   return at && put_mount(mount, at);
 }
 
-// Files that the agent wrote into the allocation's folder, such as resolv.conf, lie where a task or an artifact can put
-// a link in their place. Other sources are the operator's.
+// A task or artifact could replace a source in the allocation directory, such as resolv.conf, with a symlink. Other
+// sources come from the operator and are trusted.
 Fd TaskRoot::open_source(const std::string& source) const {
   const fs::path allocation = fs::path(spec_.task_dir).parent_path().lexically_normal();
   const fs::path path = fs::path(source).lexically_normal();
@@ -135,7 +136,8 @@ Fd TaskRoot::open_source(const std::string& source) const {
   return Folder::at(allocation).open_exact(path.lexically_relative(allocation));
 }
 
-// Volumes are taken before the namespace is cut off from the host's, so that those that are to share mounts with it do.
+// Clones the volumes before the namespace is made private, so that mount propagation with the host works where
+// requested.
 bool TaskRoot::take_volumes() {
   begin("unshare");
   if (::unshare(CLONE_NEWNS | CLONE_NEWCGROUP | (spec_.host_ipc ? 0 : CLONE_NEWIPC)) != 0) return false;
@@ -148,7 +150,7 @@ bool TaskRoot::take_volumes() {
     const std::uint64_t propagation = mount.propagation == "bidirectional"  ? MS_SHARED
                                       : mount.propagation == "host-to-task" ? MS_SLAVE
                                                                             : MS_PRIVATE;
-    // A task may make device files: none of them opens a device.
+    // A task may create device files, so prevent them from being opened.
     const std::uint64_t attributes = MOUNT_ATTR_NODEV | (mount.read_only ? MOUNT_ATTR_RDONLY : 0);
     if (!volume.mount || !change_mount(volume.mount, attributes, propagation, true)) return false;
     volumes_.push_back(std::move(volume));
@@ -181,7 +183,7 @@ bool TaskRoot::add_host_paths() {
 
 bool TaskRoot::add_host_path(const HostPath& path) {
   struct stat status{};
-  if (::lstat(path.source.c_str(), &status) != 0) return errno == ENOENT;  // what the host lacks, the task lacks
+  if (::lstat(path.source.c_str(), &status) != 0) return errno == ENOENT;  // skip paths that the host lacks
   if (S_ISLNK(status.st_mode)) {
     if (const auto text = link_within(path); text && add_link(within_root(path.target), *text)) return true;
     if (may_pass(errno)) return false;
@@ -193,8 +195,8 @@ bool TaskRoot::add_host_path(const HostPath& path) {
   return S_ISDIR(status.st_mode) ? add_folder(path, source, status) : add_file(within_root(path.target), source);
 }
 
-// A link of the host's to something that the task has, too: /bin is usr/bin on most systems. Nothing, with errno set,
-// for other links.
+// Returns the target of a host symlink if the task also has that target, such as /bin -> usr/bin. Otherwise returns
+// nullopt and sets errno.
 std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   std::error_code error;
   const auto real = fs::canonical(path.source, error);
@@ -208,7 +210,7 @@ std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   return errno = ENOENT, std::nullopt;
 }
 
-// False when the task has a folder of that name already: then the host's is mounted over it.
+// Returns false if the task already has a directory of that name. The host's directory is then mounted over it.
 bool TaskRoot::add_link(const std::string& target, const std::string& text) {
   const Fd parent = point(fs::path(target).parent_path(), true);
   const std::string name = fs::path(target).filename().string();
@@ -219,14 +221,14 @@ bool TaskRoot::add_link(const std::string& target, const std::string& text) {
          !S_ISDIR(status.st_mode);
 }
 
-// Overlayfs has folders only, so a single file cannot be written to.
+// Overlayfs supports only directories, so single files are mounted read-only.
 bool TaskRoot::add_file(const std::string& target, const Fd& source) {
   const Fd bound = clone_mount(source, false);
   return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target, false);
 }
 
-// The upper folder's owner and rights are what the task sees, so a new one gets the host's. Until then it has no rights
-// at all, by which the next start knows that this one did not finish it.
+// The task sees the upper directory's owner and mode, so copy them from the host. It is created with mode 0, which lets
+// the next start detect an interrupted setup.
 Fd TaskRoot::upper_folder(const fs::path& target, const struct stat& host) const {
   if (!target.has_filename() && !target.empty()) return upper_folder(target.parent_path(), host);  // "etc/"
   Fd at = root_.open_as_root(target, O_PATH);
@@ -249,7 +251,7 @@ bool TaskRoot::add_folder(const HostPath& path, const Fd& source, const struct s
   const Fd view = make_view(source);
   Fd overlay = view ? make_overlay(target, view) : Fd();
   const bool is_over_view = static_cast<bool>(overlay);
-  // The kernel stacks two overlays at the most, and the host's own files may lie on one.
+  // The kernel stacks at most two overlays, and the host's files may already be on one.
   if (!overlay && !may_pass(errno)) overlay = make_overlay(target, source);
   if (!overlay && may_pass(errno)) return false;
   if (!overlay) warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));
@@ -275,7 +277,8 @@ Folder TaskRoot::make_work_folder() {
   return all && make_folder_at(all.get(), name.c_str(), 0755) ? all.exact_folder(name) : Folder();
 }
 
-// It is attached in the task's private folder: older kernels take no detached mount as a layer.
+// The view is attached in the task's private directory, because older kernels do not accept a detached mount as a
+// layer.
 Fd TaskRoot::make_view(const Fd& source) {
   const Folder empty = make_work_folder();
   const Folder place = empty ? make_work_folder() : Folder();
@@ -283,7 +286,7 @@ Fd TaskRoot::make_view(const Fd& source) {
   return view && put_mount(view, place.fd()) ? std::move(view) : Fd();
 }
 
-// Where the folders of all allocations lie in what the task sees of the host, it does not see them.
+// Hides the allocation directories if they are inside a mounted host path.
 bool TaskRoot::hide_allocations(const HostPath& path) const {
   const auto allocs = fs::path(spec_.shared_dir).parent_path().parent_path();
   return !lies_in(allocs, path.source) ||
@@ -294,12 +297,12 @@ Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
   const auto above = std::ranges::find_if(spec_.host_paths, [&](const HostPath& other) {
     return within_root(other.target) != target && lies_in(target, within_root(other.target));
   });
-  // An upper folder within another one's would be written to by both.
+  // Upper directories must not nest, or two overlays would write to the same files.
   if (above != spec_.host_paths.end()) return errno = ENOTSUP, Fd();
   const Folder work = make_work_folder();
   const Folder upper = work ? task_.exact_folder(target) : Folder();
   if (!upper) return {};
-  // Volatile: the end of a task would otherwise wait until all that anybody wrote to the disk is synced.
+  // Without `volatile`, the task's exit would wait for a sync of the whole file system.
   return make_mount("overlay",
                     {{"lowerdir", link_to(source).c_str()},
                      {"upperdir", link_to(upper.fd()).c_str()},
@@ -308,8 +311,8 @@ Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
                     plain);
 }
 
-// Overlayfs shows what lies beneath the host's mounts, not what is mounted: an agent in a container has files of its
-// engine's mounted in /etc.
+// Overlayfs does not include submounts, so add them separately. For example, an agent in a container has files mounted
+// in /etc.
 bool TaskRoot::add_submounts(const HostPath& path) {
   const auto text = read_small_file("/proc/self/mountinfo");
   if (!text) return !may_pass(errno);
@@ -327,7 +330,7 @@ bool TaskRoot::add_submount(const fs::path& point, const std::string& target) {
   const Fd source = open_path(point);
   struct stat status{};
   if (!source || ::fstat(source.get(), &status) != 0) return !may_pass(errno);
-  // Nothing is mounted on or below what the task cannot read.
+  // Skip mounts at or below paths that the task cannot read.
   if (!view_.may_read(status)) return true;
   if (!root_.open_as_root(target, O_PATH)) return !may_pass(errno);
   if (!S_ISDIR(status.st_mode)) return add_file(target, source);
@@ -344,7 +347,7 @@ bool TaskRoot::add_own_folders() {
          add_secrets() && begin("mount /private") && cover(private_folder);
 }
 
-// They lie in memory, which is mounted in the host's folder and not in its clone.
+// The secrets tmpfs is not part of the cloned task directory, so mount it separately.
 bool TaskRoot::add_secrets() {
   const Folder secrets = task_.exact_folder("secrets");
   if (!secrets) return !may_pass(errno);  // the task has put something else there
@@ -379,7 +382,7 @@ bool TaskRoot::add_devices() {
   return put(make_mount("mqueue", {}, inert), "dev/mqueue");
 }
 
-// Hides a file or folder that is there.
+// Hides a file or directory if it exists.
 bool TaskRoot::cover(const std::string& target) const {
   const Fd at = root_.open_as_root(target, O_PATH);
   struct stat status{};
@@ -423,15 +426,15 @@ bool TaskRoot::add_volumes() {
 bool TaskRoot::change_root() {
   begin("pivot_root");
   if (::fchdir(root_.get()) != 0) return false;
-  // The old root comes to lie on the new one, from where it is taken away (pivot_root(2)).
+  // The old root is stacked on top of the new one and then detached (pivot_root(2)).
   if (::syscall(SYS_pivot_root, ".", ".") == 0) return ::umount2(".", MNT_DETACH) == 0 && ::chdir("/") == 0;
-  // A host that runs from its initial RAM disk has a root that cannot be exchanged, only covered.
+  // pivot_root fails on an initial RAM disk, so mount over the root and chroot instead.
   return errno == EINVAL && ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0 &&
          ::chdir("/") == 0;
 }
 
-// A path of the job's: links like /proc/self/fd/3, which lead to whatever this process still holds of the host, are not
-// followed.
+// Opens a path from the job. Magic links such as /proc/self/fd/3 are not followed, because they could lead to host
+// files.
 Fd open_in_own_root(const std::string& path, int flags) { return Folder::at("/").open_as_root(path, flags); }
 
 }  // namespace
@@ -474,7 +477,7 @@ bool make_executable(const Fd& file) {
   struct stat status{};
   if (::fstat(file.get(), &status) != 0) return false;
   if (!S_ISREG(status.st_mode)) return errno = EACCES, false;
-  // A file of the host may be read-only here, and its own rights may be enough.
+  // A host file may be mounted read-only, and its existing mode may be sufficient.
   return (status.st_mode & 0111) == 0111 || ::fchmod(file.get(), (status.st_mode & 0777) | 0111) == 0 ||
          !may_pass(errno);
 }

@@ -1,12 +1,12 @@
-// A root folder of a task's own: its folder, and in it the host's programs, /alloc, volumes, /dev, /proc and /sys.
+// Builds an isolated task's root from its task directory, with the host's programs, /alloc, volumes, /dev, /proc and
+// /sys.
 //
-// Nothing is copied. The host's folders are mounted such that the task can write to them without changing the host:
-// overlayfs keeps what it writes in the task's folder ("etc" there is what it changed of /etc), and restarts find it
-// again. Where the kernel cannot do that, they are read-only. The task reads of them only what its user could read on
-// the host (host_view.hpp).
+// Host directories are mounted as overlays instead of being copied. The task's writes go to its task directory (changes
+// to /etc are in "etc") and survive restarts. Without overlayfs, the mounts are read-only. The task can read only the
+// files that its user can read on the host (host_view.hpp).
 //
-// All mounts are in a mount namespace that no other process is in. They are gone when the task's last process is, in
-// whatever way it or its supervisor ends, and the host never sees them.
+// All mounts are in a private mount namespace, invisible to the host. They disappear when the task's last process
+// exits, even if the task or its supervisor is killed.
 #pragma once
 
 #include <optional>
@@ -18,24 +18,25 @@
 
 namespace io_real::host {
 
-/// The calling process leaves the host's root for its own, with new mount and cgroup namespaces, and an IPC namespace
-/// if the task is to have one. It has to be the first process of its PID namespace unless it shares the host's.
-/// "" or what failed, with errno set. `warnings` gets what the task has to do without.
+/// Moves the calling process into the task's root, with new mount and cgroup namespaces and optionally an IPC
+/// namespace. It must be PID 1 of its PID namespace, unless it shares the host's. Returns "" on success, or the failed
+/// step with errno set. Non-fatal problems are added to `warnings`.
 std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
                             std::vector<std::string>& warnings);
 
-/// Makes `path` of the root the working directory. False with errno set; ELOOP or EXDEV: it would lead out.
+/// Changes to the directory `path` inside the root. Returns false and sets errno on failure; ELOOP or EXDEV means that
+/// the path escapes.
 bool enter_folder_in_root(const std::string& path);
 
-/// Where every task looks for its command, absolute or not, as paths from the task's folder: "/local/x", "/x".
+/// Returns the candidate paths in the task directory for an absolute or relative command: "/local/x" and "/x".
 std::vector<std::string> places_of_command(const std::string& command);
 
-/// The file that a command means within the root: in /local, in /, or, if it is a bare name, in the usual folders.
-/// Gives it the right to be executed. "" when there is none (errno 0), or when an error may have hidden it.
+/// Looks for a command in /local, in / and, for a bare name, in the standard directories, and makes it executable.
+/// Returns "" if it is not found (errno 0) or the search failed.
 std::string find_command_in_root(const std::string& command);
 
-/// Artifacts often lose their x bit on the way, and Nomad gives it back. False with errno set if this is no regular
-/// file, or after an error that may pass.
+/// Sets the execute bits, as Nomad does, because artifacts often lack them. Returns false and sets errno if this is not
+/// a regular file or a transient error occurred.
 bool make_executable(const Fd& file);
 
 }  // namespace io_real::host

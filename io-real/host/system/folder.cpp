@@ -32,8 +32,8 @@ const std::string& or_here(const std::string& path) {
   return path.empty() ? here : path;
 }
 
-// Removes one tree. Each level costs a descriptor and a stack frame, and a task can make any number of levels. So a
-// folder that lies too deep is moved to the top of the tree, and removed from there.
+// Removes a directory tree. Each level needs a descriptor and a stack frame, and a task can nest without limit, so
+// directories that are too deep are first moved to the top of the tree.
 class Removal {
  public:
   bool remove(int parent, const std::string& name, std::size_t depth = 0) {
@@ -83,7 +83,7 @@ class Removal {
 }  // namespace
 
 std::optional<std::vector<std::string>> list_folder(int folder) {
-  // Opened again: a copied descriptor would share its position in the list.
+  // Reopen the directory, because a duplicated descriptor would share the read position.
   Fd fresh(::openat(folder, ".", folder_flags | O_CLOEXEC));
   DIR* const list = fresh ? ::fdopendir(fresh.get()) : nullptr;
   if (list == nullptr) return std::nullopt;
@@ -124,7 +124,7 @@ std::string Folder::path_of(const Fd& opened) const {
   return whole.starts_with(top) ? whole.substr(top.size()) : "";
 }
 
-// The kernel has kept the walk within the allocation. Where it arrived says whose file it is.
+// The kernel has confined resolution to the allocation. The resolved path shows which task owns the file.
 Fd Folder::within_bounds(Fd opened) const {
   if (!opened || task_.empty()) return opened;
   const std::string path = path_of(opened);
@@ -137,7 +137,7 @@ Fd Folder::within_bounds(Fd opened) const {
 
 Fd Folder::open(const std::string& path, int flags) const {
   if (!fd_) return {};
-  // By O_PATH first: opening a device or a pipe of another task must have no effect.
+  // Use O_PATH first, so that reaching another task's device or pipe has no side effects.
   Fd place = within_bounds(open_below(get(), or_here(path), O_PATH | (flags & (O_DIRECTORY | O_NOFOLLOW))));
   if (!place || (flags & O_PATH) != 0) return place;
   struct stat status{};
@@ -171,7 +171,8 @@ Folder Folder::make_folders(const std::filesystem::path& path, std::vector<std::
   const Folder parent = make_folders(path.parent_path(), made);
   if (!parent) return {};
   if (::mkdirat(parent.get(), path.filename().c_str(), 0755) != 0) return errno == EEXIST ? folder(path) : Folder();
-  // The umask has taken rights away that the task's user needs. A folder that stayed so would count as finished.
+  // Restore the permissions that the umask removed and the task's user needs. Later calls would not repair an existing
+  // directory.
   Folder fresh = parent.exact_folder(path.filename());
   struct stat status{};
   if (!fresh || ::fstat(fresh.get(), &status) != 0 ||

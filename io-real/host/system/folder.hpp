@@ -1,9 +1,10 @@
-// A folder that tasks can write to, held by its descriptor. All file work below an allocation goes through this type.
+// A handle to a directory that tasks can write to. All file access below an allocation goes through this type.
 //
-// A task can put a link anywhere in its folders, and swap it at any time. So no path is checked and then used: the
-// kernel walks it once, from the descriptor (openat2, RESOLVE_BENEATH), and the work is done on what was opened.
+// A task can create or swap symlinks in its directories at any time, so paths are never checked first and used later.
+// The kernel resolves each path once, relative to the descriptor (openat2, RESOLVE_BENEATH), and operations use the
+// opened file.
 //
-// Calls that fail give an empty result or false, with errno set. EXDEV means that the path leads out.
+// On failure, methods return an empty result or false and set errno. EXDEV means that the path escapes.
 #pragma once
 
 #include <sys/types.h>
@@ -23,53 +24,53 @@ class Folder {
   Folder() = default;
   explicit Folder(Fd folder) : fd_(std::move(folder)) {}
 
-  /// A path that only the operator or the agent can change. Links in it are followed.
+  /// Opens a path that only the operator or the agent can change. Symlinks are followed.
   static Folder at(const std::filesystem::path& trusted);
-  /// The whole folder of an allocation.
+  /// Opens an allocation directory with access to all of it.
   static Folder of_allocation(const std::filesystem::path& alloc_dir, const std::string& alloc_id);
-  /// The same for work on behalf of one task. Paths start at the allocation's folder ("web/local/x"), and must end in
-  /// the task's own folder or in the shared `alloc`, whatever links are on the way.
+  /// Opens an allocation directory on behalf of one task. Paths are relative to it ("web/local/x") and must resolve
+  /// into the task's directory or the shared `alloc`.
   static Folder of_task(const std::filesystem::path& alloc_dir, const std::string& alloc_id, const std::string& task);
 
   explicit operator bool() const { return static_cast<bool>(fd_); }
-  /// For the `...at` calls, with a single name.
+  /// The descriptor, for `*at` system calls with a single path component.
   int get() const { return fd_.get(); }
   const Fd& fd() const { return fd_; }
 
-  /// Opens what exists at a relative path. Links that stay inside are followed. `flags` are those of open(2).
+  /// Opens an existing relative path, following symlinks that do not escape. `flags` are as for open(2).
   Fd open(const std::string& path, int flags) const;
-  /// The same for reading. It does not wait for the writer of a pipe.
+  /// Opens a path for reading, without blocking on a FIFO.
   Fd open_to_read(const std::string& path) const;
-  /// Opens what is at exactly this path, for its descriptor only (O_PATH). Any link on the way is refused (ELOOP).
+  /// Opens a path with O_PATH. Fails with ELOOP if it contains a symlink.
   Fd open_exact(const std::string& path) const;
-  /// What the path means to a process whose root is this folder: absolute links and ".." stay inside.
+  /// Resolves the path as if this directory were the root, so absolute symlinks and ".." stay inside.
   Fd open_as_root(const std::string& path, int flags) const;
-  /// The path from this folder to something that was opened below it.
+  /// Returns the path of an open file relative to this directory.
   std::string path_of(const Fd& opened) const;
 
-  /// A folder below this one. Links that stay inside are followed.
+  /// Opens a subdirectory, following symlinks that do not escape.
   Folder folder(const std::string& path) const;
-  /// The same, but any link on the way is refused.
+  /// Opens a subdirectory, rejecting any symlink in the path.
   Folder exact_folder(const std::string& path) const;
   /// Opens a folder and creates the missing parts with mode 0755. Their paths are added to `made`.
   Folder make_folders(const std::filesystem::path& path, std::vector<std::string>* made = nullptr) const;
 
-  /// Removes the entry `name` with all that is in it. Links are removed, not followed. A mount is never entered: it
-  /// stays, with the folders that lead to it, and the result is false (EBUSY). A missing entry counts as removed.
+  /// Recursively removes `name` without following symlinks. Mount points and their parents are left in place, and the
+  /// result is then false (EBUSY). A missing entry is not an error.
   bool remove(const std::string& name) const;
-  /// The same for each of its entries, but the one named `except`.
+  /// Removes all entries other than `except`.
   bool remove_entries(std::string_view except = "") const;
 
  private:
   Fd within_bounds(Fd opened) const;
 
   Fd fd_;
-  std::string task_;  // empty: all of the folder
+  std::string task_;  // if set, access is restricted to this task
 };
 
-/// The names in an open folder, sorted. Nothing, with errno set, when it cannot be listed.
+/// Returns the sorted names in an open directory. Returns nullopt and sets errno on failure.
 std::optional<std::vector<std::string>> list_folder(int folder);
-/// The same, but empty in that case.
+/// Like list_folder, but returns an empty list on failure.
 std::vector<std::string> names_in(int folder);
 
 }  // namespace io_real::host

@@ -1,5 +1,5 @@
-// Mounts that are made whole before they are put anywhere: nobody sees one half done, and no path is walked twice.
-// Linux 5.12 or later. All fail with errno set.
+// Mounts that are configured while detached and then attached, so a partial mount is never visible and no path is
+// resolved twice. Requires Linux 5.12 or later. All functions set errno on failure.
 #pragma once
 
 #include <cstdint>
@@ -10,24 +10,24 @@
 
 namespace io_real::host {
 
-/// What `at` means, as a mount of its own; with what is mounted below it if `whole`.
+/// Creates a detached bind mount of `at`, including submounts if `whole` is set.
 Fd clone_mount(const Fd& at, bool whole);
 
 struct MountOption {
   const char* name;
-  const char* value;  // null: the name says it all
+  const char* value;  // null for a flag
 };
 /// A new instance of a file system; `attributes` are MOUNT_ATTR_*.
 Fd make_mount(const char* type, std::initializer_list<MountOption> options, std::uint64_t attributes);
 
-/// Adds MOUNT_ATTR_* to a mount, and to those below it if `whole`. `propagation` is MS_PRIVATE or the like; 0 leaves
-/// it.
+/// Sets MOUNT_ATTR_* flags on a mount, recursively if `whole` is set. `propagation` is a flag such as MS_PRIVATE, or 0
+/// for no change.
 bool change_mount(const Fd& mount, std::uint64_t attributes, std::uint64_t propagation, bool whole);
 
-/// Puts it where `at` is, on top of whatever is there.
+/// Attaches the mount on top of `at`.
 bool put_mount(const Fd& mount, const Fd& at);
 
-/// Whether the folder is the top of a mount. Nothing: it is not known.
+/// Whether the directory is a mount point. Returns nullopt on error.
 std::optional<bool> is_mount(const Fd& folder);
 
 /// Whether an errno of these calls means that this process may not mount, or that the kernel cannot.

@@ -11,7 +11,7 @@
 namespace io_real::host {
 namespace {
 
-/// Takes the bytes up to `end`, and it, away from `rest`.
+/// Returns the bytes before `end`, and removes them and the delimiter from `rest`.
 std::string_view take(std::string_view& rest, char end) {
   const auto length = std::min(rest.find(end), rest.size());
   const auto taken = rest.substr(0, length);

@@ -1,4 +1,4 @@
-// What is mounted where, as proc(5) tells it.
+// Parses the mount table (mountinfo in proc(5)).
 #pragma once
 
 #include <filesystem>
@@ -10,23 +10,23 @@ namespace io_real::host {
 
 struct Mount {
   std::string_view device;   // "98:0"
-  std::string_view root;     // what of the file system is mounted: "/", of a bind mount a folder
+  std::string_view root;     // "/", or the source directory of a bind mount
   std::string_view point;    // "/sys/fs/cgroup"
   std::string_view type;     // "cgroup2"
   std::string_view source;   // "/dev/vda"
-  std::string_view options;  // of the file system: "rw,freezer"
-  bool is_shared = false;    // what is mounted below it is mounted in other namespaces, too
-  bool is_slave = false;     // it is a namespace's copy, and what is mounted below it stays there
+  std::string_view options;  // superblock options: "rw,freezer"
+  bool is_shared = false;    // submounts propagate to other namespaces
+  bool is_slave = false;     // receives propagation, but its submounts stay in this namespace
 };
 
-/// The lines of /proc/self/mountinfo, in their order: of two at one point, the later lies on top. Views into the text.
+/// Parses /proc/self/mountinfo in order; a later mount at the same point is on top. The results are views into `text`.
 std::vector<Mount> parse_mountinfo(std::string_view text);
 
 /// The text of /proc/self/mountinfo, at least up to the line of the mount that holds this descriptor's file. Each task
 /// adds a line, so reading all of them for each task would take quadratic time.
 std::string mountinfo_as_far_as(int descriptor);
 
-/// A path of it as it is: spaces and the like are written as "\\040".
+/// Decodes the octal escapes in a mountinfo path, such as "\\040" for a space.
 std::string unescape_mount_path(std::string_view path);
 
 /// Whether anything is mounted below the folder now.

@@ -1,5 +1,5 @@
-// Described structs as bytes, for another process of the same program: both ends are one version, so the bytes need
-// none. Numbers as they lie in memory, texts and lists after their length.
+// Serializes described structs for another process of the same binary, so the format is unversioned. Numbers are in
+// native byte order, and strings and lists are length-prefixed.
 #pragma once
 
 #include <cstdint>
@@ -59,7 +59,7 @@ class PackedReader {
   template <class T>
   void item(std::vector<T>& list) {
     const auto count = number();
-    if (count > rest_.size() / sizeof(std::uint64_t)) return fail();  // each takes a number at least
+    if (count > rest_.size() / sizeof(std::uint64_t)) return fail();  // each element takes at least 8 bytes
     list.resize(count);
     for (auto& each : list) item(each);
   }
@@ -100,7 +100,7 @@ std::string pack(const T& value) {
   return writer.take();
 }
 
-/// Nothing when the bytes are not exactly one T.
+/// Returns nullopt unless the bytes contain exactly one T.
 template <class T>
 std::optional<T> unpack(std::string_view bytes) {
   PackedReader reader(bytes);

@@ -41,7 +41,7 @@ std::optional<std::uint64_t> capability_number(const std::string& name) {
 bool become_user(const TaskUser& user) { return take_ids(user); }
 
 bool become_confined_user(const TaskUser& user, const std::vector<std::uint64_t>& capabilities) {
-  // The change of user would take the capabilities away, and with them the right to set any.
+  // Changing the user would otherwise drop all capabilities, including the right to set them.
   if (::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0 || !take_ids(user)) return false;
   const Capabilities held(::cap_get_proc());
   const Capabilities kept(::cap_init());
@@ -49,9 +49,9 @@ bool become_confined_user(const TaskUser& user, const std::vector<std::uint64_t>
   if (!held || !kept || !vectors) return false;
   for (cap_value_t each = 0; each < ::cap_max_bits(); ++each) {
     cap_flag_value_t has = CAP_CLEAR;
-    ::cap_get_flag(held.get(), each, CAP_PERMITTED, &has);  // an agent in a container has few itself
+    ::cap_get_flag(held.get(), each, CAP_PERMITTED, &has);  // a containerized agent may lack it
     const bool given = has == CAP_SET && std::ranges::find(capabilities, each) != capabilities.end();
-    // "Bound" is what is blocked.
+    // In libcap, CAP_IAB_BOUND lists the blocked capabilities.
     if (::cap_iab_set_vector(vectors.get(), given ? CAP_IAB_AMB : CAP_IAB_BOUND, each, CAP_SET) != 0) return false;
     for (const auto flag : {CAP_PERMITTED, CAP_EFFECTIVE, CAP_INHERITABLE})
       if (given && ::cap_set_flag(kept.get(), flag, 1, &each, CAP_SET) != 0) return false;

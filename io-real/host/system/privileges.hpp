@@ -1,4 +1,4 @@
-// Who a process is and what it may do, changed for good: for a child that is about to become a task.
+// Permanently changes the user and capabilities of a child that is about to execute a task.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,13 @@
 
 namespace io_real::host {
 
-/// The number of a capability by its name in job files ("chown", "CAP_CHOWN"); nothing when this system has none such.
+/// Returns the number of a capability ("chown" or "CAP_CHOWN"), or nullopt if the system does not have it.
 std::optional<std::uint64_t> capability_number(const std::string& name);
 
-/// Takes the user's ids, without the rights of the agent's. False with errno set when refused.
+/// Switches to the user's IDs and drops the agent's privileges. Returns false and sets errno on failure.
 bool become_user(const TaskUser& user);
 
-/// The same, but with these capabilities, which stay over execve, and no way to any other: not by setuid programs
-/// either.
+/// Like become_user, but keeps `capabilities` across execve. No others can be gained, even through setuid programs.
 bool become_confined_user(const TaskUser& user, const std::vector<std::uint64_t>& capabilities);
 
 }  // namespace io_real::host

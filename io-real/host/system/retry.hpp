@@ -1,4 +1,4 @@
-// For calls whose failure nobody could report, or whose result would be lost for good. It blocks.
+// Blocking retries, for calls whose failure cannot be reported or would lose data.
 #pragma once
 
 #include <poll.h>
@@ -10,8 +10,8 @@
 
 namespace io_real::host {
 
-/// Calls `attempt` until its result is true, for about five seconds at most, and returns the last result. An attempt
-/// that fails sets errno. Only errors that may pass are tried again.
+/// Calls `attempt` until it succeeds, for up to about five seconds, and returns the last result. A failed attempt must
+/// set errno. Only transient errors are retried.
 template <class Attempt>
 auto with_retries(Attempt attempt) {
   constexpr int max_tries = 56;

@@ -13,10 +13,9 @@
 namespace io_real::host {
 namespace {
 
-constexpr int clear_of_placed = 10;  // more than are ever placed
+constexpr int clear_of_placed = 10;  // above any descriptor number passed to a helper
 
-// An action that was not taken in would be left out without a word: a helper would then write to the agent's own
-// output.
+// Check every result. If a file action were silently dropped, the helper could write to the agent's output.
 int add_files(posix_spawn_file_actions_t& files, std::initializer_list<int> descriptors) {
   int error = 0;
   int number = 0;
@@ -26,9 +25,9 @@ int add_files(posix_spawn_file_actions_t& files, std::initializer_list<int> desc
                              : ::posix_spawn_file_actions_adddup2(&files, descriptor, number);
     ++number;
   }
-  // Asio's sockets are not closed on exec by themselves.
+  // Asio does not set close-on-exec on its sockets.
   if (error == 0) error = ::posix_spawn_file_actions_addclosefrom_np(&files, number);
-  // It must not keep a file system busy.
+  // The helper's working directory must not keep a file system busy.
   if (error == 0) error = ::posix_spawn_file_actions_addchdir_np(&files, "/");
   return error;
 }
@@ -67,7 +66,7 @@ int spawn_program(const char* path, std::vector<std::string> args, std::initiali
   std::vector<char*> argv;
   for (auto& arg : args) argv.push_back(arg.data());
   argv.push_back(nullptr);
-  // An empty environment, but for where the dynamic linker looks.
+  // Pass only the dynamic linker's search path.
   std::string libraries = "LD_LIBRARY_PATH=";
   const char* const library_path = ::getenv("LD_LIBRARY_PATH");
   if (library_path != nullptr) libraries += library_path;

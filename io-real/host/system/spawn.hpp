@@ -1,5 +1,5 @@
-// This program once more, as a helper process of its own: safe with threads, and the same version as we are even while
-// the file is being replaced.
+// Re-executes this binary as a helper process. This is thread-safe, and runs the same version even if the file has been
+// replaced.
 #pragma once
 
 #include <sys/types.h>
@@ -12,22 +12,22 @@
 
 namespace io_real::host {
 
-/// A descriptor for `spawn_helper` that cannot be closed by the placing of another. Empty with errno set when there is
-/// no number left.
+/// Moves a descriptor above the numbers that `spawn_helper` assigns, so it cannot be overwritten. Returns an empty Fd
+/// and sets errno if none is free.
 Fd lifted(Fd low);
 
-/// A file in memory that holds `bytes`, to be read from its beginning; lifted.
+/// Returns a lifted() memfd that contains `bytes`, positioned at the start.
 Fd memory_file(const std::string& bytes);
 
-/// Whether a helper begins with all signals blocked, to take them when it is ready to, or with none.
+/// Whether a helper starts with all signals blocked or with none.
 enum class HelperSignals { blocked, taken };
 
-/// Executes this program with `args` after its name, in a session of its own, with these descriptors as its 0, 1, ...
-/// (-1: none) and no others, and an empty environment. 0 or errno.
+/// Executes this binary with `args`, in a new session and with an empty environment. It inherits only `descriptors`, as
+/// 0, 1, ... (-1 for none). Returns 0 or an errno.
 int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                  HelperSignals signals = HelperSignals::blocked);
 
-/// The same for another program. `path` is looked up when the descriptors are in their places.
+/// Like spawn_helper, for another program. `path` is resolved after the descriptors are set up.
 int spawn_program(const char* path, std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                   HelperSignals signals);
 

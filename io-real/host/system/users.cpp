@@ -28,7 +28,7 @@ User describe(const passwd& entry) {
   return {entry.pw_name, entry.pw_dir, {entry.pw_uid, entry.pw_gid, {entry.pw_gid}}};
 }
 
-// 0, or an errno: ENOENT when the file has no such name.
+// Returns 0 or an errno. ENOENT means that the user is not in the file.
 int find_in_file(const std::string& name, const std::string& path, User& user) {
   const std::unique_ptr<std::FILE, CloseFile> file(std::fopen(path.c_str(), "re"));
   if (!file) return errno;
@@ -41,7 +41,7 @@ int find_in_file(const std::string& name, const std::string& path, User& user) {
   return error;
 }
 
-// "3", "3-7".
+// Whether a range such as "3" or "3-7" contains `id`.
 bool holds(std::string_view range, std::uint64_t id) {
   const char* const end = range.data() + range.size();
   std::uint64_t first = 0;

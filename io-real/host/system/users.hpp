@@ -1,4 +1,4 @@
-// The users that tasks run as, by the names that jobs have for them.
+// Looks up the users that tasks run as.
 #pragma once
 
 #include <expected>
@@ -15,23 +15,24 @@ struct User {
   TaskUser ids;
 };
 
-/// Why a user cannot be had; `error` is the errno of a lookup that failed, 0 when there is none of that name.
+/// A failed user lookup. `error` is the errno, or 0 if the user does not exist.
 struct NoUser {
   std::string text;
   int error = 0;
 };
 
-/// By the file `passwd` where one is given and has the name, else by what the host knows.
+/// Looks in the file `passwd`, if given, and then in the host's user database.
 std::expected<User, NoUser> find_user(const std::string& name, const std::string& passwd = "");
 
 /// Replaces USER, LOGNAME and HOME in `env` ("NAME=value").
 void set_user_variables(std::vector<std::string>& env, const User& user);
-/// The same for those that `env` lacks or has inherited from the agent.
+/// Sets USER, LOGNAME and HOME only if they are missing or inherited from the agent.
 void complete_user_variables(std::vector<std::string>& env, const User& user);
-/// Replaces them in `env` by those that `of_task` has.
+/// Copies USER, LOGNAME and HOME from `of_task` to `env`.
 void copy_user_variables(std::vector<std::string>& env, const std::vector<std::string>& of_task);
 
-/// The first id of the user's that is in a list of numbers and ranges ("0,1000-1999"): "uid 0"; "" when none is.
+/// Returns the user's first ID that is in a deny list such as "0,1000-1999", formatted as "uid 0", or "" if there is
+/// none.
 std::string find_denied_id(const TaskUser& user, const std::string& denied_uids, const std::string& denied_gids);
 
 }  // namespace io_real::host

@@ -1,4 +1,4 @@
-// A descriptor that the loop waits for: a process, until it ends, or a pipe, until something comes.
+// Waits on the event loop for a process to exit or a pipe to become readable.
 #pragma once
 
 #include <functional>
@@ -10,17 +10,17 @@
 
 namespace io_real::host {
 
-/// Asio's own async_wait can end too early: an event of a descriptor that was closed a moment ago is taken for one of
-/// the next that is made, and a task would be taken for ended while it runs. This one looks for itself.
+/// Asio's async_wait can complete spuriously: an event for a just-closed descriptor is attributed to the next one
+/// opened, so a running task would appear to have exited. This class verifies readiness first.
 class Watched {
  public:
   Watched(boost::asio::io_context& loop, Fd descriptor);
 
-  /// Calls `then` once, when reading would not wait: a process has ended. Never after this object is gone.
+  /// Calls `then` once, when the descriptor is readable. It is never called after this object is destroyed.
   void when_readable(std::function<void()> then);
 
   int get() const;
-  /// Ends the waiting and gives the descriptor back.
+  /// Cancels the wait and returns the descriptor.
   Fd release();
 
  private:

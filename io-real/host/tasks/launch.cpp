@@ -43,7 +43,7 @@ std::unexpected<LaunchError> refuse(std::string text, bool recoverable = false) 
   return std::unexpected(LaunchError{std::string(failed_to_launch) + std::move(text), recoverable});
 }
 
-// False with errno set.
+// Sets errno if it returns false.
 bool is_file(const fs::path& path) {
   struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && (!S_ISDIR(status.st_mode) || (errno = EISDIR, false));
@@ -57,7 +57,7 @@ std::optional<std::string> find_program(const std::string& command, std::string_
   while (true) {
     const auto colon = path.find(':');
     const auto folder = path.substr(0, colon);
-    // As Go, and unlike a shell, an empty entry does not mean the working directory.
+    // As in Go, and unlike in a shell, an empty entry does not mean the working directory.
     if (!folder.empty())
       if (const auto candidate = fs::path(folder) / command; is_executable_file(candidate)) return candidate.string();
     if (colon == std::string_view::npos) return std::nullopt;
@@ -67,8 +67,7 @@ std::optional<std::string> find_program(const std::string& command, std::string_
 
 namespace {
 
-// In its folder the task can put links, and swap them at any time, so the rights are those of a file that was opened
-// beneath it.
+// The task can swap symlinks at any time, so change the mode through a descriptor opened beneath its directory.
 std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir, const fs::path& path) {
   const Fd file = Folder::at(task_dir).open_to_read(path.lexically_relative(task_dir));
   if ((!file || !make_executable(file)) && may_pass(errno))
@@ -76,9 +75,9 @@ std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir
   return path.string();
 }
 
-// The secrets folder is closed to all but its owner, who therefore has to be the one the task runs as. So is the token
-// for Vault in it. What an earlier run of the task has put in its place, a link to another file say, stays as it is.
-// False with errno set after an error that may pass.
+// Makes the task's user the owner of the secrets directory and the Vault token, which only their owner can read. Skips
+// anything that an earlier run has replaced, for example with a link. Returns false and sets errno on a transient
+// error.
 bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
   const auto hand_over = [&](const Fd& what) {
     return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);
@@ -96,8 +95,8 @@ bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const 
   return !is_ours || hand_over(token);
 }
 
-// The list of users in the task's root, if that has one of its own. Not what the task has made of it since: it could
-// write itself another number there.
+// Returns the host file that provides /etc/passwd in the task's root, if any. The task's modified copy is not used,
+// because the task could change its own UID there.
 std::string own_passwd(const StartTask& start) {
   if (!start.isolation) return "";
   for (const auto& [source, target] : start.isolation->root)
@@ -114,12 +113,13 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
     return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
   if (!hand_over_secrets(task_dir, start.user, user->ids))
     return refuse(errno_text("chown " + (task_dir / "secrets").string(), errno), true);
-  // A task with a root of its own finds its folders there. An agent that is not root starts no task of another user.
+  // No ACL entry is needed for an isolated task, which uses its own root, or for a non-root agent, which cannot switch
+  // users.
   const fs::path alloc = task_dir.parent_path();
   if (!start.isolation && ::geteuid() == 0 &&
       !admit_user(alloc.parent_path(), start.key.alloc_id, static_cast<uid_t>(user->ids.uid)))
     return refuse(errno_text("chmod " + alloc.string(), errno), may_pass(errno));
-  // An agent that is not root can start tasks as the user it is itself.
+  // A non-root agent can still start tasks as its own user.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
   (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
   return {};
@@ -186,14 +186,14 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   return spec;
 }
 
-// For the agent alone, whatever the umask is that it was started with.
+// Creates directories that only the agent can access, regardless of the umask.
 bool make_own_folders(const fs::path& path) {
   const auto made = [&] { return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST; };
   return made() || (errno == ENOENT && path.has_relative_path() && make_own_folders(path.parent_path()) && made());
 }
 
-// Nobody could tell it anything or hear of its end. Its task dies with it; what that left behind is found by its
-// record.
+// Kills a supervisor that the agent cannot control or monitor. Its task dies with it, and leftover processes are found
+// through the record.
 void abandon(pid_t supervisor, const fs::path& record) {
   ::kill(supervisor, SIGKILL);
   ::waitpid(supervisor, nullptr, 0);
@@ -216,10 +216,10 @@ std::map<std::string, std::string> shareable_env(char** env, const std::vector<s
 
 std::expected<std::string, LaunchError> find_command(const std::string& command, const fs::path& task_dir,
                                                      std::string_view path) {
-  if (command.empty()) return refuse("the task names no command");
-  if (command.find('\0') != std::string::npos) return refuse("the command's name holds a NUL");
-  // Unlike in Nomad, a file of the task never takes the place of one that the host has at an absolute path: other
-  // users may be able to write to the task's folder, and the job of a virtual machine could replace the emulator.
+  if (command.empty()) return refuse("the task has no command");
+  if (command.find('\0') != std::string::npos) return refuse("the command name contains a NUL byte");
+  // Unlike in Nomad, a task's file never shadows a host file at an absolute path. Other users may be able to write to
+  // the task directory, and a QEMU job could replace the emulator.
   const bool is_absolute = command.front() == '/';
   if (is_absolute && is_file(command)) {
     const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
@@ -247,8 +247,8 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec->command, E2BIG));
 
   if (!end_leftover(spec->record_path))
-    return refuse(errno_text("the task's processes from before the agent restarted could not be ended", errno), true);
-  // A power loss must not bring the record of the run before back: its end would be taken for the end of this run.
+    return refuse(errno_text("failed to kill the task's processes from before the agent restarted", errno), true);
+  // Sync, so that a power loss cannot restore the previous run's record, whose exit would be attributed to this run.
   const fs::path records = fs::path(spec->record_path).parent_path();
   if (!sync_folder(records) && (errno != ENOENT || !make_own_folders(records)))
     return refuse(errno_text("record", errno), true);
@@ -263,7 +263,7 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   const Fd report_end = lifted(Fd(ends[1]));
   if (!report_end) return refuse_for_now();
   pid_t pid = 0;
-  // Its allocation and task are for those who look at the list of processes, its record for those who ask whose it is.
+  // The allocation and task arguments are for `ps`. The record path identifies the owning agent.
   if (const int failed =
           spawn_supervisor(pad.supervisor, {supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
                            memory, report_end, pid);

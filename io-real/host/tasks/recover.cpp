@@ -21,14 +21,15 @@ using core::world::TaskExited;
 using core::world::TaskKey;
 using core::world::TaskLost;
 
-constexpr int end_patience_ms = 10'000;  // twice what a supervisor takes at most to end its task's processes
+constexpr int end_patience_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
 
 Fd open_named(const ProcessName& name) { return open_process(static_cast<pid_t>(name.pid), name.start_ticks); }
 
 bool await_end(const Fd& process) { return wait_for_end(process, end_patience_ms) || (errno = ETIMEDOUT, false); }
 
-// For when the supervisor is gone. Groups are named for their allocation, so they are killed in any boot; processes
-// only by name, number and start. False with errno set when the task's process may still be there.
+// Kills the processes of a task whose supervisor is gone. Cgroup names are unique per allocation, so they are safe to
+// kill after a reboot too. A process is killed only if its PID and start time match. Returns false and sets errno if
+// the task may still be running.
 bool kill_orphans(const TaskRecord& record) {
   int error = 0;
   kill_cgroup(record.cgroup);
@@ -44,14 +45,14 @@ bool kill_orphans(const TaskRecord& record) {
 
 using RecordRead = std::expected<std::optional<TaskRecord>, int>;
 
-// An end that nobody reads makes the task run twice.
+// Retries, because missing a recorded exit would make the task run twice.
 RecordRead read_patiently(const std::filesystem::path& path) {
   return with_retries([&] { return read_record(path); });
 }
 
-// What runs is left alone: the task's next start ends it first, or fails as long as the record cannot be read.
+// Running processes are not touched. The task's next start kills them first, or fails while the record is unreadable.
 TaskLost lost_without_record(const TaskKey& key, const RecordRead& read) {
-  if (read) return {key, "the task's record is gone"};
+  if (read) return {key, "the task's state record is missing"};
   return {key, errno_text("the task's record cannot be read", read.error())};
 }
 
@@ -64,8 +65,8 @@ Recovered ending_of(const TaskKey& key, const RecordRead& read) {
     return TaskExited{key, end->exit_code, end->signal, end->oom_killed, was_shutdown};
   }
   kill_orphans(*record);
-  if (record->boot_id != boot_id()) return TaskLost{key, "the machine was started anew"};
-  return TaskLost{key, "the task's supervisor ended without a word"};
+  if (record->boot_id != boot_id()) return TaskLost{key, "the host was rebooted"};
+  return TaskLost{key, "the task's supervisor exited without recording an exit status"};
 }
 
 }  // namespace
@@ -76,14 +77,14 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   if (!read || !*read) return lost_without_record(task.key, read);
   const std::optional<TaskRecord>& record = *read;
   core::world::TaskHandle handle{record->task.pid, record->task.start_ticks, record->boot_id};
-  handle.reports_shutdown = task.handle.reports_shutdown;  // the record does not tell
+  handle.reports_shutdown = task.handle.reports_shutdown;  // not stored in the record
   if (task.handle.pid != 0 && task.handle != handle)
-    return TaskLost{task.key, "the task's record tells of another process"};
+    return TaskLost{task.key, "the task's record refers to a different process"};
   if (record->end || record->boot_id != boot_id()) return ending_of(task.key, read);
   Fd supervisor = with_retries([&] { return open_named(record->supervisor); });
   if (!supervisor && may_pass(errno))
     return TaskLost{task.key, errno_text("the task's supervisor cannot be found", errno)};
-  // It may have ended, and recorded the end, just after we read the record.
+  // The supervisor may have recorded the exit and terminated just after we read the record.
   if (!supervisor) return ending_of(task.key, read_patiently(path));
   return StillRuns{std::move(handle), std::move(supervisor)};
 }
@@ -93,7 +94,7 @@ Recovered ending(const std::filesystem::path& state_dir, const TaskKey& key) {
 }
 
 bool end_leftover(const std::filesystem::path& path) {
-  // Who cannot look must not take the task for gone: it would be started a second time beside the first.
+  // An unreadable record does not prove that the task is gone. Assuming so could start a second copy.
   const RecordRead read = read_record(path);
   if (!read) return errno = read.error(), false;
   const std::optional<TaskRecord>& record = *read;

@@ -16,7 +16,7 @@
 namespace io_real::host {
 namespace {
 
-constexpr int supervisor_patience_ms = 10'000;  // twice what a supervisor takes at most to end its task's processes
+constexpr int supervisor_patience_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
 
 bool is_below(const std::filesystem::path& path, const std::filesystem::path& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
@@ -45,7 +45,7 @@ core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core:
     const std::string name = folder.filename();
     pid_t pid = 0;
     if (std::from_chars(name.data(), name.data() + name.size(), pid).ptr != name.data() + name.size()) continue;
-    // The start time first: if the number is given to another process after this, the handle names none.
+    // Read the start time first, so that the handle matches no process if the PID is reused afterwards.
     const auto ticks = start_ticks(pid);
     const std::filesystem::path path = record_kept_by(pid);
     if (!ticks || path.empty() || !is_below(path, state_dir)) continue;

@@ -1,4 +1,4 @@
-// The supervisors that run on this machine, whoever's they are: told by the list of processes, not by records.
+// Finds the supervisors of any agent on this host by scanning the process list instead of the records.
 #pragma once
 
 #include <cstdint>
@@ -9,14 +9,14 @@
 
 namespace io_real::host {
 
-/// The path of the record that this supervisor keeps. Empty when the process is none, or of an older program, which
-/// does not say.
+/// Returns the path of a supervisor's record. It is empty if the process is not a supervisor, or is from an older
+/// release that does not expose the path.
 std::filesystem::path record_kept_by(std::int64_t pid);
 
 /// The tasks whose supervisors keep their records below this folder, in the order of their keys.
 core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core::world::WorkToken token);
 
-/// Has their supervisors kill them, and waits for that.
+/// Makes the supervisors kill their tasks, and waits for them.
 void kill_found_tasks(const std::vector<core::world::FoundTask>& tasks);
 
 }  // namespace io_real::host

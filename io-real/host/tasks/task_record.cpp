@@ -41,7 +41,7 @@ bool parse_process(std::string_view text, ProcessName& process) {
   return parts.size() == 2 && parse_number(parts[0], process.pid) && parse_number(parts[1], process.start_ticks);
 }
 
-// "3 5 7"; nothing at all is an empty list.
+// Parses a list such as "3 5 7", which may be empty.
 bool parse_numbers(std::string_view text, std::vector<std::uint64_t>& numbers) {
   if (text.empty()) return true;
   for (const auto part : split(text, ' '))
@@ -68,7 +68,7 @@ bool parse_end(std::string_view text, std::optional<TaskEnd>& end) {
   return true;
 }
 
-// Undoes add_text(). Nothing if an escape is incomplete.
+// Reverses the escaping of add_text(). Returns nullopt if an escape is incomplete.
 std::optional<std::string> unescaped(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -83,8 +83,8 @@ std::optional<std::string> unescaped(std::string_view text) {
   return out;
 }
 
-// The one writer of lines with text. Text with a line break is escaped, under a name that ends in a backslash. Other
-// text stands as it is, so earlier releases read the record.
+// All string fields are written here. A value with a newline is escaped, and its name gets a trailing backslash. Other
+// values are written verbatim so that earlier releases can read them.
 void add_text(std::string& record, std::string_view name, std::string_view text) {
   const bool escapes = text.contains('\n');
   record.append("\n").append(name).append(escapes ? "\\ " : " ");
@@ -109,8 +109,8 @@ bool parse_line(std::string_view line, TaskRecord& record) {
   if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
   if (name == "end") return parse_end(value, record.end);
   if (name == "after" && value == "SIGTERM" && record.end) return record.end->after_sigterm = true;
-  // Release 0.2.0 wrote the job's `work_dir` unescaped. The lines below stand before it, so here they are the job's
-  // text.
+  // Release 0.2.0 wrote `work_dir` unescaped. The fields below always precede it, so a line that follows it is part of
+  // its value.
   if (!record.directory.empty()) return record.directory += '\n' + std::string(line), true;
   if (name == "boot") return record.boot_id = value, !value.empty();
   if (name == "supervisor") return parse_process(value, record.supervisor);
@@ -121,10 +121,10 @@ bool parse_line(std::string_view line, TaskRecord& record) {
   return false;
 }
 
-// Neither there nor ever made: what else keeps a file from being read leaves open what it says.
+// Only these errors prove that the file does not exist.
 bool says_nothing_is_there(int error) { return error == ENOENT || error == ENOTDIR; }
 
-/// What `look` says first of all that is in `folder`, or why nobody can list it.
+/// Returns the first error that `look` reports for an entry of `folder`, or the error from listing it.
 template <class Look>
 std::string first_error_in(const std::filesystem::path& folder, Look look) {
   std::error_code error;
@@ -134,14 +134,14 @@ std::string first_error_in(const std::filesystem::path& folder, Look look) {
   return errno_text("list " + folder.string(), error.value());
 }
 
-/// The record that the task's supervisor keeps, if that is another file than the one at `path`: then somebody copied
-/// the data folder of a client whose tasks run here, and they are not for a second client to take up or to end.
+/// Returns the supervisor's record path if it is a different file from `path`. That means the data directory was copied
+/// from another client on this host, whose tasks we must not recover or kill.
 std::string original_of(const std::filesystem::path& path, const TaskRecord& record) {
   if (record.end || record.boot_id != boot_id()) return "";
   const Fd supervisor = open_process(static_cast<pid_t>(record.supervisor.pid), record.supervisor.start_ticks);
   const std::filesystem::path kept = supervisor ? record_kept_by(record.supervisor.pid) : "";
   std::error_code error;
-  // A folder that was moved is not where it was. One that is reached by two ways has the same file at both.
+  // A moved directory (the old path is gone) or a second path to the same file is not a copy.
   const bool same = kept.empty() || kept == path || !std::filesystem::exists(kept, error) ||
                     std::filesystem::equivalent(kept, path, error) || error;
   return same ? "" : kept.string();
@@ -192,7 +192,7 @@ std::string format_record(const TaskRecord& record) {
 
 std::optional<TaskRecord> parse_record(std::string_view text) {
   const auto lines = split(text, '\n');
-  // The last part is what follows the last line break: nothing.
+  // The final newline leaves an empty last element.
   if (lines.size() < 3 || lines.front() != heading || !lines.back().empty() || lines[lines.size() - 2] != last_line)
     return std::nullopt;
   TaskRecord record;
@@ -220,7 +220,7 @@ bool store_end(const std::filesystem::path& path, const TaskRecord& record) {
     if (!old) return errno = error, false;
     if (!write_all(old.get(), text) || ::fsync(old.get()) != 0 || !sync_folder(task)) return false;
   }
-  // A start does not wait for the disk, so the folders that lead to the record are not synced yet.
+  // Task starts do not sync, so the record's parent directories are not durable yet.
   const std::filesystem::path alloc = task.parent_path();
   return sync_folder(alloc) && sync_folder(alloc.parent_path()) && sync_folder(alloc.parent_path().parent_path());
 }
@@ -233,8 +233,8 @@ std::string check_records(const std::filesystem::path& state_dir) {
     const std::string original = *read ? original_of(path, **read) : "";
     if (original.empty()) return "";
     return path.string() + " is a copy of " + original +
-           ", whose task runs: this data folder was copied from another one of this machine. Give this client an empty "
-           "one";
+           ", whose task is running: this data directory was copied from another client on this host. Use an empty "
+           "data_dir for this client";
   };
   return first_error_in(state_dir / "tasks",
                         [&](const std::filesystem::path& alloc) { return first_error_in(alloc, look); });

@@ -25,11 +25,11 @@
 
 namespace io_real::net::http {
 
-/// Whatever is under way for one token.
+/// A call in progress.
 class Open {
  public:
   virtual ~Open() = default;
-  /// Hangs up, and says nothing more.
+  /// Closes the connection without delivering an answer.
   virtual void stop() = 0;
 };
 
@@ -54,7 +54,7 @@ struct HostAndPort {
   std::uint16_t port = 0;
 };
 
-/// "10.0.0.5:80", "[::1]:80", "db.example:5432".
+/// Parses "10.0.0.5:80", "[::1]:80" or "db.example:5432".
 std::optional<HostAndPort> host_and_port(std::string_view address) {
   const auto colon = address.rfind(':');
   if (colon == std::string_view::npos || colon == 0) return std::nullopt;
@@ -65,7 +65,7 @@ std::optional<HostAndPort> host_and_port(std::string_view address) {
   return error == std::errc{} && stopped == end ? std::optional(std::move(out)) : std::nullopt;
 }
 
-/// Ends what it belongs to when its time is over.
+/// A timer that ends a call at its timeout.
 class Patience {
  public:
   explicit Patience(asio::io_context& loop) : timer_(loop) {}
@@ -130,7 +130,7 @@ class OpenHttp : public Open, public std::enable_shared_from_this<OpenHttp> {
   void stop() override;
 
  private:
-  /// What stands in the URL; or why nobody can be asked.
+  /// Parses the URL and builds the request. Returns an error message, or "" on success.
   std::string understand();
   void connected(const std::string& error);
   void send();
@@ -208,7 +208,7 @@ void OpenHttp::connected(const std::string& error) {
   if (!error.empty()) return finish(error, world::ErrorCode::not_connected);
   connected_ = true;
   if (!context_) return send();
-  const std::string name = verified_name(what_.tls, host_);  // empty: any name will do
+  const std::string name = verified_name(what_.tls, host_);  // empty accepts any name
   tls_.emplace(dialer_->socket(), *context_);
   ErrorCode is_name;
   asio::ip::make_address(name, is_name);
@@ -225,7 +225,7 @@ void OpenHttp::send() {
   reader_.emplace(what_.method == "HEAD", [this](std::string_view piece) {
     body_ += piece.substr(0, std::min<std::uint64_t>(piece.size(), limit() - body_.size()));
   });
-  // The other side may refuse a request before it has read all of it: the answer counts, not whether all went out.
+  // Ignore write errors: the server may reject a request before reading all of it, and its response has the reason.
   const auto sent = [self = shared_from_this()](const ErrorCode&, std::size_t) {};
   if (tls_)
     asio::async_write(*tls_, asio::buffer(out_), sent);
@@ -254,7 +254,7 @@ void OpenHttp::take_in(const ErrorCode& error, std::size_t count) {
   unread_.append(in_.data(), count);
   unread_.erase(0, reader_->take(unread_));
   if (!reader_->error().empty()) return finish(reader_->error());
-  if (reader_->complete() && reader_->status() / 100 == 1) {  // "100 Continue": the answer proper follows
+  if (reader_->complete() && reader_->status() / 100 == 1) {  // the final response follows a 1xx
     const std::string rest = std::exchange(unread_, {});
     reader_.emplace(what_.method == "HEAD", [this](std::string_view piece) {
       body_ += piece.substr(0, std::min<std::uint64_t>(piece.size(), limit() - body_.size()));

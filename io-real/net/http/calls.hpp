@@ -1,5 +1,4 @@
-// Carries out what core asks of others over HTTP and TCP (core/world/calls.hpp): many at once, each over a connection
-// of its own, none of which holds up another.
+// Executes core's HTTP and TCP calls (core/world/calls.hpp) concurrently, each on its own connection.
 #pragma once
 
 #include <functional>
@@ -19,7 +18,7 @@ class Calls {
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;
 
-  /// `loop` must outlive it; all calls are made on its thread.
+  /// `loop` must outlive this object. All calls must be made on the loop's thread.
   Calls(boost::asio::io_context& loop, Deliver deliver);
   ~Calls();
   Calls(const Calls&) = delete;
@@ -27,7 +26,7 @@ class Calls {
 
   void carry_out(const core::world::CallHttp& effect);
   void carry_out(const core::world::ConnectTcp& effect);
-  /// Hangs up. Tokens of others' work are left alone.
+  /// Cancels the call. Unknown tokens are ignored.
   void carry_out(const core::world::EndWork& effect);
 
  private:

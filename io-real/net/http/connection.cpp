@@ -20,8 +20,7 @@ namespace world = core::world;
 
 namespace {
 
-constexpr const char* too_many_uploads =
-    "503 Service Unavailable: too much is being uploaded at the same time, try again later";
+constexpr const char* too_many_uploads = "503 Service Unavailable: too many concurrent uploads, try again later";
 constexpr std::size_t slice_bytes = std::size_t{256} << 10;
 
 }  // namespace
@@ -240,7 +239,7 @@ std::string Connection::too_many(const HttpRequest& request) {
     shop_->report(world::ConnectionRefused{
         world::Listener::http, peer_.address,
         peer_.health_only ? "too many connections from this address (limits.http_max_conns_per_client)"
-                          : "too many requests a second (limits.http_max_requests_per_second)"});
+                          : "too many requests per second (limits.http_max_requests_per_second)"});
   }
   return peer_.health_only ? too_many_connections
                            : "Your IP is issuing too many requests, please rate limit your calls "

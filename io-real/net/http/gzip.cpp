@@ -34,7 +34,7 @@ static PackedPiece pack_piece(std::string_view bytes, bool last) {
   z_stream stream{};
   const int ready =
       ::deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, raw_window_bits, memory_level, Z_DEFAULT_STRATEGY);
-  core::check(ready == Z_OK, "zlib takes our settings");
+  core::check(ready == Z_OK, "zlib accepts the compression settings");
   stream.next_in = in_bytes(bytes);
   stream.avail_in = static_cast<uInt>(bytes.size());
   const std::size_t room = bytes.size() / 8 + 1024;
@@ -96,7 +96,7 @@ GzipStream::~GzipStream() { state_->recent->stream_closed(); }
 
 std::string GzipStream::add(std::string_view bytes, bool last) {
   constexpr std::size_t max_kept_bytes = 256 << 10;
-  core::check(bytes.size() < (std::size_t{1} << 31), "what is compressed at once is below 2 GiB");
+  core::check(bytes.size() < (std::size_t{1} << 31), "the input to compress is smaller than 2 GiB");
   PackedPiece own;
   const PackedPiece& piece =
       bytes.size() <= max_kept_bytes ? state_->recent->packed(bytes, last) : own = pack_piece(bytes, last);
@@ -128,8 +128,8 @@ std::expected<std::string, std::string> gunzip(std::string_view bytes, std::size
     out.resize(out.size() - stream.avail_out);
   }
   ::inflateEnd(&stream);
-  if (out.size() > max_bytes) return std::unexpected("gzip: too large");
-  if (result != Z_STREAM_END) return std::unexpected("gzip: invalid");
+  if (out.size() > max_bytes) return std::unexpected("gzip: decompressed data is too large");
+  if (result != Z_STREAM_END) return std::unexpected("gzip: invalid data");
   return out;
 }
 

@@ -162,7 +162,7 @@ std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
   if (!parsed) return std::unexpected("parse \"" + call.url + "\": " + parsed.error().message());
   for (const auto& [name, value] : call.headers)
     if (value.find_first_of("\r\n") != std::string::npos)
-      return std::unexpected("invalid header field value for \"" + name + "\": it has a line end");
+      return std::unexpected("invalid header field value for \"" + name + "\": it contains a newline");
   const auto& url = *parsed;
   const bool secure = url.scheme() == "https";
   if (url.scheme() != "http" && !secure)

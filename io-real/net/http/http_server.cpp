@@ -60,7 +60,7 @@ struct HttpServer::Impl {
     if (place) return std::make_shared<Connection>(shop, std::move(socket), std::move(who), std::move(place))->begin();
     shop->report(world::ConnectionRefused{
         world::Listener::http, peer,
-        "too many connections, in all or from this address (limits.http_max_conns_per_client)"});
+        "too many connections, in total or from this address (limits.http_max_conns_per_client)"});
     if (shop->tls) return;  // nothing can be said before a handshake, which is what is to be saved
     Outbox outbox;
     outbox.append(refusal(429, too_many_connections, std::time(nullptr)));

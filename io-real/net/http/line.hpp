@@ -1,4 +1,4 @@
-// One blocking connection, plain or with TLS. The folder's own.
+// A blocking connection, with or without TLS. Internal to this directory.
 #pragma once
 
 #include <unistd.h>
@@ -36,13 +36,13 @@ class Line {
  public:
   explicit Line(Socket socket) : socket_(std::move(socket)) {}
 
-  /// Speaks TLS from here on. The error is Go's: "tls: failed to verify certificate: x509: ...".
+  /// Performs the TLS handshake. Errors use Go's format: "tls: failed to verify certificate: x509: ...".
   std::expected<void, std::string> secure(const TlsContext& context, const std::string& server_name, Deadline deadline);
-  /// Whether it went out. A peer that answers early and closes is not an error: its answer is read.
+  /// It is not an error if the peer responds early and closes, because its response can still be read.
   std::expected<void, std::string> send(std::string_view bytes, Deadline deadline);
 
   enum class Got { bytes, end, timeout };
-  /// Waits for more, and appends it to `into`.
+  /// Waits for data and appends it to `into`.
   std::expected<Got, std::string> receive(std::string& into, Deadline deadline);
 
  private:
@@ -50,7 +50,7 @@ class Line {
 
   Socket socket_;
   std::unique_ptr<TlsChannel> tls_;
-  std::string early_;  // came with the end of the handshake
+  std::string early_;  // data received with the end of the handshake
 };
 
 }  // namespace io_real::net::http

@@ -10,7 +10,7 @@
 
 namespace io_real::net::http {
 
-/// With the threads, which may outlive the loop.
+/// State shared with the lookup threads, which may outlive the loop.
 struct NameLookups::Shared {
   LookUp blocking;
   std::mutex mutex;

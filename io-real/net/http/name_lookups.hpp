@@ -1,5 +1,5 @@
-// Names to addresses for the dialers of one loop. Each name has a thread of its own while it is looked up, and all who
-// ask for it meanwhile share the answer: a silent name server holds up only those who need it. The folder's own.
+// Resolves hostnames for the dialers of one loop. Each name is resolved on its own thread, and concurrent requests for
+// it share the result, so a slow lookup does not delay other names. Internal to this directory.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@
 
 namespace io_real::net::http {
 
-/// Different names that are looked up at once; one more is answered with an error.
+/// Maximum number of distinct names being resolved. Further lookups fail.
 inline constexpr std::size_t max_names_at_once = 256;
 
 /// A service of the loop: boost::asio::use_service<NameLookups>(loop).
@@ -30,7 +30,7 @@ class NameLookups : public boost::asio::execution_context::service {
   /// `loop` is an io_context. `blocking` is called on other threads.
   explicit NameLookups(boost::asio::execution_context& loop, LookUp blocking = look_up);
 
-  /// `done` is called on the loop's thread, never from within this.
+  /// `done` is called on the loop's thread, never synchronously.
   void find(const std::string& name, Done done);
 
  private:

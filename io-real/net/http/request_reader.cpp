@@ -53,10 +53,11 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
     state = State::refused;
     if (error == beast::http::error::body_limit) {
       refusal = 413;
-      why = "413 Request Entity Too Large: at most " + std::to_string(max_body_bytes_) + " bytes are taken here";
+      why = "413 Request Entity Too Large: at most " + std::to_string(max_body_bytes_) +
+            " bytes are allowed for this endpoint";
     } else if (error == beast::http::error::header_limit) {
       refusal = 431;
-      why = "431 Request Header Fields Too Large: request line and headers may have " +
+      why = "431 Request Header Fields Too Large: request line and headers are limited to " +
             std::to_string(max_header_bytes_) + " bytes";
     } else {
       why = "400 Bad Request: " + (why.empty() ? error.message() : why);
@@ -73,7 +74,7 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
     const auto again = [&](const char* name) { return request.headers.contains(name); };
     if (field == beast::http::field::host && again("host")) return "several Host headers";
     if (field == beast::http::field::content_length && (again("content-length") || value.contains(',')))
-      return "several lengths of the body";
+      return "multiple Content-Length values";
     if (field == beast::http::field::content_length && again("transfer-encoding"))
       return "both Content-Length and Transfer-Encoding";
     if (field != beast::http::field::transfer_encoding) return {};

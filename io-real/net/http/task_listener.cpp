@@ -8,7 +8,7 @@ namespace {
 
 using Local = boost::asio::local::stream_protocol;
 
-// Out of descriptors, say: the queue of connections stays readable, so trying again at once would spin.
+// After an error such as EMFILE the socket stays readable, so retrying immediately would spin.
 constexpr std::chrono::milliseconds pause_after_failure{100};
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Takes connections at the Unix socket of a task.
+// Accepts connections on a task's Unix socket.
 #pragma once
 
 #include <functional>
@@ -11,12 +11,12 @@
 
 namespace io_real::net::http {
 
-/// Until the last owner lets go of it.
+/// Listens until it is destroyed.
 class TaskListener : public std::enable_shared_from_this<TaskListener> {
  public:
   using Socket = boost::asio::generic::stream_protocol::socket;
 
-  /// `socket` listens; it is closed with this.
+  /// Takes ownership of the listening `socket`.
   TaskListener(boost::asio::io_context& loop, int socket, std::function<void(Socket)> accepted);
   void start() { accept(); }
 

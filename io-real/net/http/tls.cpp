@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t most_contexts = 64;
 
-/// The file with the time of its last change, so that a renewed certificate is read again.
+/// The cache key includes the modification time, so that a renewed certificate is reloaded.
 std::string file_key(const std::string& path) {
   if (path.empty()) return "\n";
   std::error_code error;

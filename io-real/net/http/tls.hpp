@@ -1,4 +1,4 @@
-// The client's side of TLS: whom it trusts, and what it shows of itself. The folder's own.
+// Client-side TLS: trusted CAs and the client certificate. Internal to this directory.
 #pragma once
 
 #include <expected>
@@ -14,18 +14,18 @@
 
 namespace io_real::net::http {
 
-/// Reads certificates once, and again when their files have changed: the system's authorities alone are a hundred.
+/// Caches TLS contexts until their files change, because the system alone has about a hundred CAs to parse.
 class TlsContexts {
  public:
   using Context = std::shared_ptr<boost::asio::ssl::context>;
-  /// Or why there is none: "open /etc/consul/ca.pem: no such file or directory".
+  /// Returns the context, or an error such as "open /etc/consul/ca.pem: no such file or directory".
   std::expected<Context, std::string> of(const core::world::ClientTls& tls);
 
  private:
   std::map<std::string, Context> by_files_;
 };
 
-/// Why the other side's certificate was refused, as Go says it; or `otherwise`, where that was not the reason.
+/// Returns Go's error message if the peer's certificate was rejected, and `otherwise` if not.
 std::string refused_certificate(const SSL* connection, const std::string& server_name, const std::string& otherwise);
 
 }  // namespace io_real::net::http

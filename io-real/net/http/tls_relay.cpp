@@ -14,7 +14,7 @@ namespace {
 
 using ErrorCode = boost::system::error_code;
 
-// What may wait for a side that takes nothing before the other is no longer read.
+// When this many bytes are queued for one side, reading from the other pauses.
 constexpr std::size_t most_waiting = 256 * 1024;
 
 class Relay : public std::enable_shared_from_this<Relay> {
@@ -34,10 +34,10 @@ class Relay : public std::enable_shared_from_this<Relay> {
     Outbox out;
     bool reading = false;
     bool writing = false;
-    bool done = false;  // it sends no more
+    bool done = false;  // this side has reached EOF
   };
 
-  // After anything has happened: both sides are written to and read from as far as there is room.
+  // Called after every event. Writes to and reads from both sides as far as the buffers allow.
   void go_on() {
     if (over_ || !write(network_) || !write(user_)) return;
     if ((network_.done && user_.out.empty()) || (user_.done && network_.out.empty())) return end();
@@ -120,7 +120,7 @@ PlainSocket relay_tls(PlainSocket network, std::unique_ptr<TlsChannel> tls, std:
   boost::asio::local::stream_protocol::socket theirs(network.get_executor());
   ErrorCode error;
   boost::asio::local::connect_pair(ours, theirs, error);
-  // Without a descriptor left there is nothing to talk over: the socket that is given is closed.
+  // If the socket pair could not be created, the returned socket is closed.
   if (!error) std::make_shared<Relay>(std::move(network), std::move(ours), std::move(tls), std::move(failed))->begin();
   return theirs;
 }

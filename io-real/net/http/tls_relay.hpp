@@ -1,5 +1,5 @@
-// TLS for whoever wants a plain socket: websockets are read and written by Beast, whose streams each cost the compiler
-// seconds. The folder's own.
+// Presents a TLS connection as a plain socket. WebSockets use Beast, where each additional stream type adds seconds of
+// compile time. Internal to this directory.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,8 @@ namespace io_real::net::http {
 
 using PlainSocket = boost::asio::generic::stream_protocol::socket;
 
-/// A socket whose bytes go through `tls` to `network` and back, until either side ends. The handshake may be still to
-/// come; `failed`, which may be empty, hears why the connection broke.
+/// Returns a socket that is relayed through `tls` to `network` until either side closes. The handshake need not be
+/// complete. The optional `failed` receives connection errors.
 PlainSocket relay_tls(PlainSocket network, std::unique_ptr<TlsChannel> tls, std::function<void(std::string)> failed);
 
 }  // namespace io_real::net::http

@@ -22,11 +22,11 @@ namespace {
 constexpr int messages_ahead = 8;
 constexpr std::size_t most_message_bytes = std::size_t{1} << 20;
 constexpr std::size_t most_handshake_bytes = std::size_t{16} << 10;
-constexpr std::size_t most_reason_bytes = 114;  // of 123 that the protocol allows; a cut character may grow
+constexpr std::size_t most_reason_bytes = 114;  // the protocol allows 123; repairing a cut character adds bytes
 constexpr std::chrono::seconds handshake_time{10};
-constexpr std::chrono::seconds silence{60};  // after which the other side is asked whether it lives
+constexpr std::chrono::seconds silence{60};  // idle timeout, for keep-alive pings
 
-/// The bytes of the last message: a code, its higher byte first, and a reason.
+/// Decodes a close message: a big-endian code followed by the reason.
 beast::websocket::close_reason reason_of(const std::string& bytes) {
   if (bytes.size() < 2) return beast::websocket::close_code::normal;
   const auto code =

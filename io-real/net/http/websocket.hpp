@@ -1,7 +1,7 @@
-// A websocket that a request to the API has become. The folder's own: Connection hands its socket over.
+// An API request that has been upgraded to a WebSocket. Connection hands its socket over. Internal to this directory.
 //
-// Nothing runs ahead of whoever takes it. So many messages are told before one of them has been answered by an empty
-// ApiStreamed, and each message that has gone out is answered by an empty ApiReceived.
+// Flow control: an empty ApiStreamed acknowledges a received message, and only a few may be unacknowledged. An empty
+// ApiReceived acknowledges each sent message.
 //
 // A browser cannot set headers on a websocket. With `ws_handshake=true` the websocket is accepted first, and the
 // request is reported when the first message, {"version": 1, "auth_token": "..."}, has brought the token.
@@ -32,7 +32,7 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   WebSocket(std::shared_ptr<HttpShop> shop, core::world::RequestId request,
             boost::asio::generic::stream_protocol::socket socket, ConnectionLimit::Place place);
 
-  /// Answers the handshake that `headers` (names in lower case) ask for.
+  /// Completes the upgrade handshake. Names in `headers` are lowercase.
   void accept(const std::string& target, const std::map<std::string, std::string>& headers,
               std::optional<core::world::ApiRequested> after_handshake);
   /// The answer to a request that was reported after its handshake. Any status but 101 closes the websocket.
@@ -53,7 +53,7 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   ConnectionLimit::Place place_;
   boost::asio::steady_timer handshake_timer_;
   boost::beast::flat_buffer input_;
-  int ahead_;  // messages that may be told before one is answered
+  int ahead_;  // messages that may still be delivered without an acknowledgement
   bool reading_ = false;
   std::deque<core::world::ApiStreamed> output_;
   bool writing_ = false;

@@ -115,7 +115,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
     stream_->async_write(asio::buffer(output_.front()),
                          WebSocketDone([this](const beast::error_code& error, std::size_t) {
                            writing_ = false;
-                           if (error) return;  // the reading side hears why
+                           if (error) return;  // the read side reports the error
                            output_.pop_front();
                            {
                              const std::lock_guard lock(mutex_);
@@ -152,7 +152,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
   std::string host_;
   std::string target_;
   std::shared_ptr<Dialer> dialer_;
-  std::unique_ptr<TlsChannel> tls_;  // until it is connected
+  std::unique_ptr<TlsChannel> tls_;  // held until the socket is connected
   std::string tls_error_;
   std::optional<WebSocketStream> stream_;
   beast::websocket::response_type response_;

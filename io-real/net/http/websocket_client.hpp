@@ -1,4 +1,4 @@
-// A websocket for the command line: one conversation, until the other side closes it.
+// The CLI's WebSocket client. It runs one session until the server closes it.
 #pragma once
 
 #include <chrono>
@@ -14,27 +14,28 @@
 namespace io_real::net::http {
 
 struct WebSocketCall {
-  /// Any thread may send; it waits while the other side takes nothing.
+  /// Can be called from any thread. Blocks while the send queue is full.
   using Send = std::function<void(std::string message)>;
 
   std::string url;             // "http://127.0.0.1:4646/v1/..."
-  std::string unix_socket;     // a path: dialled in place of the URL's host
+  std::string unix_socket;     // if set, this socket path is dialled instead of the URL's host
   core::world::ClientTls tls;  // for "https://..."
   std::map<std::string, std::string> headers;
   std::function<void(Send)> opened;
   std::function<void(std::string_view message)> on_message;
-  /// Now and then, for what nobody tells of: a terminal of another size. False ends the conversation.
+  /// Called periodically, for example to poll the terminal size. Returning false ends the session.
   std::function<bool()> at_intervals;
   std::chrono::milliseconds interval{200};
 };
 
-/// How it was closed; code 1000 is the usual end.
+/// The close status. Code 1000 is a normal closure.
 struct WebSocketClosed {
   std::uint16_t code = 1000;
   std::string reason;
 };
 
-/// Returns once it is closed. An error is in Go's words, or the answer of a server that makes no websocket of it.
+/// Blocks until the WebSocket is closed. An error is in Go's format, or contains the response of a server that refused
+/// the upgrade.
 std::expected<WebSocketClosed, std::string> talk(WebSocketCall call);
 
 }  // namespace io_real::net::http

@@ -1,5 +1,5 @@
-// What both sides of a websocket read and write with. One type of stream and one of handler for both: each further pair
-// costs the compiler seconds. The folder's own.
+// The stream and handler types shared by the WebSocket client and server. Each additional pair would add seconds of
+// compile time. Internal to this directory.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@
 namespace io_real::net::http {
 
 using WebSocketStream = boost::beast::websocket::stream<boost::asio::generic::stream_protocol::socket>;
-/// Of a message that was read or written.
+/// The completion handler for reading or writing a message.
 using WebSocketDone = std::function<void(const boost::beast::error_code& error, std::size_t bytes)>;
 
 }  // namespace io_real::net::http
